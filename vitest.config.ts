@@ -12,8 +12,9 @@ function timeouts(minutes: number) {
 }
 
 /**
- * Test files share their worker's modules, because loading them again for each file takes most of the time. Node loads them
- * itself: Vite's transformation is slow, and turns each use of an import into a call of a getter.
+ * Test files share their worker's modules, because loading them again for each file takes most of
+ * the time. Node loads them itself: Vite's transformation is slow, and turns each use of an import
+ * into a call of a getter.
  */
 const SHARED_MODULES = {
   isolate: false,
@@ -33,7 +34,8 @@ const WITH_KAFKA = withBuild("test/support/prepare-kafka.ts");
 const OPTIONS: Record<Layer | "quick", TestProjectInlineConfiguration["test"]> = {
   quick: SHARED_MODULES,
   unit: SHARED_MODULES,
-  // The runs of the simulator use all cores themselves. In a long run they get only the CPU time that other layers leave.
+  // The runs of the simulator use all cores themselves. In a long run they get only the CPU time
+  // that other layers leave.
   sim: { ...SHARED_MODULES, ...(isLongRun() && timeouts(210)), fileParallelism: false },
   // These tests often wait for their processes. A long run shares the cores with other layers.
   process: {

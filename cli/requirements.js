@@ -1,4 +1,5 @@
-// Exits with advice unless this Node can run the command or the build. This file is plain JavaScript, so that an old Node loads it.
+// Exits with advice unless this Node can run the command or the build. This file is plain
+// JavaScript, so that an old Node loads it.
 
 import { existsSync } from "node:fs";
 import util from "node:util";

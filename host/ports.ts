@@ -11,20 +11,23 @@ export const DEFAULT_KAFKA_PORT = 9093;
 
 const WAKE_TIMEOUT_MS = 2000;
 
-// Only ports below the ephemeral range: the system could assign an ephemeral port to an outgoing connection before it is
-// used here, or while the process that listened on it restarts.
+// Only ports below the ephemeral range: the system could assign an ephemeral port to an outgoing
+// connection before it is used here, or while the process that listened on it restarts.
 const FIRST_PORT = 15_000;
 const END_PORT = firstEphemeralPort();
 /**
- * A process takes its ports from blocks of this size, and owns a block by listening on the block's first port. So no other
- * process chooses a port between its choice and its use here.
+ * A process takes its ports from blocks of this size, and owns a block by listening on the block's
+ * first port. So no other process chooses a port between its choice and its use here.
  */
 const BLOCK_SIZE = 32;
 const BLOCK_COUNT = Math.floor((END_PORT - FIRST_PORT) / BLOCK_SIZE);
 let nextBlock = randomInt(BLOCK_COUNT);
 const ownPorts: number[] = [];
 
-/** Throws an error with a one-line message when one of the ports is in use. `advice` says what to do then. */
+/**
+ * Throws an error with a one-line message when one of the ports is in use. `advice` says what to do
+ * then.
+ */
 export async function checkPortsFree(
   ports: readonly { readonly port: number; readonly advice: string }[],
 ): Promise<void> {
@@ -39,7 +42,10 @@ async function isPortFree(port: number): Promise<boolean> {
   return server !== null;
 }
 
-/** Finds free ports that no earlier call has returned, neither in this process nor in another running one. */
+/**
+ * Finds free ports that no earlier call has returned, neither in this process nor in another
+ * running one.
+ */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
@@ -75,8 +81,8 @@ async function claimBlock(): Promise<void> {
 }
 
 /**
- * Opens and closes a connection to a controller's Kafka port. This starts the Durable Object, which otherwise starts with
- * its first request or alarm.
+ * Opens and closes a connection to a controller's Kafka port. This starts the Durable Object, which
+ * otherwise starts with its first request or alarm.
  */
 export function wake(kafkaPort: number): Promise<void> {
   return new Promise((woken) => {

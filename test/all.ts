@@ -1,6 +1,7 @@
 /**
- * `npm run test:all`: runs the layers with their long tests, also after a failure, and prints the time of each.
- * With `--resume` it continues the previous run: it leaves out the files that have passed with the same code.
+ * `npm run test:all`: runs the layers with their long tests, also after a failure, and prints the
+ * time of each. With `--resume` it continues the previous run: it leaves out the files that have
+ * passed with the same code.
  */
 
 import { spawn } from "node:child_process";
@@ -27,8 +28,9 @@ const OTHER_KAFKA_PATHS = readdirSync(join(import.meta.dirname, "kafka"))
   .filter((path) => !MIXED_PATHS.includes(path));
 
 /**
- * The lanes run at the same time, and the parts of a lane one after the other. Tests with real processes often wait, so
- * three of their files run at a time. The simulator needs only CPU time, and gets what the others leave.
+ * The lanes run at the same time, and the parts of a lane one after the other. Tests with real
+ * processes often wait, so three of their files run at a time. The simulator needs only CPU time,
+ * and gets what the others leave.
  */
 const PARTS: Readonly<Record<Layer, readonly Part[]>> = {
   unit: [{ lane: "Node" }],

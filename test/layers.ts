@@ -1,4 +1,7 @@
-/** The layers of tests. Each is a folder of test/, named after what its tests need, and a Vitest project. */
+/**
+ * The layers of tests. Each is a folder of test/, named after what its tests need, and a Vitest
+ * project.
+ */
 
 export const LAYERS = [
   "unit",
@@ -18,8 +21,9 @@ export type Layer = (typeof LAYERS)[number];
 const NODE_LAYERS: readonly Layer[] = ["unit", "sim", "process"];
 
 /**
- * The quick tests, which plain `npm test` runs: those files of the layers `unit`, `sim` and `process` that together take a
- * minute on two cores. They run as the Vitest project `quick`, without the global setup of their layer.
+ * The quick tests, which plain `npm test` runs: those files of the layers `unit`, `sim` and
+ * `process` that together take a minute on two cores. They run as the Vitest project `quick`,
+ * without the global setup of their layer.
  */
 export const QUICK_TESTS = [
   // The other folders of test/unit mostly start whole clusters.
@@ -54,7 +58,10 @@ export interface Selection {
   readonly projects: readonly (Layer | "quick")[];
   readonly isLong: boolean;
   readonly skipsQuick: boolean;
-  /** Whether the run leaves out the files that have passed with the same code in earlier runs with `--resume`. */
+  /**
+   * Whether the run leaves out the files that have passed with the same code in earlier runs with
+   * `--resume`.
+   */
   readonly isResumed: boolean;
   readonly vitestArgs: readonly string[];
 }
@@ -78,7 +85,10 @@ export function selectTests(args: readonly string[]): Selection {
   };
 }
 
-/** The selection that test/main.ts has passed to Vitest. Vitest started in another way, such as by an editor, has all layers. */
+/**
+ * The selection that test/main.ts has passed to Vitest. Vitest started in another way, such as by
+ * an editor, has all layers.
+ */
 export function currentSelection(): Selection {
   const json = process.env.QUORATE_TEST_SELECTION;
   return json === undefined ? selectTests(LAYERS) : JSON.parse(json);
@@ -95,7 +105,10 @@ export function filesOf(project: Layer | "quick", { isLong, skipsQuick }: Select
   return { include: [`test/${project}/**/*.test.ts`, ...(bench ? [bench] : [])], exclude };
 }
 
-/** Whether this run includes the files named `*.long.test.ts`. Only such a run uses more than one Kafka release. */
+/**
+ * Whether this run includes the files named `*.long.test.ts`. Only such a run uses more than one
+ * Kafka release.
+ */
 export function isLongRun(): boolean {
   return currentSelection().isLong;
 }

@@ -1,4 +1,7 @@
-/** `npm test -- [layers] [paths] [--long] [--skip-quick] [--resume] [options of Vitest]`: runs the selected tests, by default the quick ones. */
+/**
+ * `npm test -- [layers] [paths] [--long] [--skip-quick] [--resume] [options of Vitest]`: runs the
+ * selected tests, by default the quick ones.
+ */
 
 import { realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,7 +9,8 @@ import { selectTests } from "./layers.ts";
 
 const selection = selectTests(process.argv.splice(2));
 process.env.QUORATE_TEST_SELECTION = JSON.stringify(selection);
-// Tests compare paths with those that a host has resolved. On macOS, the temporary folder is behind a symbolic link.
+// Tests compare paths with those that a host has resolved. On macOS, the temporary folder is behind
+// a symbolic link.
 process.env.TMPDIR = realpathSync(tmpdir());
 process.argv.push("run", ...selection.vitestArgs);
 await import(new URL("../node_modules/vitest/vitest.mjs", import.meta.url).href);

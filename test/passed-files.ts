@@ -1,4 +1,7 @@
-/** The test files that have passed in runs with `--resume`. Later such runs leave them out, as long as the code is the same. */
+/**
+ * The test files that have passed in runs with `--resume`. Later such runs leave them out, as long
+ * as the code is the same.
+ */
 
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
@@ -16,7 +19,10 @@ import type { Reporter, TestModule } from "vitest/node";
 
 const ROOT = join(import.meta.dirname, "..");
 
-/** Relative to the root. It has one JSON file for each `PassedFile`, because several runs write at the same time. */
+/**
+ * Relative to the root. It has one JSON file for each `PassedFile`, because several runs write at
+ * the same time.
+ */
 export const PASSED_FOLDER = ".passed-tests";
 
 export interface PassedFile {
@@ -28,8 +34,9 @@ export interface PassedFile {
 }
 
 /**
- * Reads the working tree, and returns a function for the fingerprint of a test file. It covers that file, and every file that
- * git does not ignore except the other tests. Imports would not be enough: tests also start programs and read documents.
+ * Reads the working tree, and returns a function for the fingerprint of a test file. It covers that
+ * file, and every file that git does not ignore except the other tests. Imports would not be
+ * enough: tests also start programs and read documents.
  */
 function readFingerprints(isLong: boolean, root: string): (path: string) => string | undefined {
   const args = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
@@ -46,7 +53,10 @@ function readFingerprints(isLong: boolean, root: string): (path: string) => stri
   return (path) => (hashes.has(path) ? hash("sha256", shared + hashes.get(path)) : undefined);
 }
 
-/** The files that have passed with the current content of the working tree, in a run of the same length. */
+/**
+ * The files that have passed with the current content of the working tree, in a run of the same
+ * length.
+ */
 export function readPassedFiles(isLong: boolean, root = ROOT): PassedFile[] {
   const folder = join(root, PASSED_FOLDER);
   if (!existsSync(folder)) return [];
@@ -56,7 +66,10 @@ export function readPassedFiles(isLong: boolean, root = ROOT): PassedFile[] {
     .filter(({ path, fingerprint }) => fingerprint && fingerprint === fingerprintOf(path));
 }
 
-/** A reporter that records each file as soon as all its tests have passed, so that an interrupted run keeps its results. */
+/**
+ * A reporter that records each file as soon as all its tests have passed, so that an interrupted
+ * run keeps its results.
+ */
 export function recordPassedFiles(isLong: boolean, root = ROOT): Reporter {
   const folder = join(root, PASSED_FOLDER);
   const fingerprintAtStart = readFingerprints(isLong, root);

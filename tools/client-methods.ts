@@ -1,7 +1,7 @@
 /**
- * Generates the client's methods. The arguments of a method are the path parameters, the required query parameters, the body,
- * and an object with the options, which include the other query parameters. A body that consists of one required field is
- * passed as the value of that field.
+ * Generates the client's methods. The arguments of a method are the path parameters, the required
+ * query parameters, the body, and an object with the options, which include the other query
+ * parameters. A body that consists of one required field is passed as the value of that field.
  */
 
 import type { RecordedExample } from "../workers/gateway/docs/openapi.ts";
@@ -30,14 +30,20 @@ type Schemas = Readonly<Record<string, Schema>>;
 /** `Calls` sets these parameters. */
 const COMMON_PARAMETERS = ["cluster_id", "min_offset", "at_offset", "page_size", "page_token"];
 
-/** The options that a parameter adds to a method. The first match includes the later ones of its list. */
+/**
+ * The options that a parameter adds to a method. The first match includes the later ones of its
+ * list.
+ */
 const OPTION_TYPES = [
   { "If-Match": "ConditionalWriteOptions", "Idempotency-Key": "WriteOptions" },
   { "If-None-Match": "ConditionalReadOptions", at_offset: "ReadOptions" },
   { page_size: "PageOptions" },
 ];
 
-/** A class for each area, and a class with an instance of each. Throws for an endpoint whose response is a stream. */
+/**
+ * A class for each area, and a class with an instance of each. Throws for an endpoint whose
+ * response is a stream.
+ */
 export function areasSource(methods: readonly Method[], schemas: Schemas): string {
   const areas = [...Map.groupBy(methods, ({ client }) => client.replace(/\..*/, ""))].map(
     ([name, members]) => ({ name, members, type: `${capitalized(name)}Endpoints` }),
@@ -138,7 +144,9 @@ function documentationOf({ summary, description = "", responses }: Method): stri
   return comment(`${summary}. ${description}`.trim() + returns);
 }
 
-/** The argument for the body, and the field of `RequestParts` that it becomes; null without a body. */
+/**
+ * The argument for the body, and the field of `RequestParts` that it becomes; null without a body.
+ */
 function bodyOf({ operationId, requestBody }: Method): { argument: string; input: string } | null {
   const schema = requestBody?.content[JSON_TYPE]?.schema;
   if (schema === undefined) return null;

@@ -1,4 +1,6 @@
-/** Generates the client's types, its table of endpoints and its methods from the gateway's routes. */
+/**
+ * Generates the client's types, its table of endpoints and its methods from the gateway's routes.
+ */
 
 import { execFileSync } from "node:child_process";
 import { createRequire } from "node:module";

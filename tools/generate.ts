@@ -1,7 +1,8 @@
 /**
- * `npm run generate` writes the generated sources and pages. With the argument `pictures` it writes the pictures of the console
- * instead, with `interface` the names that later releases must keep, with `records` the bytes of new records, and with
- * `cluster <revision>` a backup and a database of that build.
+ * `npm run generate` writes the generated sources and pages. With the argument `pictures` it writes
+ * the pictures of the console instead, with `interface` the names that later releases must keep,
+ * with `records` the bytes of new records, and with `cluster <revision>` a backup and a database of
+ * that build.
  */
 
 import { execFileSync } from "node:child_process";

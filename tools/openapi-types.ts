@@ -1,4 +1,7 @@
-/** The parts of an OpenAPI document that the generators read, and the TypeScript types of its schemas. */
+/**
+ * The parts of an OpenAPI document that the generators read, and the TypeScript types of its
+ * schemas.
+ */
 
 import { openApiDocument } from "../workers/gateway/docs/openapi.ts";
 import { DEPLOYMENT_ROUTES } from "../workers/gateway/registry/deployment-routes.ts";
@@ -77,7 +80,9 @@ export function requestTypeName(operationId: string): string {
   return `${capitalized(operationId)}Request`;
 }
 
-/** The union of the bodies of all successful responses; null when there is no successful response. */
+/**
+ * The union of the bodies of all successful responses; null when there is no successful response.
+ */
 export function responseTypeOf({ responses }: Endpoint): string | null {
   const types = Object.entries(responses)
     .filter(([status]) => status.startsWith("2"))

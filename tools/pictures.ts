@@ -1,6 +1,7 @@
 /**
- * `npm run generate -- pictures`: writes the pictures of the console from the demo cluster. Each is an SVG file that embeds the page's
- * own markup and styles. With `--screenshots` it writes PNG files of every screen to dist/screenshots instead, for a review.
+ * `npm run generate -- pictures`: writes the pictures of the console from the demo cluster. Each is
+ * an SVG file that embeds the page's own markup and styles. With `--screenshots` it writes PNG
+ * files of every screen to dist/screenshots instead, for a review.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";

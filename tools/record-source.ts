@@ -1,4 +1,7 @@
-/** Generates the client's types of log records from the record schemas. They describe what `src/protocol/json-form.ts` writes. */
+/**
+ * Generates the client's types of log records from the record schemas. They describe what
+ * `src/protocol/json-form.ts` writes.
+ */
 
 import { LOG_RECORD_SCHEMAS } from "../src/controller/requests/queries/record-json.ts";
 import {
@@ -17,8 +20,8 @@ export function recordSource(): string {
   return `// Generated from the schemas in src/protocol/records by \`npm run generate\`. Do not edit.
 
 /**
- * The fields of each record type. A field is optional if some versions of the record lack it, or if it is omitted while it has
- * its default. UUIDs and bytes are base64, and secrets are "[hidden]".
+ * The fields of each record type. A field is optional if some versions of the record lack it, or if
+ * it is omitted while it has its default. UUIDs and bytes are base64, and secrets are "[hidden]".
  */
 export interface LogRecordData { ${types.join("\n")} }`;
 }

@@ -1,3 +1,6 @@
-/** The text of each file of the web console, by its URL path. `tools/build/console.ts` builds the module. */
+/**
+ * The text of each file of the web console, by its URL path. `tools/build/console.ts` builds the
+ * module.
+ */
 declare const files: Readonly<Record<string, string>>;
 export default files;

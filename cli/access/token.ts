@@ -1,4 +1,5 @@
-// `quorate token`: access tokens. Only the token itself goes to stdout, so that a script can assign it to a variable.
+// `quorate token`: access tokens. Only the token itself goes to stdout, so that a script can assign
+// it to a variable.
 
 import type {
   CreateAccessTokenRequest,

@@ -1,4 +1,5 @@
-// The command that runs a bridge. It listens on the ports in the metadata log, because brokers connect to those.
+// The command that runs a bridge. It listens on the ports in the metadata log, because brokers
+// connect to those.
 
 import { setTimeout as wait } from "node:timers/promises";
 import type { Command } from "commander";
@@ -71,7 +72,10 @@ function clientOf(url: string, token: string | undefined): QuorateClient {
   return new QuorateClient({ url, token, timeoutMs: TIMEOUT_MS, maxTries: 1 });
 }
 
-/** Retries until the cluster responds, so that a bridge can start first. Throws if the access token is refused. */
+/**
+ * Retries until the cluster responds, so that a bridge can start first. Throws if the access token
+ * is refused.
+ */
 export async function waitForQuorum(
   client: QuorateClient,
   print: (line: string) => void,

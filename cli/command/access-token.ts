@@ -22,7 +22,10 @@ export function withTokenOptions(command: Command): Command {
     .addOption(new Option("--token <text>").hideHelp().argParser(refuse));
 }
 
-/** Returns the content of `--token-file`, or else QUORATE_TOKEN; undefined when neither is set or the variable is empty. */
+/**
+ * Returns the content of `--token-file`, or else QUORATE_TOKEN; undefined when neither is set or
+ * the variable is empty.
+ */
 export function accessTokenOf(path: string | undefined): string | undefined {
   return path === undefined ? secretFromEnvironment("QUORATE_TOKEN") : readSecretFile(path);
 }

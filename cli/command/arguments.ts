@@ -92,7 +92,10 @@ export function dryRunOption(): Option {
   return new Option("--dry-run", "only check whether the change is valid");
 }
 
-/** `--url`, or else the variable QUORATE_URL, for the commands of a deployment on Cloudflare, which has one address. */
+/**
+ * `--url`, or else the variable QUORATE_URL, for the commands of a deployment on Cloudflare, which
+ * has one address.
+ */
 export function urlOption(): Option {
   return new Option("--url <url>", "base URL of the gateway").env("QUORATE_URL").argParser(urlOf);
 }

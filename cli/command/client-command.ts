@@ -20,7 +20,9 @@ export const CONNECTION_OPTIONS = "Connection:";
 /** Short, because a user waits; a gateway without a leader responds after 5 s. */
 const TIMEOUT_MS = 15_000;
 const MAX_TRIES = 2;
-/** With several addresses, each attempt begins with a search, which takes 2 s if there is no leader. */
+/**
+ * With several addresses, each attempt begins with a search, which takes 2 s if there is no leader.
+ */
 const SEARCHES_MS = 5000;
 
 export function addClientCommand(parent: Command, name: string, description: string): Command {
@@ -35,7 +37,10 @@ export function clientOf({ url, tokenFile }: GatewayOptions): QuorateClient {
   return new QuorateClient({ url, token, timeoutMs, maxTries: MAX_TRIES });
 }
 
-/** Makes the action of a command. `action` gets a client, the arguments and the options. Its output is printed. */
+/**
+ * Makes the action of a command. `action` gets a client, the arguments and the options. Its output
+ * is printed.
+ */
 export function run<A extends unknown[]>(
   action: (client: QuorateClient, ...parameters: A) => Promise<Output> | Promise<void>,
 ): (this: Command, ...parameters: A) => Promise<void> {

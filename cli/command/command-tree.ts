@@ -14,7 +14,9 @@ export function fullNameOf(command: Command): string {
   return command.parent ? `${fullNameOf(command.parent)} ${command.name()}` : command.name();
 }
 
-/** Call it when the tree is complete. Commander accepts the options of the program at any position. */
+/**
+ * Call it when the tree is complete. Commander accepts the options of the program at any position.
+ */
 export function withConventions(program: Command): Command {
   program
     .option("--json", "print results, errors and logs as JSON, one object per line")

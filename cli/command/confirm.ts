@@ -13,7 +13,10 @@ export function yesOption(): Option {
   return new Option("-y, --yes", "do not ask for confirmation");
 }
 
-/** Returns with `--yes`, or if the user agrees on a terminal; throws otherwise. `effect` is a sentence about the change. */
+/**
+ * Returns with `--yes`, or if the user agrees on a terminal; throws otherwise. `effect` is a
+ * sentence about the change.
+ */
 export async function confirm({ yes }: ConfirmOptions, effect: string): Promise<void> {
   if (yes) return;
   const { stdin: input, stderr: output } = process;

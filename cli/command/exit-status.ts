@@ -1,4 +1,5 @@
-// The exit statuses of failed commands. Those from 64 on are the ones of sysexits.h, and leave 2 to 4 for the findings of checks.
+// The exit statuses of failed commands. Those from 64 on are the ones of sysexits.h, and leave 2 to
+// 4 for the findings of checks.
 
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import { explain } from "../../host/output/explain.ts";

@@ -2,7 +2,9 @@
 
 import { Command, type Option, type ParseOptionsResult } from "commander";
 
-/** Of the tools that Quorate replaces, only kafka-storage.sh accepts the beginning of a long option. */
+/**
+ * Of the tools that Quorate replaces, only kafka-storage.sh accepts the beginning of a long option.
+ */
 const ABBREVIATING_COMMAND = "format";
 
 /** A command that also accepts `-t=<value>` and `-override`. Its subcommands do the same. */
@@ -16,7 +18,10 @@ export class KafkaStyleCommand extends Command {
   }
 }
 
-/** Gives each option its full name. Commander would keep the `=` of `-t=<value>` as a part of the value. */
+/**
+ * Gives each option its full name. Commander would keep the `=` of `-t=<value>` as a part of the
+ * value.
+ */
 function withLongOptions(command: Command, args: readonly string[]): string[] {
   const rewritten: string[] = [];
   let isValue = false;
@@ -36,7 +41,8 @@ function findOption(command: Command, flag: string): Option | undefined {
     ({ short, long }) => short === flag || long === flag || long === `-${flag}`,
   );
   if (exact !== undefined || command.name() !== ABBREVIATING_COMMAND) return exact;
-  // Kafka has a short form for each of its options. Quorate's own must not make an abbreviation ambiguous.
+  // Kafka has a short form for each of its options. Quorate's own must not make an abbreviation
+  // ambiguous.
   const matches = options.filter(
     ({ short, long }) => short !== undefined && long?.startsWith(flag),
   );

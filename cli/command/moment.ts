@@ -32,8 +32,9 @@ export function momentOf(text: string): Moment {
 }
 
 /**
- * The offset at which to read, and its description. An offset inside a batch stands for the state after that batch, and a
- * time before the log for its start. Throws for an offset outside the history.
+ * The offset at which to read, and its description. An offset inside a batch stands for the state
+ * after that batch, and a time before the log for its start. Throws for an offset outside the
+ * history.
  */
 export async function resolveMoment(
   client: QuorateClient,
@@ -54,7 +55,9 @@ export async function resolveMoment(
   };
 }
 
-/** The offset of the first record at or after a moment. A time before the log stands for its start. */
+/**
+ * The offset of the first record at or after a moment. A time before the log stands for its start.
+ */
 export async function firstOffsetFrom(
   client: QuorateClient,
   { offset, timestampMs }: Moment,

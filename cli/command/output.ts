@@ -1,5 +1,6 @@
-// What commands print. With `--json` the standard output has one JSON object per line, and nothing else.
-// A command prints its result with `show`, its steps with `report`, and warnings and advice with `note`.
+// What commands print. With `--json` the standard output has one JSON object per line, and nothing
+// else. A command prints its result with `show`, its steps with `report`, and warnings and advice
+// with `note`.
 
 import { clearProgress } from "../../host/output/progress.ts";
 import { printable, tableLines } from "../../host/output/table.ts";
@@ -19,7 +20,10 @@ export interface Output {
 let jsonOption = false;
 let serviceLog: ServiceLog | null = null;
 
-/** From now on no failure of the output ends the process. The caller flushes the result before it exits. */
+/**
+ * From now on no failure of the output ends the process. The caller flushes the result before it
+ * exits.
+ */
 export function openServiceLog(format: "text" | "json"): ServiceLog {
   process.stderr.on("error", () => undefined);
   serviceLog = new ServiceLog(process.stdout, (count) =>
@@ -55,7 +59,10 @@ export function note(line: string): void {
   console.error(printable(line));
 }
 
-/** Prints a line of a stream, such as a log, unchanged. The caller escapes it, and formats it according to `isJson`. */
+/**
+ * Prints a line of a stream, such as a log, unchanged. The caller escapes it, and formats it
+ * according to `isJson`.
+ */
 export function write(line: string): void {
   clearProgress();
   if (serviceLog === null) console.log(line);

@@ -1,4 +1,5 @@
-// The log of a command that runs as a service. A full disk, a closed pipe or a stalled reader costs lines, but never the service.
+// The log of a command that runs as a service. A full disk, a closed pipe or a stalled reader costs
+// lines, but never the service.
 
 import type { Writable } from "node:stream";
 

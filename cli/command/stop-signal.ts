@@ -1,14 +1,18 @@
 // When a command that runs until it is stopped has to end.
 
 const PARENT_CHECK_MS = 250;
-/** Tools for log rotation and for JVMs send these. By default they end Node, and SIGUSR1 opens its debugger to all local users. */
+/**
+ * Tools for log rotation and for JVMs send these. By default they end Node, and SIGUSR1 opens its
+ * debugger to all local users.
+ */
 const IGNORED_SIGNALS = ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"];
 
 /** Resolves at the first signal to stop. A second signal ends the process at once. */
 export function stopSignal(): Promise<void> {
   let isStopping = false;
   for (const signal of IGNORED_SIGNALS) process.on(signal, () => undefined);
-  // Node undoes the effect of nohup on SIGHUP, but nohup also redirects the output away from the terminal.
+  // Node undoes the effect of nohup on SIGHUP, but nohup also redirects the output away from the
+  // terminal.
   const hasTerminal = process.stdout.isTTY || process.stderr.isTTY;
   return new Promise((stopped) => {
     for (const signal of ["SIGINT", "SIGTERM", ...(hasTerminal ? ["SIGHUP"] : [])]) {
@@ -23,7 +27,10 @@ export function stopSignal(): Promise<void> {
   });
 }
 
-/** npm passes signals to the shell in which it runs a script. The shell ends without passing them on. */
+/**
+ * npm passes signals to the shell in which it runs a script. The shell ends without passing them
+ * on.
+ */
 function onParentExit(exited: () => void): void {
   const parent = process.ppid;
   const timer = setInterval(() => {

@@ -110,7 +110,9 @@ function clientOf({ url }: Options): QuorateClient {
   return new QuorateClient({ url, token: requireBootstrapToken(url) });
 }
 
-/** The token of the deployment at `url`. Throws if neither the environment nor this folder has one. */
+/**
+ * The token of the deployment at `url`. Throws if neither the environment nor this folder has one.
+ */
 export function requireBootstrapToken(url: string): string {
   const token = deploymentTokenFor(url);
   if (token !== undefined) return token;

@@ -70,7 +70,10 @@ function forward(stream: Readable, format: LogFormat, print: (line: string) => v
   });
 }
 
-/** The request equals the first one of the README. With another id, a reader who sends both would get 409. */
+/**
+ * The request equals the first one of the README. With another id, a reader who sends both would
+ * get 409.
+ */
 async function printNextSteps(origin: string): Promise<void> {
   const vars = await readDeploymentVars().catch(() => undefined);
   const url = origin + rootPathOf(vars);

@@ -10,12 +10,18 @@ import { formatLine, type LogFormat } from "../server/event-lines.ts";
 
 /** The gateway logs each request itself. */
 const REQUEST_LINE = /^\[wrangler:info\] [A-Z]+ \//;
-/** Printed for each call and socket that a deliberate restart ends. Their callers retry, and the Worker logs the cause. */
+/**
+ * Printed for each call and socket that a deliberate restart ends. Their callers retry, and the
+ * Worker logs the cause.
+ */
 const RESTART_LINE = new RegExp(
   `^\\S+ \\[ERROR\\] Uncaught .*Error: (?:Cannot handle call: )?${EXPECTED_RESTART}: `,
 );
 
-/** Filters one of Wrangler's two streams. The returned function gives the text to print for a line, or null. */
+/**
+ * Filters one of Wrangler's two streams. The returned function gives the text to print for a line,
+ * or null.
+ */
 export function wranglerFilter(format: LogFormat): (line: string) => string | null {
   let isOmitted = false;
   return (colored) => {

@@ -14,7 +14,10 @@ interface WranglerConfig {
 const NEEDS_WRANGLER =
   "This command needs Wrangler, and a wrangler.toml in the current folder. Run it in a project like examples/cloudflare, or in the top folder of a clone of Quorate with `npm run quorate --`.";
 
-/** The path of Wrangler's script. Throws if it is not installed or cannot run, or if the current folder has no wrangler.toml. */
+/**
+ * The path of Wrangler's script. Throws if it is not installed or cannot run, or if the current
+ * folder has no wrangler.toml.
+ */
 export function wranglerPath(): string {
   const { path, engines } = findWrangler();
   // Only Wrangler's launcher checks this. Its script and its module crash on an older Node.

@@ -1,4 +1,5 @@
-// Collects the facts for the checks: over the HTTP API, from the TLS handshake of the gateway, and from backup files.
+// Collects the facts for the checks: over the HTTP API, from the TLS handshake of the gateway, and
+// from backup files.
 
 import { once } from "node:events";
 import { readdirSync, statSync } from "node:fs";
@@ -180,7 +181,8 @@ async function readCertificates(
       expiryMs: Number(seconds) * 1000,
     }),
   );
-  // The metrics of the gateway itself, to which the certificates belong, are absent until a controller has checked the token.
+  // The metrics of the gateway itself, to which the certificates belong, are absent until a
+  // controller has checked the token.
   const isComplete = metrics.includes("quorate_controller_uptime_seconds{");
   if (!isComplete)
     found.push(

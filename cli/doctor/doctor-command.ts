@@ -36,7 +36,8 @@ export function addDoctorCommand(program: Command): void {
     )
     .action(
       run(async (client, options: DoctorOptions) => {
-        // Certificates and metrics belong to one gateway, so each address gets a client that does not fail over.
+        // Certificates and metrics belong to one gateway, so each address gets a client that does
+        // not fail over.
         const gatewayAt = (url: string) => ({ url, client: clientOf({ ...options, url }) });
         const chosen = await client.gateway.url();
         const facts = await collectFacts(gatewayAt(chosen), {

@@ -67,7 +67,10 @@ export interface PartitionFacts {
   readonly replicaCounts?: KafkaReplicaCounts["brokers"];
   /** 0 with fewer than two racks. */
   readonly rackViolations: number | Missing;
-  /** The existing internal topics without deletion protection; absent if the caller may not describe them. */
+  /**
+   * The existing internal topics without deletion protection; absent if the caller may not describe
+   * them.
+   */
   readonly unprotectedTopics?: readonly string[] | undefined;
 }
 

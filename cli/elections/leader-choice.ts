@@ -1,4 +1,5 @@
-// Chooses the leader of an offline partition from the sizes of its replicas, and the order in which they left the ISR.
+// Chooses the leader of an offline partition from the sizes of its replicas, and the order in which
+// they left the ISR.
 
 import type { KafkaPartition } from "../../client/quorate-client.ts";
 import { brokerList } from "../../client/sentences/words.ts";

@@ -1,4 +1,5 @@
-// `quorate election unclean`: measures the replicas of offline partitions, chooses their leaders, and elects them.
+// `quorate election unclean`: measures the replicas of offline partitions, chooses their leaders,
+// and elects them.
 
 import type {
   KafkaElectionResultList,
@@ -36,7 +37,9 @@ export const EVIDENCE_TEXTS = {
   operator: "as requested",
 };
 
-/** Keeps a request with long topic names and the sizes of their replicas below the limit for a body. */
+/**
+ * Keeps a request with long topic names and the sizes of their replicas below the limit for a body.
+ */
 const PARTITIONS_PER_REQUEST = 200;
 
 const OPEN_TRANSACTIONS =
@@ -54,8 +57,9 @@ const REMEDIES: Readonly<Record<Obstacle["kind"], string>> = {
 };
 
 /**
- * Returns a result for each of the partitions, which are offline, and the advice for the operator. `isNamed` says that the
- * operator has named a single partition. Throws if the confirmation is missing, or `--leader` is not active.
+ * Returns a result for each of the partitions, which are offline, and the advice for the operator.
+ * `isNamed` says that the operator has named a single partition. Throws if the confirmation is
+ * missing, or `--leader` is not active.
  */
 export async function electUncleanly(
   client: QuorateClient,

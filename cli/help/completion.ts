@@ -1,10 +1,14 @@
-// `quorate completion`: a script for bash or zsh, derived from the command tree. It starts no process when Tab is pressed.
+// `quorate completion`: a script for bash or zsh, derived from the command tree. It starts no
+// process when Tab is pressed.
 
 import { Argument, type Command } from "commander";
 import { commandsOf, fullNameOf } from "../command/command-tree.ts";
 import { show } from "../command/output.ts";
 
-/** Each calls `_quorate_candidates` with the current word and the words before it, and offers files if there is no candidate. */
+/**
+ * Each calls `_quorate_candidates` with the current word and the words before it, and offers files
+ * if there is no candidate.
+ */
 const SHELLS = {
   bash: (shared: string) => `${shared}
 _quorate() {

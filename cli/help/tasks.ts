@@ -1,4 +1,5 @@
-// The commands by task, with examples. The help and docs/reference/commands.md are derived from this file and the command tree.
+// The commands by task, with examples. The help and docs/reference/commands.md are derived from
+// this file and the command tree.
 
 /** The commands below `quorate`, in the order of the help. */
 export const TASKS: Readonly<Record<string, readonly string[]>> = {

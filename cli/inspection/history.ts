@@ -1,4 +1,5 @@
-// `quorate why` and `quorate diff`: why a partition has its leader or the quorum its voters, and what differs between two moments.
+// `quorate why` and `quorate diff`: why a partition has its leader or the quorum its voters, and
+// what differs between two moments.
 
 import type { HistoryEntry, MetadataItem, QuorateClient } from "../../client/quorate-client.ts";
 import { isUnrecorded, requestReason } from "../../client/sentences/causes.ts";
@@ -131,7 +132,10 @@ interface DiffCommand {
   readonly json?: boolean | undefined;
 }
 
-/** One line for each item that differs, between a heading and the totals. With `json` only the items. */
+/**
+ * One line for each item that differs, between a heading and the totals. With `json` only the
+ * items.
+ */
 export async function* diffLines(
   client: QuorateClient,
   fromMoment: Moment,

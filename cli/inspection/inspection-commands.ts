@@ -137,7 +137,10 @@ async function printLog(client: QuorateClient, options: LogOptions): Promise<voi
   await check;
 }
 
-/** Never rejects: the log can have records of a deleted topic, and `--follow` can wait for a new one. */
+/**
+ * Never rejects: the log can have records of a deleted topic, and `--follow` can wait for a new
+ * one.
+ */
 async function noteUnknownTopic(
   client: QuorateClient,
   topic: string,

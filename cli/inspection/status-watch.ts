@@ -1,4 +1,5 @@
-// `quorate status --watch`: the status and the latest events, refreshed until the command is stopped.
+// `quorate status --watch`: the status and the latest events, refreshed until the command is
+// stopped.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { QuorateError } from "../../client/http/quorate-error.ts";
@@ -8,8 +9,8 @@ import { recentEventLines } from "./log.ts";
 import { readStatus, type Status } from "./status.ts";
 
 /**
- * Yields the screen whenever its lines change. An unavailable cluster is a screen like any other; a refused token
- * ends the command.
+ * Yields the screen whenever its lines change. An unavailable cluster is a screen like any other; a
+ * refused token ends the command.
  */
 export async function* statusScreens(
   client: QuorateClient,

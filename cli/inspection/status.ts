@@ -40,7 +40,10 @@ export function statusOutput({ health, problems, responses, lines }: Status): Ou
   return { value: { health, problems, ...responses }, lines };
 }
 
-/** The leader, the counts, the replicas of the metadata log with their lag, the brokers, and at the end the problems. */
+/**
+ * The leader, the counts, the replicas of the metadata log with their lag, the brokers, and at the
+ * end the problems.
+ */
 export async function readStatus(client: QuorateClient): Promise<Status> {
   const members = await listMembers(client);
   if (members === null) return statusWithoutMembers(client);

@@ -17,7 +17,10 @@ interface WatchOptions {
   readonly changesOnly: boolean;
 }
 
-/** Runs until a signal stops it. Throws when it gets no first image, and when its token or permission is revoked. */
+/**
+ * Runs until a signal stops it. Throws when it gets no first image, and when its token or
+ * permission is revoked.
+ */
 export async function printWatch(client: QuorateClient, options: WatchOptions): Promise<void> {
   const denied = new AbortController();
   const { broker: brokerId, topics } = options;

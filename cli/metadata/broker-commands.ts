@@ -101,7 +101,8 @@ async function unregisterBroker(client: QuorateClient, id: number, options: Conf
     await confirm(options, sentences.join(" "));
   }
   await client.brokers.unregister(id);
-  // A member of the ELR, or an unclean election, may have taken over. If the read fails, the change has still succeeded.
+  // A member of the ELR, or an unclean election, may have taken over. If the read fails, the change
+  // has still succeeded.
   const offline = await client.partitions
     .listByState("offline")
     .all()
@@ -123,7 +124,10 @@ async function unregisterBroker(client: QuorateClient, id: number, options: Conf
   });
 }
 
-/** The partitions whose other replicas on registered brokers are all emptied, so that only this broker upholds the veto. */
+/**
+ * The partitions whose other replicas on registered brokers are all emptied, so that only this
+ * broker upholds the veto.
+ */
 async function keptOnlyBy(client: QuorateClient, id: number, offline: readonly KafkaPartition[]) {
   const suspects = offline.filter(({ disk_problems }) => disk_problems !== undefined);
   const brokers = suspects.length === 0 ? [] : await client.brokers.list().all();

@@ -1,4 +1,5 @@
-// `quorate config`: the dynamic configs of topics, brokers, groups and client metrics subscriptions.
+// `quorate config`: the dynamic configs of topics, brokers, groups and client metrics
+// subscriptions.
 
 import { readFileSync } from "node:fs";
 import { type Command, Option } from "commander";

@@ -18,7 +18,10 @@ export async function drainingReason(client: QuorateClient, id: number): Promise
   return `Broker ${id} is reserved, but not all brokers know the new leaders yet. Furthest behind: ${brokerList(ids)}.`;
 }
 
-/** For a broker in the state `recovering`. Reads only one page of partitions, because the command repeats it. */
+/**
+ * For a broker in the state `recovering`. Reads only one page of partitions, because the command
+ * repeats it.
+ */
 export async function recoveringReason(
   client: QuorateClient,
   broker: KafkaBroker,

@@ -14,7 +14,9 @@ export function protectionText(protection: KafkaTopicProtection): string {
   return `${policies}, but the brokers decide its ${inherited_configs.join(", ")}`;
 }
 
-/** Warns that `subject` depends on the defaults of the brokers, with a command line for each topic. */
+/**
+ * Warns that `subject` depends on the defaults of the brokers, with a command line for each topic.
+ */
 export function inheritanceWarning(subject: string, topics: readonly InheritingTopic[]): string[] {
   if (topics.length === 0) return [];
   const lines = [

@@ -1,4 +1,5 @@
-// `quorate broker ok-to-stop` and `quorate broker maintenance`: restart brokers without failing producers.
+// `quorate broker ok-to-stop` and `quorate broker maintenance`: restart brokers without failing
+// producers.
 
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
@@ -40,7 +41,10 @@ interface RestartOptions {
 /** The result of one attempt, with the exit status of the command if it ends there. */
 interface Attempt extends Output {
   readonly status: 0 | typeof NOT_YET_STATUS | typeof UNAVOIDABLE_STATUS;
-  /** The message of a failed request. Unlike the printed line, it stays the same when the request is repeated. */
+  /**
+   * The message of a failed request. Unlike the printed line, it stays the same when the request is
+   * repeated.
+   */
   readonly errorMessage?: string;
 }
 
@@ -203,7 +207,10 @@ async function disableMaintenance(
   return runAttempts(options, options.wait ? [release, awaitEnd] : [release]);
 }
 
-/** Runs the stages until one fails, and sets the exit status. With `--wait` a stage is repeated while waiting can help. */
+/**
+ * Runs the stages until one fails, and sets the exit status. With `--wait` a stage is repeated
+ * while waiting can help.
+ */
 async function runAttempts(
   { wait, timeout }: RestartOptions,
   stages: readonly (() => Promise<Attempt>)[],
@@ -238,7 +245,10 @@ async function repeatUntil(endMs: number, stage: () => Promise<Attempt>): Promis
   }
 }
 
-/** Passes only on heartbeats from after `sinceMs`, because a broker that was killed just before is still in its ISRs. */
+/**
+ * Passes only on heartbeats from after `sinceMs`, because a broker that was killed just before is
+ * still in its ISRs.
+ */
 async function checkSince(
   client: QuorateClient,
   query: StopQuery,

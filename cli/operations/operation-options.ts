@@ -45,7 +45,10 @@ const UNIT_BYTES = new Map([
 
 export const RATE_HELP = "replication throttle per broker and second, such as 100MiB, or unlimited";
 
-/** Bytes per second; 0 for "unlimited". The unit is required, because a move never ends at a rate of 50 bytes. */
+/**
+ * Bytes per second; 0 for "unlimited". The unit is required, because a move never ends at a rate of
+ * 50 bytes.
+ */
 export function rateOf(text: string): number {
   if (text === "unlimited") return 0;
   return bytesOf(text.replace(/\/s$/i, ""), "500KiB, 100MiB or 1GB, or unlimited");

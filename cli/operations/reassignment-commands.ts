@@ -1,4 +1,5 @@
-// `quorate rebalance` and `quorate reassignment`: move replicas, and control the operation that moves them.
+// `quorate rebalance` and `quorate reassignment`: move replicas, and control the operation that
+// moves them.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "commander";
@@ -195,7 +196,8 @@ async function cancel(
     throw usageError(
       "Pass both a topic and a partition to cancel one reassignment, or neither to cancel the running operation.",
     );
-  // For an unknown partition, the error of this read names the existing ones. Its other errors must not prevent the change.
+  // For an unknown partition, the error of this read names the existing ones. Its other errors must
+  // not prevent the change.
   await client.partitions.get(topic, partition).catch((error: unknown) => {
     if (requestErrorOf(error)?.errorCode === UNKNOWN_TOPIC) throw error;
   });

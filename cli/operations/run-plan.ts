@@ -1,4 +1,5 @@
-// What `broker decommission`, `rebalance` and `topic alter --replication-factor` share: they print a plan, save it, and start it.
+// What `broker decommission`, `rebalance` and `topic alter --replication-factor` share: they print
+// a plan, save it, and start it.
 
 import { writeFileSync } from "node:fs";
 import type {
@@ -50,7 +51,10 @@ export async function runPlan(
   return runProposal(client, proposal, shown, options);
 }
 
-/** The controller's plan tells which brokers and partitions a rebalance may change. Its moves are not used. */
+/**
+ * The controller's plan tells which brokers and partitions a rebalance may change. Its moves are
+ * not used.
+ */
 export async function runPlanBySize(client: QuorateClient, options: PlanOptions): Promise<Output> {
   const { to_broker_ids, ...topics } = scopeOf(options);
   showProgress("Planning");

@@ -79,7 +79,10 @@ export async function checkProposal(
   return { ...proposal, check, lines };
 }
 
-/** The brokers with room, if a plan that copies only to them fits their disks and has no further risk. Otherwise none. */
+/**
+ * The brokers with room, if a plan that copies only to them fits their disks and has no further
+ * risk. Otherwise none.
+ */
 async function otherDestinations(
   client: QuorateClient,
   { request, receiverIds = [], risks = [], sizes }: Proposal & { readonly sizes: ClusterSizes },

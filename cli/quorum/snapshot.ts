@@ -65,7 +65,10 @@ async function createSnapshot(client: QuorateClient): Promise<Output> {
   };
 }
 
-/** Downloads a snapshot, given by its end offset or name; by default the latest one. The path of the file goes to stdout. */
+/**
+ * Downloads a snapshot, given by its end offset or name; by default the latest one. The path of the
+ * file goes to stdout.
+ */
 export async function downloadSnapshot(
   client: QuorateClient,
   wanted: string | undefined,

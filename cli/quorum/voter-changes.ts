@@ -1,4 +1,5 @@
-// `quorate voter add`, `remove`, `replace` and `lead`. They keep no state of their own, so each can be interrupted and repeated.
+// `quorate voter add`, `remove`, `replace` and `lead`. They keep no state of their own, so each can
+// be interrupted and repeated.
 
 import { NOT_POSSIBLE_YET } from "../../client/areas/quorum.ts";
 import type { AddVoterRequest, KafkaQuorum, QuorumReplica } from "../../client/generated/types.ts";
@@ -18,7 +19,10 @@ interface VoterChangesOptions {
   /** Gets the progress of a controller that catches up. Without it, each change is printed. */
   readonly onCatchUp?: ((reason: string) => void) | undefined;
   readonly wait: Wait;
-  /** The sum of the pauses between attempts, during which a joining controller gets no further record. */
+  /**
+   * The sum of the pauses between attempts, during which a joining controller gets no further
+   * record.
+   */
   readonly timeoutMs: number;
 }
 
@@ -127,7 +131,10 @@ export class VoterChanges {
     await this.add(id);
   }
 
-  /** One id cannot be listed twice, so the voter is removed first, but only when its new directory has the log. */
+  /**
+   * One id cannot be listed twice, so the voter is removed first, but only when its new directory
+   * has the log.
+   */
   async #replaceDirectory(id: number): Promise<void> {
     const { print, wait } = this.#options;
     const { quorum, isRunning } = await watchVoters(this.#client, wait);

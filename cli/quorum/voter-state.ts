@@ -1,4 +1,5 @@
-// Which controllers fetch from the leader, how many failures the quorum survives, and `quorate voter list`.
+// Which controllers fetch from the leader, how many failures the quorum survives, and
+// `quorate voter list`.
 
 import type { KafkaQuorum, QuorumReplica } from "../../client/generated/types.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
@@ -19,8 +20,8 @@ export const POLL_MS = 250;
 const WATCH_MS = 3000;
 
 /**
- * Watches the quorum until the voters and the observers with `observerIds` have fetched, for 3 s at most. The time of the last
- * fetch alone would count a controller that has just stopped.
+ * Watches the quorum until the voters and the observers with `observerIds` have fetched, for 3 s at
+ * most. The time of the last fetch alone would count a controller that has just stopped.
  */
 export async function watchVoters(
   client: QuorateClient,

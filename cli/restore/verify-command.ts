@@ -1,4 +1,5 @@
-// `quorate verify`: checks the storage of all controllers and compares their states, in a running quorum or in a data folder.
+// `quorate verify`: checks the storage of all controllers and compares their states, in a running
+// quorum or in a data folder.
 
 import { type Command, Option } from "commander";
 import type { QuorateClient } from "../../client/quorate-client.ts";
@@ -47,7 +48,9 @@ export function addVerifyCommand(program: Command): void {
     });
 }
 
-/** Verifies a running quorum. Damage counts even if its repair has ended before the verification. */
+/**
+ * Verifies a running quorum. Damage counts even if its repair has ended before the verification.
+ */
 export async function verifyQuorum(
   client: QuorateClient,
   onProgress: (line: string) => void,

@@ -1,4 +1,5 @@
-// `quorate container`: the default command of the image. It takes the place of the start scripts of `apache/kafka`.
+// `quorate container`: the default command of the image. It takes the place of the start scripts of
+// `apache/kafka`.
 
 import { devNull } from "node:os";
 import { type Command, Option } from "commander";

@@ -94,7 +94,9 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
   request: () => null,
 };
 
-/** By the kind of change in the registry. The others concern voters, which have events of their own. */
+/**
+ * By the kind of change in the registry. The others concern voters, which have events of their own.
+ */
 const CLUSTER_VERBS: Readonly<Record<string, string>> = {
   register: "created",
   update: "changed",
@@ -122,7 +124,10 @@ const VERBS: Readonly<Record<string, string>> = {
   IncrementalAlterConfigs: "changed",
 };
 
-/** The line to print, with its time; null if the format omits it. `receivedAt` is the time of a line that has none. */
+/**
+ * The line to print, with its time; null if the format omits it. `receivedAt` is the time of a line
+ * that has none.
+ */
 export function formatLine(line: string, format: LogFormat, receivedAt: Date): string | null {
   if (format === "json") {
     const message = { event: "message", message: line, time: receivedAt.toISOString() };
@@ -189,7 +194,8 @@ function roleSentence({ controllerId, role, epoch, cause }: LogEvent): string | 
 
 function auditSentence(event: LogEvent): string | null {
   const { principal, host, request, resources, resourceCount, outcome } = event;
-  // "replayed" is printed: it is the only line of a change whose controller has failed between the commit and the response.
+  // "replayed" is printed: it is the only line of a change whose controller has failed between the
+  // commit and the response.
   if (outcome === "unchanged" || "resourceIndex" in event) return null;
   const names = [resources ?? []].flat().map(String);
   const omittedCount = Number(resourceCount) - names.length;

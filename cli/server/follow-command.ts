@@ -1,4 +1,5 @@
-// `quorate follow`: copies the metadata of a running Kafka cluster, and serves the console and the HTTP reads for it.
+// `quorate follow`: copies the metadata of a running Kafka cluster, and serves the console and the
+// HTTP reads for it.
 
 import type { Command } from "commander";
 import {

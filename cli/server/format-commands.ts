@@ -12,7 +12,8 @@ export function addFormatCommands(program: Command): void {
     "-N, --no-initial-controllers",
     "join an existing dynamic quorum as an observer",
   ).conflicts(["standalone", "initialControllers"]);
-  // Commander would treat it as the negation of --initial-controllers, and let the last of the two win.
+  // Commander would treat it as the negation of --initial-controllers, and let the last of the two
+  // win.
   none.negate = false;
   program
     .command("format")

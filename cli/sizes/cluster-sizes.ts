@@ -19,7 +19,10 @@ export interface SizeOptions {
 
 export interface ClusterSizes {
   readonly logDirs: LogDirs;
-  /** What the replicas that are out of sync have yet to copy. After the replacement of a disk, a broker only seems to have room. */
+  /**
+   * What the replicas that are out of sync have yet to copy. After the replacement of a disk, a
+   * broker only seems to have room.
+   */
   readonly backlog: Copies;
   /** Sentences about missing or outdated sizes, with their remedies. */
   readonly gaps: readonly string[];
@@ -77,7 +80,10 @@ export async function askBrokers(
   return { logDirs, gaps };
 }
 
-/** The file has no time of its own, and a copy of it has a new one. So its replicas are also compared with the metadata. */
+/**
+ * The file has no time of its own, and a copy of it has a new one. So its replicas are also
+ * compared with the metadata.
+ */
 async function readFile(
   client: QuorateClient,
   brokers: readonly KafkaBroker[],

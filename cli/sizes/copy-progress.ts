@@ -1,4 +1,5 @@
-// Measures the copies in progress: their remaining bytes, whether these shrink, and the rate that the producers leave them.
+// Measures the copies in progress: their remaining bytes, whether these shrink, and the rate that
+// the producers leave them.
 
 import type { KafkaOperation, KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
 import { sizeText } from "../../client/sentences/operations.ts";
@@ -28,7 +29,10 @@ export interface Sample {
 
 export interface Copy extends Reassignment {
   readonly remainingBytes: number;
-  /** Per second, since the earlier sample; negative while the copy catches up. Null if that sample lacks the copy. */
+  /**
+   * Per second, since the earlier sample; negative while the copy catches up. Null if that sample
+   * lacks the copy.
+   */
   readonly trendBytes: number | null;
   /** Per second. */
   readonly writtenBytes: number;
@@ -95,8 +99,9 @@ export function copyLines(copies: readonly Copy[], operation: Throttled): string
 }
 
 /**
- * The copies that cannot catch up at the rate of the operation, and the bytes per second that new messages take; null if there are
- * none. The throttle of a leader also counts what it sends to the followers that are in sync (KIP-73).
+ * The copies that cannot catch up at the rate of the operation, and the bytes per second that new
+ * messages take; null if there are none. The throttle of a leader also counts what it sends to the
+ * followers that are in sync (KIP-73).
  */
 export function neededRate(
   copies: readonly Copy[],

@@ -32,7 +32,10 @@ const describeLogDirsRequest = schema("DescribeLogDirsRequest", "4-5", "4+", {
   ),
 });
 
-/** As Apache Kafka 4.4.0 defines it, from the first version with the size of a volume (KIP-827) on. Controllers do not serve it. */
+/**
+ * As Apache Kafka 4.4.0 defines it, from the first version with the size of a volume (KIP-827) on.
+ * Controllers do not serve it.
+ */
 export const describeLogDirsResponse = schema("DescribeLogDirsResponse", "4-5", "4+", {
   throttleTimeMs: int32("4+"),
   errorCode: int16("4+"),
@@ -62,7 +65,10 @@ const DESCRIBE_LOG_DIRS = {
   response: describeLogDirsResponse,
 };
 
-/** Asks those of `brokers` that are not fenced, or only `ids` among them. `failures` has the reason for each one that has not reported. */
+/**
+ * Asks those of `brokers` that are not fenced, or only `ids` among them. `failures` has the reason
+ * for each one that has not reported.
+ */
 export async function describeLogDirs(
   brokers: readonly KafkaBroker[],
   security: Security,

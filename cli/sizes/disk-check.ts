@@ -14,7 +14,10 @@ export interface DiskLimits {
   readonly rate: number;
 }
 
-/** Part of the output of `--json`. The percentages are those of one log directory, and null without its size. */
+/**
+ * Part of the output of `--json`. The percentages are those of one log directory, and null without
+ * its size.
+ */
 export interface DiskCheck {
   readonly copied_bytes: number;
   /** Null without a throttle. */

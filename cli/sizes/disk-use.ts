@@ -53,8 +53,9 @@ export function joined(a = NO_ARRIVALS, b = NO_ARRIVALS): Arrivals {
 }
 
 /**
- * With `areStarted`, the bytes that a new replica has already are not counted. `earlier` are the copies in progress: a plan counts
- * them as finished, but only the replicas that they replace may have the full size.
+ * With `areStarted`, the bytes that a new replica has already are not counted. `earlier` are the
+ * copies in progress: a plan counts them as finished, but only the replicas that they replace may
+ * have the full size.
  */
 export function copiesOf(
   logDirs: LogDirs,
@@ -88,8 +89,9 @@ export function copiesOf(
 }
 
 /**
- * The use of the directory that gets fullest, among those that get replicas if there are any; null without the size of a volume.
- * Moves run in any order, so the peak assumes that all new replicas arrive before an old one is deleted.
+ * The use of the directory that gets fullest, among those that get replicas if there are any; null
+ * without the size of a volume. Moves run in any order, so the peak assumes that all new replicas
+ * arrive before an old one is deleted.
  */
 export function diskUse(
   directories: readonly LogDir[],
@@ -114,7 +116,10 @@ export function diskUse(
   return fullest;
 }
 
-/** The part of the new replicas that each directory gets. A broker chooses the directory with the fewest replicas, however full it is. */
+/**
+ * The part of the new replicas that each directory gets. A broker chooses the directory with the
+ * fewest replicas, however full it is.
+ */
 function sharesOf(directories: readonly LogDir[], count: number): Map<LogDir, number> {
   const ascending = directories.toSorted((a, b) => a.replicas.size - b.replicas.size);
   let total = count;

@@ -1,4 +1,5 @@
-// What brokers report about their log directories, and the output of kafka-log-dirs.sh as one source of it.
+// What brokers report about their log directories, and the output of kafka-log-dirs.sh as one
+// source of it.
 
 import * as v from "valibot";
 import { readText } from "../../host/controller/controller-file.ts";
@@ -8,7 +9,10 @@ import { usageError } from "../command/exit-status.ts";
 export interface LogDir {
   /** Of its volume; null if the source lacks it. */
   readonly totalBytes: number | null;
-  /** All of the volume that the broker cannot use any more. Without the size of the volume, the bytes of the replicas. */
+  /**
+   * All of the volume that the broker cannot use any more. Without the size of the volume, the
+   * bytes of the replicas.
+   */
   readonly usedBytes: number;
   readonly isCordoned: boolean;
   /** The bytes of each replica, by `partitionName`. */
@@ -75,7 +79,10 @@ export function logDirOf(
   };
 }
 
-/** Reads the output of `kafka-log-dirs.sh --describe`, with or without its lines of text. Throws a usage error. */
+/**
+ * Reads the output of `kafka-log-dirs.sh --describe`, with or without its lines of text. Throws a
+ * usage error.
+ */
 export function readSizeFile(path: string): LogDirs {
   const text = readText(path);
   const parsed = v.safeParse(FILE, text.slice(Math.max(text.search(/^\{/m), 0)));

@@ -16,7 +16,10 @@ interface SizeGoal extends Scope, DiskLimits {
   readonly brokerIds: readonly number[];
 }
 
-/** Like the controller's planner, it skips partitions without a leader, and those with fewer replicas than min.insync.replicas. `fullIds` are the brokers that had no room for a replica. */
+/**
+ * Like the controller's planner, it skips partitions without a leader, and those with fewer
+ * replicas than min.insync.replicas. `fullIds` are the brokers that had no room for a replica.
+ */
 export async function planBySize(
   client: QuorateClient,
   { logDirs, backlog }: ClusterSizes,

@@ -109,7 +109,10 @@ class SizeSearch {
     return hasMoved;
   }
 
-  /** Moves the largest replicas with which neither broker crosses `level`, so that no byte is copied in vain. */
+  /**
+   * Moves the largest replicas with which neither broker crosses `level`, so that no byte is copied
+   * in vain.
+   */
   #fill(from: Broker, to: Broker, level: number): boolean {
     const room = () => Math.min(from.bytes - level, level - to.bytes);
     if (room() <= 0) return false;
@@ -173,7 +176,10 @@ function movable(from: Broker, to: Broker, maxBytes = Number.POSITIVE_INFINITY):
   return found.sort((a, b) => b.bytes - a.bytes);
 }
 
-/** By how much a move changes the copies of the plan. A replica that the plan moves anyway can go elsewhere for free. */
+/**
+ * By how much a move changes the copies of the plan. A replica that the plan moves anyway can go
+ * elsewhere for free.
+ */
 function addedBytes({ replicas, bytes }: Item, from: Broker, to: Broker): number {
   return bytes * (Number(replicas.includes(from.id)) - Number(replicas.includes(to.id)));
 }

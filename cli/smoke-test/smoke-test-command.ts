@@ -1,4 +1,5 @@
-// `quorate smoke-test`: runs the steps of a `Trial` against a deployment, prints each one, and always removes the temporary cluster.
+// `quorate smoke-test`: runs the steps of a `Trial` against a deployment, prints each one, and
+// always removes the temporary cluster.
 
 import type { Command } from "commander";
 import { explain } from "../../host/output/explain.ts";
@@ -131,7 +132,10 @@ function removalOf({ name }: Trial): Step {
   };
 }
 
-/** Resolves at a signal, and when the output is closed, as by `| head`. Neither may end the process before the removal. */
+/**
+ * Resolves at a signal, and when the output is closed, as by `| head`. Neither may end the process
+ * before the removal.
+ */
 function interruption(): Promise<void> {
   return new Promise((resolve) => {
     void stopSignal().then(resolve);
@@ -139,7 +143,10 @@ function interruption(): Promise<void> {
   });
 }
 
-/** Prints the result with its latency. Throws a `CommandError` after a failure, and as soon as `stopped` resolves. */
+/**
+ * Prints the result with its latency. Throws a `CommandError` after a failure, and as soon as
+ * `stopped` resolves.
+ */
 async function runStep(step: Step, trial: Trial, stopped?: Promise<void>): Promise<PassedStep> {
   const { name, run, advice } = step;
   const startMs = performance.now();

@@ -1,5 +1,5 @@
-// The temporary cluster of `quorate smoke-test` and its two simulated brokers. Each public method is one step, and throws if the
-// deployment does not do what it expects.
+// The temporary cluster of `quorate smoke-test` and its two simulated brokers. Each public method
+// is one step, and throws if the deployment does not do what it expects.
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
@@ -24,9 +24,11 @@ export interface TrialOptions {
 /** Ends a cluster whose command was killed. */
 const LIFETIME_SECONDS = 900;
 const PROPERTIES = {
-  // Kafka's default, in place of the deployment's own value, so that the test takes the same time everywhere.
+  // Kafka's default, in place of the deployment's own value, so that the test takes the same time
+  // everywhere.
   "broker.session.timeout.ms": "9000",
-  // The simulated broker reconnects more slowly than a real one, and must not be mistaken for crashed.
+  // The simulated broker reconnects more slowly than a real one, and must not be mistaken for
+  // crashed.
   "quorate.broker.disconnect.grace.ms": "0",
   // The deployment may have an authorizer, and other administrators.
   "super.users": "User:admin",
@@ -35,7 +37,10 @@ const PROPERTIES = {
 const KEEP_MS = 15_000;
 /** Longer than the time between two alarms of a sleeping controller. */
 const IDLE_MS = 12_000;
-/** Enough for several round trips of a slow link, and less than the time after which an alarm would hide a lost wake. */
+/**
+ * Enough for several round trips of a slow link, and less than the time after which an alarm would
+ * hide a lost wake.
+ */
 const BROKER_TIMEOUT_MS = 5000;
 const TIMEOUT_MS = 30_000;
 const POLL_MS = 250;
@@ -156,7 +161,8 @@ export class Trial {
   async followFeed(): Promise<void> {
     const signal = AbortSignal.timeout(TIMEOUT_MS);
     const from = await this.#createTopic("before", 1);
-    // The second topic is created while the feed is open, so its record shows that the response is not buffered.
+    // The second topic is created while the feed is open, so its record shows that the response is
+    // not buffered.
     for await (const record of this.#client.log.feed({ from: Math.max(from - 10, 0), signal })) {
       if (record.type !== "TOPIC_RECORD") continue;
       if (record.data.name === "before") await this.#createTopic("live", 1);
@@ -192,7 +198,10 @@ export class Trial {
     await this.#client.gateway.isReady();
   }
 
-  /** A sole voter sleeps now, and only the messages of the bridge end its waiting fetches. Among several, an election may interrupt the broker. */
+  /**
+   * A sole voter sleeps now, and only the messages of the bridge end its waiting fetches. Among
+   * several, an election may interrupt the broker.
+   */
   async idle(): Promise<void> {
     const connectionCount = this.#broker?.connectionCount;
     await wait(IDLE_MS);
@@ -212,7 +221,10 @@ export class Trial {
     await succeedsUnless(404, this.#owner.registry.delete(this.name, { purge: true }));
   }
 
-  /** Each request has a connection of its own, and so can reach another machine of Cloudflare, as those of different clients do. */
+  /**
+   * Each request has a connection of its own, and so can reach another machine of Cloudflare, as
+   * those of different clients do.
+   */
   #clientOf(token: string | undefined): QuorateClient {
     const { url } = this.#options;
     const fetchAnew = (target: string, init: RequestInit): Promise<Response> => {

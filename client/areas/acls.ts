@@ -1,4 +1,6 @@
-/** Access control lists. Without a configured authorizer, these calls fail with error code 40002. */
+/**
+ * Access control lists. Without a configured authorizer, these calls fail with error code 40002.
+ */
 
 import { failuresOf } from "../calls/calls.ts";
 import type { Listing } from "../calls/listing.ts";
@@ -10,10 +12,16 @@ import { AclsEndpoints } from "./generated.ts";
 /** An access control entry. */
 export type AclEntry = Omit<KafkaAcl, "kind" | "metadata" | "cluster_id">;
 
-/** Absent fields match any value. The pattern type MATCH finds every pattern that covers the resource name. */
+/**
+ * Absent fields match any value. The pattern type MATCH finds every pattern that covers the
+ * resource name.
+ */
 export type AclFilter = { readonly [N in keyof AclEntry]?: AclEntry[N] | undefined };
 
-/** A filter for deletion. Its enumerations are required, so that an omission does not delete more than intended. */
+/**
+ * A filter for deletion. Its enumerations are required, so that an omission does not delete more
+ * than intended.
+ */
 export type AclDeletion = AclFilter &
   Pick<AclEntry, "resource_type" | "pattern_type" | "operation" | "permission">;
 

@@ -7,7 +7,10 @@ const SNAPSHOT_WAIT_MS = 300_000;
 const SILENCE_MS = 30_000;
 
 export class BackupsArea extends BackupsEndpoints {
-  /** Yields the bytes of a backup file. The caller has to compare their number with the header of the file. */
+  /**
+   * Yields the bytes of a backup file. The caller has to compare their number with the header of
+   * the file.
+   */
   async *download(options: CallOptions = {}): AsyncGenerator<Uint8Array, void, undefined> {
     yield* chunksOf(
       await this.calls.open("downloadBackup", { waitMs: SNAPSHOT_WAIT_MS }, options),
@@ -15,7 +18,10 @@ export class BackupsArea extends BackupsEndpoints {
     );
   }
 
-  /** Yields the snapshot and the whole log of one voter, for the recovery of a quorum without a leader. */
+  /**
+   * Yields the snapshot and the whole log of one voter, for the recovery of a quorum without a
+   * leader.
+   */
   async *downloadCopy(
     controllerId: number,
     options: CallOptions = {},

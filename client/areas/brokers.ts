@@ -22,7 +22,10 @@ export class BrokersArea extends BrokersEndpoints {
     return this.calls.call("checkStop", { query }, options);
   }
 
-  /** For `BrokerSession`: a WebSocket for the heartbeats of one broker, which is not open yet. `signal` ends it. */
+  /**
+   * For `BrokerSession`: a WebSocket for the heartbeats of one broker, which is not open yet.
+   * `signal` ends it.
+   */
   heartbeatSocket(brokerId: number, signal: AbortSignal): HeartbeatSocket {
     return this.calls.heartbeatSocket(brokerId, signal);
   }

@@ -50,8 +50,8 @@ export class HistoryArea extends Area {
   }
 
   /**
-   * The items that differ between the states at two offsets, each once. Fails with status 400 unless both are valid for
-   * `atOffset` and the records between them are in the log.
+   * The items that differ between the states at two offsets, each once. Fails with status 400
+   * unless both are valid for `atOffset` and the records between them are in the log.
    */
   diff(
     from: number,

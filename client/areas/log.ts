@@ -1,4 +1,7 @@
-/** The metadata log, as decoded records, as binary batches and as a feed; and the metadata image, read once or watched. */
+/**
+ * The metadata log, as decoded records, as binary batches and as a feed; and the metadata image,
+ * read once or watched.
+ */
 
 import { type ImageItem, imageLines } from "../calls/image-lines.ts";
 import { followLog } from "../calls/log-feed.ts";
@@ -48,7 +51,10 @@ interface LogPosition extends CallOptions {
 }
 
 export interface LogOptions<T extends LogRecordType> extends LogPosition, LogFilter<T> {
-  /** Reads the records below this offset, newest first. Beyond the log it stands for the end. Not with `offset` or `waitMs`. */
+  /**
+   * Reads the records below this offset, newest first. Beyond the log it stands for the end. Not
+   * with `offset` or `waitMs`.
+   */
   readonly before?: number | undefined;
   readonly maxRecords?: number | undefined;
 }
@@ -56,20 +62,32 @@ export interface LogOptions<T extends LogRecordType> extends LogPosition, LogFil
 export interface FeedOptions<T extends LogRecordType> extends CallOptions, LogFilter<T> {
   /** The first offset. Default: the end of the log. */
   readonly from?: number | undefined;
-  /** The last record of an earlier feed. Unlike `from`, which it overrides, it also reveals a cluster that was created again. */
+  /**
+   * The last record of an earlier feed. Unlike `from`, which it overrides, it also reveals a
+   * cluster that was created again.
+   */
   readonly after?: Pick<LogRecord, "offset" | "timestamp_ms"> | undefined;
 }
 
-/** Limits a watch to the brokers, the features, and some topics with their partitions and configs. Absent fields select all. */
+/**
+ * Limits a watch to the brokers, the features, and some topics with their partitions and configs.
+ * Absent fields select all.
+ */
 export interface WatchFilter {
-  /** Selects the partitions with a replica on this broker. Without `topics`, also its configs and their cluster-wide defaults. */
+  /**
+   * Selects the partitions with a replica on this broker. Without `topics`, also its configs and
+   * their cluster-wide defaults.
+   */
   readonly brokerId?: number | undefined;
   /** The names of 1 to 100 topics, which need not exist yet. */
   readonly topics?: readonly string[] | undefined;
 }
 
 export interface WatchOptions extends CallOptions, WatchFilter {
-  /** The `id` of the last update of a watch with the same filter, or the offset of a copy. Default: begin with an image. */
+  /**
+   * The `id` of the last update of a watch with the same filter, or the offset of a copy. Default:
+   * begin with an image.
+   */
   readonly after?: string | number | undefined;
 }
 
@@ -102,7 +120,10 @@ export class LogArea extends LogEndpoints {
     return page as Promise<ApiResponse<LogPage<T>>>;
   }
 
-  /** Complete record batches. Concatenated from the start of the log on, they are a log segment that Kafka's tools can read. */
+  /**
+   * Complete record batches. Concatenated from the start of the log on, they are a log segment that
+   * Kafka's tools can read.
+   */
   raw(options: LogPosition = {}): Promise<ApiResponse<RawLog>> {
     return this.calls.bytes(
       "readRawLog",
@@ -116,9 +137,10 @@ export class LogArea extends LogEndpoints {
   }
 
   /**
-   * Yields records as they are committed, each once and in order, until the signal aborts, which is no error. When
-   * a stream ends or breaks, another one continues after the last record. Throws when no stream can be opened for
-   * `timeoutMs`, when the client is no longer authorized, or when the position is cleaned (400) or from a lost history (41001).
+   * Yields records as they are committed, each once and in order, until the signal aborts, which is
+   * no error. When a stream ends or breaks, another one continues after the last record. Throws
+   * when no stream can be opened for `timeoutMs`, when the client is no longer authorized, or when
+   * the position is cleaned (400) or from a lost history (41001).
    */
   feed<T extends LogRecordType = LogRecordType>({
     from,
@@ -138,8 +160,9 @@ export class LogArea extends LogEndpoints {
   }
 
   /**
-   * Yields the metadata and then the changes of each batch, until the signal aborts, which is no error. It reconnects and
-   * throws as `feed` does. `MetadataCache` applies these updates to a copy.
+   * Yields the metadata and then the changes of each batch, until the signal aborts, which is no
+   * error. It reconnects and throws as `feed` does. `MetadataCache` applies these updates to a
+   * copy.
    */
   async *watch(options: WatchOptions = {}): AsyncGenerator<MetadataUpdate, void, undefined> {
     const { after, signal } = options;
@@ -148,7 +171,10 @@ export class LogArea extends LogEndpoints {
     while (!signal?.aborted) yield* await watch.next(signal);
   }
 
-  /** One read of a watch: the next part of the image, or the next changes. A read with `waitMs` is not retried. */
+  /**
+   * One read of a watch: the next part of the image, or the next changes. A read with `waitMs` is
+   * not retried.
+   */
   updates(options: UpdatesOptions = {}): Promise<ApiResponse<MetadataUpdates>> {
     const { brokerId, topics, position, waitMs = 0 } = options;
     const query = { broker: brokerId, topics: topics?.join(","), position, wait_ms: waitMs };
@@ -160,7 +186,10 @@ export class LogArea extends LogEndpoints {
     );
   }
 
-  /** The complete metadata at one offset, which the first line contains. Throws when the stream is incomplete. */
+  /**
+   * The complete metadata at one offset, which the first line contains. Throws when the stream is
+   * incomplete.
+   */
   async *image(options: ReadOptions = {}): AsyncGenerator<ImageItem, void, undefined> {
     yield* imageLines(await this.calls.open("getImage", {}, options));
   }

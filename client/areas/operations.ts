@@ -45,7 +45,10 @@ export class OperationsArea extends OperationsEndpoints {
     return this.calls.list("getReassignmentPlan", { query, waitMs: PLAN_WAIT_MS }, options);
   }
 
-  /** The active controller plans and executes the moves. Fails with status 400 during another operation, unless both are decommissions. */
+  /**
+   * The active controller plans and executes the moves. Fails with status 400 during another
+   * operation, unless both are decommissions.
+   */
   start(
     request: StartOperationRequest,
     options: CallOptions = {},

@@ -9,7 +9,10 @@ export interface VerifyOptions extends CallOptions {
   readonly onProgress?: (verification: KafkaQuorumVerification) => void;
 }
 
-/** The `errorCode` of a change of the voters or of the leader that is not possible yet. Nothing was changed. */
+/**
+ * The `errorCode` of a change of the voters or of the leader that is not possible yet. Nothing was
+ * changed.
+ */
 export const NOT_POSSIBLE_YET = 40905;
 
 /** A leader that finds damage in its own storage restarts, which ends its verification. */
@@ -17,8 +20,8 @@ const MAX_VERIFICATION_STARTS = 5;
 
 export class QuorumArea extends QuorumEndpoints {
   /**
-   * Has every voter verify its storage and compares their states. Waits for the result, and begins again when the leader
-   * changes. `timeoutMs` applies to each request.
+   * Has every voter verify its storage and compares their states. Waits for the result, and begins
+   * again when the leader changes. `timeoutMs` applies to each request.
    */
   async verify({
     onProgress,

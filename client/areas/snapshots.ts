@@ -8,7 +8,10 @@ import { SnapshotsEndpoints } from "./generated.ts";
 const MAX_SILENCE_MS = 30_000;
 
 export class SnapshotsArea extends SnapshotsEndpoints {
-  /** Creates a snapshot with all committed records, and waits until it is complete. `timeoutMs` applies to each request. */
+  /**
+   * Creates a snapshot with all committed records, and waits until it is complete. `timeoutMs`
+   * applies to each request.
+   */
   async create(options: CallOptions = {}): Promise<ApiResponse<KafkaSnapshot>> {
     let endOffset: number | undefined;
     for (;;) {

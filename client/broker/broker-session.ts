@@ -1,4 +1,7 @@
-/** The life of one broker process: registration, heartbeats, roles, ISR changes and shutdown (docs/getting-started/write-a-broker.md). */
+/**
+ * The life of one broker process: registration, heartbeats, roles, ISR changes and shutdown
+ * (docs/getting-started/write-a-broker.md).
+ */
 
 import type { BrokersArea } from "../areas/brokers.ts";
 import type { ClusterArea } from "../areas/cluster.ts";
@@ -29,7 +32,10 @@ export interface BrokerSessionOptions extends ReplicaListener {
   readonly heartbeatIntervalMs?: number | undefined;
   /** How long the start and the controlled shutdown may each take. Default: 60 s. */
   readonly timeoutMs?: number | undefined;
-  /** Ends the session without a controlled shutdown, as a crash would. `start` and `ended` reject with its reason. */
+  /**
+   * Ends the session without a controlled shutdown, as a crash would. `start` and `ended` reject
+   * with its reason.
+   */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -44,7 +50,10 @@ const IDLE_MS = 60_000;
 const SHUT_DOWN = new Error("The broker session is shut down.");
 
 export class BrokerSession {
-  /** All brokers, and the topics and partitions of this one. The offset of any other change arrives with the next heartbeat. */
+  /**
+   * All brokers, and the topics and partitions of this one. The offset of any other change arrives
+   * with the next heartbeat.
+   */
   readonly cache: MetadataCache;
   readonly #client: Client;
   readonly #options: BrokerSessionOptions;
@@ -77,14 +86,18 @@ export class BrokerSession {
     return this.#brokerEpoch;
   }
 
-  /** Whether the heartbeats use a WebSocket now, which on Cloudflare costs much less than plain requests. */
+  /**
+   * Whether the heartbeats use a WebSocket now, which on Cloudflare costs much less than plain
+   * requests.
+   */
   get usesSocket(): boolean {
     return this.#heartbeats.socket.isInUse;
   }
 
   /**
-   * Registers, reports the replicas, and resolves when the broker is unfenced. After a crash it first waits for the end of the
-   * previous session. Rejects if the data belongs to another broker, if the registration is refused, or after `timeoutMs`.
+   * Registers, reports the replicas, and resolves when the broker is unfenced. After a crash it
+   * first waits for the end of the previous session. Rejects if the data belongs to another broker,
+   * if the registration is refused, or after `timeoutMs`.
    */
   start(): Promise<void> {
     this.#starting ??= this.#startInTime();
@@ -92,8 +105,9 @@ export class BrokerSession {
   }
 
   /**
-   * Resolves when `shutDown` has finished. Rejects when the session is lost: another process has registered with this id, the
-   * broker was unregistered, or a listener has thrown. The program should then exit.
+   * Resolves when `shutDown` has finished. Rejects when the session is lost: another process has
+   * registered with this id, the broker was unregistered, or a listener has thrown. The program
+   * should then exit.
    */
   async ended(): Promise<void> {
     const { signal } = this.#ended;
@@ -106,7 +120,10 @@ export class BrokerSession {
     return this.#replicas?.list() ?? [];
   }
 
-  /** The `min.insync.replicas` of the topic or the cluster, by default 1. As in Kafka, it is at most the number of replicas. */
+  /**
+   * The `min.insync.replicas` of the topic or the cluster, by default 1. As in Kafka, it is at most
+   * the number of replicas.
+   */
   minIsr({ topicName, replicaIds }: Replica): number {
     const configs = [
       ...this.cache.configs("TOPIC", topicName),
@@ -117,8 +134,9 @@ export class BrokerSession {
   }
 
   /**
-   * Proposes to add a follower that has every acknowledged message. `brokerEpoch` comes from its fetch. The follower is in
-   * `requiredIds` at once, and in `isr` when the controller has agreed. Returns false if there is nothing to propose now.
+   * Proposes to add a follower that has every acknowledged message. `brokerEpoch` comes from its
+   * fetch. The follower is in `requiredIds` at once, and in `isr` when the controller has agreed.
+   * Returns false if there is nothing to propose now.
    */
   expandIsr(replica: Replica, brokerId: number, brokerEpoch: number): boolean {
     const broker = this.cache.broker(brokerId);
@@ -131,7 +149,10 @@ export class BrokerSession {
     );
   }
 
-  /** Proposes to remove slow followers. They stay in `requiredIds` until the controller has agreed. Returns as `expandIsr`. */
+  /**
+   * Proposes to remove slow followers. They stay in `requiredIds` until the controller has agreed.
+   * Returns as `expandIsr`.
+   */
   shrinkIsr(replica: Replica, brokerIds: readonly number[]): boolean {
     return this.#propose(replica, ({ isr }) => {
       const kept = isr.filter((id) => id === this.#options.brokerId || !brokerIds.includes(id));
@@ -140,8 +161,9 @@ export class BrokerSession {
   }
 
   /**
-   * Lets the controller move the leaderships, reports each replica without a leader, and calls `flush`. Only if that succeeds,
-   * the next start reports a clean shutdown. If the controller does not agree within `timeoutMs`, the other steps follow anyway.
+   * Lets the controller move the leaderships, reports each replica without a leader, and calls
+   * `flush`. Only if that succeeds, the next start reports a clean shutdown. If the controller does
+   * not agree within `timeoutMs`, the other steps follow anyway.
    */
   shutDown(flush: () => void | Promise<void>): Promise<void> {
     this.#stopping ??= this.#shutDown(flush);
@@ -177,7 +199,8 @@ export class BrokerSession {
     this.#lastError = undefined;
     const onError = (error: unknown) => this.#onError(error);
     this.cache.onError((error) => onError(isLostHistory(error) ? aheadError(error) : error));
-    // Only now, because metadata from before the registration can still name the previous process as a leader.
+    // Only now, because metadata from before the registration can still name the previous process
+    // as a leader.
     await this.cache.start();
     const replicas = new Replicas(brokerId, directories[0] ?? "", this.#options);
     this.#replicas = replicas;
@@ -246,7 +269,9 @@ export class BrokerSession {
     };
   }
 
-  /** Sends one request with ISR changes and one with directory assignments, as far as there are any. */
+  /**
+   * Sends one request with ISR changes and one with directory assignments, as far as there are any.
+   */
   async #sendChanges(replicas: Replicas): Promise<number> {
     const { brokers } = this.#client;
     const { brokerId } = this.#options;
@@ -304,7 +329,10 @@ export class BrokerSession {
     return isProposed;
   }
 
-  /** The cache reports a lost history. A controller that has lost the registration cannot agree to a shutdown. */
+  /**
+   * The cache reports a lost history. A controller that has lost the registration cannot agree to a
+   * shutdown.
+   */
   #onRequestError(error: unknown): void {
     if (!isLostHistory(error)) this.#onError(error);
     else if (this.#stopping !== null) this.#end(SHUT_DOWN);

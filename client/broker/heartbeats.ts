@@ -1,6 +1,7 @@
 /**
- * The heartbeats of a session. While the metadata is current, each heartbeat waits for its next changes. Otherwise the metadata has
- * requests of its own, and plain heartbeats keep the session, however long those take.
+ * The heartbeats of a session. While the metadata is current, each heartbeat waits for its next
+ * changes. Otherwise the metadata has requests of its own, and plain heartbeats keep the session,
+ * however long those take.
  */
 
 import type { BrokersArea } from "../areas/brokers.ts";
@@ -42,7 +43,9 @@ export class Heartbeats {
     this.socket = client.brokers.heartbeatSocket(options.brokerId, options.signal);
   }
 
-  /** `onError` gets the errors of plain heartbeats. Those of the others go to the caller of `read`. */
+  /**
+   * `onError` gets the errors of plain heartbeats. Those of the others go to the caller of `read`.
+   */
   start(onError: (error: unknown) => void): void {
     this.#isStarted = true;
     void this.#plain.run(this.#options.signal, () => this.#sendPlain(), onError);
@@ -73,7 +76,10 @@ export class Heartbeats {
     }
   };
 
-  /** Waits for the response to a heartbeat. Returns false if the time passes or the session ends before. */
+  /**
+   * Waits for the response to a heartbeat. Returns false if the time passes or the session ends
+   * before.
+   */
   async responseWith(
     test: (state: HeartbeatState) => boolean,
     timeoutMs: number,
@@ -123,7 +129,8 @@ export class Heartbeats {
     send: (request: SendHeartbeatRequest) => Promise<HeartbeatState>,
   ): Promise<HeartbeatState> {
     const request = this.#options.request();
-    // A gateway may still repeat an earlier heartbeat, which would unfence the broker after its shutdown.
+    // A gateway may still repeat an earlier heartbeat, which would unfence the broker after its
+    // shutdown.
     const canBeOvertaken = request.want_shut_down && this.#ordinary.size > 0;
     if (!request.want_shut_down) this.#ordinary.add(request);
     const state = await send(request).finally(() => this.#ordinary.delete(request));

@@ -1,4 +1,7 @@
-/** The replicas of one broker, and the requests about them that the controller has not decided yet. It sends nothing. */
+/**
+ * The replicas of one broker, and the requests about them that the controller has not decided yet.
+ * It sends nothing.
+ */
 
 import type { CacheChange, ItemOf } from "../cache/metadata-cache.ts";
 import type { ChangeIsrsRequest, KafkaIsrChangeResultList } from "../generated/types.ts";
@@ -16,8 +19,9 @@ export interface Replica {
   readonly replicaIds: readonly number[];
   readonly isr: readonly number[];
   /**
-   * The brokers that the controller may elect: the ISR, a follower that is just joining it, and the eligible leader replicas
-   * (KIP-966). The leader may acknowledge a message only when all of them have it.
+   * The brokers that the controller may elect: the ISR, a follower that is just joining it, and the
+   * eligible leader replicas (KIP-966). The leader may acknowledge a message only when all of them
+   * have it.
    */
   readonly requiredIds: readonly number[];
 }
@@ -30,8 +34,9 @@ export interface ReplicaListener {
   /** The topic was deleted, or the replica has moved to another broker. Its data can be deleted. */
   onRemoved(replica: Replica): void;
   /**
-   * The metadata lacks a replica, but the session has seen no deletion. Set its data aside, and take it back if `onReplica` reports
-   * it again: it may be the only copy. A replica that was in use has been reported without a leader before.
+   * The metadata lacks a replica, but the session has seen no deletion. Set its data aside, and
+   * take it back if `onReplica` reports it again: it may be the only copy. A replica that was in
+   * use has been reported without a leader before.
    */
   onStray?(replica: ReplicaId): void;
 }
@@ -43,11 +48,16 @@ type Place = Pick<Partition, "topic_id" | "partition_id">;
 
 interface Entry {
   readonly partition: Partition;
-  /** Stays until the partition changes: a proposal whose response was lost may still be accepted. */
+  /**
+   * Stays until the partition changes: a proposal whose response was lost may still be accepted.
+   */
   proposal: IsrChange | null;
 }
 
-/** Kafka's directory ids for a replica that is not assigned yet, and for metadata without directories. */
+/**
+ * Kafka's directory ids for a replica that is not assigned yet, and for metadata without
+ * directories.
+ */
 const UNKNOWN_DIRS: readonly unknown[] = ["AAAAAAAAAAAAAAAAAAAAAQ", "AAAAAAAAAAAAAAAAAAAAAA"];
 /** After these errors the partition has changed, possibly by the proposal itself. */
 const SUPERSEDED: readonly unknown[] = [
@@ -99,7 +109,8 @@ export class Replicas {
     const directory = after.directory_ids[after.replica_ids.indexOf(this.#brokerId)];
     if (directory === this.#directoryId) this.unassigned.delete(key);
     else this.unassigned.set(key, after);
-    // After the loss of a disk the controller must know that the replica is empty, before the replica can join the ISR.
+    // After the loss of a disk the controller must know that the replica is empty, before the
+    // replica can join the ISR.
     const isUsable = directory === this.#directoryId || UNKNOWN_DIRS.includes(directory);
     if (!isUsable && !this.#entries.has(key)) return;
     this.#forgetProposal(key);
@@ -109,8 +120,9 @@ export class Replicas {
   }
 
   /**
-   * Proposes the ISR that `change` makes of the current one. Returns false if the broker no longer leads in the epoch of
-   * `replica`, if an earlier proposal is pending, or if `change` returns null.
+   * Proposes the ISR that `change` makes of the current one. Returns false if the broker no longer
+   * leads in the epoch of `replica`, if an earlier proposal is pending, or if `change` returns
+   * null.
    */
   propose(replica: Replica, change: (partition: Partition) => IsrChange["isr"] | null): boolean {
     const place = { topic_id: replica.topicId, partition_id: replica.partitionId };
@@ -128,7 +140,8 @@ export class Replicas {
 
   /** Takes the response to a proposal. As in Kafka, a refused proposal is withdrawn. */
   onResult(proposal: IsrChange, { error }: KafkaIsrChangeResultList["data"][number]): void {
-    // A controller with older metadata than this broker has been replaced, so the proposal is sent again.
+    // A controller with older metadata than this broker has been replaced, so the proposal is sent
+    // again.
     if (error === "NOT_CONTROLLER" || !this.unanswered.delete(proposal)) return;
     const entry = this.#entries.get(keyOf(proposal));
     if (error === null || SUPERSEDED.includes(error) || entry === undefined) return;
@@ -136,7 +149,10 @@ export class Replicas {
     this.#listener.onReplica(this.#replicaOf(entry));
   }
 
-  /** Reports each replica without a leader, so that the program neither leads nor follows any longer. */
+  /**
+   * Reports each replica without a leader, so that the program neither leads nor follows any
+   * longer.
+   */
   end(): void {
     if (this.#isEnded) return;
     this.#isEnded = true;

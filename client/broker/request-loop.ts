@@ -3,7 +3,10 @@
 import { sleep } from "../http/backoff.ts";
 
 const RETRY_MS = 500;
-/** The pause while the session waits for the controller: for a registration, a shutdown, or after a refusal. */
+/**
+ * The pause while the session waits for the controller: for a registration, a shutdown, or after a
+ * refusal.
+ */
 export const POLL_MS = 200;
 
 export class RequestLoop {

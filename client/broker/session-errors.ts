@@ -5,7 +5,9 @@ import { isTemporary, QuorateError } from "../http/quorate-error.ts";
 const STALE_BROKER_EPOCH = 40903;
 const DUPLICATE_REGISTRATION = 40904;
 
-/** Whether a request of the start can succeed later. A refusal without a code comes from a proxy. */
+/**
+ * Whether a request of the start can succeed later. A refusal without a code comes from a proxy.
+ */
 export function canSucceedLater(error: unknown): boolean {
   if (!(error instanceof QuorateError)) return false;
   const { status, errorCode } = error;

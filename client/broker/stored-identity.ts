@@ -1,4 +1,7 @@
-/** What a broker keeps beside its messages. A stock broker has `meta.properties` and `.kafka_cleanshutdown` for that. */
+/**
+ * What a broker keeps beside its messages. A stock broker has `meta.properties` and
+ * `.kafka_cleanshutdown` for that.
+ */
 
 /** A short text on the same disk as the messages, so that both are lost together. */
 export interface IdentityStore {
@@ -13,11 +16,16 @@ export interface StoredIdentity {
   readonly brokerId: number;
   /** A new id tells the controller that the replicas of this broker are empty (KIP-858). */
   readonly directoryId: string;
-  /** The broker epoch of the last process that has flushed its data. The controller ignores it after a later registration (KIP-966). */
+  /**
+   * The broker epoch of the last process that has flushed its data. The controller ignores it after
+   * a later registration (KIP-966).
+   */
   readonly cleanEpoch: number | null;
 }
 
-/** Reads the identity, or stores a new one. Throws if the data belongs to another cluster or broker. */
+/**
+ * Reads the identity, or stores a new one. Throws if the data belongs to another cluster or broker.
+ */
 export async function loadIdentity(
   store: IdentityStore,
   { clusterId, brokerId }: Pick<StoredIdentity, "clusterId" | "brokerId">,

@@ -12,7 +12,9 @@ export interface ItemChange {
 export type ItemOf<T extends MetadataItem["type"]> = Extract<MetadataItem, { readonly type: T }>;
 
 export class ItemStore {
-  /** By group and name. A group is a type of items, or the partitions or configs of one resource. */
+  /**
+   * By group and name. A group is a type of items, or the partitions or configs of one resource.
+   */
   readonly #groups = new Map<string, Map<string, MetadataItem>>();
 
   get<T extends MetadataItem["type"]>(
@@ -23,7 +25,10 @@ export class ItemStore {
     return (this.#groups.get(`${type} ${owner}`)?.get(String(name)) ?? null) as ItemOf<T> | null;
   }
 
-  /** `owner` is the name of the topic for partitions, the type and name of the resource for configs, and otherwise empty. */
+  /**
+   * `owner` is the name of the topic for partitions, the type and name of the resource for configs,
+   * and otherwise empty.
+   */
   list<T extends MetadataItem["type"]>(type: T, owner = ""): ItemOf<T>[] {
     return [...(this.#groups.get(`${type} ${owner}`)?.values() ?? [])] as ItemOf<T>[];
   }

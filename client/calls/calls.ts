@@ -1,4 +1,7 @@
-/** Calls endpoints for the areas of the client: adds the cluster id, idempotency key and offsets, and parses responses. */
+/**
+ * Calls endpoints for the areas of the client: adds the cluster id, idempotency key and offsets,
+ * and parses responses.
+ */
 
 import type { AbortTimer } from "../http/abort-timer.ts";
 import { type ApiResponse, mapValue } from "../http/api-response.ts";
@@ -96,7 +99,10 @@ export class Calls {
     });
   }
 
-  /** Revokes an access token. If it no longer exists after a lost response, the lost attempt has revoked it. */
+  /**
+   * Revokes an access token. If it no longer exists after a lost response, the lost attempt has
+   * revoked it.
+   */
   async revoke(tokenId: string, options: CallOptions): Promise<ApiResponse<null>> {
     try {
       return await this.call("revokeAccessToken", { params: { token_id: tokenId } }, options);
@@ -166,7 +172,10 @@ export class Calls {
     return response;
   }
 
-  /** Adds the common parts of a request. The idempotency key is created here, so that all attempts share it. */
+  /**
+   * Adds the common parts of a request. The idempotency key is created here, so that all attempts
+   * share it.
+   */
   async #complete(
     id: EndpointId,
     input: RequestParts,
@@ -192,7 +201,10 @@ export class Calls {
     };
   }
 
-  /** One read reports that the last change is lost. The next ones are linearizable, until the client makes another change. */
+  /**
+   * One read reports that the last change is lost. The next ones are linearizable, until the client
+   * makes another change.
+   */
   #forgetLostWrite(error: unknown, { query }: RequestParts): void {
     if (isLostHistory(error) && query?.min_offset === this.#writtenOffset)
       this.#writtenOffset = null;

@@ -40,7 +40,8 @@ export function endpointOf(id: EndpointId): Endpoint {
 }
 
 function retryOn(id: EndpointId): Endpoint["retryOn"] {
-  // After a 503 the creation of a cluster must be completed. After a lost response a retry could only fail with 409.
+  // After a 503 the creation of a cluster must be completed. After a lost response a retry could
+  // only fail with 409.
   if (id === "createCluster") return "unavailable";
   if (REPEATABLE.includes(id)) return "any-error";
   const { method, takesKey } = ENDPOINTS[id];

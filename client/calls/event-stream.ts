@@ -1,4 +1,7 @@
-/** Parses server-sent events from a byte stream, independent of its chunks (HTML standard, section 9.2). */
+/**
+ * Parses server-sent events from a byte stream, independent of its chunks (HTML standard, section
+ * 9.2).
+ */
 
 import { createParser } from "eventsource-parser";
 import { sleep } from "../http/backoff.ts";
@@ -7,7 +10,10 @@ import { QuorateError } from "../http/quorate-error.ts";
 import type { OpenResponse } from "../http/transport.ts";
 
 export interface ServerSentEvent {
-  /** The id of this event, which is not inherited from an earlier one as in browsers; null when it has none. */
+  /**
+   * The id of this event, which is not inherited from an earlier one as in browsers; null when it
+   * has none.
+   */
   readonly id: string | null;
   /** Null for an event without data, which only reports the position of the stream. */
   readonly data: string | null;
@@ -17,7 +23,10 @@ export interface ServerSentEvent {
 const MAX_CHARACTERS = 2 ** 26;
 /** The gateway sends at least a comment every 10 s. */
 const SILENCE_MS = 30_000;
-/** After this time without an event, the client checks whether another gateway should serve the stream. */
+/**
+ * After this time without an event, the client checks whether another gateway should serve the
+ * stream.
+ */
 const STALL_MS = 5000;
 const MAX_PAUSE_MS = 10_000;
 
@@ -50,7 +59,10 @@ export class EventStreamParser {
   }
 }
 
-/** The events of each chunk, until the stream ends or breaks. Sets `pauseMs` to the reconnection time that the stream sends. */
+/**
+ * The events of each chunk, until the stream ends or breaks. Sets `pauseMs` to the reconnection
+ * time that the stream sends.
+ */
 export async function* eventsOf(
   stream: OpenResponse,
   reconnection: { pauseMs: number },
@@ -86,7 +98,10 @@ async function endWhenSuperseded(
   }
 }
 
-/** The next chunk; null when the stream has ended or failed. A failure is no error: the next stream continues. */
+/**
+ * The next chunk; null when the stream has ended or failed. A failure is no error: the next stream
+ * continues.
+ */
 async function nextOf(chunks: AsyncGenerator<Uint8Array, void>): Promise<Uint8Array | null> {
   try {
     return (await chunks.next()).value ?? null;

@@ -1,4 +1,7 @@
-/** Sends the heartbeats of one broker over a WebSocket while that works. The socket only saves cost, so its failures are no errors. */
+/**
+ * Sends the heartbeats of one broker over a WebSocket while that works. The socket only saves cost,
+ * so its failures are no errors.
+ */
 
 import type { KafkaBrokerHeartbeat, SendHeartbeatRequest } from "../generated/types.ts";
 import { AbortTimer, abortable } from "../http/abort-timer.ts";
@@ -13,7 +16,9 @@ export type HeartbeatState = Omit<KafkaBrokerHeartbeat, "kind" | "metadata" | "c
 const HANDSHAKE_MS = 10_000;
 /** Controllers on machines refuse every attempt, and log it. */
 const BACKOFF = { firstMs: 1000, maxMs: 600_000 };
-/** A socket that fails earlier, as behind a proxy that cuts each one, does not reset the backoff. */
+/**
+ * A socket that fails earlier, as behind a proxy that cuts each one, does not reset the backoff.
+ */
 const STABLE_RESPONSES = 5;
 
 export class HeartbeatSocket {
@@ -39,7 +44,10 @@ export class HeartbeatSocket {
     return this.#responses > 0;
   }
 
-  /** Opens the socket, unless one exists or the backoff lasts. Never rejects, and no heartbeat needs to wait for it. */
+  /**
+   * Opens the socket, unless one exists or the backoff lasts. Never rejects, and no heartbeat needs
+   * to wait for it.
+   */
   async open(): Promise<void> {
     if (this.#timer !== null || performance.now() < this.#retryAtMs) return;
     const timer = new AbortTimer(this.#signal);
@@ -53,7 +61,9 @@ export class HeartbeatSocket {
     }
   }
 
-  /** Sends one heartbeat at a time. Resolves to null if the caller must send it as a plain request. */
+  /**
+   * Sends one heartbeat at a time. Resolves to null if the caller must send it as a plain request.
+   */
   async send(request: SendHeartbeatRequest): Promise<HeartbeatState | null> {
     const socket = this.#socket;
     const timer = this.#timer;

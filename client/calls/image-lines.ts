@@ -9,7 +9,10 @@ const SILENCE_MS = 30_000;
 
 export type ImageItem = Exclude<ImageLine, { readonly type: "END" }>;
 
-/** Yields all lines but END. Throws when the image is incomplete, possibly after it has yielded a part. */
+/**
+ * Yields all lines but END. Throws when the image is incomplete, possibly after it has yielded a
+ * part.
+ */
 export async function* imageLines(
   response: OpenResponse,
 ): AsyncGenerator<ImageItem, void, undefined> {

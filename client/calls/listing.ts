@@ -1,4 +1,7 @@
-/** A paginated list. It can be consumed by item, by page, or as a whole; pages are requested as they are needed. */
+/**
+ * A paginated list. It can be consumed by item, by page, or as a whole; pages are requested as they
+ * are needed.
+ */
 
 import type { ApiResponse } from "../http/api-response.ts";
 import { QuorateError } from "../http/quorate-error.ts";
@@ -50,7 +53,10 @@ export class Listing<L extends Page> implements AsyncIterable<L["data"][number]>
   }
 }
 
-/** The page token in a link. The rest of the link is ignored: a response must not redirect the client's access token. */
+/**
+ * The page token in a link. The rest of the link is ignored: a response must not redirect the
+ * client's access token.
+ */
 function pageTokenOf(next: string | null): string | undefined {
   if (next === null) return undefined;
   return new URL(next, "http://any").searchParams.get("page_token") ?? undefined;

@@ -1,4 +1,7 @@
-/** Follows the log over several event streams: when one ends or breaks, the next one continues after the last record. */
+/**
+ * Follows the log over several event streams: when one ends or breaks, the next one continues after
+ * the last record.
+ */
 
 import { sleep } from "../http/backoff.ts";
 import type { OpenResponse } from "../http/transport.ts";
@@ -19,7 +22,10 @@ interface FeedStart {
 
 const PAUSE_MS = 1000;
 
-/** Yields every record once and in order, until the signal aborts. Throws when no stream can be opened. */
+/**
+ * Yields every record once and in order, until the signal aborts. Throws when no stream can be
+ * opened.
+ */
 export async function* followLog<R>(
   open: OpenFeed,
   { from, after, signal }: FeedStart,
@@ -31,7 +37,8 @@ export async function* followLog<R>(
       signal,
     );
     if (stream === null) return;
-    // A feed from the end of the log keeps its position when the first stream breaks before its first event.
+    // A feed from the end of the log keeps its position when the first stream breaks before its
+    // first event.
     if (from === undefined) feed.lastSeen ??= stream.response.headers.get("Quorate-Offset");
     yield* recordsOf<R>(stream, feed);
     await sleep(feed.pauseMs, signal);

@@ -15,18 +15,27 @@ export interface MetadataUpdate {
   readonly id: string;
   /** True when the items replace the whole copy. */
   readonly isImage: boolean;
-  /** New or changed items, and deletions, to be applied in order. Empty when only the offset advances. */
+  /**
+   * New or changed items, and deletions, to be applied in order. Empty when only the offset
+   * advances.
+   */
   readonly events: readonly ItemEvent[];
 }
 
-/** One read. With a `waitMs` it makes a single attempt, because the next read has to confirm the copy without waiting. */
+/**
+ * One read. With a `waitMs` it makes a single attempt, because the next read has to confirm the
+ * copy without waiting.
+ */
 export type ReadUpdates = (request: {
   readonly position: string | undefined;
   readonly waitMs: number;
   readonly signal: AbortSignal | undefined;
 }) => Promise<Pick<ApiResponse<MetadataUpdates>, "value" | "stalenessMs">>;
 
-/** The age from which a copy counts as stale: a little less than the default of broker.session.timeout.ms. */
+/**
+ * The age from which a copy counts as stale: a little less than the default of
+ * broker.session.timeout.ms.
+ */
 export const STALE_MS = 8500;
 /** The time for the response to a read, in addition to its wait. */
 export const RESPONSE_MS = 3000;
@@ -54,7 +63,10 @@ export class Watch {
     return this.#mayWait;
   }
 
-  /** Makes one read, and returns the updates that it completes; none if the signal aborts. It can be called again after an error. */
+  /**
+   * Makes one read, and returns the updates that it completes; none if the signal aborts. It can be
+   * called again after an error.
+   */
   async next(signal: AbortSignal | undefined): Promise<MetadataUpdate[]> {
     const position = this.#position;
     const sentMs = performance.now();

@@ -1,8 +1,8 @@
 // Generated from the schemas in src/protocol/records by `npm run generate`. Do not edit.
 
 /**
- * The fields of each record type. A field is optional if some versions of the record lack it, or if it is omitted while it has
- * its default. UUIDs and bytes are base64, and secrets are "[hidden]".
+ * The fields of each record type. A field is optional if some versions of the record lack it, or if
+ * it is omitted while it has its default. UUIDs and bytes are base64, and secrets are "[hidden]".
  */
 export interface LogRecordData {
   readonly LEADER_CHANGE: {

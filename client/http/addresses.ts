@@ -1,6 +1,7 @@
 /**
- * Chooses among the gateways of one cluster. A gateway can hang, or respond although its controller is cut off from the quorum.
- * The client therefore asks the gateways for their readiness, which changes nothing, before it sends a request to one of them.
+ * Chooses among the gateways of one cluster. A gateway can hang, or respond although its controller
+ * is cut off from the quorum. The client therefore asks the gateways for their readiness, which
+ * changes nothing, before it sends a request to one of them.
  */
 
 import { AbortTimer, abortable } from "./abort-timer.ts";
@@ -19,7 +20,10 @@ type Probe = (Choice & { readonly isGateway: boolean }) | { readonly failure: un
 
 /** The next address is probed after this time, or as soon as a probe fails (as in RFC 8305). */
 const STAGGER_MS = 200;
-/** After this time the search accepts a gateway that is not ready. Such a gateway responds within 1.5 s. */
+/**
+ * After this time the search accepts a gateway that is not ready. Such a gateway responds within
+ * 1.5 s.
+ */
 const PREFER_READY_MS = 2000;
 
 /** The base URLs in a list, or in a text with commas. Throws unless all are HTTP URLs. */
@@ -55,13 +59,18 @@ export class Addresses {
     return this.#urls;
   }
 
-  /** The address for a request without a search: the only one, or the one in use unless `mustConfirm` is set. */
+  /**
+   * The address for a request without a search: the only one, or the one in use unless
+   * `mustConfirm` is set.
+   */
   known(mustConfirm: boolean): string | null {
     if (this.#urls.length === 1) return this.#urls[0] ?? null;
     return mustConfirm ? null : this.#chosen;
   }
 
-  /** Finds a gateway, preferably the one in use. Rejects with a QuorateError if no address responds. */
+  /**
+   * Finds a gateway, preferably the one in use. Rejects with a QuorateError if no address responds.
+   */
   search(): Promise<Choice> {
     this.#search ??= findGateway(this.#urls, this.#fetch, this.#probeTimeoutMs)
       .then((choice) => {

@@ -2,7 +2,10 @@
 
 export interface ApiResponse<T> {
   readonly value: T;
-  /** The offset in the metadata log at which the body is valid; null when the gateway itself has responded. */
+  /**
+   * The offset in the metadata log at which the body is valid; null when the gateway itself has
+   * responded.
+   */
   readonly offset: number | null;
   /** The leader epoch at that offset; null when the gateway itself has responded. */
   readonly epoch: number | null;
@@ -10,7 +13,10 @@ export interface ApiResponse<T> {
   readonly etag: string | null;
   /** The id of the request in the gateway's log. */
   readonly requestId: string | null;
-  /** True when an earlier request with the same idempotency key has made the change, or has created the same cluster. */
+  /**
+   * True when an earlier request with the same idempotency key has made the change, or has created
+   * the same cluster.
+   */
   readonly replayed: boolean;
   /** Only from `quorate follow`: its copy has every change that is older than this. */
   readonly stalenessMs?: number;

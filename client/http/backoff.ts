@@ -2,7 +2,10 @@
 
 const OF_REQUESTS = { firstMs: 100, maxMs: 2000 };
 
-/** The wait after `tries` attempts. It doubles up to `maxMs`; half of it is random, so that clients do not retry in step. */
+/**
+ * The wait after `tries` attempts. It doubles up to `maxMs`; half of it is random, so that clients
+ * do not retry in step.
+ */
 export function backoffMs(tries: number, { firstMs, maxMs } = OF_REQUESTS): number {
   const ceilingMs = Math.min(firstMs * 2 ** (tries - 1), maxMs);
   return (ceilingMs / 2) * (1 + randomFraction());

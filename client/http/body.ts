@@ -3,7 +3,10 @@
 import { AbortTimer, abortable } from "./abort-timer.ts";
 import type { OpenResponse } from "./transport.ts";
 
-/** Yields the chunks of a body. Throws when the connection fails, and when no bytes arrive for `silenceMs`. */
+/**
+ * Yields the chunks of a body. Throws when the connection fails, and when no bytes arrive for
+ * `silenceMs`.
+ */
 export async function* chunksOf(
   { response, timer }: OpenResponse,
   silenceMs: number,

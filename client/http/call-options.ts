@@ -21,7 +21,10 @@ export interface ReadOptions extends CallOptions {
 
 /** Options of reads of resources with an ETag. */
 export interface ConditionalReadOptions extends ReadOptions {
-  /** The `etag` of an earlier response. The call fails with status 304 while the resource is unchanged. */
+  /**
+   * The `etag` of an earlier response. The call fails with status 304 while the resource is
+   * unchanged.
+   */
   readonly ifNoneMatch?: string | undefined;
 }
 
@@ -34,14 +37,17 @@ export interface ListOptions extends ReadOptions, PageOptions {}
 
 export interface WriteOptions extends CallOptions {
   /**
-   * 1 to 255 visible ASCII characters. Changes of one principal with the same key are made once, also from different
-   * clients. Default: a new key for each call.
+   * 1 to 255 visible ASCII characters. Changes of one principal with the same key are made once,
+   * also from different clients. Default: a new key for each call.
    */
   readonly idempotencyKey?: string | undefined;
 }
 
 /** Options of changes that can depend on the current state of the resource. */
 export interface ConditionalWriteOptions extends WriteOptions {
-  /** The `etag` of an earlier response. The call fails with status 412 when the resource has changed since. */
+  /**
+   * The `etag` of an earlier response. The call fails with status 412 when the resource has changed
+   * since.
+   */
   readonly ifMatch?: string | undefined;
 }

@@ -2,7 +2,10 @@
 
 const MAX_PARAMETER_LENGTH = 100;
 
-/** The value of `{cluster_id}`, before percent-encoding. `~` stands for an id that is long, or that URL normalization would remove. */
+/**
+ * The value of `{cluster_id}`, before percent-encoding. `~` stands for an id that is long, or that
+ * URL normalization would remove.
+ */
 export function clusterParameter(clusterId: string): string {
   return /^\.{0,2}$/.test(clusterId) || clusterId.length > MAX_PARAMETER_LENGTH ? "~" : clusterId;
 }
@@ -16,7 +19,10 @@ export function clusterPath(clusterId: string): string {
   return `/kafka/v3/clusters/${segment}`;
 }
 
-/** The base URL of a named cluster, from that of its gateway or of another cluster. Without a name it is `url` itself. */
+/**
+ * The base URL of a named cluster, from that of its gateway or of another cluster. Without a name
+ * it is `url` itself.
+ */
 export function clusterUrl(url: string, name: string | undefined): string {
   if (name === undefined) return url;
   if (!/^[a-z0-9][a-z0-9-]{0,62}$/.test(name)) {

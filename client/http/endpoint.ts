@@ -15,9 +15,9 @@ export interface EndpointDeclaration {
 
 export interface Endpoint extends EndpointDeclaration {
   /**
-   * The errors after which the client retries. "any-error": all temporary errors, because the endpoint is idempotent.
-   * "unavailable": 429 and 503, after which the change was not made or not completed. "throttled": only 429, after which
-   * the request was not processed.
+   * The errors after which the client retries. "any-error": all temporary errors, because the
+   * endpoint is idempotent. "unavailable": 429 and 503, after which the change was not made or not
+   * completed. "throttled": only 429, after which the request was not processed.
    */
   readonly retryOn: "any-error" | "unavailable" | "throttled";
 }
@@ -28,6 +28,9 @@ export interface RequestParts {
   readonly query?: Readonly<Record<string, string | number | boolean | undefined>>;
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
-  /** The time for which the gateway is asked to wait before it responds. It is added to the timeouts. */
+  /**
+   * The time for which the gateway is asked to wait before it responds. It is added to the
+   * timeouts.
+   */
   readonly waitMs?: number;
 }

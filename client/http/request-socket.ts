@@ -1,4 +1,6 @@
-/** A WebSocket to a controller that carries one JSON request at a time (docs/internals/hosts.md). */
+/**
+ * A WebSocket to a controller that carries one JSON request at a time (docs/internals/hosts.md).
+ */
 
 import { abortable } from "./abort-timer.ts";
 import type { Fetch } from "./addresses.ts";
@@ -13,14 +15,20 @@ interface Socket {
 
 type HeaderValues = Readonly<Record<string, string>>;
 
-/** Resolves to an open WebSocket for an HTTP URL. `signal` ends the handshake, and later closes the socket. */
+/**
+ * Resolves to an open WebSocket for an HTTP URL. `signal` ends the handshake, and later closes the
+ * socket.
+ */
 export type Dial = (url: string, headers: HeaderValues, signal: AbortSignal) => Promise<Socket>;
 
 const NORMAL_CLOSURE = 1000;
 /** A response begins with its length, as on a Kafka connection. */
 const PREFIX_BYTES = 4;
 
-/** Null if the runtime has no WebSocket, or if that would bypass `customFetch`, which may add a proxy or a certificate. */
+/**
+ * Null if the runtime has no WebSocket, or if that would bypass `customFetch`, which may add a
+ * proxy or a certificate.
+ */
 export function dialOf(customFetch: Fetch | undefined): Dial | null {
   if ("WebSocketPair" in globalThis) return dialInWorker(customFetch ?? fetch);
   return customFetch === undefined && "WebSocket" in globalThis ? dialInNode : null;

@@ -29,7 +29,10 @@ interface TransportOptions {
 export interface OpenResponse {
   readonly response: Response;
   readonly timer: AbortTimer;
-  /** Whether the client now prefers another gateway, which is ready. Null if there is only one address. */
+  /**
+   * Whether the client now prefers another gateway, which is ready. Null if there is only one
+   * address.
+   */
   readonly isSuperseded: (() => Promise<boolean>) | null;
 }
 
@@ -45,7 +48,10 @@ interface Request {
   /** Additional time for the gateway to respond. */
   readonly waitMs: number;
   readonly maxTries: number;
-  /** Whether the address in use is probed again first, because a failure there would be final or take long. */
+  /**
+   * Whether the address in use is probed again first, because a failure there would be final or
+   * take long.
+   */
   readonly mustConfirm: boolean;
 }
 
@@ -69,8 +75,8 @@ export class Transport {
   }
 
   /**
-   * The current access token without surrounding white space; null if the client has none. Rejects with a QuorateError if the
-   * token's function fails, or has not returned when `signal` aborts.
+   * The current access token without surrounding white space; null if the client has none. Rejects
+   * with a QuorateError if the token's function fails, or has not returned when `signal` aborts.
    */
   async token(signal?: AbortSignal): Promise<string | null> {
     const source = this.#options.token;
@@ -104,7 +110,10 @@ export class Transport {
     });
   }
 
-  /** Makes a call whose body is a stream. Only `timeoutMs` limits the attempts. The caller must end the timer. */
+  /**
+   * Makes a call whose body is a stream. Only `timeoutMs` limits the attempts. The caller must end
+   * the timer.
+   */
   async open(endpoint: Endpoint, input: RequestParts, options: CallOptions): Promise<OpenResponse> {
     const request = {
       ...this.#request(endpoint, input),
@@ -114,7 +123,10 @@ export class Transport {
     return this.#withRetries(request, options, async (opened) => opened);
   }
 
-  /** Makes one attempt to open a WebSocket at the gateway in use. `signal` closes it. Null if this client has no WebSockets. */
+  /**
+   * Makes one attempt to open a WebSocket at the gateway in use. `signal` closes it. Null if this
+   * client has no WebSockets.
+   */
   async openSocket(target: string, signal: AbortSignal): Promise<RequestSocket | null> {
     const { dial } = this.#options;
     if (dial === null) return null;
@@ -245,7 +257,10 @@ function mayRetry({ retryOn }: Endpoint, { status }: QuorateError): boolean {
   return retryOn === "any-error" && (status === null || PROXY_ERRORS.includes(status));
 }
 
-/** Rejects empty headers: fetch or a proxy may drop them, and a change would be made without its precondition. */
+/**
+ * Rejects empty headers: fetch or a proxy may drop them, and a change would be made without its
+ * precondition.
+ */
 function headersOf({ headers = {} }: RequestParts): Headers {
   const empty = Object.entries(headers).find(([, value]) => value === "");
   if (empty !== undefined) throw invalidRequest(`${empty[0]} is ""`);

@@ -1,4 +1,7 @@
-/** Counts the records of one batch, or of several, by what they do. Its size does not depend on their number. */
+/**
+ * Counts the records of one batch, or of several, by what they do. Its size does not depend on
+ * their number.
+ */
 
 import type { Cause, UntypedLogRecord } from "../generated/types.ts";
 
@@ -31,7 +34,9 @@ export class BatchSummary {
   recordCount = 0;
   hasLastRecord = false;
   cause: Cause | undefined;
-  /** The topic that the records name; undefined if they name none, and null if they name several. */
+  /**
+   * The topic that the records name; undefined if they name none, and null if they name several.
+   */
   topic: string | null | undefined;
   /** By record type; partition changes by their effect. */
   readonly groups = new Map<string, RecordGroup>();

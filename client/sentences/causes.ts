@@ -1,4 +1,7 @@
-/** The causes of batches in words: the change of a broker, the reason for an election, the principal of a request. */
+/**
+ * The causes of batches in words: the change of a broker, the reason for an election, the principal
+ * of a request.
+ */
 
 import type { Cause, UntypedLogRecord } from "../generated/types.ts";
 import { duration, type Severity } from "./words.ts";
@@ -39,7 +42,10 @@ export interface BrokerEvent {
   readonly severity: Severity;
 }
 
-/** What a batch does to a broker. The cause comes first: the record that fences a broker can be in a later batch. */
+/**
+ * What a batch does to a broker. The cause comes first: the record that fences a broker can be in a
+ * later batch.
+ */
 export function brokerEventOf(
   cause: Cause | undefined,
   records: readonly UntypedLogRecord[],
@@ -57,7 +63,9 @@ export function brokerIdOf({ data }: UntypedLogRecord): number {
   return Number(data.brokerId ?? data.id);
 }
 
-/** True for a batch of a cluster that `quorate follow` copies. Apache's controllers write no causes. */
+/**
+ * True for a batch of a cluster that `quorate follow` copies. Apache's controllers write no causes.
+ */
 export function isUnrecorded(cause: Cause | undefined): boolean {
   return cause?.reason === "not-recorded";
 }

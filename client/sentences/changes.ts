@@ -1,4 +1,7 @@
-/** Describes the difference between two versions of a broker, topic, partition or other item, field by field. */
+/**
+ * Describes the difference between two versions of a broker, topic, partition or other item, field
+ * by field.
+ */
 
 import type { MetadataChange, MetadataItem } from "../generated/types.ts";
 import { brokerState, configText, idList, idSet } from "./words.ts";

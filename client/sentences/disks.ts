@@ -1,4 +1,6 @@
-/** Failed and lost disks in words, for `quorate broker describe`, `why`, `doctor` and the console. */
+/**
+ * Failed and lost disks in words, for `quorate broker describe`, `why`, `doctor` and the console.
+ */
 
 import type { KafkaBroker, KafkaPartition, KafkaReplicaCounts } from "../generated/types.ts";
 import { brokerList, brokerState, counted } from "./words.ts";
@@ -38,7 +40,10 @@ export function replicaDiskSentences({
   );
 }
 
-/** One line with a remedy for each problem of a broker. Without `counts`, only failed directories are known. */
+/**
+ * One line with a remedy for each problem of a broker. Without `counts`, only failed directories
+ * are known.
+ */
 export function brokerDiskSentences(
   { broker_id: id, failed_log_dirs: failed }: Pick<KafkaBroker, "broker_id" | "failed_log_dirs">,
   counts: Pick<Counts, "disk_problems"> | undefined,

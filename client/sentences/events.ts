@@ -1,4 +1,7 @@
-/** Turns log records into events: one sentence for a batch, or for consecutive batches that belong together. */
+/**
+ * Turns log records into events: one sentence for a batch, or for consecutive batches that belong
+ * together.
+ */
 
 import type { UntypedLogRecord } from "../generated/types.ts";
 import { BatchSummary, PARTITION_EFFECTS } from "./batch-summary.ts";
@@ -66,7 +69,10 @@ export class EventCollector {
     return this.#runs().flatMap(eventsOfRun);
   }
 
-  /** Removes and returns the events that later records cannot extend. Records must have been added in log order. */
+  /**
+   * Removes and returns the events that later records cannot extend. Records must have been added
+   * in log order.
+   */
   take(): LogEvent[] {
     const runs = this.#runs();
     const last = runs.at(-1)?.at(-1);
@@ -191,7 +197,9 @@ function sentenceOf(
   return { kind: groups.has("REMOVE_TOPIC_RECORD") ? "topic" : "other", text: phrases(keys) };
 }
 
-/** An Apache controller puts the records of several decisions into one batch, which has no cause. */
+/**
+ * An Apache controller puts the records of several decisions into one batch, which has no cause.
+ */
 function furtherPhrases(
   { groups, cause }: BatchSummary,
   kind: LogEvent["kind"],

@@ -1,4 +1,7 @@
-/** The faults of controllers in words, for `quorate status`, `quorate doctor`, `quorate start` and the console. */
+/**
+ * The faults of controllers in words, for `quorate status`, `quorate doctor`, `quorate start` and
+ * the console.
+ */
 
 import type { ControllerFault, KafkaQuorumMemberList } from "../generated/types.ts";
 
@@ -149,7 +152,10 @@ const CRITICAL_FAULTS: readonly string[] = [
   "timers-stopped",
 ] satisfies ControllerFault["name"][];
 
-/** An empty controller cannot report this itself: only the other controllers know that it is a voter. */
+/**
+ * An empty controller cannot report this itself: only the other controllers know that it is a
+ * voter.
+ */
 const EMPTY_VOTER = "controller-empty";
 
 const UNKNOWN: FaultText = {
@@ -185,7 +191,10 @@ export function faultsOfMembers({ data }: KafkaQuorumMemberList): NamedFault[] {
   ]);
 }
 
-/** The faults in the text of `/metrics`, which names them also while no controller can list the members. */
+/**
+ * The faults in the text of `/metrics`, which names them also while no controller can list the
+ * members.
+ */
 export function faultsOfMetrics(metrics: string): NamedFault[] {
   const samples = metrics.matchAll(
     /^quorate_controller_fault\{controller_id="(\d+)",fault="([\w-]+)"\} 1$/gm,

@@ -53,7 +53,10 @@ export function explainHistory(entries: readonly HistoryEntry[]): HistoryStep[] 
   return entries.map(stepOf);
 }
 
-/** Why a partition has its leader, from its history (newest first); `step` is the last change of the leader. */
+/**
+ * Why a partition has its leader, from its history (newest first); `step` is the last change of the
+ * leader.
+ */
 export function explainLeader(entries: readonly HistoryEntry[]): {
   readonly text: string;
   readonly step: HistoryStep | null;
@@ -78,8 +81,9 @@ export function explainLeader(entries: readonly HistoryEntry[]): {
 }
 
 /**
- * Why the last election chose this replica and no other, from the history of a partition (newest first). It follows from
- * Kafka's rules, because the log does not state it. Null without a leader, or if the election is older than the history.
+ * Why the last election chose this replica and no other, from the history of a partition (newest
+ * first). It follows from Kafka's rules, because the log does not state it. Null without a leader,
+ * or if the election is older than the history.
  */
 export function explainChoice(entries: readonly HistoryEntry[]): string | null {
   const election = entries.find((entry) => {
@@ -157,7 +161,10 @@ function stepOf(entry: HistoryEntry): HistoryStep {
   };
 }
 
-/** An Apache controller puts the records of several decisions into one batch. Only those about an involved broker count, a former leader first. */
+/**
+ * An Apache controller puts the records of several decisions into one batch. Only those about an
+ * involved broker count, a former leader first.
+ */
 function brokerRecordsOf({ batch, changes }: HistoryEntry): readonly UntypedLogRecord[] {
   const records = batch?.broker_records ?? [];
   if (!isUnrecorded(batch?.cause)) return records;

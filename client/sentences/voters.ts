@@ -15,7 +15,10 @@ const RECENT_MS = 3000;
 /** Every client with CLUSTER_ACTION can fetch under any number of ids. */
 const MAX_JOINING_NODES = 10;
 
-/** "controller 4 became a voter: the voters are now 1, 2, 3, 4". The first set of a log has no `change`. */
+/**
+ * "controller 4 became a voter: the voters are now 1, 2, 3, 4". The first set of a log has no
+ * `change`.
+ */
 export function voterSetText(ids: readonly number[], change: VoterSetChange | undefined): string {
   const phrase = (of: readonly number[] = [], one: string, many: string): string[] => {
     if (of.length === 0) return [];
@@ -42,8 +45,8 @@ export function observersAmong(
 }
 
 /**
- * Whether the controller of `voter` fetches with another directory than the voter's, so that it has no vote. The last fetch of
- * that directory must be more than `marginMs` after the voter's.
+ * Whether the controller of `voter` fetches with another directory than the voter's, so that it has
+ * no vote. The last fetch of that directory must be more than `marginMs` after the voter's.
  */
 export function awaitsReplacement(
   quorum: KafkaQuorum,
@@ -56,8 +59,8 @@ export function awaitsReplacement(
 }
 
 /**
- * The observers that fetch and are no brokers, registered controllers first. A controller registers only when it has caught up,
- * so until then it looks like a broker that starts for the first time.
+ * The observers that fetch and are no brokers, registered controllers first. A controller registers
+ * only when it has caught up, so until then it looks like a broker that starts for the first time.
  */
 export function joiningNodes(
   { voters, observers, high_watermark: highWatermark }: KafkaQuorum,

@@ -34,7 +34,10 @@ export const SIZE_UNITS = [
   [2 ** 10, "KiB"],
 ] as const;
 
-/** The value of a config, also in a larger unit if it is a time or a size: "2592000000 (30 days)". Null is a secret. */
+/**
+ * The value of a config, also in a larger unit if it is a time or a size: "2592000000 (30 days)".
+ * Null is a secret.
+ */
 export function configText(name: string, value: string | null): string {
   if (value === null) return "[hidden]";
   if (!/\.(ms|bytes)$/.test(name) || !/^\d{1,15}$/.test(value)) return value;
@@ -48,7 +51,10 @@ export function configText(name: string, value: string | null): string {
   return `${value} (${rounded === exact ? "" : "about "}${counted(rounded, singular, plural)})`;
 }
 
-/** The replication factor of a topic from the ascending ones of its partitions: "3", or "1 to 2" if they differ. */
+/**
+ * The replication factor of a topic from the ascending ones of its partitions: "3", or "1 to 2" if
+ * they differ.
+ */
 export function factorText(factors: readonly number[] = []): string {
   return factors.length > 1 ? `${factors[0]} to ${factors.at(-1)}` : String(factors[0] ?? "-");
 }

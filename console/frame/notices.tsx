@@ -1,4 +1,7 @@
-/** What every screen says first: that the quorum is down, that a controller has a fault, or that it shows the past. */
+/**
+ * What every screen says first: that the quorum is down, that a controller has a fault, or that it
+ * shows the past.
+ */
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
@@ -111,7 +114,10 @@ export function FaultNotice() {
   );
 }
 
-/** Shows its children if the offset in the URL is readable. An offset inside a batch becomes its last one. */
+/**
+ * Shows its children if the offset in the URL is readable. An offset inside a batch becomes its
+ * last one.
+ */
 export function MomentGuard({ children }: { children: ComponentChildren }) {
   const at = atOffset.value;
   const { value, isLoading } = useQuery(

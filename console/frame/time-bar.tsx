@@ -1,4 +1,7 @@
-/** The bar that selects the moment of all screens. Its scale is the offset, so idle hours take no room. */
+/**
+ * The bar that selects the moment of all screens. Its scale is the offset, so idle hours take no
+ * room.
+ */
 
 import { useState } from "preact/hooks";
 import { duration, grouped } from "../../client/sentences/words.ts";

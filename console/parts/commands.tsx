@@ -9,7 +9,10 @@ import { revealed } from "./hidden-characters.ts";
 const DEFAULT_URL = "http://127.0.0.1:8080";
 const CONFIRMATION_MS = 2000;
 
-/** One argument of a POSIX shell. Names can come from a link, so each one in a command must pass through here. */
+/**
+ * One argument of a POSIX shell. Names can come from a link, so each one in a command must pass
+ * through here.
+ */
 export function quoted(text: string): string {
   return /^[\w.:/=,@-]+$/.test(text) ? text : `'${revealed(text).replaceAll("'", "'\\''")}'`;
 }

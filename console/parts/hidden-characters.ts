@@ -1,4 +1,7 @@
-/** Clients choose racks, principals and other names. Invisible characters in them can imitate a name or reorder a sentence. */
+/**
+ * Clients choose racks, principals and other names. Invisible characters in them can imitate a name
+ * or reorder a sentence.
+ */
 
 import { options } from "preact";
 
@@ -12,7 +15,10 @@ export function revealed(text: string): string {
   );
 }
 
-/** Applies `revealed` to every text of the page, so that no component can forget it. A line break must be a text of its own. */
+/**
+ * Applies `revealed` to every text of the page, so that no component can forget it. A line break
+ * must be a text of its own.
+ */
 export function revealHiddenCharacters(): void {
   const next = options.vnode;
   options.vnode = (node) => {

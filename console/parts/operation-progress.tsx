@@ -31,7 +31,10 @@ export function OperationSummary() {
   );
 }
 
-/** The current operation, or else the last one. It is polled, because moves age and stall without a record. */
+/**
+ * The current operation, or else the last one. It is polled, because moves age and stall without a
+ * record.
+ */
 export function useOperation() {
   return useQuery([], loadOperation, { reloadOn: "timer", pauseMs: 2000 });
 }

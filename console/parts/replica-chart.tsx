@@ -1,4 +1,7 @@
-/** One bar for the replicas and leaders of each broker, grouped by rack. All bars have the same scale. */
+/**
+ * One bar for the replicas and leaders of each broker, grouped by rack. All bars have the same
+ * scale.
+ */
 
 import { sleep } from "../../client/http/backoff.ts";
 import type { KafkaReplicaCounts } from "../../client/quorate-client.ts";
@@ -13,7 +16,10 @@ import { BrokerLink, State } from "./text.tsx";
 
 type BrokerCounts = KafkaReplicaCounts["brokers"][number];
 
-/** The controller reads all partitions for the chart, so a larger cluster shows it only on request, and reloads it less often. */
+/**
+ * The controller reads all partitions for the chart, so a larger cluster shows it only on request,
+ * and reloads it less often.
+ */
 const MAX_PARTITIONS_UNASKED = 20_000;
 const PAUSE_MS_PER_REPLICA = 0.05;
 

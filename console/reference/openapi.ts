@@ -96,7 +96,9 @@ export function exampleTextOf({ content = {} }: Body): string | undefined {
   return typeof example === "string" ? example : JSON.stringify(example, null, 2);
 }
 
-/** Values by the name of a field or parameter. Apart from the UUIDs, they exist in the demo cluster. */
+/**
+ * Values by the name of a field or parameter. Apart from the UUIDs, they exist in the demo cluster.
+ */
 const VALUES: Readonly<Record<string, unknown>> = {
   topic_name: "orders",
   topic_id: "zdKvEI4lRsWZmUEvvq0fsQ",
@@ -148,7 +150,9 @@ const BODIES: Readonly<Record<string, object>> = {
   },
 };
 
-/** A request with all required parameters and fields. `known` has values of this cluster, by name. */
+/**
+ * A request with all required parameters and fields. `known` has values of this cluster, by name.
+ */
 export function exampleOf(
   operation: Operation,
   known: Readonly<Record<string, unknown>>,

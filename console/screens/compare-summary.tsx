@@ -1,4 +1,7 @@
-/** What Compare shows above the differences: the counts at both offsets, and the failures between them. */
+/**
+ * What Compare shows above the differences: the counts at both offsets, and the failures between
+ * them.
+ */
 
 import type { KafkaClusterCounts } from "../../client/quorate-client.ts";
 import { grouped } from "../../client/sentences/words.ts";
@@ -60,7 +63,10 @@ export function Totals({ from, to }: Range) {
   );
 }
 
-/** A broker that has failed and returned, or that is newer than `from`, leaves no changed field. `from` is the lower offset. */
+/**
+ * A broker that has failed and returned, or that is newer than `from`, leaves no changed field.
+ * `from` is the lower offset.
+ */
 export function Incidents({ from, to }: Range) {
   const { value = [], isLoading } = useQuery(
     [to],

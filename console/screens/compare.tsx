@@ -42,7 +42,10 @@ function readable(batch: KafkaLogBatch): KafkaLogBatch {
   return { ...batch, at_offset: Math.max(batch.at_offset, historyStart(batch)) };
 }
 
-/** Without `to` the comparison ends at the moment of the time bar; without `from` it covers the hour before its end. */
+/**
+ * Without `to` the comparison ends at the moment of the time bar; without `from` it covers the hour
+ * before its end.
+ */
 async function compare(
   { atOffset: at, signal }: Read,
   show: (value: Comparison) => void,
@@ -93,7 +96,10 @@ async function compare(
   return { ...result, progress: "complete" };
 }
 
-/** The controller refuses a start that it has cleaned during the comparison. A second one begins in the kept history. */
+/**
+ * The controller refuses a start that it has cleaned during the comparison. A second one begins in
+ * the kept history.
+ */
 function compareKept(read: Read, show: (value: Comparison) => void): Promise<Comparison> {
   return compare(read, show).catch((error) =>
     statusOf(error) === 400 ? compare(read, show) : Promise.reject(error),

@@ -47,7 +47,10 @@ function controllerNodes(
   });
 }
 
-/** From the registrations, because a new leader does not know the observers that have stopped fetching. */
+/**
+ * From the registrations, because a new leader does not know the observers that have stopped
+ * fetching.
+ */
 export function brokerNodes(
   { live }: Pick<QuorumView, "live">,
   brokers: readonly KafkaBroker[],

@@ -79,7 +79,8 @@ function PartitionCommands({ partition }: { partition: KafkaPartition }) {
   const { topic_name, partition_id, replica_ids: replicas } = partition;
   const path = `${topicPath(topic_name)}/partitions/${partition_id}`;
   const name = `${quoted(topic_name)} ${partition_id}`;
-  // Kafka's unclean election does not compare the logs, so the page offers only the command that does.
+  // Kafka's unclean election does not compare the logs, so the page offers only the command that
+  // does.
   const election =
     partition.leader_id < 0
       ? { "Compare the replicas, and elect a leader": [quorate(`election unclean ${name}`)] }

@@ -1,4 +1,7 @@
-/** Whether the tab is in use. A hidden or idle tab sends no requests, because each one costs money on Cloudflare. */
+/**
+ * Whether the tab is in use. A hidden or idle tab sends no requests, because each one costs money
+ * on Cloudflare.
+ */
 
 import { computed, effect, signal } from "@preact/signals";
 

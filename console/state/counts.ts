@@ -1,6 +1,6 @@
 /**
- * The counts of the cluster. For an old offset, or after its start, a controller has to read all topics for the totals of
- * topics and partitions. No screen waits for that.
+ * The counts of the cluster. For an old offset, or after its start, a controller has to read all
+ * topics for the totals of topics and partitions. No screen waits for that.
  */
 
 import { sleep } from "../../client/http/backoff.ts";
@@ -9,15 +9,22 @@ import { whenActive } from "./activity.ts";
 import type { Read } from "./query.ts";
 import { api } from "./session.ts";
 
-/** The other reads of the screen go first, and a user who steps through time starts no full count. */
+/**
+ * The other reads of the screen go first, and a user who steps through time starts no full count.
+ */
 const FULL_COUNT_DELAY_MS = 700;
 
-/** The totals are lower bounds if `is_partial` is set. The counts by min ISR are null if many ISRs are incomplete. */
+/**
+ * The totals are lower bounds if `is_partial` is set. The counts by min ISR are null if many ISRs
+ * are incomplete.
+ */
 export async function quickCounts(read: Read): Promise<KafkaClusterCounts> {
   return (await api().cluster.counts({ ...read, allowPartial: true })).value;
 }
 
-/** Returns `value` with exact totals. If they need a full count, it passes `value` to `show` first. */
+/**
+ * Returns `value` with exact totals. If they need a full count, it passes `value` to `show` first.
+ */
 export async function withTotals<T extends { readonly counts: KafkaClusterCounts }>(
   value: T,
   read: Read,

@@ -1,6 +1,7 @@
 /**
- * Follows the end of the log. Over HTTP/1.1 a browser has six connections to a host for all its tabs, so only the tab with
- * a Web Lock waits for commits. It broadcasts the offset, and each tab reads what it shows with its own token.
+ * Follows the end of the log. Over HTTP/1.1 a browser has six connections to a host for all its
+ * tabs, so only the tab with a Web Lock waits for commits. It broadcasts the offset, and each tab
+ * reads what it shows with its own token.
  */
 
 import { effect } from "@preact/signals";
@@ -15,7 +16,10 @@ const RETRY_MS = 500;
 
 let followedUntilMs = 0;
 
-/** True while a tab waits for the next change. Its poll ignores the NoOpRecords of an idle log, which would reload every screen. */
+/**
+ * True while a tab waits for the next change. Its poll ignores the NoOpRecords of an idle log,
+ * which would reload every screen.
+ */
 export function isLogFollowed(): boolean {
   return Date.now() < followedUntilMs;
 }
@@ -60,13 +64,17 @@ async function poll(channel: BroadcastChannel, signal: AbortSignal): Promise<voi
     } catch (error) {
       followedUntilMs = 0;
       if (statusOf(error) === 400 && (await isLogShorter())) location.reload();
-      // The poll of the voters also reports offsets, so screens stay live without the permission to read the log.
+      // The poll of the voters also reports offsets, so screens stay live without the permission to
+      // read the log.
       await sleep(statusOf(error) === 403 ? WAIT_MS : RETRY_MS, signal);
     }
   }
 }
 
-/** True when the cluster was created again with the same id, so that all offsets are void. A restore only raises them. */
+/**
+ * True when the cluster was created again with the same id, so that all offsets are void. A restore
+ * only raises them.
+ */
 async function isLogShorter(): Promise<boolean> {
   const known = newestOffset.peek();
   const response = await api()

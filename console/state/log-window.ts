@@ -1,4 +1,7 @@
-/** A range of the log as events. It grows backwards until it has enough of them, and forwards as records are committed. */
+/**
+ * A range of the log as events. It grows backwards until it has enough of them, and forwards as
+ * records are committed.
+ */
 
 import { useMemo } from "preact/hooks";
 import { sleep } from "../../client/http/backoff.ts";
@@ -150,7 +153,8 @@ class LogWindow {
 
   #trim(): void {
     const events = this.#events();
-    // The end of a batch can lack the record that names its topic. The next page shows the whole batch.
+    // The end of a batch can lack the record that names its topic. The next page shows the whole
+    // batch.
     const isFragment =
       this.#isOldestPartial && events.length > 1 && events.at(-1)?.kind === "other";
     const removed = events[this.#options.size] ?? (isFragment ? events.at(-1) : undefined);

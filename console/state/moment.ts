@@ -12,7 +12,10 @@ export const shownBatch = signal<KafkaLogBatch | null>(null);
 export const oldestOffset = signal(0);
 /** Why the last move in time failed. */
 export const travelProblem = signal<string | null>(null);
-/** Times on this day are shown without a date. In the past it does not depend on the clock, so links stay the same. */
+/**
+ * Times on this day are shown without a date. In the past it does not depend on the clock, so links
+ * stay the same.
+ */
 export const shownDay = computed(() =>
   dateTime(shownBatch.value?.timestamp_ms ?? nowMs.value).slice(0, 10),
 );
@@ -34,12 +37,16 @@ export function dateTime(timestampMs: number): string {
   return new Date(timestampMs - shiftMs).toISOString().slice(0, 19).replace("T", " ");
 }
 
-/** Finds the batch for "4182", "14:03", "2026-12-25 14:03:22", "1h ago" or "now". Throws for other texts. */
+/**
+ * Finds the batch for "4182", "14:03", "2026-12-25 14:03:22", "1h ago" or "now". Throws for other
+ * texts.
+ */
 export async function findMoment(input: string): Promise<KafkaLogBatch> {
   const position = positionOf(input.trim());
   const { value: batch } = await api().log.batch(position);
   if (position.offset === undefined) return batch;
-  // As on the command line, an offset inside a batch stands for its end. Below the start of the log no batch is known.
+  // As on the command line, an offset inside a batch stands for its end. Below the start of the log
+  // no batch is known.
   const offset = position.offset >= batch.base_offset ? batch.last_offset : position.offset;
   return {
     ...batch,
@@ -47,7 +54,10 @@ export async function findMoment(input: string): Promise<KafkaLogBatch> {
   };
 }
 
-/** The oldest state that is kept with all records after it. States and records have separate retentions. */
+/**
+ * The oldest state that is kept with all records after it. States and records have separate
+ * retentions.
+ */
 export function historyStart(kept: {
   readonly oldest_offset: number;
   readonly log_start_offset: number;
@@ -79,7 +89,10 @@ function positionOf(text: string): { offset?: number; timestampMs?: number } {
 
 let lastMove = Promise.resolve();
 
-/** Shows the offset that `find` returns; undefined is live. Moves run in order, so that quick steps add up. */
+/**
+ * Shows the offset that `find` returns; undefined is live. Moves run in order, so that quick steps
+ * add up.
+ */
 export function travel(
   find: () => Promise<number | undefined> | number | undefined,
 ): Promise<void> {

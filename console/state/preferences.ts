@@ -2,7 +2,10 @@
 
 import { type Signal, signal } from "@preact/signals";
 
-/** A signal that is kept in web storage; empty if unset. Where storage is blocked it lasts as long as the page. */
+/**
+ * A signal that is kept in web storage; empty if unset. Where storage is blocked it lasts as long
+ * as the page.
+ */
 export function stored(area: "localStorage" | "sessionStorage", name: string): Signal<string> {
   const key = `quorate.${name}`;
   try {

@@ -34,7 +34,10 @@ interface QueryOptions {
 /** `show` publishes an intermediate value. */
 type Load<T> = (read: Read, show: (value: T) => void) => Promise<T>;
 
-/** While true, queries do not reload: their requests would wait for a leader and occupy all connections. */
+/**
+ * While true, queries do not reload: their requests would wait for a leader and occupy all
+ * connections.
+ */
 export const isQuorumDown = signal(false);
 
 const PAUSE_MS = 250;

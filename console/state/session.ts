@@ -9,7 +9,10 @@ import { baseUrl, isList } from "./location.ts";
 import { stored } from "./preferences.ts";
 
 const RETRY_MS = 2000;
-/** Without an active controller the first calls take seconds to fail. The screens do not wait for that. */
+/**
+ * Without an active controller the first calls take seconds to fail. The screens do not wait for
+ * that.
+ */
 const FIRST_CALLS_MS = 700;
 
 export const phase = signal<"connecting" | "no-cluster" | "unreachable" | "sign-in" | "ready">(
@@ -24,7 +27,10 @@ export const signInProblem = signal<string | null>(null);
 /** The last committed offset that this tab knows of; -1 at first. */
 export const newestOffset = signal(-1);
 
-/** Set when the cluster is found, so that one which has taken over the address does not get the token of the former. */
+/**
+ * Set when the cluster is found, so that one which has taken over the address does not get the
+ * token of the former.
+ */
 let keptToken = signal("");
 let token = "";
 

@@ -1,4 +1,5 @@
-// A broker that replicates messages. README.md says how to run it, and docs/getting-started/write-a-broker.md explains it.
+// A broker that replicates messages. README.md says how to run it, and
+// docs/getting-started/write-a-broker.md explains it.
 
 import { once } from "node:events";
 import * as fs from "node:fs";
@@ -87,7 +88,10 @@ const session: BrokerSession = new BrokerSession(client, {
   onError: (error) => print(String(error)),
 });
 
-/** POST /<topic>/<partition> writes its body as a message, and GET lists the messages. Followers use /<topic>/<partition>/fetch. */
+/**
+ * POST /<topic>/<partition> writes its body as a message, and GET lists the messages. Followers use
+ * /<topic>/<partition>/fetch.
+ */
 async function serve(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
   const body = await text(request);
   const [, topicName, partitionId, action] = (request.url ?? "").split("/");

@@ -5,7 +5,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { BrokerSession, Replica } from "../../client/quorate-client.ts";
 import type { Message, MessageLog } from "./message-log.ts";
 
-/** A follower asks for the messages from `offset`, which also confirms that it has all earlier ones. */
+/**
+ * A follower asks for the messages from `offset`, which also confirms that it has all earlier ones.
+ */
 export interface Fetch {
   readonly topicId: string;
   readonly leaderEpoch: number;
@@ -18,7 +20,10 @@ export interface Fetch {
 
 type Fetched = { readonly messages: Message[] } | { readonly truncateTo: number };
 
-/** Kafka's replica.lag.time.max.ms: the leader removes a follower from the ISR that has not caught up for so long. */
+/**
+ * Kafka's replica.lag.time.max.ms: the leader removes a follower from the ISR that has not caught
+ * up for so long.
+ */
 const MAX_LAG_MS = 10_000;
 const BATCH_SIZE = 500;
 
@@ -90,7 +95,8 @@ export class Partition {
       throw new Error(`Another process has registered as broker ${brokerId}.`);
     const { messages, endOffset } = this.log;
     if (offset > 0 && messages[offset - 1]?.epoch !== lastEpoch) {
-      // The follower has messages of an earlier leader that this leader lacks. None of them was acknowledged.
+      // The follower has messages of an earlier leader that this leader lacks. None of them was
+      // acknowledged.
       const firstNewer = messages.findIndex(({ epoch }) => epoch > lastEpoch);
       return { truncateTo: Math.min(offset - 1, firstNewer < 0 ? endOffset : firstNewer) };
     }

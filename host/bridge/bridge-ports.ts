@@ -1,5 +1,6 @@
-// The loopback ports of a bridge. Brokers learn the port of each voter from the log, but find the quorum through their fixed
-// bootstrap servers. So a port stays open after the removal of its voter, and leads to the other voters in turn.
+// The loopback ports of a bridge. Brokers learn the port of each voter from the log, but find the
+// quorum through their fixed bootstrap servers. So a port stays open after the removal of its
+// voter, and leads to the other voters in turn.
 
 import { createServer, type Server, type Socket } from "node:net";
 import { LOOPBACK } from "../ports.ts";
@@ -30,14 +31,18 @@ export class BridgePorts {
     return [...this.#voterPorts.keys()];
   }
 
-  /** Sets the port of each voter, by id. Returns the ports that cannot be opened; the next call tries them again. */
+  /**
+   * Sets the port of each voter, by id. Returns the ports that cannot be opened; the next call
+   * tries them again.
+   */
   async follow(
     voterPorts: ReadonlyMap<number, number>,
     bootstrapPorts: readonly number[],
   ): Promise<PortFailure[]> {
     this.#voterPorts = voterPorts;
     for (const [id, port] of voterPorts) {
-      // A broker that has connected before this bridge knew the voter would keep talking to another one.
+      // A broker that has connected before this bridge knew the voter would keep talking to another
+      // one.
       for (const [socket, reachedId] of this.#open.get(port)?.sockets ?? [])
         if (reachedId !== id) socket.destroy();
     }
@@ -68,7 +73,8 @@ export class BridgePorts {
       this.#forward(controllerId, socket);
     });
     return new Promise((resolve, reject) => {
-      // The listener stays: a failed accept, for example without a free descriptor, must not end the process.
+      // The listener stays: a failed accept, for example without a free descriptor, must not end
+      // the process.
       server.on("error", reject).listen(port, LOOPBACK, () => {
         this.#open.set(port, { server, sockets });
         resolve();

@@ -2,7 +2,10 @@
 
 import { readSecretFile } from "../storage/secrets/secret-sources.ts";
 
-/** Follows the token file, and withholds a secret that the gateway has refused: retrying a replaced one can revoke its successor. */
+/**
+ * Follows the token file, and withholds a secret that the gateway has refused: retrying a replaced
+ * one can revoke its successor.
+ */
 export class BridgeToken {
   readonly #path: string | undefined;
   #text: string | undefined;
@@ -13,7 +16,10 @@ export class BridgeToken {
     this.#path = path;
   }
 
-  /** The token for the next connection. Undefined without authentication; null while there is only a refused one. */
+  /**
+   * The token for the next connection. Undefined without authentication; null while there is only a
+   * refused one.
+   */
   current(): string | undefined | null {
     try {
       const text = this.#path === undefined ? "" : readSecretFile(this.#path);

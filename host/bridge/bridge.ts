@@ -1,5 +1,5 @@
-// `quorate bridge`: runs beside brokers. It listens on one TCP port per controller and forwards each
-// connection over a WebSocket to that controller, with backpressure in both directions.
+// `quorate bridge`: runs beside brokers. It listens on one TCP port per controller and forwards
+// each connection over a WebSocket to that controller, with backpressure in both directions.
 
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { isBrokerPrincipal } from "../../src/controller/requests/authorization/broker-principal.ts";

@@ -1,5 +1,6 @@
-// Checks the listeners of the brokers behind a bridge, which a controller on Cloudflare cannot reach. The active controller requests
-// the routine checks on the connection with the heartbeats of a broker. When that connection ends, the bridge continues by itself.
+// Checks the listeners of the brokers behind a bridge, which a controller on Cloudflare cannot
+// reach. The active controller requests the routine checks on the connection with the heartbeats of
+// a broker. When that connection ends, the bridge continues by itself.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { WebSocket } from "ws";
@@ -18,7 +19,10 @@ export class CrashWatch {
   readonly #requests = new Map<number, ListenerRequest>();
   readonly #tellVoters: (text: string) => void;
 
-  /** `tellVoters` sends a text to every voter, because the active controller may have failed together with the broker. */
+  /**
+   * `tellVoters` sends a text to every voter, because the active controller may have failed
+   * together with the broker.
+   */
   constructor(tellVoters: (text: string) => void) {
     this.#tellVoters = tellVoters;
   }
@@ -40,7 +44,9 @@ export class CrashWatch {
     this.#requests.clear();
   }
 
-  /** Calls `onChecked` after the first check, whose proof can still use the WebSocket of the broker. */
+  /**
+   * Calls `onChecked` after the first check, whose proof can still use the WebSocket of the broker.
+   */
   async #suspect(
     request: ListenerRequest,
     remote: WebSocket,

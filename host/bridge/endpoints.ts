@@ -8,7 +8,10 @@ export function endpointsOf({ endpoints }: Pick<KafkaQuorum, "endpoints">): Cont
   return endpoints.map(({ controller_id: id, host, port }) => ({ id, host, port }));
 }
 
-/** The addresses for controller.quorum.bootstrap.servers. Without bootstrap endpoints, they are those of the voters. */
+/**
+ * The addresses for controller.quorum.bootstrap.servers. Without bootstrap endpoints, they are
+ * those of the voters.
+ */
 export function bootstrapEndpointsOf({ bootstrap_endpoints: first, endpoints }: KafkaQuorum) {
   return endpointsOf({ endpoints: first.length > 0 ? first : endpoints });
 }

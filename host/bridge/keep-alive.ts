@@ -1,8 +1,12 @@
-// Detects a WebSocket whose network path or controller is lost. Neither causes an error, and a broker would wait 30 s for its response.
+// Detects a WebSocket whose network path or controller is lost. Neither causes an error, and a
+// broker would wait 30 s for its response.
 
 import type { WebSocket } from "ws";
 
-/** The silence after which the bridge asks for a sign of life. Longer than a fetch waits for records. */
+/**
+ * The silence after which the bridge asks for a sign of life. Longer than a fetch waits for
+ * records.
+ */
 export const PROBE_AFTER_MS = 2000;
 /** The silence after which the connection counts as lost. */
 export const MAX_SILENCE_MS = 5000;
@@ -18,8 +22,9 @@ interface KeepAliveOptions {
 }
 
 /**
- * Terminates the connection after `MAX_SILENCE_MS` without a byte. An idle connection gets pings, which cost nothing on Cloudflare
- * because the platform answers them. While a request waits, it gets an empty message instead, which only the controller answers.
+ * Terminates the connection after `MAX_SILENCE_MS` without a byte. An idle connection gets pings,
+ * which cost nothing on Cloudflare because the platform answers them. While a request waits, it
+ * gets an empty message instead, which only the controller answers.
  */
 export function keepAlive(remote: WebSocket, options: KeepAliveOptions): void {
   let receivedBytes = options.receivedBytes();

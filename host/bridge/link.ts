@@ -1,5 +1,6 @@
-// Opens the WebSockets of a bridge to one controller. A broker gives up a connection after 2 s, and a handshake over the internet
-// can take longer. So a handshake outlasts the connection that has caused it, and its WebSocket serves the broker's next attempt.
+// Opens the WebSockets of a bridge to one controller. A broker gives up a connection after 2 s, and
+// a handshake over the internet can take longer. So a handshake outlasts the connection that has
+// caused it, and its WebSocket serves the broker's next attempt.
 
 import type { IncomingMessage } from "node:http";
 import WebSocket from "ws";
@@ -47,7 +48,9 @@ const ADVICE: Readonly<Record<number, string>> = {
 const USER_AGENT = "quorate-bridge";
 const MAX_MESSAGE_BYTES = 33_554_432;
 const CONNECT_TIMEOUT_MS = 10_000;
-/** How long an unused WebSocket stays open. Longer than the pauses between the attempts of a broker. */
+/**
+ * How long an unused WebSocket stays open. Longer than the pauses between the attempts of a broker.
+ */
 export const UNUSED_TIMEOUT_MS = 10_000;
 const MAX_MESSAGE_LENGTH = 300;
 const MAX_BODY_LENGTH = 65_536;
@@ -60,9 +63,14 @@ export class Link {
   readonly #token: BridgeToken;
   readonly #crashes: CrashWatch;
   readonly #onVotersStale: () => void;
-  /** The printed problems since the last connection was opened: HTTP statuses, or 0 without a response. */
+  /**
+   * The printed problems since the last connection was opened: HTTP statuses, or 0 without a
+   * response.
+   */
   readonly #problems = new Set<number>();
-  /** The connections without a WebSocket, oldest first. At least as many handshakes are in progress. */
+  /**
+   * The connections without a WebSocket, oldest first. At least as many handshakes are in progress.
+   */
   readonly #waiting = new Set<LocalConnection>();
   readonly #unused = new Set<Remote>();
   readonly #webSockets = new Set<WebSocket>();
@@ -87,7 +95,8 @@ export class Link {
     else {
       this.#waiting.add(local);
       local.socket.once("close", () => this.#waiting.delete(local));
-      // A handshake that is already in progress may hang on a dead path, so each connection starts its own.
+      // A handshake that is already in progress may hang on a dead path, so each connection starts
+      // its own.
       this.#connect(token, local);
     }
   }
@@ -175,7 +184,10 @@ export class Link {
     else this.#assign(remote, local);
   }
 
-  /** The connection that gets the result of a handshake: the one that has caused it, or else the oldest. */
+  /**
+   * The connection that gets the result of a handshake: the one that has caused it, or else the
+   * oldest.
+   */
   #takeWaiting(cause: LocalConnection): LocalConnection | undefined {
     const local = [cause, ...this.#waiting].find(
       (one) => this.#waiting.has(one) && !one.socket.destroyed,

@@ -1,17 +1,24 @@
-// One TCP connection of a broker to the bridge. It is forwarded over a WebSocket, with backpressure in both directions.
+// One TCP connection of a broker to the bridge. It is forwarded over a WebSocket, with backpressure
+// in both directions.
 
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
 import { WAKE, WAKE_AFTER_MS } from "../../workers/controller/connections/hibernation.ts";
 import { RequestGate } from "./request-gate.ts";
 
-/** Each message of this size is followed by a ping. The pongs show that a long upload over a slow link makes progress. */
+/**
+ * Each message of this size is followed by a ping. The pongs show that a long upload over a slow
+ * link makes progress.
+ */
 const LARGE_MESSAGE_BYTES = 16_384;
 
 export class LocalConnection {
   readonly socket: Socket;
   readonly #requests = new RequestGate((bytes, onSent) => this.#send(bytes, onSent));
-  /** Called when the connection has ended on either side. An open WebSocket stays open until it resolves. */
+  /**
+   * Called when the connection has ended on either side. An open WebSocket stays open until it
+   * resolves.
+   */
   onEnd: (() => Promise<void>) | null = null;
   #remote: WebSocket | null = null;
   #sendFirst: (() => void) | null = null;
@@ -21,7 +28,8 @@ export class LocalConnection {
 
   constructor(socket: Socket) {
     this.socket = socket;
-    // Read before the WebSocket is open, because a paused socket would not see that the client has given up.
+    // Read before the WebSocket is open, because a paused socket would not see that the client has
+    // given up.
     socket.pipe(this.#requests);
     for (const event of ["end", "error", "close"]) socket.on(event, () => void this.#end());
   }
@@ -50,7 +58,10 @@ export class LocalConnection {
     this.#sendFirst = null;
   }
 
-  /** Sends the message for which a sleeping controller has asked, when the request has waited long enough. */
+  /**
+   * Sends the message for which a sleeping controller has asked, when the request has waited long
+   * enough.
+   */
   wakeController(): void {
     clearTimeout(this.#wakeTimer);
     const waitMs = Math.max(this.#lastSentMs + WAKE_AFTER_MS - performance.now(), 0);

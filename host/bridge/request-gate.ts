@@ -1,15 +1,22 @@
-// Passes on one Kafka request of a connection at a time, as Kafka's server reads them. A controller cannot pause a WebSocket: it
-// would answer all pipelined requests at once, and close the connection for its unsent bytes.
+// Passes on one Kafka request of a connection at a time, as Kafka's server reads them. A controller
+// cannot pause a WebSocket: it would answer all pipelined requests at once, and close the
+// connection for its unsent bytes.
 
 import { Writable } from "node:stream";
 import { PREFIX_BYTES } from "../../src/protocol/frame-splitter.ts";
 
-/** Finds the ends of length-prefixed frames without buffering them. The controller validates the lengths. */
+/**
+ * Finds the ends of length-prefixed frames without buffering them. The controller validates the
+ * lengths.
+ */
 class FrameEnds {
   #prefixBytes = 0;
   #remainingBytes = 0;
 
-  /** Consumes bytes up to the end of the current frame and returns their number; null if the frame continues after them. */
+  /**
+   * Consumes bytes up to the end of the current frame and returns their number; null if the frame
+   * continues after them.
+   */
   next(bytes: Uint8Array): number | null {
     let position = 0;
     for (; this.#prefixBytes < PREFIX_BYTES; this.#prefixBytes++) {

@@ -1,4 +1,5 @@
-// Keeps the ports of a bridge up to date. It reads the voters only on a sign of a change, because Cloudflare bills each request.
+// Keeps the ports of a bridge up to date. It reads the voters only on a sign of a change, because
+// Cloudflare bills each request.
 
 import { setTimeout as wait } from "node:timers/promises";
 import type { KafkaQuorum } from "../../client/generated/types.ts";

@@ -1,4 +1,5 @@
-// Kafka's config providers (KIP-421): `${provider:path:key}` in a value stands for a secret in a file or in the environment.
+// Kafka's config providers (KIP-421): `${provider:path:key}` in a value stands for a secret in a
+// file or in the environment.
 
 import { readFileSync } from "node:fs";
 import { basename, join, resolve, sep } from "node:path";
@@ -14,9 +15,10 @@ const PACKAGE = "org.apache.kafka.common.config.provider";
 const VARIABLE = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
 
 /**
- * Replaces the variables of the declared providers, and removes the declarations. Throws if a required property has a variable
- * without a value, whose text Kafka would use even as a password. Other such properties keep their text, because they may be meant
- * for the brokers that share the file.
+ * Replaces the variables of the declared providers, and removes the declarations. Throws if a
+ * required property has a variable without a value, whose text Kafka would use even as a password.
+ * Other such properties keep their text, because they may be meant for the brokers that share the
+ * file.
  */
 export function resolveConfigProviders(
   properties: Properties,

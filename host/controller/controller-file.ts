@@ -1,4 +1,5 @@
-// Reads the properties file of a controller, and adds the defaults of a host that listens on the network.
+// Reads the properties file of a controller, and adds the defaults of a host that listens on the
+// network.
 
 import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
@@ -51,13 +52,18 @@ export interface ControllerFile {
   /** Every advertised listener has a host. */
   readonly node: NodeConfig;
   readonly config: ControllerConfig;
-  /** The listeners that advertise no host. They have the short name of the machine until the start resolves the full one. */
+  /**
+   * The listeners that advertise no host. They have the short name of the machine until the start
+   * resolves the full one.
+   */
   readonly unnamedListeners: readonly string[];
   /** The absolute path of metadata.log.dir. */
   readonly metadataDirectory: string;
   /** The metadata directory and those of log.dirs, sorted. */
   readonly directories: readonly string[];
-  /** Whether the HTTP API requires the local token (`local-token.ts`) in the place of access tokens. */
+  /**
+   * Whether the HTTP API requires the local token (`local-token.ts`) in the place of access tokens.
+   */
   readonly needsLocalToken: boolean;
   /** How the listeners are open to the network. */
   readonly networkWarnings: readonly string[];
@@ -121,14 +127,20 @@ export function controllerFileOf(written: Properties): ControllerFile {
   };
 }
 
-/** Adds the values of the config providers and of the JAAS file. Throws if the controller needs one that is missing. */
+/**
+ * Adds the values of the config providers and of the JAAS file. Throws if the controller needs one
+ * that is missing.
+ */
 function withExternalValues(written: Properties): Map<string, string> {
   // The listeners determine which properties have an effect, and can have variables themselves.
   const node = nodeConfig(resolveConfigProviders(written));
   return withJaasFile(resolveConfigProviders(written, (name) => hasEffect(written, name, node)));
 }
 
-/** The format document in the metadata directory. Throws unless a Quorate controller with these properties may start from it. */
+/**
+ * The format document in the metadata directory. Throws unless a Quorate controller with these
+ * properties may start from it.
+ */
 export function readDocument({
   metadataDirectory,
   directories,

@@ -1,5 +1,6 @@
-// The workerd process with the controller of `quorate controller`. It has only Unix sockets in a private folder. The host
-// starts and stops the controller through `workers/machine/host-entrypoint.ts`.
+// The workerd process with the controller of `quorate controller`. It has only Unix sockets in a
+// private folder. The host starts and stops the controller through
+// `workers/machine/host-entrypoint.ts`.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { type ClientRequest, request } from "node:http";
@@ -13,7 +14,10 @@ import type { VoterConditions } from "../workerd/recoveries.ts";
 import { Workerd } from "../workerd/workerd.ts";
 import { statusAt } from "./own-status.ts";
 
-/** The paths of the sockets. The host listens on `dialer` and `checks`, and this process on the others. */
+/**
+ * The paths of the sockets. The host listens on `dialer` and `checks`, and this process on the
+ * others.
+ */
 export type SocketPaths = Readonly<
   Record<"host" | "calls" | "kafka" | "dialer" | "checks", string>
 >;
@@ -57,10 +61,16 @@ export function socketPaths(folder: string): SocketPaths {
 
 export class ControllerProcess extends Workerd {
   readonly #hostSocket: string;
-  /** It is opened at the start and completed later, because after SIGTERM only open connections work. */
+  /**
+   * It is opened at the start and completed later, because after SIGTERM only open connections
+   * work.
+   */
   #resignRequest: ClientRequest | null = null;
   #resigned: Promise<unknown> = Promise.resolve();
-  /** Why the controller has failed at the last start; null if it has opened its database. The next call tries again. */
+  /**
+   * Why the controller has failed at the last start; null if it has opened its database. The next
+   * call tries again.
+   */
   failure: string | null = null;
 
   constructor(options: ControllerProcessOptions) {
@@ -101,7 +111,10 @@ export class ControllerProcess extends Workerd {
     await this.#startController();
   }
 
-  /** To be called before a running process is restarted. If its controller has caught up, the next one can vote at once. */
+  /**
+   * To be called before a running process is restarted. If its controller has caught up, the next
+   * one can vote at once.
+   */
   async prepareRestart(): Promise<void> {
     const { pid } = this;
     const status = await statusAt(this.#hostSocket, STATUS_TIMEOUT_MS).catch(() => null);
@@ -132,7 +145,10 @@ export class ControllerProcess extends Workerd {
     });
   }
 
-  /** Resolves when another controller leads, when this one has given up waiting for that, or when the process has ended. */
+  /**
+   * Resolves when another controller leads, when this one has given up waiting for that, or when
+   * the process has ended.
+   */
   async resign(): Promise<void> {
     this.#resignRequest?.end();
     await this.#resigned;
@@ -169,7 +185,9 @@ function configParts(
   };
 }
 
-/** Kills a child when this process has ended, also by SIGKILL. Node cannot ask the system for that. */
+/**
+ * Kills a child when this process has ended, also by SIGKILL. Node cannot ask the system for that.
+ */
 export function endWithHost(child: ChildProcess): void {
   const watchdog = spawn("/bin/sh", ["-c", WATCHDOG, String(child.pid)], {
     stdio: ["pipe", "ignore", "ignore"],

@@ -1,4 +1,5 @@
-// The HTTP listener of `quorate controller`. The quorum does not depend on its thread, which is restarted however often it fails.
+// The HTTP listener of `quorate controller`. The quorum does not depend on its thread, which is
+// restarted however often it fails.
 
 import { type ThreadData, ThreadedHttpFront } from "../network/front/threaded-http-front.ts";
 import type { WriteLine } from "../output/write-event.ts";
@@ -41,7 +42,10 @@ export class HttpService {
     });
   }
 
-  /** Returns the URL of the listener, which stays open until this process exits. Rejects if it cannot be opened. */
+  /**
+   * Returns the URL of the listener, which stays open until this process exits. Rejects if it
+   * cannot be opened.
+   */
   async listen(): Promise<string> {
     const { protocol, host } = this.#listener;
     await this.#front.restart();

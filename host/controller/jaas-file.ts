@@ -1,4 +1,5 @@
-// Reads the JAAS file that KAFKA_OPTS names. As in Kafka, it applies wherever `sasl.jaas.config` is not set.
+// Reads the JAAS file that KAFKA_OPTS names. As in Kafka, it applies wherever `sasl.jaas.config` is
+// not set.
 
 import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
@@ -24,8 +25,8 @@ const FILE_PROPERTY = "java.security.auth.login.config";
 const LOGIN_OPTIONS = ["username", "password"];
 
 /**
- * Adds `sasl.jaas.config` for each mechanism of a controller listener that lacks it. Throws if the file is needed and invalid.
- * Controllers also log in at each other with the entry KafkaServer.
+ * Adds `sasl.jaas.config` for each mechanism of a controller listener that lacks it. Throws if the
+ * file is needed and invalid. Controllers also log in at each other with the entry KafkaServer.
  */
 export function withJaasFile(properties: Properties): Map<string, string> {
   const completed = new Map(properties);
@@ -49,8 +50,9 @@ export function withJaasFile(properties: Properties): Map<string, string> {
 }
 
 /**
- * The options for PLAIN and SCRAM in the first of the entries that the file has. If several login modules have an option, the first
- * one of `mechanism` counts. Null if KAFKA_OPTS names no file. Throws an error without passwords if the file is invalid or lacks the entry.
+ * The options for PLAIN and SCRAM in the first of the entries that the file has. If several login
+ * modules have an option, the first one of `mechanism` counts. Null if KAFKA_OPTS names no file.
+ * Throws an error without passwords if the file is invalid or lacks the entry.
  */
 export function readJaasEntry(
   names: readonly string[],

@@ -1,4 +1,5 @@
-// The network sockets of `quorate controller`: a front for each controller listener, the dialer, and the checker of the brokers' listeners.
+// The network sockets of `quorate controller`: a front for each controller listener, the dialer,
+// and the checker of the brokers' listeners.
 
 import type { Listener } from "../../src/controller/config/properties/listeners.ts";
 import { usesTls } from "../../src/controller/config/properties/listeners.ts";
@@ -38,8 +39,8 @@ export async function openCertificates(
 }
 
 /**
- * Returns the listeners with the ports that were bound. The sockets stay open until the process exits. Rejects if one cannot be
- * opened.
+ * Returns the listeners with the ports that were bound. The sockets stay open until the process
+ * exits. Rejects if one cannot be opened.
  */
 export async function openNetwork(
   { node, properties, config }: ControllerFile,
@@ -71,7 +72,10 @@ export async function openNetwork(
   return listeners;
 }
 
-/** The properties of the running controller: its advertised listeners have the full name of the machine, and the ports of `bound`. */
+/**
+ * The properties of the running controller: its advertised listeners have the full name of the
+ * machine, and the ports of `bound`.
+ */
 export async function advertisedProperties(
   { node, properties, unnamedListeners }: ControllerFile,
   bound: readonly Listener[],

@@ -1,5 +1,6 @@
-// Decides for a lone controller whether the quorum can spare its damaged database. The host cannot see the files of the other
-// voters, so it asks the leader which of them keep up. Without an answer the database stays where it is.
+// Decides for a lone controller whether the quorum can spare its damaged database. The host cannot
+// see the files of the other voters, so it asks the leader which of them keep up. Without an answer
+// the database stays where it is.
 
 import { setTimeout as wait } from "node:timers/promises";
 import { ErrorCode } from "../../src/base/error-code.ts";
@@ -31,7 +32,10 @@ interface OtherVotersOptions {
 
 const PAUSE_MS = 1000;
 const TIMEOUT_MS = 5000;
-/** The first version of DescribeQuorum with the times of the voters, and of DescribeCluster for controllers. */
+/**
+ * The first version of DescribeQuorum with the times of the voters, and of DescribeCluster for
+ * controllers.
+ */
 const VERSION = 1;
 /** The endpoint type of KIP-919. */
 const CONTROLLERS = 2;
@@ -49,7 +53,9 @@ export class OtherVoters implements VoterConditions {
     if (condition === "closed") this.#options.onClosed();
   }
 
-  /** True only during `onSpared`, so that no decision uses an old answer. Otherwise begins to ask. */
+  /**
+   * True only during `onSpared`, so that no decision uses an old answer. Otherwise begins to ask.
+   */
   canSpare(controllerId: number): boolean {
     if (!this.#isAsking) void this.#askUntilSpared(controllerId);
     return this.#isSpared;
@@ -72,14 +78,20 @@ export class OtherVoters implements VoterConditions {
   }
 }
 
-/** Whether another controller leads, and a majority of others has caught up with it between the two descriptions. */
+/**
+ * Whether another controller leads, and a majority of others has caught up with it between the two
+ * descriptions.
+ */
 function hasMajorityWithout(controllerId: number, first: Quorum, second: Quorum): boolean {
   if (second.leaderId === controllerId || second.leaderEpoch !== first.leaderEpoch) return false;
   const intact = caughtUpBetween(first, second).filter((id) => id !== controllerId);
   return 2 * intact.length > second.currentVoters.length;
 }
 
-/** The ids of the voters that have caught up with the leader between two of its descriptions, among them its own. */
+/**
+ * The ids of the voters that have caught up with the leader between two of its descriptions, among
+ * them its own.
+ */
 export function caughtUpBetween(first: Quorum, second: Quorum): number[] {
   return second.currentVoters.flatMap(({ replicaId, lastCaughtUpTimestamp }) => {
     const before = first.currentVoters.find((voter) => voter.replicaId === replicaId);
@@ -90,8 +102,8 @@ export function caughtUpBetween(first: Quorum, second: Quorum): number[] {
 }
 
 /**
- * Sends DescribeQuorum to all addresses through the dialer. Returns the response of a leader; null if none responds. With a
- * `clusterId`, the leader of another cluster does not count.
+ * Sends DescribeQuorum to all addresses through the dialer. Returns the response of a leader; null
+ * if none responds. With a `clusterId`, the leader of another cluster does not count.
  */
 export async function describeQuorum(
   dialerPath: string,

@@ -7,15 +7,18 @@ import { completeReplacement, hasReplacement } from "../storage/data/replacement
 export interface RunningController {
   /** Resolves with the reason when the controller cannot continue. */
   readonly failed: Promise<Error>;
-  /** Hands over the leadership, and ends workerd. The lock and the sockets are released when this process exits. */
+  /**
+   * Hands over the leadership, and ends workerd. The lock and the sockets are released when this
+   * process exits.
+   */
   stop(): Promise<void>;
 }
 
 const POLL_MS = 250;
 
 /**
- * Completes a decided replacement in a metadata directory, if there is one, and abandons a conversion that is not decided. Throws
- * if its controller runs.
+ * Completes a decided replacement in a metadata directory, if there is one, and abandons a
+ * conversion that is not decided. Throws if its controller runs.
  */
 export async function completeWhileStopped(directory: string): Promise<void> {
   if (!hasReplacement(directory) && !isFenced(directory)) return;
@@ -30,7 +33,10 @@ export async function whileStopped<T>(directory: string, action: () => T): Promi
   return await whileLocked(directory, "Stop that controller first.", action);
 }
 
-/** Stops the controller when a replacement of its directory is decided, completes that, and continues with the result of `restart`. */
+/**
+ * Stops the controller when a replacement of its directory is decided, completes that, and
+ * continues with the result of `restart`.
+ */
 export function followReplacements(
   directory: string,
   first: RunningController,

@@ -1,5 +1,6 @@
-// The folder with the Unix sockets of a long-running host. The sockets stay in the data directory, because servers clean their
-// temporary folder. If that path is too long for a socket, a temporary link shortens it.
+// The folder with the Unix sockets of a long-running host. The sockets stay in the data directory,
+// because servers clean their temporary folder. If that path is too long for a socket, a temporary
+// link shortens it.
 
 import { existsSync, lutimesSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,6 +1,7 @@
-// The first start on a directory that was empty, when no operator has said whether the controller is new or has lost its disk. The
-// controller runs as after a loss, so it neither votes nor acknowledges, and answers the same question of the others. It is new
-// only if every other controller has reported that it has no log: a committed record is on at least one of them.
+// The first start on a directory that was empty, when no operator has said whether the controller
+// is new or has lost its disk. The controller runs as after a loss, so it neither votes nor
+// acknowledges, and answers the same question of the others. It is new only if every other
+// controller has reported that it has no log: a committed record is on at least one of them.
 
 import { setTimeout as wait } from "node:timers/promises";
 import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
@@ -49,7 +50,10 @@ const PAUSE_MS = 250;
 /** Longer than the timeout of the dialer, whose failure has the better reason. */
 const TIMEOUT_MS = 15_000;
 
-/** The other voters, and the bootstrap servers that are no voters: those may have been added since the cluster began. */
+/**
+ * The other voters, and the bootstrap servers that are no voters: those may have been added since
+ * the cluster began.
+ */
 export function otherControllers(
   { node }: Pick<ControllerFile, "node">,
   { controllers }: Pick<FormatDocument, "controllers">,
@@ -62,7 +66,10 @@ export function otherControllers(
   ];
 }
 
-/** Resolves with the address of a controller that has a log, or with null when each has reported that it has none. */
+/**
+ * Resolves with the address of a controller that has a log, or with null when each has reported
+ * that it has none.
+ */
 export async function findLog(question: Question): Promise<string | null> {
   const { clusterId, others, identify, onWaiting, pauseMs = PAUSE_MS } = question;
   const found = Promise.withResolvers<string | null>();
@@ -87,7 +94,8 @@ export async function findLog(question: Question): Promise<string | null> {
     await Promise.all(answers);
     return false;
   };
-  // One report is enough: a record that a controller gets later was not acknowledged by the lost disk.
+  // One report is enough: a record that a controller gets later was not acknowledged by the lost
+  // disk.
   const ask = async (other: OtherController): Promise<void> => {
     const reasons = new Set<string>();
     while (!isFound) {
@@ -105,7 +113,10 @@ export async function findLog(question: Question): Promise<string | null> {
   });
 }
 
-/** Runs the controller with `start`, and waits for the answer. A new controller is stopped for `record`, and started again. */
+/**
+ * Runs the controller with `start`, and waits for the answer. A new controller is stopped for
+ * `record`, and started again.
+ */
 export async function startUndecided(
   { nodeId, document, sockets, others, writeLine }: UndecidedOptions,
   start: (writeLine: WriteLine) => Promise<RunningController>,

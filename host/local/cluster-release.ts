@@ -16,14 +16,19 @@ const TIMEOUT_MS = 5000;
 const ELECTION_TIMEOUT_MS = 30_000;
 const RETRY_MS = 50;
 
-/** Returns the metadata.version of a release such as "4.0". Throws for a release that is not supported. */
+/**
+ * Returns the metadata.version of a release such as "4.0". Throws for a release that is not
+ * supported.
+ */
 export function levelOfRelease(release: string): number {
   const format = resolveFormat({ release });
   if (format instanceof Refusal) throw new Error(format.message ?? `Unknown release ${release}.`);
   return format.metadataVersion;
 }
 
-/** Throws when an existing cluster has another metadata.version, with the command that changes it. */
+/**
+ * Throws when an existing cluster has another metadata.version, with the command that changes it.
+ */
 export async function checkLevel(
   level: number,
   { kafkaPort, baseUrl }: { readonly kafkaPort: number; readonly baseUrl: string },
@@ -39,8 +44,8 @@ export async function checkLevel(
 }
 
 /**
- * Reads the finalized metadata.version through the Kafka port of a controller: unlike the HTTP API, ApiVersions needs no
- * authentication.
+ * Reads the finalized metadata.version through the Kafka port of a controller: unlike the HTTP API,
+ * ApiVersions needs no authentication.
  */
 async function finalizedLevel(kafkaPort: number): Promise<number> {
   const client = { clientSoftwareName: "quorate", clientSoftwareVersion: "1" };

@@ -1,4 +1,5 @@
-// What `quorate start` needs from its two ways to run controllers: `single-host.ts` and `launcher.ts`.
+// What `quorate start` needs from its two ways to run controllers: `single-host.ts` and
+// `launcher.ts`.
 
 import type { BootstrapToken } from "../storage/secrets/local-access.ts";
 import type { ControllerEndpoint, OpenedCluster } from "./open-cluster.ts";

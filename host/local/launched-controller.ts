@@ -36,11 +36,15 @@ export class LaunchedController {
     return this.#child?.pid ?? null;
   }
 
-  /** Starts the process, which must not run. Resolves when it accepts connections, and rejects if it exits before. */
+  /**
+   * Starts the process, which must not run. Resolves when it accepts connections, and rejects if it
+   * exits before.
+   */
   async restart(): Promise<void> {
     const { name, program, file, env, onLine, onExit } = this.#options;
     const args = ["--disable-warning=ExperimentalWarning", program, "controller", file];
-    // Its own process group: Ctrl-C in the terminal would otherwise end it before the shutdown does.
+    // Its own process group: Ctrl-C in the terminal would otherwise end it before the shutdown
+    // does.
     const child = spawn(process.execPath, args, { env, detached: true });
     if (child.pid === undefined) throw (await once(child, "error"))[0];
     this.#child = child;

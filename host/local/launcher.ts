@@ -1,4 +1,5 @@
-// `quorate start --processes`: formats a quorum with PLAINTEXT listeners on loopback, and runs `quorate controller` for each voter.
+// `quorate start --processes`: formats a quorum with PLAINTEXT listeners on loopback, and runs
+// `quorate controller` for each voter.
 
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -36,7 +37,10 @@ import {
 const ELECTION_TIMEOUT_MS = 60_000;
 const POLL_MS = 50;
 
-/** Resolves when a majority of the controllers accepts connections. `program` is the script of the `quorate` command. */
+/**
+ * Resolves when a majority of the controllers accepts connections. `program` is the script of the
+ * `quorate` command.
+ */
 export async function launchControllers(options: HostOptions, program: string): Promise<Host> {
   const { data, print } = options;
   const created = existsSync(processesFolder(data)) ? null : await formatControllers(options);
@@ -57,7 +61,8 @@ export async function launchControllers(options: HostOptions, program: string): 
   });
   const close = async (): Promise<void> => {
     supervisor.close();
-    // Listed first, because a process that is exiting has no command line, but still has its database open.
+    // Listed first, because a process that is exiting has no command line, but still has its
+    // database open.
     const workerd = existsSync(data) ? workerdProcessesOf(data) : [];
     await Promise.all(controllers.map(({ child }) => child.stop()));
     await killProcesses(workerd);
@@ -72,7 +77,8 @@ export async function launchControllers(options: HostOptions, program: string): 
   for (const { name, child, url } of running) print(`${name}: process ${child.pid}, HTTP ${url}`);
   for (const { name, child } of controllers) supervisor.add(name, child);
   const open = async (): Promise<OpenedCluster> => {
-    // An existing quorum also runs without a leader: it may be waiting for a controller whose folder is unusable.
+    // An existing quorum also runs without a leader: it may be waiting for a controller whose
+    // folder is unusable.
     if (created === null)
       return openCluster(baseUrl, { ...options, ifMissing: lostClusterMessage(data) });
     await waitForLeader(baseUrl);

@@ -1,4 +1,5 @@
-// Opens the cluster through the gateway: creates it on the first start, and reads its id on later ones.
+// Opens the cluster through the gateway: creates it on the first start, and reads its id on later
+// ones.
 
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import { QuorateClient } from "../../client/quorate-client.ts";
@@ -61,12 +62,18 @@ export async function openCluster(
   };
 }
 
-/** Tells an operator how to continue with a data folder whose cluster has existed, but has no storage left. */
+/**
+ * Tells an operator how to continue with a data folder whose cluster has existed, but has no
+ * storage left.
+ */
 export function lostClusterMessage(data: string): string {
   return `The cluster in ${data} has lost the storage of its controllers. Run quorate recover --data ${data} with the directories of the brokers or a backup, or delete the folder to create a new cluster.`;
 }
 
-/** The first access token, when an earlier start created the cluster but stopped before it printed the token. */
+/**
+ * The first access token, when an earlier start created the cluster but stopped before it printed
+ * the token.
+ */
 async function firstTokenOfEarlierStart(
   bootstrap: BootstrapToken | null,
   { baseUrl, clusterId }: { readonly baseUrl: string; readonly clusterId: string },

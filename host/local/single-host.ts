@@ -17,7 +17,10 @@ import { lostClusterMessage, openCluster } from "./open-cluster.ts";
 
 const NAME = "the process";
 
-/** Resolves when the controllers accept connections. `workerSource` replaces Quorate's Worker, for tests. */
+/**
+ * Resolves when the controllers accept connections. `workerSource` replaces Quorate's Worker, for
+ * tests.
+ */
 export async function startSingleHost(options: HostOptions, workerSource?: string): Promise<Host> {
   const { data, controllers } = options;
   const folder = singleFolder(data);

@@ -1,4 +1,5 @@
-// `quorate start`: a quorum on this machine, in one process or with one `quorate controller` for each voter.
+// `quorate start`: a quorum on this machine, in one process or with one `quorate controller` for
+// each voter.
 
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
@@ -37,7 +38,10 @@ import { type ControllerEndpoint, lostClusterMessage } from "./open-cluster.ts";
 import { startSingleHost } from "./single-host.ts";
 import { describeQuorum, describeToken } from "./start-output.ts";
 
-/** Prints a line of the log. `receivedAt` is set for a line that is printed later than it has arrived. */
+/**
+ * Prints a line of the log. `receivedAt` is set for a line that is printed later than it has
+ * arrived.
+ */
 export type PrintEvent = (line: string, receivedAt?: Date) => void;
 
 export class ControllerOutput {
@@ -79,7 +83,10 @@ export interface StartOptions {
   temporary?: boolean;
   /** 0 for a free one. */
   httpPort: number;
-  /** The Kafka port of the first controller; 0 for a free one in a new cluster. Default: that of the existing cluster, or 9093. */
+  /**
+   * The Kafka port of the first controller; 0 for a free one in a new cluster. Default: that of the
+   * existing cluster, or 9093.
+   */
   kafkaPort?: number | undefined;
   /** The id of a new cluster. Default: a random UUID. */
   clusterId?: string | undefined;
@@ -91,7 +98,9 @@ export interface StartOptions {
   program?: string;
   /** Adds simulated brokers and topics. */
   demo?: boolean;
-  /** The Kafka release for which a new cluster is created: "4.0". Default: the one of the HTTP API. */
+  /**
+   * The Kafka release for which a new cluster is created: "4.0". Default: the one of the HTTP API.
+   */
   release?: string | undefined;
   /** Properties of every controller, by Kafka's names. */
   properties?: Readonly<Record<string, string>>;
@@ -99,7 +108,9 @@ export interface StartOptions {
   restrictAnonymous?: boolean;
   /** The source of a Worker to run in place of Quorate's, for tests without `processes`. */
   workerSource?: string;
-  /** The pause before a process is restarted for the second time in a row; it doubles from there. */
+  /**
+   * The pause before a process is restarted for the second time in a row; it doubles from there.
+   */
   firstPauseMs?: number;
 }
 
@@ -110,7 +121,10 @@ export interface RunningQuorum {
   readonly endpoints: readonly ControllerEndpoint[];
   /** See `OpenedCluster`. */
   readonly accessToken: string | null;
-  /** Resolves with the reason when no majority of the controllers can run, or when they reject the properties. */
+  /**
+   * Resolves with the reason when no majority of the controllers can run, or when they reject the
+   * properties.
+   */
   readonly failed: Promise<string>;
   close(): Promise<void>;
 }
@@ -118,7 +132,10 @@ export interface RunningQuorum {
 const FIRST_PAUSE_MS = 1000;
 const LEFT_PROCESSES_ENDED = "Ended the controllers of an earlier start that was killed.";
 
-/** Starts the quorum, creates the cluster on the first run, and prints how to use it. `printEvent` receives its log. */
+/**
+ * Starts the quorum, creates the cluster on the first run, and prints how to use it. `printEvent`
+ * receives its log.
+ */
 export async function start(
   options: StartOptions,
   print: (line: string) => void,
@@ -257,7 +274,10 @@ function checkLayout(data: string, processes: boolean): void {
     throw new Error(lostClusterMessage(data));
 }
 
-/** The given ids, or those of the data folder. Throws when they differ and the folder has controllers. */
+/**
+ * The given ids, or those of the data folder. Throws when they differ and the folder has
+ * controllers.
+ */
 function chooseIds(data: string, { controllerIds, demo }: StartOptions): readonly number[] {
   const stored = controllerIdsOf(data);
   const ids = controllerIds ?? stored;

@@ -5,7 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterThisProcess } from "../workerd/watchdog.ts";
 
-/** Only its owner can open the folder. Unless `remove` is called, it is removed shortly after this process has ended. */
+/**
+ * Only its owner can open the folder. Unless `remove` is called, it is removed shortly after this
+ * process has ended.
+ */
 export function temporaryFolder(): { readonly path: string; remove(): void } {
   const path = mkdtempSync(join(tmpdir(), "quorate-temporary-"));
   const cancel = afterThisProcess("remove", path);

@@ -1,4 +1,5 @@
-// `quorate/testing`: a temporary quorum for the tests of other projects (docs/getting-started/embedding.md).
+// `quorate/testing`: a temporary quorum for the tests of other projects
+// (docs/getting-started/embedding.md).
 
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { MAX_CONTROLLERS } from "../../workers/bindings/placement.ts";
@@ -10,7 +11,10 @@ import { temporaryFolder } from "./temporary-folder.ts";
 export interface TestQuorumOptions {
   /** The number of controllers, from 1 to 9. Their ids begin at 1. Default: 1. */
   readonly controllers?: number | undefined;
-  /** The number of simulated brokers, from 0 to 100. Their ids begin at 11. They store no messages. Default: 0. */
+  /**
+   * The number of simulated brokers, from 0 to 100. Their ids begin at 11. They store no messages.
+   * Default: 0.
+   */
   readonly brokers?: number | undefined;
   /** Properties of the controllers, as in server.properties. */
   readonly properties?: Readonly<Record<string, string>> | undefined;
@@ -31,9 +35,15 @@ export interface TestQuorum {
   readonly bootstrapServers: string;
   /** The ids of the simulated brokers. */
   readonly brokerIds: readonly number[];
-  /** Stops the heartbeats of a simulated broker, so that it is fenced after `broker.session.timeout.ms`. Throws for another id. */
+  /**
+   * Stops the heartbeats of a simulated broker, so that it is fenced after
+   * `broker.session.timeout.ms`. Throws for another id.
+   */
   silence(brokerId: number): void;
-  /** Resumes the heartbeats of a simulated broker, which then rejoins its ISRs. Throws for another id. */
+  /**
+   * Resumes the heartbeats of a simulated broker, which then rejoins its ISRs. Throws for another
+   * id.
+   */
   revive(brokerId: number): void;
   /** Ends the controllers and deletes their data. It may be called again. */
   stop(): Promise<void>;
@@ -43,8 +53,9 @@ const FIRST_BROKER_ID = 11;
 const MAX_BROKERS = 100;
 
 /**
- * Starts a new cluster on free ports. Resolves when it has an active controller and all simulated brokers are unfenced, and rejects
- * for invalid options. Its process and its data do not outlast this process, even if that is killed.
+ * Starts a new cluster on free ports. Resolves when it has an active controller and all simulated
+ * brokers are unfenced, and rejects for invalid options. Its process and its data do not outlast
+ * this process, even if that is killed.
  */
 export async function startQuorum(options: TestQuorumOptions = {}): Promise<TestQuorum> {
   const { controllers = 1, brokers = 0, properties = {}, release, onLog = ignore } = options;

@@ -1,4 +1,5 @@
-// The host of `quorate controller`: it checks and locks the metadata directory, and keeps the controller and its gateway running.
+// The host of `quorate controller`: it checks and locks the metadata directory, and keeps the
+// controller and its gateway running.
 
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -52,7 +53,9 @@ import { Recoveries } from "../workerd/recoveries.ts";
 import { DATABASE_MISSING, unsupportedStorageIn } from "../workerd/storage-guard.ts";
 import { Supervisor } from "../workerd/supervisor.ts";
 
-/** A failure that a restart does not cure: the operator must change the properties or the directory. */
+/**
+ * A failure that a restart does not cure: the operator must change the properties or the directory.
+ */
 export class PermanentError extends Error {}
 
 export interface StartOptions {
@@ -77,7 +80,10 @@ const PROCESS_NAME = "workerd";
 const OPEN_API =
   'Unlike an Apache controller, this one has an HTTP API, at which every process of this machine has all permissions. See "Protect the HTTP API" in docs/operating/migration.md.';
 
-/** Resolves when the controller accepts connections. Rejects with a PermanentError for invalid properties or directories. */
+/**
+ * Resolves when the controller accepts connections. Rejects with a PermanentError for invalid
+ * properties or directories.
+ */
 export async function startController(
   path: string,
   options: StartOptions,
@@ -169,8 +175,8 @@ export async function claimFolder(
 }
 
 /**
- * Only this run of the process may format an empty database. It has no network, so the controller gives no vote and no
- * acknowledgement that a repetition after a crash could forget.
+ * Only this run of the process may format an empty database. It has no network, so the controller
+ * gives no vote and no acknowledgement that a repetition after a crash could forget.
  */
 async function formatDatabase(directory: string, common: CommonOptions): Promise<void> {
   const first = new ControllerProcess({
@@ -200,7 +206,8 @@ async function supervise(
   );
   const others = bootstrapVoters.filter(({ id }) => id !== nodeId);
   const addresses = [...others.flatMap(({ endpoints }) => endpoints), ...bootstrapServers];
-  // A quorum that began with one voter may have grown. Only the bootstrap servers can name the others then, also by one name.
+  // A quorum that began with one voter may have grown. Only the bootstrap servers can name the
+  // others then, also by one name.
   const own = bootstrapVoters.flatMap(({ endpoints }) => endpoints);
   const isOwn = (server: Address): boolean => own.some((one) => isSameAddress(one, server));
   const isAlone =

@@ -1,4 +1,5 @@
-// The host of `quorate follow`: the processes of `quorate controller` without a Kafka listener, behind a dialer that only reads.
+// The host of `quorate follow`: the processes of `quorate controller` without a Kafka listener,
+// behind a dialer that only reads.
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";

@@ -1,5 +1,6 @@
-// Checks whether the listeners of a broker accept TCP connections. It sends no byte, so it needs no credentials. The addresses come
-// from the controller, which takes them from the registration of the broker.
+// Checks whether the listeners of a broker accept TCP connections. It sends no byte, so it needs no
+// credentials. The addresses come from the controller, which takes them from the registration of
+// the broker.
 
 import { lookup } from "node:dns";
 import { once } from "node:events";
@@ -19,7 +20,10 @@ interface Incarnation {
   /** Its epoch and its addresses. */
   readonly key: string;
   readonly history: ListenerHistory;
-  /** For each address, the IP address that has accepted a connection. A refusal by another one would prove nothing. */
+  /**
+   * For each address, the IP address that has accepted a connection. A refusal by another one would
+   * prove nothing.
+   */
   readonly ips: (string | undefined)[];
 }
 
@@ -66,7 +70,10 @@ export class ListenerChecker {
     return incarnation;
   }
 
-  /** Node resolves only two names at a time, and a slow name of a broker must not delay a connection to a controller. */
+  /**
+   * Node resolves only two names at a time, and a slow name of a broker must not delay a connection
+   * to a controller.
+   */
   #lookupInTurn(signal: AbortSignal): LookupFunction {
     return (host, options, callback) => {
       const run = (done: () => void): void => {
@@ -82,7 +89,10 @@ export class ListenerChecker {
   }
 }
 
-/** Serves the checks of the Worker over HTTP, on a Unix socket in a private folder. It does not keep the process running. */
+/**
+ * Serves the checks of the Worker over HTTP, on a Unix socket in a private folder. It does not keep
+ * the process running.
+ */
 export async function serveListenerChecks(path: string): Promise<Server> {
   const checker = new ListenerChecker();
   // Without a timeout, the Worker never sends a request on a connection that is being closed.

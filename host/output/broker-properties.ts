@@ -7,14 +7,20 @@ import { printable } from "./table.ts";
 const FIRST_NODE_ID = 11;
 const BROKER_PORT = 9092;
 
-/** Below Kafka's defaults of 30, 10 and 30 s, for which a broker waits for a controller whose machine is lost. */
+/**
+ * Below Kafka's defaults of 30, 10 and 30 s, for which a broker waits for a controller whose
+ * machine is lost.
+ */
 export const SHORT_TIMEOUTS = [
   "controller.socket.timeout.ms=3000",
   "socket.connection.setup.timeout.ms=3000",
   "socket.connection.setup.timeout.max.ms=3000",
 ];
 
-/** For brokers without a bridge, one line each. A bridge closes the connections to a lost controller itself. */
+/**
+ * For brokers without a bridge, one line each. A bridge closes the connections to a lost controller
+ * itself.
+ */
 export const TIMEOUT_ADVICE = [
   "A broker waits 30 s for a controller that stops responding. These properties of the broker shorten the wait:",
   "",
@@ -41,7 +47,10 @@ export function describeBroker(
   ];
 }
 
-/** As one or two arguments of a POSIX shell. Kafka's tools take a separate value that begins with a dash for an option. */
+/**
+ * As one or two arguments of a POSIX shell. Kafka's tools take a separate value that begins with a
+ * dash for an option.
+ */
 function clusterIdOption(clusterId: string): string {
   if (/^\w[\w.-]*$/.test(clusterId)) return `--cluster-id ${clusterId}`;
   const quoted = `'${printable(clusterId).replaceAll("'", "'\\''")}'`;

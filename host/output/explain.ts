@@ -23,7 +23,9 @@ export function explain(error: unknown, principal = ""): string {
   return parts.join(" ");
 }
 
-/** Advice for the message of a request that got no response; null unless its TLS handshake failed. */
+/**
+ * Advice for the message of a request that got no response; null unless its TLS handshake failed.
+ */
 export function tlsAdviceFor(message: string): string | null {
   if (message.includes("does not match certificate's altnames"))
     return "Use a host name that the certificate lists. For an address, it needs a subjectAltName with IP: instead of DNS:.";

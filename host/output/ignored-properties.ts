@@ -4,12 +4,14 @@ import { ignoredProperties } from "../../src/controller/config/properties/ignore
 import type { Properties } from "../../src/controller/config/properties/listeners.ts";
 import type { NodeConfig } from "../../src/controller/config/properties/node-config.ts";
 
-/** A longer name without a dot is probably a line of a key whose previous line lacks the backslash. */
+/**
+ * A longer name without a dot is probably a line of a key whose previous line lacks the backslash.
+ */
 const MAX_WORD_LENGTH = 20;
 
 /**
- * Prints names, never values. `node` is null unless the host is `quorate controller`. Throws for an unknown name that begins
- * with `quorate.`, because no plug-in of Kafka can explain it.
+ * Prints names, never values. `node` is null unless the host is `quorate controller`. Throws for an
+ * unknown name that begins with `quorate.`, because no plug-in of Kafka can explain it.
  */
 export function reportIgnoredProperties(
   properties: Properties,

@@ -1,4 +1,5 @@
-// Finds out whether a quorum is unavailable because its controllers cannot read the data of a newer build.
+// Finds out whether a quorum is unavailable because its controllers cannot read the data of a newer
+// build.
 
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
@@ -7,8 +8,8 @@ import { faultSentence, faultsOfMetrics } from "../../client/sentences/faults.ts
 const UNAVAILABLE = 503;
 
 /**
- * Throws the remedy of `build-outdated` if that fault explains the `error` of a request. Such a controller has no metadata with which
- * to authorize a caller, so only the metrics name its fault.
+ * Throws the remedy of `build-outdated` if that fault explains the `error` of a request. Such a
+ * controller has no metadata with which to authorize a caller, so only the metrics name its fault.
  */
 export async function throwIfOutdated(client: QuorateClient, error: unknown): Promise<void> {
   if (!(error instanceof QuorateError) || error.status !== UNAVAILABLE) return;

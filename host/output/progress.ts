@@ -1,4 +1,5 @@
-// One line of progress on the standard error, if that is a terminal. It needs no timer, so synchronous work can update it.
+// One line of progress on the standard error, if that is a terminal. It needs no timer, so
+// synchronous work can update it.
 
 import { printable } from "./table.ts";
 
@@ -12,7 +13,9 @@ export function hasProgress(): boolean {
   return process.stderr.isTTY === true && process.env.TERM !== "dumb";
 }
 
-/** Shows a step, and optionally how far it is: in percent with `total`, else as the count `done`. */
+/**
+ * Shows a step, and optionally how far it is: in percent with `total`, else as the count `done`.
+ */
 export function showProgress(step: string, done?: number, total?: number): void {
   const { stderr } = process;
   if (!hasProgress()) return;

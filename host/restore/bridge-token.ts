@@ -1,4 +1,5 @@
-// The token of the bridges, which exists before the import. They can then wait for the new controllers on the machines of the brokers.
+// The token of the bridges, which exists before the import. They can then wait for the new
+// controllers on the machines of the brokers.
 
 import { existsSync } from "node:fs";
 import { parseToken, tokenText } from "../../src/controller/call-data/access-token-text.ts";
@@ -12,7 +13,10 @@ import type { ReplayedCopy } from "./replay.ts";
 
 const PRINCIPAL = "Broker:bridge";
 
-/** The record for the token in the file. Writes a random token to a missing file, and rejects for other content than a token. */
+/**
+ * The record for the token in the file. Writes a random token to a missing file, and rejects for
+ * other content than a token.
+ */
 export async function bridgeTokenRecord(
   path: string,
   { timestampMs }: ReplayedCopy,

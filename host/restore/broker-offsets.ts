@@ -1,5 +1,6 @@
-// Asks running brokers how much of the metadata log they have applied. A broker reports the offset of its last record as the
-// FinalizedFeaturesEpoch of ApiVersions, which it answers before SASL and without a permission.
+// Asks running brokers how much of the metadata log they have applied. A broker reports the offset
+// of its last record as the FinalizedFeaturesEpoch of ApiVersions, which it answers before SASL and
+// without a permission.
 
 import { once } from "node:events";
 import { connect } from "node:net";
@@ -24,7 +25,10 @@ type Endpoint = BrokerState["endpoints"][number];
 const TIMEOUT_MS = 5000;
 const REMEDY = "add the directories of a majority of the controllers as sources";
 
-/** The messages of the risks `unverified` and `brokers-ahead`; null for each that the brokers `ids` rule out. */
+/**
+ * The messages of the risks `unverified` and `brokers-ahead`; null for each that the brokers `ids`
+ * rule out.
+ */
 export async function compareWithBrokers(
   { copy, commandConfig }: FollowerCopy,
   view: MetadataView,
@@ -45,7 +49,8 @@ export async function compareWithBrokers(
   };
   const failures: string[] = [];
   const ahead: { readonly id: number; readonly endOffset: number }[] = [];
-  // The tail of the copy may come from a replaced leader, so only its committed records are known to be those of the brokers.
+  // The tail of the copy may come from a replaced leader, so only its committed records are known
+  // to be those of the brokers.
   const { committedEndOffset = 0 } = copy;
   const brokers = view.brokers().filter(({ brokerId }) => ids.includes(brokerId));
   const results = await Promise.allSettled(

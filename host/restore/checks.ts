@@ -1,4 +1,5 @@
-// The checks of the selected metadata: what new controllers cannot take over, and what would harm the brokers.
+// The checks of the selected metadata: what new controllers cannot take over, and what would harm
+// the brokers.
 
 import { listed } from "../../src/base/name-list.ts";
 import { LISTENER_NAME } from "../../src/controller/config/membership.ts";
@@ -91,8 +92,8 @@ function levelProblem(name: string, level: number): string | null {
 }
 
 /**
- * Throws for topics in a snapshot that no controller would have created. The state machine trusts the leader that wrote a record,
- * and brokers use the name of a topic as a path.
+ * Throws for topics in a snapshot that no controller would have created. The state machine trusts
+ * the leader that wrote a record, and brokers use the name of a topic as a path.
  */
 export function requireValidTopics(batches: Iterable<Batch>): void {
   for (const batch of batches) {
@@ -115,8 +116,9 @@ function isReplicaList(replicas: readonly number[]): boolean {
 }
 
 /**
- * The voters of the source. Those of a static quorum have no directory ids, and endpoints only if they have registered. A
- * registration can be missing or outlast its voter, so the registrations stand for the voters only if nothing else names them.
+ * The voters of the source. Those of a static quorum have no directory ids, and endpoints only if
+ * they have registered. A registration can be missing or outlast its voter, so the registrations
+ * stand for the voters only if nothing else names them.
  */
 export function formerControllers({
   voters,
@@ -129,7 +131,10 @@ export function formerControllers({
   return withSharedListenerFirst(ids.map((id) => ({ id, endpoints: registered.get(id) ?? [] })));
 }
 
-/** During a change of the listener, the first endpoints of the controllers can belong to different listeners. */
+/**
+ * During a change of the listener, the first endpoints of the controllers can belong to different
+ * listeners.
+ */
 function withSharedListenerFirst<T extends { readonly endpoints: readonly Endpoint[] }>(
   controllers: readonly T[],
 ): T[] {
@@ -145,8 +150,9 @@ function withSharedListenerFirst<T extends { readonly endpoints: readonly Endpoi
 }
 
 /**
- * Compares the selected metadata with all `copies` and `directories`, and connects to the addresses of its controllers. If it is the copy of a
- * follower and no other copies verify it, asks the brokers. `isComplete` if all of those confirm it. `lines` name the messages at risk.
+ * Compares the selected metadata with all `copies` and `directories`, and connects to the addresses
+ * of its controllers. If it is the copy of a follower and no other copies verify it, asks the
+ * brokers. `isComplete` if all of those confirm it. `lines` name the messages at risk.
  */
 export async function findRisks(
   replayed: ReplayedCopy,
@@ -211,7 +217,10 @@ export function coverageOf(replayed: ReplayedCopy, copies: Copies) {
   return { voterCount: voters.length, readCount: read.length, unreadBrokerIds };
 }
 
-/** A majority of the voters has every committed record. The brokers have every record that has had an effect on messages. */
+/**
+ * A majority of the voters has every committed record. The brokers have every record that has had
+ * an effect on messages.
+ */
 function unverified(
   replayed: ReplayedCopy,
   copies: Copies,

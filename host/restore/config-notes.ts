@@ -1,4 +1,5 @@
-// Validates the configs of a source as a later change would. Kafka 3.9 accepts values that later releases and Quorate refuse.
+// Validates the configs of a source as a later change would. Kafka 3.9 accepts values that later
+// releases and Quorate refuse.
 
 import { listed } from "../../src/base/name-list.ts";
 import { alterationRefusal, knownConfigs } from "../../src/state/configs/config-alteration.ts";
@@ -15,7 +16,10 @@ import type { ReplayedCopy } from "./replay.ts";
 /** The resources whose changes are refused for one reason. */
 export interface InvalidConfig {
   readonly sentence: string;
-  /** One of them, in the terms of kafka-configs.sh, and the config whose deletion removes the reason. */
+  /**
+   * One of them, in the terms of kafka-configs.sh, and the config whose deletion removes the
+   * reason.
+   */
   readonly example: {
     readonly entityType: string;
     readonly entityName: string;

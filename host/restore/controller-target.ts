@@ -1,4 +1,5 @@
-// Replaces the metadata directory of one `quorate controller` on its own machine. It becomes the only voter.
+// Replaces the metadata directory of one `quorate controller` on its own machine. It becomes the
+// only voter.
 
 import { existsSync, mkdirSync, statSync } from "node:fs";
 import { dirname } from "node:path";
@@ -77,7 +78,10 @@ async function startSentence(file: ControllerFile): Promise<string> {
   });
 }
 
-/** The controller could not open the private files of another user, such as root. Root owns the mount points of volumes. */
+/**
+ * The controller could not open the private files of another user, such as root. Root owns the
+ * mount points of volumes.
+ */
 function requireOwner(directory: string): void {
   let path = directory;
   while (!existsSync(path)) path = dirname(path);

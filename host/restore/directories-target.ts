@@ -1,4 +1,5 @@
-// Writes one metadata directory for each `quorate controller`. The operator copies them to their machines.
+// Writes one metadata directory for each `quorate controller`. The operator copies them to their
+// machines.
 
 import { present } from "../../src/base/assert.ts";
 import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";

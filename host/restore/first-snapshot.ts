@@ -1,4 +1,5 @@
-// Writes the snapshot from which the new controllers start. Equal sources give equal bytes, so an interrupted upload can continue.
+// Writes the snapshot from which the new controllers start. Equal sources give equal bytes, so an
+// interrupted upload can continue.
 
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
@@ -22,14 +23,23 @@ export interface FirstSnapshot {
   readonly timestampMs: number;
   /** Of the file before it is renumbered, in hexadecimal. It identifies the restore. */
   readonly sha256: string;
-  /** `highestEpochIn` of the same file. The plan and the target both need it, and only the first call reads. */
+  /**
+   * `highestEpochIn` of the same file. The plan and the target both need it, and only the first
+   * call reads.
+   */
   highestEpoch(): number;
 }
 
-/** Brokers may have handed out producer ids that the source does not know. Two producers with one id would lose messages. */
+/**
+ * Brokers may have handed out producer ids that the source does not know. Two producers with one id
+ * would lose messages.
+ */
 const PRODUCER_ID_MARGIN = 1_000_000_000n;
 
-/** Running brokers load this snapshot only if it is renumbered, so it and the `added` records may change only what brokers do not use. */
+/**
+ * Running brokers load this snapshot only if it is renumbered, so it and the `added` records may
+ * change only what brokers do not use.
+ */
 export function writeFirstSnapshot(
   replayed: ReplayedCopy,
   path: string,
@@ -68,7 +78,9 @@ function* encode({ store, id, timestampMs, quorumRecords, epochAt }: ReplayedCop
   }
 }
 
-/** The registration of a former controller would block upgrades to levels that it does not support. */
+/**
+ * The registration of a former controller would block upgrades to levels that it does not support.
+ */
 function unregistrations(view: MetadataView): MetadataRecord[] {
   return view.controllers().map(({ controllerId }) => ({
     type: "unregisterController",

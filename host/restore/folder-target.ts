@@ -41,7 +41,9 @@ export interface FolderOptions extends TargetOptions {
   readonly replace?: boolean | undefined;
 }
 
-/** Throws if the quorum of the folder runs, or if the folder has a cluster that may not be replaced. */
+/**
+ * Throws if the quorum of the folder runs, or if the folder has a cluster that may not be replaced.
+ */
 export function folderTarget(source: Source, options: FolderOptions, workspace: Workspace): Target {
   const { data, replace = false } = options;
   const { clusterId, snapshot } = source;
@@ -82,7 +84,10 @@ interface NewStart {
   readonly snapshot: FirstSnapshot;
 }
 
-/** The document and the snapshot of new controllers, with a new token of the administrator. Their epoch is also above `replacedEpochs`. */
+/**
+ * The document and the snapshot of new controllers, with a new token of the administrator. Their
+ * epoch is also above `replacedEpochs`.
+ */
 export async function newRestore(
   source: Source,
   controllers: Target["controllers"],

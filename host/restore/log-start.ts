@@ -19,7 +19,10 @@ import type { FirstSnapshot } from "./first-snapshot.ts";
 import type { Source } from "./source.ts";
 import { checkpointBatches, writeParts } from "./sources/batch-file.ts";
 
-/** The first epoch, which is also above `replacedEpochs`. Throws for a clock before 2026, and if no room for elections would be left. */
+/**
+ * The first epoch, which is also above `replacedEpochs`. Throws for a clock before 2026, and if no
+ * room for elections would be left.
+ */
 export function firstEpoch(source: Source, replacedEpochs: readonly number[] = []): number {
   const nowMs = Date.now();
   const clock = `the clock of this machine, which shows ${new Date(nowMs).toISOString()}`;
@@ -45,7 +48,10 @@ export function waitForNextEpoch(): Promise<void> {
   return wait(MS_PER_EPOCH - (Date.now() % MS_PER_EPOCH));
 }
 
-/** The snapshot that precedes the first epoch. A renumbered one is written beside that of the source. */
+/**
+ * The snapshot that precedes the first epoch. A renumbered one is written beside that of the
+ * source.
+ */
 export function snapshotFor({ snapshot, isRenumbered }: Source, epoch: number): FirstSnapshot {
   if (!isRenumbered) return snapshot;
   const path = `${snapshot.path}.${epoch}`;

@@ -1,5 +1,5 @@
-// The snapshots that Kafka writes omit Quorate's extension records, such as access tokens and topic policies. Gets them from
-// another copy if the logs connect, and otherwise names what is lost.
+// The snapshots that Kafka writes omit Quorate's extension records, such as access tokens and topic
+// policies. Gets them from another copy if the logs connect, and otherwise names what is lost.
 
 import { NewerFormatError } from "../../src/base/malformed-error.ts";
 import { listed } from "../../src/base/name-list.ts";
@@ -22,8 +22,8 @@ interface Replayed {
 }
 
 /**
- * Replays the log of a broker on top of an earlier copy of a controller or a backup, or else from its own oldest record on. Null
- * if its newest snapshot is as good.
+ * Replays the log of a broker on top of an earlier copy of a controller or a backup, or else from
+ * its own oldest record on. Null if its newest snapshot is as good.
  */
 export function withExtensions(
   selected: MetadataCopy,
@@ -44,13 +44,15 @@ export function withExtensions(
   }));
   if (!isRecovery && continued.length === 0) return null;
   if (!omitsExtensions(selected)) return null;
-  // The log of an import comes from Apache's controllers, so a longer replay would only prolong the outage.
+  // The log of an import comes from Apache's controllers, so a longer replay would only prolong the
+  // outage.
   return firstComplete(isRecovery && whole ? [...continued, whole()] : continued, workspace);
 }
 
 /**
- * For a copy without extension records: adds the gaps of an earlier copy to the replayed state. Unlike a token or a policy, a gap
- * cannot have been removed since. Returns the lines for the plan, and a risk if that copy has topic policies that are lost.
+ * For a copy without extension records: adds the gaps of an earlier copy to the replayed state.
+ * Unlike a token or a policy, a gap cannot have been removed since. Returns the lines for the plan,
+ * and a risk if that copy has topic policies that are lost.
  */
 export function keepGapsAndNameLosses(
   { used, replayed: { store, view } }: Replayed,
@@ -99,7 +101,10 @@ function earlierCopies(selected: MetadataCopy, copies: readonly MetadataCopy[]):
     .sort((a, b) => compareEnds(b.end, a.end));
 }
 
-/** The first of the copies that has all extension records and can be replayed. Throws if only a newer build could keep its records. */
+/**
+ * The first of the copies that has all extension records and can be replayed. Throws if only a
+ * newer build could keep its records.
+ */
 function firstComplete(copies: readonly MetadataCopy[], workspace: Workspace): Replayed | null {
   for (const used of copies) {
     try {

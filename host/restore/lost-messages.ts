@@ -1,10 +1,13 @@
-// Compares the partition folders of the brokers with the selected metadata, and names the messages that brokers would discard.
+// Compares the partition folders of the brokers with the selected metadata, and names the messages
+// that brokers would discard.
 
 import { listed } from "../../src/base/name-list.ts";
 import type { MetadataView, PartitionState } from "../../src/state/model/metadata-view.ts";
 import type { LogDirectory, StoredReplica } from "./sources/log-directory.ts";
 
-/** A replica that may be elected, although `best` has messages from `fromOffset` on that it lacks. */
+/**
+ * A replica that may be elected, although `best` has messages from `fromOffset` on that it lacks.
+ */
 interface Lag {
   readonly brokerId: number;
   readonly role: string;
@@ -13,8 +16,8 @@ interface Lag {
 }
 
 /**
- * A line of the plan for each loss, and the message of the risk `data-loss`; null without a loss. `mayBeNewer` says whether a
- * broker may have acted on newer metadata than `view`.
+ * A line of the plan for each loss, and the message of the risk `data-loss`; null without a loss.
+ * `mayBeNewer` says whether a broker may have acted on newer metadata than `view`.
  */
 export function lostMessages(
   view: MetadataView,
@@ -30,7 +33,8 @@ export function lostMessages(
   );
   const partitions = Map.groupBy(replicas, ({ topicId, index }) => `${topicId}-${index}`);
   const lags = [...partitions.values()].flatMap((stored) => {
-    // With current metadata the ISR is right, and the offsets differ only because running brokers were read at different times.
+    // With current metadata the ISR is right, and the offsets differ only because running brokers
+    // were read at different times.
     const [best] = stored.filter(({ brokerId }) => mayBeNewer(brokerId)).sort(newestFirst);
     return best === undefined ? [] : lagsBehind(best, stored, view, readIds);
   });
@@ -73,7 +77,10 @@ function lagLine({ brokerId, role, fromOffset, best }: Lag): string {
   return `Replica behind: ${nameOf(best)} on broker ${brokerId}, ${role}, may lack offsets ${fromOffset} to ${best.endOffset - 1}, which broker ${best.brokerId} has.`;
 }
 
-/** By the epoch of the last message, and then by length: the longer log of a former leader can end with messages that were never committed. */
+/**
+ * By the epoch of the last message, and then by length: the longer log of a former leader can end
+ * with messages that were never committed.
+ */
 function newestFirst(a: StoredReplica, b: StoredReplica): number {
   const lastEpoch = ({ epochs, endOffset }: StoredReplica) =>
     epochs.findLast(({ startOffset }) => startOffset < endOffset)?.epoch ?? -1;
@@ -105,7 +112,9 @@ function electableRole({ leader, isr, elr }: PartitionState, brokerId: number): 
   return elr.includes(brokerId) ? "an eligible leader" : null;
 }
 
-/** A replica has no message of an epoch that it does not know, however long its log is (KIP-101). */
+/**
+ * A replica has no message of an epoch that it does not know, however long its log is (KIP-101).
+ */
 function sharedEndOffset({ epochs, endOffset }: StoredReplica, best: StoredReplica): number {
   const last = epochs.at(-1);
   const unknown = last && best.epochs.find(({ epoch }) => epoch > last.epoch);

@@ -22,7 +22,10 @@ interface Comparison {
 
 const BOOKKEEPING = /^(noOp|rememberedAnswer|forgetAnswers|\w+Transaction)$/;
 
-/** The lines for the plan, and a risk for each kind of copy with committed records that `selected` lacks. */
+/**
+ * The lines for the plan, and a risk for each kind of copy with committed records that `selected`
+ * lacks.
+ */
 export function lostRecords(
   selected: MetadataCopy,
   replayed: ReplayedCopy,
@@ -68,8 +71,8 @@ function compare(copy: MetadataCopy, selected: MetadataCopy, replayed: ReplayedC
 }
 
 /**
- * Two logs are equal up to a record with the same offset and epoch. Records below the selected snapshot count as shared,
- * unless an earlier restore has left them out.
+ * Two logs are equal up to a record with the same offset and epoch. Records below the selected
+ * snapshot count as shared, unless an earlier restore has left them out.
  */
 function sharedEndOffset(
   copy: MetadataCopy,

@@ -3,7 +3,10 @@
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { isInProgress } from "../../src/state/model/operation-state.ts";
 
-/** Sentences for the plan of a restore, an export or a revert; none without an operation in progress or a decommissioned broker. */
+/**
+ * Sentences for the plan of a restore, an export or a revert; none without an operation in progress
+ * or a decommissioned broker.
+ */
 export function operationNotes(view: MetadataView): string[] {
   const operation = view.operation();
   if (operation === null) return [];

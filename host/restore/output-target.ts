@@ -1,4 +1,5 @@
-// A new folder with one metadata directory for each controller. It appears as a whole or not at all.
+// A new folder with one metadata directory for each controller. It appears as a whole or not at
+// all.
 
 import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -22,8 +23,8 @@ export function directoryOf(output: string, controllerId: number | string): stri
 }
 
 /**
- * Throws if the output exists. By default the controllers get the addresses of the former ones, and their ids if no broker has one.
- * `server` names the program that runs them.
+ * Throws if the output exists. By default the controllers get the addresses of the former ones, and
+ * their ids if no broker has one. `server` names the program that runs them.
  */
 export function outputTarget(
   source: Source,

@@ -45,7 +45,10 @@ export async function withQuorumProbe<T>(
   }
 }
 
-/** Throws if a leader with a majority responds at one of `voters`, or at an address in the properties. */
+/**
+ * Throws if a leader with a majority responds at one of `voters`, or at an address in the
+ * properties.
+ */
 export async function requireLostMajority(
   voters: readonly Address[],
   file: ControllerFile | null,
@@ -60,7 +63,10 @@ export async function requireLostMajority(
   );
 }
 
-/** Polls until no leader responds; with `mayElect`, also for the time of an election. Throws if one remains. */
+/**
+ * Polls until no leader responds; with `mayElect`, also for the time of an election. Throws if one
+ * remains.
+ */
 export async function requireNoLeader(
   describe: () => Promise<Quorum | null>,
   mayElect: boolean,

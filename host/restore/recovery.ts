@@ -1,4 +1,5 @@
-// The source of `quorate recover`: all that is left of a quorum, also its running controllers, and what the selection loses.
+// The source of `quorate recover`: all that is left of a quorum, also its running controllers, and
+// what the selection loses.
 
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";

@@ -1,5 +1,5 @@
-// Replays a copy of the metadata into a temporary database with the state machine of the controllers. A record that they could
-// not apply therefore fails here, before anything is changed.
+// Replays a copy of the metadata into a temporary database with the state machine of the
+// controllers. A record that they could not apply therefore fails here, before anything is changed.
 
 import { MalformedError, NewerFormatError } from "../../src/base/malformed-error.ts";
 import { complete } from "../../src/base/steps.ts";
@@ -27,7 +27,10 @@ export interface ReplayedCopy {
   readonly id: EpochEnd;
   /** Empty for a static quorum. */
   readonly voters: readonly Voter[];
-  /** The voters of a static quorum, from the newest LeaderChange record or else from the node. Empty if neither has them. */
+  /**
+   * The voters of a static quorum, from the newest LeaderChange record or else from the node. Empty
+   * if neither has them.
+   */
   readonly staticVoterIds: readonly number[];
   /** The newest KRaftVersion and KRaftVoters records. */
   readonly quorumRecords: readonly BatchRecord[];
@@ -72,7 +75,10 @@ class Replay {
   readonly #epochEnds = new Map<number, number>();
   #timestampMs = 0;
   #recordCount = 0;
-  /** The records of the open metadata transaction (KIP-868), which can span batches; null outside of one. */
+  /**
+   * The records of the open metadata transaction (KIP-868), which can span batches; null outside of
+   * one.
+   */
   #transaction: MetadataRecord[] | null = null;
 
   constructor(copy: MetadataCopy, store: VersionedStore) {
@@ -95,7 +101,8 @@ class Replay {
       this.#epochEnds.set(batch.leaderEpoch, this.offset);
     }
     if (this.offset !== end.endOffset) throw new Error("the log does not continue here.");
-    // One more offset stands for the abort of an open transaction. Brokers then load the snapshot, which ends theirs.
+    // One more offset stands for the abort of an open transaction. Brokers then load the snapshot,
+    // which ends theirs.
     const endOffset = end.endOffset + (this.#transaction === null ? 0 : 1);
     return {
       store,
@@ -143,7 +150,10 @@ class Replay {
     if (records.length > 0) applyBatch(this.#store, { lastOffset: batch.lastOffset, records });
   }
 
-  /** Kafka leaves extension records out of its snapshots, so its log can remove what the snapshot does not have. */
+  /**
+   * Kafka leaves extension records out of its snapshots, so its log can remove what the snapshot
+   * does not have.
+   */
   #isApplicable(record: MetadataRecord): boolean {
     switch (record.type) {
       case "noOp":

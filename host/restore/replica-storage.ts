@@ -1,4 +1,5 @@
-// Writes what a replica stores for Raft, in the files of Apache Kafka or in the database of Quorate. Batches of the log keep their bytes.
+// Writes what a replica stores for Raft, in the files of Apache Kafka or in the database of
+// Quorate. Batches of the log keep their bytes.
 
 import { dirname, join } from "node:path";
 import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
@@ -18,7 +19,9 @@ import { writeQuorumState } from "./sources/quorum-state.ts";
 export interface ReplicaStorage {
   /** Where the log starts; null for offset 0. */
   readonly start: EpochEnd | null;
-  /** Oldest first, beginning with the one at `start`. Only their records are known to be committed. */
+  /**
+   * Oldest first, beginning with the one at `start`. Only their records are known to be committed.
+   */
   readonly snapshots: readonly Checkpoint[];
   /** The log from `start` on. May be read only once. */
   readonly batches: Iterable<Batch>;
@@ -40,7 +43,10 @@ export function storageOf(
   return { start: first?.id ?? null, snapshots, batches: whole.batches(), election };
 }
 
-/** Creates the folder of the log in a directory. Kafka rebuilds the indexes and the epoch cache at its start. */
+/**
+ * Creates the folder of the log in a directory. Kafka rebuilds the indexes and the epoch cache at
+ * its start.
+ */
 export function writeKafkaLog(
   directory: string,
   { start, snapshots, batches, election }: ReplicaStorage,
@@ -65,7 +71,10 @@ export function writeKafkaLog(
   writeQuorumState(folder, election);
 }
 
-/** Creates the database of a controller, which builds its state at its start. Throws if the parts do not fit each other. */
+/**
+ * Creates the database of a controller, which builds its state at its start. Throws if the parts do
+ * not fit each other.
+ */
 export function writeQuorateLog(
   path: string,
   { start, snapshots, batches, election }: ReplicaStorage,

@@ -49,7 +49,10 @@ export interface Source {
   readonly isAuthenticationRequired: boolean;
   /** See `RestoreOrigin`. */
   readonly isComplete: boolean;
-  /** Whether the new controllers skip all numbers that the former ones may have used since the snapshot (`renumbering.ts`). */
+  /**
+   * Whether the new controllers skip all numbers that the former ones may have used since the
+   * snapshot (`renumbering.ts`).
+   */
   readonly isRenumbered: boolean;
   readonly risks: readonly Risk[];
   /** The description for the plan. */
@@ -86,7 +89,10 @@ interface SelectionOptions extends SourceOptions {
   readonly recovery?: Recovery;
 }
 
-/** Selects among the copies at `paths`; those at `brokerPaths` are only compared. Throws if they cannot be used. */
+/**
+ * Selects among the copies at `paths`; those at `brokerPaths` are only compared. Throws if they
+ * cannot be used.
+ */
 export async function readSource(
   paths: readonly string[],
   brokerPaths: readonly string[],
@@ -139,7 +145,10 @@ export function unlessDamaged(path: string, read: () => MetadataCopy[]) {
   }
 }
 
-/** Selects among `candidates`, and compares the result with `all` copies. Throws if they cannot be used. */
+/**
+ * Selects among `candidates`, and compares the result with `all` copies. Throws if they cannot be
+ * used.
+ */
 export async function selectSource(
   candidates: readonly MetadataCopy[],
   all: readonly MetadataCopy[],
@@ -228,7 +237,8 @@ function needsRenumbering(
   risks: readonly Risk[],
   { recovery, isExport }: SelectionOptions,
 ): boolean {
-  // Apache's controllers would send the new snapshot to brokers that are ahead, which would then delete their newer topics.
+  // Apache's controllers would send the new snapshot to brokers that are ahead, which would then
+  // delete their newer topics.
   if (isExport) return false;
   // An old copy of a data folder has a majority of the voters, and so looks verified.
   const isMigration = recovery === undefined && (kind === "kafka" || isOfFollower === true);
@@ -236,7 +246,10 @@ function needsRenumbering(
   return risks.some(({ name }) => name === "unverified" || name === "brokers-ahead");
 }
 
-/** Replays the most recent copy, or the next one if that is damaged. `damaged` has a line for each of those. */
+/**
+ * Replays the most recent copy, or the next one if that is damaged. `damaged` has a line for each
+ * of those.
+ */
 function replayIntact(
   candidates: readonly MetadataCopy[],
   workspace: Workspace,
@@ -270,7 +283,10 @@ function isBetter(copy: MetadataCopy, other: MetadataCopy): boolean {
   return order > 0 || (order === 0 && other.kind === "kafka" && copy.kind !== "kafka");
 }
 
-/** The copies in a directory of Kafka, a folder of Quorate or a backup; none in a log directory without a metadata log. Throws for any other path. */
+/**
+ * The copies in a directory of Kafka, a folder of Quorate or a backup; none in a log directory
+ * without a metadata log. Throws for any other path.
+ */
 export function readCopies(path: string, workspace: Workspace): MetadataCopy[] {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) throw new Error(`${path} does not exist.`);

@@ -9,10 +9,15 @@ import type { Source } from "./source.ts";
 export interface Target {
   readonly description: string;
   readonly controllers: readonly ControllerEndpoint[];
-  /** Whether the new controllers can have the listener of the former ones, with its security protocol. */
+  /**
+   * Whether the new controllers can have the listener of the former ones, with its security
+   * protocol.
+   */
   readonly keepsListener?: boolean;
   readonly risks?: readonly Risk[];
-  /** Makes the change. Returns what to do next, and the administrator's new token if there is one. */
+  /**
+   * Makes the change. Returns what to do next, and the administrator's new token if there is one.
+   */
   write(): Promise<{ readonly message: string; readonly accessToken: string | null }>;
 }
 
@@ -22,7 +27,9 @@ export interface TargetOptions {
   readonly adminPrincipal?: string | undefined;
 }
 
-/** Far from the ids that further brokers get. Kafka's tests number their controllers from here too. */
+/**
+ * Far from the ids that further brokers get. Kafka's tests number their controllers from here too.
+ */
 const FIRST_FREE_ID = 3000;
 
 /** `preferred`, or if a broker has one of them, as many ids that no broker has. Ascending. */
@@ -38,14 +45,20 @@ export function freeIds(
   return ids;
 }
 
-/** The port of the first new controller: by default the lowest one at which brokers look for the former ones. */
+/**
+ * The port of the first new controller: by default the lowest one at which brokers look for the
+ * former ones.
+ */
 export function firstPort(source: Source, { kafkaPort, controllers }: TargetOptions): number {
   const former = source.bootstrapServers.length > 0 ? source.bootstrapServers : source.controllers;
   const [lowest = DEFAULT_KAFKA_PORT] = former.map(({ port }) => port).sort((a, b) => a - b);
   return kafkaPort ?? controllers?.[0]?.port ?? lowest;
 }
 
-/** The addresses at which brokers reach the Quorate controllers `ids`. Throws if `--controllers` has other ids. */
+/**
+ * The addresses at which brokers reach the Quorate controllers `ids`. Throws if `--controllers` has
+ * other ids.
+ */
 export function endpointsFor(
   ids: readonly number[],
   source: Source,

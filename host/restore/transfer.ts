@@ -1,4 +1,5 @@
-// The steps that `quorate recover`, `restore`, `migrate import` and `migrate export` share: read and check the source, print the plan, write the target.
+// The steps that `quorate recover`, `restore`, `migrate import` and `migrate export` share: read
+// and check the source, print the plan, write the target.
 
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { takeoverBatches, takeoverEpoch } from "../../src/controller/migration/restore/takeover.ts";
@@ -64,8 +65,9 @@ export type TransferOptions = SourceOptions & {
   );
 
 /**
- * Starts new controllers from the most recent copy at `paths`. Returns the administrator's new token, if there is one. Throws
- * before any change if a check fails or a risk is not accepted, also in a dry run.
+ * Starts new controllers from the most recent copy at `paths`. Returns the administrator's new
+ * token, if there is one. Throws before any change if a check fails or a risk is not accepted, also
+ * in a dry run.
  */
 export async function transfer(
   paths: readonly string[],

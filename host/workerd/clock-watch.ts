@@ -1,5 +1,6 @@
-// Asks a workerd process whether its clock was set back, which stops its timers. The process compares two of its own readings,
-// so a late response of a busy or suspended process cannot be mistaken for a step.
+// Asks a workerd process whether its clock was set back, which stops its timers. The process
+// compares two of its own readings, so a late response of a busy or suspended process cannot be
+// mistaken for a step.
 
 import { Agent, get, type RequestOptions } from "node:http";
 import { text } from "node:stream/consumers";
@@ -10,8 +11,8 @@ const INTERVAL_MS = 500;
 const MAX_SET_BACK_MS = 1000;
 
 /**
- * Calls `onSetBack` with the reason whenever the process at `baseUrl` needs a restart. `socketPath` replaces the host and the port
- * of the URL. Returns the function that ends the watch.
+ * Calls `onSetBack` with the reason whenever the process at `baseUrl` needs a restart. `socketPath`
+ * replaces the host and the port of the URL. Returns the function that ends the watch.
  */
 export function watchClock(
   baseUrl: string,

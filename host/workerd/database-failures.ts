@@ -1,6 +1,7 @@
-// Finds the errors of SQLite in the output of a workerd process, and the controller to which each belongs. The Worker reports
-// them as `database-failed`. When workerd cannot open a database, the Worker only gets a reference; workerd prints the error
-// with that reference on the other stream, without the name of the database.
+// Finds the errors of SQLite in the output of a workerd process, and the controller to which each
+// belongs. The Worker reports them as `database-failed`. When workerd cannot open a database, the
+// Worker only gets a reference; workerd prints the error with that reference on the other stream,
+// without the name of the database.
 
 import type { LogEvent } from "../output/log-event.ts";
 
@@ -13,7 +14,10 @@ export interface DatabaseFailure {
 }
 
 const CODE = /: SQLITE_([A-Z]+)/;
-/** workerd prints this for a message of SQLite that is no valid UTF-8. Only one about a malformed schema quotes stored bytes. */
+/**
+ * workerd prints this for a message of SQLite that is no valid UTF-8. Only one about a malformed
+ * schema quotes stored bytes.
+ */
 export const UNPRINTABLE_ERROR =
   /^workerd\/.*sqlite\.c\+\+:\d+: failed: bad kj::Exception description$/;
 const MALFORMED_SCHEMA = "malformed database schema: SQLITE_CORRUPT";
@@ -33,7 +37,10 @@ export class DatabaseFailures {
     return this.#join(reference, { controllerId: Number(controllerId) });
   }
 
-  /** Reads a line of workerd itself. The reference follows the message, at the end of the stack trace. */
+  /**
+   * Reads a line of workerd itself. The reference follows the message, at the end of the stack
+   * trace.
+   */
   onMessage(line: string): DatabaseFailure | null {
     if (CODE.test(line)) this.#lastReason = line.replace(/^.*dbErrorMessage\(.*?\) = /, "");
     else if (UNPRINTABLE_ERROR.test(line)) this.#lastReason = MALFORMED_SCHEMA;

@@ -1,4 +1,5 @@
-// Detects the platforms on which a host cannot run. Its start would otherwise fail with an error about a socket or a missing file.
+// Detects the platforms on which a host cannot run. Its start would otherwise fail with an error
+// about a socket or a missing file.
 
 /** The Linux binary of workerd is linked against this version. */
 const OLDEST_GLIBC = "2.35";
@@ -10,7 +11,10 @@ export function requireSupportedPlatform(): void {
   if (problem !== null) throw new Error(problem);
 }
 
-/** Returns why controllers cannot run on a platform, or null. `glibcVersion` is undefined with another C library. */
+/**
+ * Returns why controllers cannot run on a platform, or null. `glibcVersion` is undefined with
+ * another C library.
+ */
 export function platformProblem(
   platform: NodeJS.Platform,
   glibcVersion: string | undefined,

@@ -1,10 +1,13 @@
-// The parts of the workerd configuration that all local hosts share: the Worker, with its Durable Objects on local disk.
+// The parts of the workerd configuration that all local hosts share: the Worker, with its Durable
+// Objects on local disk.
 
 import { resolve } from "node:path";
 import type { KafkaSocketProps } from "../../workers/bindings/env.ts";
 import { STORAGE_FOLDER, UNIQUE_KEY } from "../storage/databases/controller-databases.ts";
 
-/** The behaviour of the runtime, as in wrangler.toml, with the field names of workerd and Miniflare. */
+/**
+ * The behaviour of the runtime, as in wrangler.toml, with the field names of workerd and Miniflare.
+ */
 export const COMPATIBILITY = {
   compatibilityDate: "2026-10-01",
   compatibilityFlags: ["no_nodejs_compat", "no_nodejs_compat_v2", "no_web_socket_compression"],
@@ -13,20 +16,32 @@ export const COMPATIBILITY = {
 /** The file with the Worker's source, in the folder of the configuration. */
 export const WORKER_FILE = "worker.js";
 
-/** The variable that says, by controller id, why a database was replaced with an empty one. It can change at each start. */
+/**
+ * The variable that says, by controller id, why a database was replaced with an empty one. It can
+ * change at each start.
+ */
 export const LOST_STORAGE = "LOST_STORAGE";
-/** The variable with what was read from the databases that this start has replaced, by controller id. */
+/**
+ * The variable with what was read from the databases that this start has replaced, by controller
+ * id.
+ */
 export const SALVAGED = "SALVAGED";
 
 /** The variable for `NodeOptions.isStorageComplete`. */
 export const IS_STORAGE_COMPLETE = "IS_STORAGE_COMPLETE";
 
-/** The variable that says, by controller id, why a database was copied into quarantine before this start. */
+/**
+ * The variable that says, by controller id, why a database was copied into quarantine before this
+ * start.
+ */
 export const QUARANTINED_LOGS = "QUARANTINED_LOGS";
 
 /** What differs between the hosts, as Cap'n Proto text. */
 interface HostParts {
-  /** Bindings that reach workerd as environment variables. The configuration contains only their names. */
+  /**
+   * Bindings that reach workerd as environment variables. The configuration contains only their
+   * names.
+   */
   readonly secrets: Readonly<Record<string, string>>;
   readonly folder: string;
   /** The Unix socket of `serveListenerChecks`, if the host has one. */
@@ -37,12 +52,16 @@ interface HostParts {
 }
 
 /**
- * A stream that has failed keeps its error as a root of the garbage collector. An asynchronous stack trace refers to the functions
- * that await the read, and through them to the stream, so an aborted connection would never be freed.
+ * A stream that has failed keeps its error as a root of the garbage collector. An asynchronous
+ * stack trace refers to the functions that await the read, and through them to the stream, so an
+ * aborted connection would never be freed.
  */
 const V8_FLAGS = ["--no-async-stack-traces"];
 
-/** Returns the configuration of any local host as Cap'n Proto text. The Worker can reach only the services in `parts`. */
+/**
+ * Returns the configuration of any local host as Cap'n Proto text. The Worker can reach only the
+ * services in `parts`.
+ */
 export function workerdConfig(parts: HostParts): string {
   const { folder, secrets, sockets } = parts;
   const storage = storageOf(folder);

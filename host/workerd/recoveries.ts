@@ -21,7 +21,10 @@ export class Recoveries implements VoterConditions {
   readonly #conditions = new Map<number, Condition>();
   readonly #onMajorityLost: ((controllerIds: readonly number[]) => void) | undefined;
 
-  /** `onMajorityLost` is called when so many controllers are closed that the others cannot elect a leader. */
+  /**
+   * `onMajorityLost` is called when so many controllers are closed that the others cannot elect a
+   * leader.
+   */
   constructor(
     voterIds: readonly number[],
     onMajorityLost: ((controllerIds: readonly number[]) => void) | undefined,
@@ -48,7 +51,10 @@ export class Recoveries implements VoterConditions {
   }
 }
 
-/** Tells an operator how to continue when no leader is left from which damaged controllers could recover. */
+/**
+ * Tells an operator how to continue when no leader is left from which damaged controllers could
+ * recover.
+ */
 export function lostMajorityMessage(data: string, controllerIds: readonly number[]): string {
   const cause = `The storage of ${controllerIds.map((id) => `controller ${id}`).join(" and ")} is lost or damaged, and no majority is left to recover from.`;
   return `${cause} The remaining files are kept. Continue from the best copy: quorate recover --data ${data}. See docs/operating/backup.md#recover.`;

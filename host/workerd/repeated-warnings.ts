@@ -1,6 +1,7 @@
-// workerd prints a warning with a stack trace when a batch answers a read whose client has disconnected. That is harmless, but
-// lets any client fill the log. Keeping each request alive with `waitUntil` would avoid it, for 5 % of the time of every read.
-// It also prints an error for each call to a controller whose database it cannot open.
+// workerd prints a warning with a stack trace when a batch answers a read whose client has
+// disconnected. That is harmless, but lets any client fill the log. Keeping each request alive with
+// `waitUntil` would avoid it, for 5 % of the time of every read. It also prints an error for each
+// call to a controller whose database it cannot open.
 
 import { UNPRINTABLE_ERROR } from "./database-failures.ts";
 
@@ -16,7 +17,10 @@ export class RepeatedWarnings {
   #isInWarning = false;
   #isAfterError = false;
 
-  /** Whether a line of workerd's output belongs to such a message, and has occurred before or adds nothing. */
+  /**
+   * Whether a line of workerd's output belongs to such a message, and has occurred before or adds
+   * nothing.
+   */
   isRepeated(line: string): boolean {
     // Events come from another stream, and can arrive within a stack trace.
     if (line.startsWith("{")) return line.startsWith('{"event":"internal-error"');

@@ -1,5 +1,6 @@
-// Detects that a workerd process has received SIGTERM. It then accepts no new connections and waits until the open ones have
-// ended, but brokers and peers never end theirs: without help it would neither exit nor accept connections.
+// Detects that a workerd process has received SIGTERM. It then accepts no new connections and waits
+// until the open ones have ended, but brokers and peers never end theirs: without help it would
+// neither exit nor accept connections.
 
 import type { ChildProcess } from "node:child_process";
 import { connect, type Socket } from "node:net";
@@ -19,7 +20,10 @@ interface ExitHandlers {
   readonly onExit: (reason: string) => void;
 }
 
-/** Reports the exit of a workerd process, and kills it shortly after SIGTERM. Returns the function that ends both. */
+/**
+ * Reports the exit of a workerd process, and kills it shortly after SIGTERM. Returns the function
+ * that ends both.
+ */
 export function watchExit(child: ChildProcess, handlers: ExitHandlers): () => void {
   let isEnding = false;
   let isClosed = false;
@@ -70,7 +74,10 @@ class SigtermWatch {
     this.#socket?.destroy();
   }
 
-  /** Holds an idle connection. workerd also closes it after a while; a new one then shows whether the port is open. */
+  /**
+   * Holds an idle connection. workerd also closes it after a while; a new one then shows whether
+   * the port is open.
+   */
   #connect(): void {
     let isRefused = false;
     const address = this.#httpSocket;

@@ -18,7 +18,10 @@ interface SingleProcessOptions {
   httpPort: number;
   /** The TCP port of each controller, by id. */
   kafkaPorts: ReadonlyMap<number, number>;
-  /** The Unix socket of `serveListenerChecks`. Without it only bridges check the listeners of brokers. */
+  /**
+   * The Unix socket of `serveListenerChecks`. Without it only bridges check the listeners of
+   * brokers.
+   */
   checksPath?: string | undefined;
   /** See `StorageGuard`. */
   lossIfEmpty?: string | undefined;
@@ -38,7 +41,10 @@ interface SingleProcessOptions {
   onExit?: (reason: string) => void;
 }
 
-/** The process of `quorate start`. It serves HTTP and one Kafka port for each controller, on loopback. */
+/**
+ * The process of `quorate start`. It serves HTTP and one Kafka port for each controller, on
+ * loopback.
+ */
 export class SingleProcess extends Workerd {
   readonly baseUrl: string;
   readonly #kafkaPorts: readonly number[];

@@ -1,6 +1,7 @@
-// Keeps a workerd process away from damaged databases: checks them before each start, watches the output for errors of SQLite,
-// and moves a damaged one into quarantine. Its controller then starts empty, and recovers from the other voters. It also copies a
-// database whose controller is about to give up committed records.
+// Keeps a workerd process away from damaged databases: checks them before each start, watches the
+// output for errors of SQLite, and moves a damaged one into quarantine. Its controller then starts
+// empty, and recovers from the other voters. It also copies a database whose controller is about to
+// give up committed records.
 
 import { accessSync, constants, existsSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -29,7 +30,10 @@ export const DATABASE_MISSING =
   "the database is missing or empty, although the controller has run before";
 
 const DAMAGE_CODES = ["CORRUPT", "NOTADB"];
-/** A damaged schema or key causes these. They count as damage when a restart of the controller does not help. */
+/**
+ * A damaged schema or key causes these. They count as damage when a restart of the controller does
+ * not help.
+ */
 const SUSPECT_CODES = ["ERROR", "CONSTRAINT", "MISMATCH"];
 const MAX_SUSPECT_FAILURES = 3;
 const REPAIRS = ["storage-lost", "storage-copied", "log-damaged"];
@@ -42,7 +46,10 @@ interface StorageGuardOptions {
   /** The controllers in the process. */
   readonly controllerIds: readonly number[];
   readonly recoveries: VoterConditions;
-  /** Why a controller that finds an empty database has lost its storage. If absent, only a quarantine is such a loss. */
+  /**
+   * Why a controller that finds an empty database has lost its storage. If absent, only a
+   * quarantine is such a loss.
+   */
   readonly lossIfEmpty?: string | undefined;
   readonly print: (line: string) => void;
 }
@@ -51,13 +58,18 @@ interface StorageGuardOptions {
 class Run {
   readonly failures = new DatabaseFailures();
   readonly suspectCounts = new Map<number, number>();
-  /** By controller. A later run must not get these votes, because the controller may have voted again. */
+  /**
+   * By controller. A later run must not get these votes, because the controller may have voted
+   * again.
+   */
   readonly salvaged = new Map<number, Salvaged>();
   /** The controllers that have reported a repair. */
   readonly repairing = new Set<number>();
   /** The controllers that have run on their database. */
   readonly opened = new Set<number>();
-  /** The last damage that has not ended the run, because the quorum could not spare its controller. */
+  /**
+   * The last damage that has not ended the run, because the quorum could not spare its controller.
+   */
   tolerated: DatabaseFailure | null = null;
   isCaughtUp = false;
 }
@@ -81,7 +93,10 @@ export class StorageGuard {
     this.#options = options;
   }
 
-  /** Prepares the databases for a start, and returns the variables for the process. Throws if the folder is unusable. */
+  /**
+   * Prepares the databases for a start, and returns the variables for the process. Throws if the
+   * folder is unusable.
+   */
   beforeStart(): Record<string, string> {
     const { folder, controllerIds, recoveries } = this.#options;
     const wasCaughtUp = this.#run.isCaughtUp;
@@ -103,12 +118,18 @@ export class StorageGuard {
     };
   }
 
-  /** The controllers of this run have caught up with a leader, so they lack nothing that an earlier run has acknowledged. */
+  /**
+   * The controllers of this run have caught up with a leader, so they lack nothing that an earlier
+   * run has acknowledged.
+   */
   onCaughtUp(): void {
     this.#run.isCaughtUp = true;
   }
 
-  /** To be called when the process has ended for a shutdown. Damaged files stay unchanged, for the next start to find. */
+  /**
+   * To be called when the process has ended for a shutdown. Damaged files stay unchanged, for the
+   * next start to find.
+   */
   afterStop(): void {
     const { opened, tolerated } = this.#run;
     this.#run = new Run();
@@ -125,7 +146,9 @@ export class StorageGuard {
     }
   }
 
-  /** Reads a line of the output. Returns the reason if the process must be ended and started again. */
+  /**
+   * Reads a line of the output. Returns the reason if the process must be ended and started again.
+   */
   onLine(line: string): string | null {
     const { failures } = this.#run;
     if (!line.startsWith("{")) return this.#onFailure(failures.onMessage(line));
@@ -143,7 +166,10 @@ export class StorageGuard {
     return this.#onFailure(failures.onEvent(event));
   }
 
-  /** Decides again about tolerated damage. Returns the reason if the process must be ended and started again. */
+  /**
+   * Decides again about tolerated damage. Returns the reason if the process must be ended and
+   * started again.
+   */
   reconsider(): string | null {
     const { tolerated } = this.#run;
     return tolerated === null ? null : this.#onDamage(tolerated);
@@ -165,7 +191,8 @@ export class StorageGuard {
     const database = databaseOf(this.#options.folder, controllerId);
     // Another controller in the same process must not depend on these files.
     if (this.#options.controllerIds.length === 1) requireWritable(database);
-    // Nothing verifies an alarm, which names the controller to run. The host starts each controller, and it sets a new one.
+    // Nothing verifies an alarm, which names the controller to run. The host starts each
+    // controller, and it sets a new one.
     for (const suffix of DATABASE_FILES)
       rmSync(join(dirname(database), ALARM_DATABASE + suffix), { force: true });
     completeQuarantine(database);
@@ -199,7 +226,8 @@ export class StorageGuard {
     try {
       if (!repairing.has(id)) endLoss(databaseOf(folder, id));
     } catch {
-      // The marker has no effect on a formatted database, and the next change of the role removes it.
+      // The marker has no effect on a formatted database, and the next change of the role removes
+      // it.
     }
   }
 
@@ -215,7 +243,8 @@ export class StorageGuard {
       recoveries.set(controllerId, "other");
       return `the database of controller ${controllerId} is damaged`;
     }
-    // With the rest of its database the controller may still complete a majority. The next failure decides again.
+    // With the rest of its database the controller may still complete a majority. The next failure
+    // decides again.
     this.#run.tolerated = failure;
     if (!this.#run.opened.has(controllerId)) recoveries.set(controllerId, "closed");
     return null;
@@ -229,7 +258,10 @@ export class StorageGuard {
   }
 }
 
-/** The message for the operator if a line of the output reports a database with another storage version; otherwise null. */
+/**
+ * The message for the operator if a line of the output reports a database with another storage
+ * version; otherwise null.
+ */
 export function unsupportedStorageIn(line: string): string | null {
   return line.startsWith('{"event":"storage-unsupported"')
     ? String(parseEvent(line)?.reason)

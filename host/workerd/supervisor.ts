@@ -2,7 +2,10 @@
 
 import { RestartBackoff } from "./restart-backoff.ts";
 
-/** After so many short runs in a row, a process counts as unable to run. With pauses of 1, 2, 4 and 8 s between them. */
+/**
+ * After so many short runs in a row, a process counts as unable to run. With pauses of 1, 2, 4 and
+ * 8 s between them.
+ */
 const MAX_FAILURES = 6;
 const NO_MAJORITY = "No majority of the controllers can run";
 
@@ -40,7 +43,10 @@ export class Supervisor {
     this.#options = options;
   }
 
-  /** Resolves with the reason when fewer processes than a majority can run. They are not restarted any more. */
+  /**
+   * Resolves with the reason when fewer processes than a majority can run. They are not restarted
+   * any more.
+   */
   get failed(): Promise<string> {
     return this.#failed.promise;
   }

@@ -1,4 +1,5 @@
-// Cleans up after this process has ended in any way, also by SIGKILL, at which no code of its own runs.
+// Cleans up after this process has ended in any way, also by SIGKILL, at which no code of its own
+// runs.
 
 import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
@@ -7,8 +8,9 @@ import type { Socket } from "node:net";
 const SCRIPTS = { kill: 'kill -9 "$1"', remove: 'sleep 1; rm -rf -- "$1"' };
 
 /**
- * Kills a process or removes a folder when this process ends, unless the returned function was called. A shell waits for the end
- * of a pipe, which the kernel closes. It has a process group of its own, because test runners kill whole groups.
+ * Kills a process or removes a folder when this process ends, unless the returned function was
+ * called. A shell waits for the end of a pipe, which the kernel closes. It has a process group of
+ * its own, because test runners kill whole groups.
  */
 export function afterThisProcess(action: keyof typeof SCRIPTS, target: string): () => void {
   const args = ["-c", `read line; ${SCRIPTS[action]}`, "quorate-watchdog", target];

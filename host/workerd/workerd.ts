@@ -77,7 +77,10 @@ export async function killAllWorkerd(): Promise<void> {
   await Promise.all([...running].map(killed));
 }
 
-/** Writes the Worker and the configuration into the folder. It may have been replaced since the last start. */
+/**
+ * Writes the Worker and the configuration into the folder. It may have been replaced since the last
+ * start.
+ */
 function writeWorkerdFiles(options: WorkerdOptions): void {
   const { folder, source, config } = options;
   createPrivateFolder(resolve(folder, STORAGE_FOLDER));
@@ -136,7 +139,10 @@ export class Workerd {
     if (this.#endReason !== null) this.#child?.kill("SIGKILL");
   }
 
-  /** Kills the process if it runs, and starts it again; resolves when it listens. Throws if its folder is unusable. */
+  /**
+   * Kills the process if it runs, and starts it again; resolves when it listens. Throws if its
+   * folder is unusable.
+   */
   async restart(): Promise<void> {
     await this.kill();
     const { name, folder, sockets, secrets, onLine } = this.#options;
@@ -151,7 +157,8 @@ export class Workerd {
       spawn(
         WORKERD,
         ["serve", "--control-fd=3", ...flags, resolve(folder, CONFIG_FILE), "config"],
-        // Its own process group: Ctrl-C in the terminal would otherwise end it before the shutdown does.
+        // Its own process group: Ctrl-C in the terminal would otherwise end it before the shutdown
+        // does.
         {
           stdio: ["ignore", "pipe", "pipe", "pipe", lockDescriptor ?? "ignore"],
           detached: true,

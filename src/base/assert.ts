@@ -1,4 +1,7 @@
-/** Assertions for programming errors. A failed one aborts the Durable Object, which restarts from its storage. */
+/**
+ * Assertions for programming errors. A failed one aborts the Durable Object, which restarts from
+ * its storage.
+ */
 
 export class AssertionError extends Error {
   override readonly name = "AssertionError";

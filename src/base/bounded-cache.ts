@@ -1,4 +1,7 @@
-/** A cache of bounded size that is cleared when it is full: no order of use is kept, so a hit costs one map lookup. */
+/**
+ * A cache of bounded size that is cleared when it is full: no order of use is kept, so a hit costs
+ * one map lookup.
+ */
 
 import { assert } from "./assert.ts";
 import { type MeasuredCache, reportGrowth } from "./cache-memory.ts";
@@ -25,8 +28,9 @@ export class BoundedCache<K, V> implements MeasuredCache {
   #bytes = 0;
 
   /**
-   * `maxSize` is the sum of the sizes that are passed to `set`: a number of entries unless callers choose another unit.
-   * `bytesPerUnit` estimates the memory for that unit. With it, a host can clear the cache at any time (`cache-memory.ts`).
+   * `maxSize` is the sum of the sizes that are passed to `set`: a number of entries unless callers
+   * choose another unit. `bytesPerUnit` estimates the memory for that unit. With it, a host can
+   * clear the cache at any time (`cache-memory.ts`).
    */
   constructor(maxSize: number, bytesPerUnit = 0) {
     assert(maxSize > 0, "a cache holds at least one entry");
@@ -47,8 +51,9 @@ export class BoundedCache<K, V> implements MeasuredCache {
   }
 
   /**
-   * Adds or replaces a value, and returns it. A new key clears the cache first if it would exceed the limit. `extraBytes` is
-   * memory that the size does not reflect; it counts until the cache is cleared.
+   * Adds or replaces a value, and returns it. A new key clears the cache first if it would exceed
+   * the limit. `extraBytes` is memory that the size does not reflect; it counts until the cache is
+   * cleared.
    */
   set(key: K, value: V, size = entrySize(key), extraBytes = 0): V {
     if (isUnhashed(key)) return value;

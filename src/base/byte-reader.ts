@@ -1,6 +1,7 @@
 /**
- * Reads Kafka's primitive types from untrusted bytes. Every read checks the bounds and throws MalformedError. Byte strings
- * are views of the input, not copies, so a retained byte string retains the whole input.
+ * Reads Kafka's primitive types from untrusted bytes. Every read checks the bounds and throws
+ * MalformedError. Byte strings are views of the input, not copies, so a retained byte string
+ * retains the whole input.
  */
 
 import { MalformedError } from "./malformed-error.ts";
@@ -8,7 +9,10 @@ import { type Uuid, uuidFromBytes } from "./uuid.ts";
 
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** V8 hashes a key of more than 16,383 characters by its length, and escaping can make a name six times as long. */
+/**
+ * V8 hashes a key of more than 16,383 characters by its length, and escaping can make a name six
+ * times as long.
+ */
 const LONG_NAME_BYTES = 2048;
 const MAX_LONG_NAMES = 32;
 
@@ -49,8 +53,8 @@ export class ByteReader {
   }
 
   /**
-   * Limits the reader to the next `length` bytes and returns the previous end for `widen`. This reads a part of known size
-   * without another reader.
+   * Limits the reader to the next `length` bytes and returns the previous end for `widen`. This
+   * reads a part of known size without another reader.
    */
   narrow(length: number): number {
     const end = this.#end;
@@ -134,7 +138,10 @@ export class ByteReader {
     return (BigInt(high) << 32n) | BigInt(low >>> 0);
   }
 
-  /** An int64 that is an offset, an epoch or a time. Throws if a JavaScript number cannot represent it exactly. */
+  /**
+   * An int64 that is an offset, an epoch or a time. Throws if a JavaScript number cannot represent
+   * it exactly.
+   */
   safeInt64(): number {
     const start = this.skip(8);
     const value = this.#int32At(start) * 2 ** 32 + (this.#int32At(start + 4) >>> 0);
@@ -205,12 +212,18 @@ export class ByteReader {
     }
   }
 
-  /** Reads a byte without a bounds check. A DataView per reader would cost more, since readers are created often. */
+  /**
+   * Reads a byte without a bounds check. A DataView per reader would cost more, since readers are
+   * created often.
+   */
   #at(position: number): number {
     return this.bytes[position] as number;
   }
 
-  /** Decodes a short ASCII text, faster than TextDecoder. For other texts returns null and does not advance. */
+  /**
+   * Decodes a short ASCII text, faster than TextDecoder. For other texts returns null and does not
+   * advance.
+   */
   #ascii(length: number): string | null {
     const units = SHORT_UNITS[length];
     if (units === undefined) return null;

@@ -1,6 +1,7 @@
 /**
- * Allocates small byte arrays as views of larger buffers. A separate buffer costs several times as much as filling the
- * array, and a change needs many arrays. A retained view retains its whole buffer.
+ * Allocates small byte arrays as views of larger buffers. A separate buffer costs several times as
+ * much as filling the array, and a change needs many arrays. A retained view retains its whole
+ * buffer.
  */
 
 const SHARED_BYTES = 16_384;

@@ -1,6 +1,6 @@
 /**
- * Writes Kafka's primitive types into a growing buffer. A value outside the range of its type is a programming error and
- * throws AssertionError.
+ * Writes Kafka's primitive types into a growing buffer. A value outside the range of its type is a
+ * programming error and throws AssertionError.
  */
 
 import { AssertionError, assert } from "./assert.ts";
@@ -21,7 +21,9 @@ export class MessageTooLargeError extends Error {
 }
 
 export class ByteWriter {
-  /** A write for which the buffer would have to grow beyond this size throws MessageTooLargeError. */
+  /**
+   * A write for which the buffer would have to grow beyond this size throws MessageTooLargeError.
+   */
   maxBytes = Number.POSITIVE_INFINITY;
   #bytes: Uint8Array;
   #view: DataView;
@@ -158,7 +160,10 @@ export class ByteWriter {
     this.#length = position;
   }
 
-  /** Inserts the number of bytes since `start` as a uvarint at `start`: the length prefix of a tagged field. */
+  /**
+   * Inserts the number of bytes since `start` as a uvarint at `start`: the length prefix of a
+   * tagged field.
+   */
   insertSize(start: number): void {
     this.insertUvarint(start, this.#length - start);
   }
@@ -190,7 +195,10 @@ export class ByteWriter {
     this.#view.setUint32(position, value);
   }
 
-  /** Writes a short ASCII text, faster than TextEncoder. For other texts writes nothing and returns false. */
+  /**
+   * Writes a short ASCII text, faster than TextEncoder. For other texts writes nothing and returns
+   * false.
+   */
   #ascii(text: string): boolean {
     const position = this.#reserve(text.length);
     for (let i = 0; i < text.length; i++) {

@@ -1,6 +1,7 @@
 /**
- * Tells a host about the growth of large caches, so that it can limit their sum over all controllers of an isolate. Nothing is
- * observed unless a host asks for it, so the controllers of the simulator do not affect each other.
+ * Tells a host about the growth of large caches, so that it can limit their sum over all
+ * controllers of an isolate. Nothing is observed unless a host asks for it, so the controllers of
+ * the simulator do not affect each other.
  */
 
 /** A cache that can be cleared at any time without an effect on results. */

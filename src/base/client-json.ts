@@ -1,4 +1,7 @@
-/** Reads JSON that contains strings of clients: their requests, and replies that repeat or list them. */
+/**
+ * Reads JSON that contains strings of clients: their requests, and replies that repeat or list
+ * them.
+ */
 
 const MARK = "#";
 /** An escape can stand for a digit or for the mark. */
@@ -6,8 +9,9 @@ const NEEDS_MARK = /"(?:#|\d*\\|\d+")/y;
 const BEFORE_COLON = /\s*:/y;
 
 /**
- * As JSON.parse, which enters short strings into V8's table of all names. Strings of digits have no seed in their hash, so clients
- * could fill one chain of that table, which slows down later requests. Such strings are therefore parsed with a prefix.
+ * As JSON.parse, which enters short strings into V8's table of all names. Strings of digits have no
+ * seed in their hash, so clients could fill one chain of that table, which slows down later
+ * requests. Such strings are therefore parsed with a prefix.
  */
 export function parseClientJson(json: string): unknown {
   const cuts = markedValues(json);
@@ -22,7 +26,10 @@ export function parseClientJson(json: string): unknown {
   }
 }
 
-/** Where the string values begin that could consist of digits, or that begin with the mark. V8 stores keys of digits as numbers. */
+/**
+ * Where the string values begin that could consist of digits, or that begin with the mark. V8
+ * stores keys of digits as numbers.
+ */
 function markedValues(json: string): number[] {
   const starts: number[] = [];
   for (let quote = json.indexOf('"'); quote !== -1; ) {
@@ -50,7 +57,10 @@ function withoutMarks(value: unknown): unknown {
   return root[0];
 }
 
-/** Returns the first duplicate key of any object in a valid JSON text, or null. JSON.parse keeps the last value, other parsers the first. */
+/**
+ * Returns the first duplicate key of any object in a valid JSON text, or null. JSON.parse keeps the
+ * last value, other parsers the first.
+ */
 export function duplicateJsonKey(json: string): string | null {
   /** The keys of each enclosing object; null before its first key. */
   const around: (Set<string> | null)[] = [];

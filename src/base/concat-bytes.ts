@@ -1,8 +1,8 @@
 /** Joins byte arrays. */
 
 /**
- * Returns the bytes of all `parts`, in order. A single part is returned as it is, without a copy; `size` is the sum of the
- * lengths, for callers that know it.
+ * Returns the bytes of all `parts`, in order. A single part is returned as it is, without a copy;
+ * `size` is the sum of the lengths, for callers that know it.
  */
 export function concatBytes(
   parts: readonly Uint8Array[],
@@ -23,8 +23,8 @@ export function concatBytes(
 const usedBytes = new WeakMap<ArrayBufferLike, number>();
 
 /**
- * Returns `bytes` followed by `added`, and changes neither. The result has spare room behind it, so a series of calls, each with
- * the previous result, rarely copies.
+ * Returns `bytes` followed by `added`, and changes neither. The result has spare room behind it, so
+ * a series of calls, each with the previous result, rarely copies.
  */
 export function appendBytes(bytes: Uint8Array, added: Uint8Array): Uint8Array {
   const size = bytes.length + added.length;

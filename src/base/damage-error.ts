@@ -1,11 +1,13 @@
 /**
- * The only error that a store throws when stored data fails its verification. The host discards the writes of the event and
- * creates the controller again with this damage, which starts the repair (docs/internals/damage.md).
+ * The only error that a store throws when stored data fails its verification. The host discards the
+ * writes of the event and creates the controller again with this damage, which starts the repair
+ * (docs/internals/damage.md).
  */
 
 /**
- * The stores of a controller; "database" for a file that is unusable or has lost transactions; "committed-records" for a log
- * with committed records that the leader lacks; "copy" for a database that is valid in itself, but outdated or in use twice.
+ * The stores of a controller; "database" for a file that is unusable or has lost transactions;
+ * "committed-records" for a log with committed records that the leader lacks; "copy" for a database
+ * that is valid in itself, but outdated or in use twice.
  */
 export type StoragePart =
   | "state"

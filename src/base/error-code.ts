@@ -143,7 +143,10 @@ export const ErrorCode = {
 
 export type ErrorName = keyof typeof ErrorCode;
 
-/** Kafka's generic texts, for responses that do not reveal the details of an error. Only the codes used here. */
+/**
+ * Kafka's generic texts, for responses that do not reveal the details of an error. Only the codes
+ * used here.
+ */
 const TEXTS: ReadonlyMap<number, string> = new Map([
   [
     ErrorCode.UNKNOWN_SERVER_ERROR,

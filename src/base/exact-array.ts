@@ -1,6 +1,12 @@
-/** Arrays without spare capacity. V8 reserves 17 elements for an empty array at the first `push`, and most lists have three. */
+/**
+ * Arrays without spare capacity. V8 reserves 17 elements for an empty array at the first `push`,
+ * and most lists have three.
+ */
 
-/** Returns `length` elements, each the result of `next(source)`. `next` may throw before a large array is allocated. */
+/**
+ * Returns `length` elements, each the result of `next(source)`. `next` may throw before a large
+ * array is allocated.
+ */
 export function exactArray<S, T>(length: number, source: S, next: (source: S) => T): T[] {
   if (length === 0) return [];
   if (length === 1) return [next(source)];

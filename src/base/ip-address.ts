@@ -7,8 +7,8 @@ const IPV6_GROUPS = 8;
 const MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff];
 
 /**
- * The text of an address of 4 or 16 bytes: dotted decimal, or eight groups without leading zeros. An IPv4-mapped IPv6
- * address is printed as IPv4. Null for other lengths.
+ * The text of an address of 4 or 16 bytes: dotted decimal, or eight groups without leading zeros.
+ * An IPv4-mapped IPv6 address is printed as IPv4. Null for other lengths.
  */
 export function ipText(bytes: Uint8Array): string | null {
   if (bytes.length === IPV4_BYTES) return bytes.join(".");
@@ -21,7 +21,9 @@ export function ipText(bytes: Uint8Array): string | null {
   return groups.join(":");
 }
 
-/** Normalizes the text of an address to the form of `ipText`; null if the text is not an address. */
+/**
+ * Normalizes the text of an address to the form of `ipText`; null if the text is not an address.
+ */
 export function canonicalIp(text: string): string | null {
   const bytes = parseIpv4(text) ?? parseIpv6(text);
   return bytes === null ? null : ipText(bytes);
@@ -41,7 +43,10 @@ export function parseIpv4(text: string): Uint8Array | null {
   return numbers.every((number) => number <= 0xff) ? Uint8Array.from(numbers) : null;
 }
 
-/** The 16 bytes of an IPv6 address (RFC 4291), which may have `::` and a numeric zone; null if the text is invalid. */
+/**
+ * The 16 bytes of an IPv6 address (RFC 4291), which may have `::` and a numeric zone; null if the
+ * text is invalid.
+ */
 export function parseIpv6(text: string): Uint8Array | null {
   const [address = "", ...zone] = text.split("%");
   if (zone.length > 1 || zone.some((id) => !/^\d+$/.test(id))) return null;

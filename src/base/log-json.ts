@@ -1,6 +1,9 @@
 /** JSON for log lines, which contain text of clients and are read in terminals. */
 
-/** JSON.stringify leaves these unchanged: DEL, the C1 controls, line separators, and characters that reorder or hide text. */
+/**
+ * JSON.stringify leaves these unchanged: DEL, the C1 controls, line separators, and characters that
+ * reorder or hide text.
+ */
 const UNPRINTABLE = /[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
 const ESCAPE_LENGTH = "\\u0000".length;
 
@@ -11,7 +14,10 @@ export function logJson(value: object | string): string {
   );
 }
 
-/** The longest start of a text that has at most `maxLength` characters, if each unprintable one counts as its escape sequence. */
+/**
+ * The longest start of a text that has at most `maxLength` characters, if each unprintable one
+ * counts as its escape sequence.
+ */
 export function escapedWithin(text: string, maxLength: number): string {
   const start = text.slice(0, maxLength);
   if (start.search(UNPRINTABLE) < 0) return start;

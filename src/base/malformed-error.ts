@@ -1,6 +1,6 @@
 /**
- * The only error that decoding untrusted bytes throws. Each transport converts it to an error response or closes the
- * connection.
+ * The only error that decoding untrusted bytes throws. Each transport converts it to an error
+ * response or closes the connection.
  */
 
 export class MalformedError extends Error {
@@ -14,8 +14,9 @@ export class MalformedError extends Error {
 export const OF_NEWER_BUILD = "written by a newer build";
 
 /**
- * The bytes have passed their checksum, but have a type or a version that this build does not know. They are not damaged, so no
- * repair may discard them, and no older copy may silently take their place.
+ * The bytes have passed their checksum, but have a type or a version that this build does not know.
+ * They are not damaged, so no repair may discard them, and no older copy may silently take their
+ * place.
  */
 export class NewerFormatError extends MalformedError {
   /** `subject` is for example "version 2 of TopicRecord". */
@@ -25,8 +26,8 @@ export class NewerFormatError extends MalformedError {
 }
 
 /**
- * Runs a decoder and returns its MalformedError instead of throwing it. Wrap only decoding, since other code must not throw
- * it.
+ * Runs a decoder and returns its MalformedError instead of throwing it. Wrap only decoding, since
+ * other code must not throw it.
  */
 export function attempt<T>(read: () => T): T | MalformedError {
   try {

@@ -1,4 +1,7 @@
-/** The core's only source of randomness: xoshiro128**. The host provides the seed, so that a run can be repeated. */
+/**
+ * The core's only source of randomness: xoshiro128**. The host provides the seed, so that a run can
+ * be repeated.
+ */
 
 import { assert } from "./assert.ts";
 

@@ -1,8 +1,9 @@
 /** An expected failure as data, the only form in which the core returns one. */
 
 /**
- * The reason why a request, or one entry of it, is refused. Functions that can refuse return `T | Refusal`, and callers
- * test `result instanceof Refusal`. It never leaves the core: responses carry the code and the message as their schema says.
+ * The reason why a request, or one entry of it, is refused. Functions that can refuse return
+ * `T | Refusal`, and callers test `result instanceof Refusal`. It never leaves the core: responses
+ * carry the code and the message as their schema says.
  */
 export class Refusal {
   /** A Kafka error code (`ErrorCode`), never NONE. */

@@ -1,6 +1,7 @@
 /**
- * Maps and sets for keys that a client chooses. V8 hashes integers, and texts such as "65536", without its random seed, so a client
- * can put thousands of them into one bucket. These classes store such keys as other texts.
+ * Maps and sets for keys that a client chooses. V8 hashes integers, and texts such as "65536",
+ * without its random seed, so a client can put thousands of them into one bucket. These classes
+ * store such keys as other texts.
  */
 
 const MARK = "#";
@@ -86,8 +87,8 @@ export class SeededSet<K> implements Iterable<K> {
 }
 
 /**
- * Short keys for combinations of names, for the duration of one request. Joined names can exceed 16,383 characters, and V8 hashes
- * such a text by its length only.
+ * Short keys for combinations of names, for the duration of one request. Joined names can exceed
+ * 16,383 characters, and V8 hashes such a text by its length only.
  */
 export class CompoundKeys {
   readonly #numbers = new SeededMap<string | number | null, number>();

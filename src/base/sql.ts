@@ -1,7 +1,7 @@
 /**
- * The core's interface to SQL. Statements run inside the host's transaction; the core never opens one. SQLite receives
- * numbers as REAL and returns them as REAL or INTEGER, so declare columns of integers as INTEGER, and store values beyond
- * 2^53 as BLOB or TEXT.
+ * The core's interface to SQL. Statements run inside the host's transaction; the core never opens
+ * one. SQLite receives numbers as REAL and returns them as REAL or INTEGER, so declare columns of
+ * integers as INTEGER, and store values beyond 2^53 as BLOB or TEXT.
  */
 
 import { DamageError, type StoragePart } from "./damage-error.ts";
@@ -30,18 +30,25 @@ export function spaceOf(database: Measurable): DatabaseSpace {
 
 /** Synchronous SQL over one database. */
 export interface Sql extends Measurable {
-  /** Runs a statement and ignores its rows. Without parameters, `statement` may contain several statements. */
+  /**
+   * Runs a statement and ignores its rows. Without parameters, `statement` may contain several
+   * statements.
+   */
   exec(statement: string, ...params: SqlValue[]): void;
   /** Runs one statement and returns all its rows. The caller must limit their number. */
   all(statement: string, ...params: SqlValue[]): Row[];
 }
 
-/** SQLite's errors for a damaged page or header of a row, and for a required index whose definition is damaged. */
+/**
+ * SQLite's errors for a damaged page or header of a row, and for a required index whose definition
+ * is damaged.
+ */
 const DAMAGE_MESSAGES = /database disk image is malformed|no query solution/;
 
 /**
- * Throws DamageError for the damage that SQLite itself finds in the tables of `part`, so that it is repaired like any other. If
- * the damage reaches further, dropping those tables fails with SQLite's error.
+ * Throws DamageError for the damage that SQLite itself finds in the tables of `part`, so that it is
+ * repaired like any other. If the damage reaches further, dropping those tables fails with SQLite's
+ * error.
  */
 export function reportingDamage(sql: Sql, part: StoragePart): Sql {
   const reporting = <T>(run: () => T): T => {

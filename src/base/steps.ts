@@ -1,6 +1,6 @@
 /**
- * Long computations that an event can interrupt. A generator yields between two steps; its caller decides whether to
- * continue now or in a later event.
+ * Long computations that an event can interrupt. A generator yields between two steps; its caller
+ * decides whether to continue now or in a later event.
  */
 
 export type Steps<T> = Generator<undefined, T, undefined>;
@@ -13,7 +13,9 @@ export function complete<T>(steps: Generator<unknown, T, undefined>): T {
   }
 }
 
-/** Maps the items in order. Can be interrupted between two of them, so a single item takes one step. */
+/**
+ * Maps the items in order. Can be interrupted between two of them, so a single item takes one step.
+ */
 export function* mapSteps<T, R>(items: Iterable<T>, map: (item: T) => R): Steps<R[]> {
   const mapped: R[] = [];
   for (const item of items) {
@@ -23,7 +25,10 @@ export function* mapSteps<T, R>(items: Iterable<T>, map: (item: T) => R): Steps<
   return mapped;
 }
 
-/** Counts work that was done in one go as a number of steps, so that long tasks are interrupted in time. */
+/**
+ * Counts work that was done in one go as a number of steps, so that long tasks are interrupted in
+ * time.
+ */
 export function* countSteps(count: number): Steps<void> {
   for (let i = 0; i < count; i++) yield;
 }

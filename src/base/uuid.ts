@@ -1,4 +1,6 @@
-/** Kafka's UUIDs: 16 bytes on the wire, 22 characters of unpadded URL-safe base64 everywhere else. */
+/**
+ * Kafka's UUIDs: 16 bytes on the wire, 22 characters of unpadded URL-safe base64 everywhere else.
+ */
 
 import { AssertionError, assert } from "./assert.ts";
 import { allocateBytes } from "./byte-slab.ts";
@@ -23,7 +25,10 @@ for (let i = 0; i < 64; i++) SIXTETS[ALPHABET.charCodeAt(i)] = i;
 const CODES = Uint8Array.from(ALPHABET, (character) => character.charCodeAt(0));
 const codes: number[] = Array(22).fill(0);
 
-/** Reads 16 bytes at `position`. Each partition has several UUIDs, so this avoids the intermediate strings of `btoa`. */
+/**
+ * Reads 16 bytes at `position`. Each partition has several UUIDs, so this avoids the intermediate
+ * strings of `btoa`.
+ */
 export function uuidFromBytes(bytes: Uint8Array, position = 0): Uuid {
   let at = 0;
   for (let i = position; i < position + 15; i += 3) {
@@ -66,7 +71,9 @@ export function isUuid(text: string): boolean {
   return ((SIXTETS[text.charCodeAt(21)] ?? 0) & 15) === 0;
 }
 
-/** A random UUID (version 4) as Kafka generates it: not a reserved id and without a leading dash. */
+/**
+ * A random UUID (version 4) as Kafka generates it: not a reserved id and without a leading dash.
+ */
 export function randomUuid(prng: Prng): Uuid {
   const bytes = new Uint8Array(16);
   for (;;) {
@@ -80,8 +87,8 @@ export function randomUuid(prng: Prng): Uuid {
 }
 
 /**
- * A random UUID that begins with a log offset in 48 bits (version 8, RFC 9562). Rows of objects that were created together
- * are then stored together, which keeps inserts local.
+ * A random UUID that begins with a log offset in 48 bits (version 8, RFC 9562). Rows of objects
+ * that were created together are then stored together, which keeps inserts local.
  */
 export function orderedUuid(position: number, prng: Prng): Uuid {
   assert(position >= 0 && position < 2 ** 47, "Cannot begin a UUID with this position");
@@ -93,7 +100,10 @@ export function orderedUuid(position: number, prng: Prng): Uuid {
   return uuidFromBytes(bytes);
 }
 
-/** Whether a UUID has the version of `orderedUuid`. Its ninth character begins with the four bits of the version. */
+/**
+ * Whether a UUID has the version of `orderedUuid`. Its ninth character begins with the four bits of
+ * the version.
+ */
 export function isOrderedUuid(uuid: Uuid): boolean {
   return (SIXTETS[uuid.charCodeAt(8)] ?? 0) >> 2 === 8;
 }

@@ -12,7 +12,10 @@ export interface Table {
   readonly constraint?: string;
 }
 
-/** Creates the table if it is missing. Throws DamageError unless an existing table begins with the expected columns. */
+/**
+ * Creates the table if it is missing. Throws DamageError unless an existing table begins with the
+ * expected columns.
+ */
 export function openTable(sql: Sql, { name, part, columns, constraint }: Table): void {
   const found = sql.all(`PRAGMA table_info(${name})`);
   if (found.length === 0) {
@@ -25,7 +28,10 @@ export function openTable(sql: Sql, { name, part, columns, constraint }: Table):
   if (!columns.every(isFound)) throw new DamageError(part, `table ${name} has unexpected columns`);
 }
 
-/** The row of a table that has at most one, with id 0. Searching for the id would miss a row whose id is damaged. */
+/**
+ * The row of a table that has at most one, with id 0. Searching for the id would miss a row whose
+ * id is damaged.
+ */
 export function onlyRow(sql: Sql, { name, part }: Table): Row | null {
   const [row, other] = sql.all(`SELECT * FROM ${name} LIMIT 2`);
   if (row === undefined) return null;
@@ -40,7 +46,10 @@ const VALUE_BYTES = 9;
 const SCRATCH = new Uint8Array(MAX_VALUES * VALUE_BYTES);
 const SCRATCH_VIEW = new DataView(SCRATCH.buffer);
 
-/** The CRC-32C of the types and contents of at most 16 values. It is signed, because SQLite stores that in 4 bytes. */
+/**
+ * The CRC-32C of the types and contents of at most 16 values. It is signed, because SQLite stores
+ * that in 4 bytes.
+ */
 export function checksumOf(values: readonly (SqlValue | undefined)[]): number {
   let position = 0;
   for (const value of values) {

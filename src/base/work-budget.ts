@@ -1,12 +1,16 @@
 /**
- * Limits the work of one event, so that a controller always answers its peers in time. Work is counted instead of measured:
- * the platform's clock stands still while code runs, and the core must be deterministic. One unit is about 8 microseconds.
- * The stores count their reads and writes, and `ApplyingLog` counts records.
+ * Limits the work of one event, so that a controller always answers its peers in time. Work is
+ * counted instead of measured: the platform's clock stands still while code runs, and the core must
+ * be deterministic. One unit is about 8 microseconds. The stores count their reads and writes, and
+ * `ApplyingLog` counts records.
  */
 
 import { WORK } from "../limits/limits.ts";
 
-/** About 15 ms, so that an event stays below 50 ms with a garbage collection or with code that is not compiled yet. */
+/**
+ * About 15 ms, so that an event stays below 50 ms with a garbage collection or with code that is
+ * not compiled yet.
+ */
 export const DEFAULT_UNITS: number = WORK.eventUnits;
 
 /** The cost of storage accesses, in units. */
@@ -47,7 +51,9 @@ export const WorkCost = {
   REPLICA: 0.5,
   /** Receiving and answering a request that its client has sent before the previous response. */
   PIPELINED_REQUEST: 4,
-  /** The same for a request that is handled when it arrives, such as a fetch, including its work. */
+  /**
+   * The same for a request that is handled when it arrives, such as a fetch, including its work.
+   */
   PIPELINED_FETCH: 60,
   /** Encoding the error for one item of a refused request. */
   REFUSED_ITEM: 0.1,

@@ -1,4 +1,6 @@
-/** Limits the memory that all clients together occupy with incomplete requests or unread responses. */
+/**
+ * Limits the memory that all clients together occupy with incomplete requests or unread responses.
+ */
 
 import type { MemoryShare } from "./memory-budget.ts";
 
@@ -7,7 +9,10 @@ interface Buffering {
   readonly bufferedBytes: number;
 }
 
-/** Smaller amounts are bounded by the number of connections. Heartbeats and fetches therefore never cause an eviction. */
+/**
+ * Smaller amounts are bounded by the number of connections. Heartbeats and fetches therefore never
+ * cause an eviction.
+ */
 export const UNCOUNTED_BYTES = 8192;
 const NONE: readonly never[] = [];
 
@@ -28,7 +33,9 @@ export class BufferLimit<T extends Buffering> {
     return this.#share.maxBytes;
   }
 
-  /** The limit as of the last `settle`. Below `maxBytes` while other controllers use the same share. */
+  /**
+   * The limit as of the last `settle`. Below `maxBytes` while other controllers use the same share.
+   */
   get allowedBytes(): number {
     return this.#allowedBytes;
   }
@@ -39,15 +46,19 @@ export class BufferLimit<T extends Buffering> {
   }
 
   /**
-   * Counts the current bytes of a client. Removes and returns the clients to evict: those that have occupied memory for the
-   * longest time, so that slow clients cannot lock out fast ones. The only client of the whole share is never evicted.
+   * Counts the current bytes of a client. Removes and returns the clients to evict: those that have
+   * occupied memory for the longest time, so that slow clients cannot lock out fast ones. The only
+   * client of the whole share is never evicted.
    */
   update(client: T): readonly T[] {
     this.#count(client, client.bufferedBytes);
     return this.#bytes <= this.#share.maxBytes ? NONE : this.#takeExcess();
   }
 
-  /** To be called after each event. Removes and returns the clients to evict because other controllers use the same share. */
+  /**
+   * To be called after each event. Removes and returns the clients to evict because other
+   * controllers use the same share.
+   */
   settle(): readonly T[] {
     return this.#share.allowedBytes === undefined ? NONE : this.#takeExcess();
   }

@@ -1,6 +1,7 @@
 /**
- * The schemas of which the inputs of the gateway's calls are made. A controller trusts the types and the ranges of a call, so it
- * parses each call that another machine relays. For a local call the schemas only give the types.
+ * The schemas of which the inputs of the gateway's calls are made. A controller trusts the types
+ * and the ranges of a call, so it parses each call that another machine relays. For a local call
+ * the schemas only give the types.
  */
 
 import * as v from "valibot";

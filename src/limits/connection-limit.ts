@@ -1,11 +1,15 @@
 /**
- * Limits the open connections, in total and for each address. At a limit, a new connection evicts an open one, so that idle
- * connections cannot lock out other clients. It never evicts a connection of a higher rank: then it is refused itself.
+ * Limits the open connections, in total and for each address. At a limit, a new connection evicts
+ * an open one, so that idle connections cannot lock out other clients. It never evicts a connection
+ * of a higher rank: then it is refused itself.
  */
 
 import type { LimitName } from "./limit-counts.ts";
 
-/** The order in which connections are evicted. Those of the first and of the last rank have limits of their own. */
+/**
+ * The order in which connections are evicted. Those of the first and of the last rank have limits
+ * of their own.
+ */
 export const ConnectionRank = {
   /** On a listener with SASL, before the authentication. */
   UNAUTHENTICATED: -1,
@@ -47,7 +51,10 @@ export class ConnectionLimit<T extends LimitedConnection> {
     this.#maxByAddress = maxByAddress;
   }
 
-  /** Adds a connection. If that exceeds a limit, it removes and returns the connection to close, which can be the new one. */
+  /**
+   * Adds a connection. If that exceeds a limit, it removes and returns the connection to close,
+   * which can be the new one.
+   */
   add(connection: T): Eviction<T> | null {
     const { address } = connection;
     const ofAddress = this.#byAddress.get(address) ?? new Set();
@@ -80,7 +87,10 @@ export class ConnectionLimit<T extends LimitedConnection> {
     return { connection, limit };
   }
 
-  /** The order of eviction: the lowest rank, then the address with the most connections, then the oldest response. */
+  /**
+   * The order of eviction: the lowest rank, then the address with the most connections, then the
+   * oldest response.
+   */
   #compare(a: T, b: T): number {
     const countAt = ({ address }: T): number => this.#byAddress.get(address)?.size ?? 0;
     return (

@@ -1,8 +1,10 @@
 /**
- * Limits the guessing of passwords and tokens. Failures count for each address, so that they cannot lock out an account elsewhere.
+ * Limits the guessing of passwords and tokens. Failures count for each address, so that they cannot
+ * lock out an account elsewhere.
  *
- * Honest clients can share an address and an account, and one of them may retry with an old password. Delaying its failures slows
- * it down to the allowed rate, so it never blocks the others. Only a client that does not wait for its responses reaches the block.
+ * Honest clients can share an address and an account, and one of them may retry with an old
+ * password. Delaying its failures slows it down to the allowed rate, so it never blocks the others.
+ * Only a client that does not wait for its responses reaches the block.
  */
 
 import { RATE } from "./limits.ts";
@@ -15,7 +17,10 @@ export class FailedLogins {
   readonly #ofAccount = new RateLimit(RATE.failedLoginsPerSecond, BURST);
   readonly #ofAddress = new RateLimit(RATE.failedLoginsOfAddressPerSecond, BURST);
 
-  /** For how long the caller must refuse logins without revealing whether their secret is right, in ms; usually 0. */
+  /**
+   * For how long the caller must refuse logins without revealing whether their secret is right, in
+   * ms; usually 0.
+   */
   blockedMs(address: string, account: string, nowMs: number): number {
     return Math.max(this.#delayMs(address, account, nowMs) - MAX_DELAY_MS, 0);
   }

@@ -1,6 +1,6 @@
 /**
- * A queue that divides the work among its owners equally, however many or expensive items each of them adds (deficit round
- * robin). The items of one owner keep their order.
+ * A queue that divides the work among its owners equally, however many or expensive items each of
+ * them adds (deficit round robin). The items of one owner keep their order.
  */
 
 /** The items of one owner. The consumer adds the cost of each item to `spent`. */

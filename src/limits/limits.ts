@@ -1,65 +1,131 @@
 /**
- * The values of the five general limits. `npm run generate` turns each member and its comment into a row of
- * docs/reference/limits.md, so a comment says what is limited and what happens beyond the limit.
+ * The values of the five general limits. `npm run generate` turns each member and its comment into
+ * a row of docs/reference/limits.md, so a comment says what is limited and what happens beyond the
+ * limit.
  */
 
 /** How many connections a controller keeps, and for how long. */
 export const CONNECTIONS = {
-  /** How long an HTTP client may read nothing of a large response or a stream. Then it is disconnected. */
+  /**
+   * How long an HTTP client may read nothing of a large response or a stream. Then it is
+   * disconnected.
+   */
   httpSendTimeoutMs: 30_000,
   /** The same while other requests wait for the memory of that response. */
   httpStallMs: 10_000,
-  /** The connections to the HTTP listener of one controller. A broker on the HTTP API needs two or three. A further connection replaces the one whose last response is the oldest. */
+  /**
+   * The connections to the HTTP listener of one controller. A broker on the HTTP API needs two or
+   * three. A further connection replaces the one whose last response is the oldest.
+   */
   http: 4000,
 
   /**
-   * The Kafka connections of clients and brokers to one controller (the default of `max.connections`).
-   * A further connection replaces an idle one, but a client never replaces a broker.
+   * The Kafka connections of clients and brokers to one controller (the default of
+   * `max.connections`). A further connection replaces an idle one, but a client never replaces a
+   * broker.
    */
   total: 2000,
-  /** Connections in a TLS handshake. The same limit applies separately to SASL logins. Beyond it, the address with the most such connections loses its oldest one. */
+  /**
+   * Connections in a TLS handshake. The same limit applies separately to SASL logins. Beyond it,
+   * the address with the most such connections loses its oldest one.
+   */
   logins: 1000,
-  /** Connections of other voters. They do not count towards `max.connections`, and clients cannot displace them. */
+  /**
+   * Connections of other voters. They do not count towards `max.connections`, and clients cannot
+   * displace them.
+   */
   ofVoters: 200,
-  /** The time for a TLS handshake, a SASL login or the headers of an HTTP request. Then the connection is closed. */
+  /**
+   * The time for a TLS handshake, a SASL login or the headers of an HTTP request. Then the
+   * connection is closed.
+   */
   loginTimeoutMs: 10_000,
-  /** The time without a request on a controller listener (the default of `connections.max.idle.ms`). Then the connection is closed. */
+  /**
+   * The time without a request on a controller listener (the default of `connections.max.idle.ms`).
+   * Then the connection is closed.
+   */
   idleTimeoutMs: 600_000,
-  /** The time for which a client of a controller listener may leave its responses unread. Then the connection is closed. */
+  /**
+   * The time for which a client of a controller listener may leave its responses unread. Then the
+   * connection is closed.
+   */
   unreadTimeoutMs: 30_000,
 } as const;
 
 /** The shares of the memory of one isolate. */
 export const MEMORY = {
-  /** Kafka requests that are incomplete or unanswered (`quorate.client.buffer.max.bytes`). Beyond it, the connection with the oldest request above 8 KiB is closed. */
+  /**
+   * Kafka requests that are incomplete or unanswered (`quorate.client.buffer.max.bytes`). Beyond
+   * it, the connection with the oldest request above 8 KiB is closed.
+   */
   requestBufferBytes: 18 * 1024 * 1024,
-  /** Decoded requests of 64 KiB or more that wait or run. Beyond it, further ones of clients get `THROTTLING_QUOTA_EXCEEDED`, or 429 over HTTP. */
+  /**
+   * Decoded requests of 64 KiB or more that wait or run. Beyond it, further ones of clients get
+   * `THROTTLING_QUOTA_EXCEEDED`, or 429 over HTTP.
+   */
   largeRequestBytes: 8 * 1024 * 1024,
-  /** Smaller decoded Kafka requests that wait or run. Beyond it, further ones of clients get `THROTTLING_QUOTA_EXCEEDED`. */
+  /**
+   * Smaller decoded Kafka requests that wait or run. Beyond it, further ones of clients get
+   * `THROTTLING_QUOTA_EXCEEDED`.
+   */
   smallRequestBytes: 4 * 1024 * 1024,
-  /** HTTP reads that wait for new records. Beyond it, a further long poll gets 429, and a read at an offset goes to the active controller. */
+  /**
+   * HTTP reads that wait for new records. Beyond it, a further long poll gets 429, and a read at an
+   * offset goes to the active controller.
+   */
   parkedReadBytes: 2 * 1024 * 1024,
-  /** Kafka responses that their clients have not read. Beyond it, the connection that has lagged for the longest time is closed. */
+  /**
+   * Kafka responses that their clients have not read. Beyond it, the connection that has lagged for
+   * the longest time is closed.
+   */
   unsentResponseBytes: 12 * 1024 * 1024,
-  /** The caches of all controllers of an isolate on Cloudflare. Beyond it, the oldest caches are cleared. */
+  /**
+   * The caches of all controllers of an isolate on Cloudflare. Beyond it, the oldest caches are
+   * cleared.
+   */
   cacheBytes: 10 * 1024 * 1024,
-  /** The changed rows that all controllers of an isolate on Cloudflare have not stored yet. At half of it a controller stores its rows, and beyond it further records wait for that. */
+  /**
+   * The changed rows that all controllers of an isolate on Cloudflare have not stored yet. At half
+   * of it a controller stores its rows, and beyond it further records wait for that.
+   */
   stateBufferBytes: 6 * 1024 * 1024,
-  /** Plans for moving replicas: enough for one that is running and one that a client reads, with 200,000 partitions each. A request for a further plan waits. */
+  /**
+   * Plans for moving replicas: enough for one that is running and one that a client reads, with
+   * 200,000 partitions each. A request for a further plan waits.
+   */
   planBytes: 10 * 1024 * 1024,
-  /** The reserve for Raft's incoming messages, which clients cannot use. Beyond it, the voter connection with the oldest request is closed. */
+  /**
+   * The reserve for Raft's incoming messages, which clients cannot use. Beyond it, the voter
+   * connection with the oldest request is closed.
+   */
   raftRequestBytes: 8 * 1024 * 1024,
-  /** The reserve for unsent responses to voters. Beyond it, the voter connection that has lagged for the longest time is closed. */
+  /**
+   * The reserve for unsent responses to voters. Beyond it, the voter connection that has lagged for
+   * the longest time is closed.
+   */
   raftResponseBytes: 8 * 1024 * 1024,
 
-  /** The unanswered HTTP requests that other controllers have relayed. Further ones fail, and their gateway retries them. */
+  /**
+   * The unanswered HTTP requests that other controllers have relayed. Further ones fail, and their
+   * gateway retries them.
+   */
   relayedCallBytes: 4 * 1024 * 1024,
 
-  /** The large HTTP request bodies in a gateway. Further ones wait for their turn, and replace those of slow clients. */
+  /**
+   * The large HTTP request bodies in a gateway. Further ones wait for their turn, and replace those
+   * of slow clients.
+   */
   httpRequestBytes: 4 * 1024 * 1024,
-  /** The large HTTP responses that clients have not read yet, or that are being computed. One token can have a quarter, and its brokers another one. Further large reads wait for their turn before they begin. */
+  /**
+   * The large HTTP responses that clients have not read yet, or that are being computed. One token
+   * can have a quarter, and its brokers another one. Further large reads wait for their turn before
+   * they begin.
+   */
   httpResponseBytes: 10 * 1024 * 1024,
-  /** A reserve for the metadata of brokers while other responses use that share. Further brokers wait for their turn. */
+  /**
+   * A reserve for the metadata of brokers while other responses use that share. Further brokers
+   * wait for their turn.
+   */
   httpBrokerBytes: 2 * 1024 * 1024,
   /** The response bodies and feed events that a gateway caches. A full cache is cleared. */
   httpCacheBytes: 4 * 1024 * 1024,
@@ -67,20 +133,38 @@ export const MEMORY = {
 
 /** The size of one request and of one response. */
 export const SIZE = {
-  /** The elements of all arrays of a Kafka request. A request with more is malformed. ISR changes and directory assignments of brokers are decoded in parts, and can have more. */
+  /**
+   * The elements of all arrays of a Kafka request. A request with more is malformed. ISR changes
+   * and directory assignments of brokers are decoded in parts, and can have more.
+   */
   requestElements: 200_000,
-  /** The elements of one array of a Kafka request, three times Kafka's limit on the records of a request. A request with more is malformed. */
+  /**
+   * The elements of one array of a Kafka request, three times Kafka's limit on the records of a
+   * request. A request with more is malformed.
+   */
   arrayElements: 30_000,
   /** All strings of a Kafka request together. A request with more is malformed. */
   requestStringBytes: 8 * 1024 * 1024,
-  /** The records of one change of topics, configs or replicas, as in Kafka. A larger change fails with `POLICY_VIOLATION`. */
+  /**
+   * The records of one change of topics, configs or replicas, as in Kafka. A larger change fails
+   * with `POLICY_VIOLATION`.
+   */
   changeBytes: 8 * 1024 * 1024,
-  /** One response of a controller, encoded or as objects in memory. A request that needs a larger one fails with `POLICY_VIOLATION`. */
+  /**
+   * One response of a controller, encoded or as objects in memory. A request that needs a larger
+   * one fails with `POLICY_VIOLATION`.
+   */
   responseBytes: 32 * 1024 * 1024,
-  /** The tables of one plan for moving replicas, enough for a million partitions with three replicas. A larger plan fails with `POLICY_VIOLATION`. */
+  /**
+   * The tables of one plan for moving replicas, enough for a million partitions with three
+   * replicas. A larger plan fails with `POLICY_VIOLATION`.
+   */
   planBytes: 24 * 1024 * 1024,
 
-  /** The events in one response to a watcher that is behind. It can have one item more. The rest follows in the next response. */
+  /**
+   * The events in one response to a watcher that is behind. It can have one item more. The rest
+   * follows in the next response.
+   */
   watchPartBytes: 256 * 1024,
   /** The same for a watcher that was current, and for a heartbeat. */
   smallWatchPartBytes: 32 * 1024,
@@ -91,58 +175,104 @@ export const SIZE = {
   httpHeaders: 100,
   /** The body of an HTTP request. A larger one gets 413. */
   httpBodyBytes: 1024 * 1024,
-  /** The strings and numbers in the body of an HTTP request, which a controller decodes in one step. More get 400. */
+  /**
+   * The strings and numbers in the body of an HTTP request, which a controller decodes in one step.
+   * More get 400.
+   */
   httpBodyValues: 100_000,
 } as const;
 
 /** How much work runs at a time. */
 export const WORK = {
-  /** The work that a controller does without a break, in units of about 8 microseconds. Longer work is divided into steps, so that heartbeats and other clients are served in between. */
+  /**
+   * The work that a controller does without a break, in units of about 8 microseconds. Longer work
+   * is divided into steps, so that heartbeats and other clients are served in between.
+   */
   eventUnits: 2000,
   /** How long an HTTP read waits behind expensive reads of its own principal. Then it gets 429. */
   readBacklogMs: 2000,
-  /** The total work for one change or one Kafka read, in the same units: about ten seconds. A request that needs more fails with `POLICY_VIOLATION`, and changes nothing. */
+  /**
+   * The total work for one change or one Kafka read, in the same units: about ten seconds. A
+   * request that needs more fails with `POLICY_VIOLATION`, and changes nothing.
+   */
   requestUnits: 1_250_000,
-  /** Watches, feeds and long polls that wait at one controller, of which one principal can have three quarters, or about 1,000 within `parkedReadBytes`. A further one gets 429, and a stream reconnects after 10 s. */
+  /**
+   * Watches, feeds and long polls that wait at one controller, of which one principal can have
+   * three quarters, or about 1,000 within `parkedReadBytes`. A further one gets 429, and a stream
+   * reconnects after 10 s.
+   */
   waitingLogReads: 1536,
-  /** The same for brokers that wait for their own metadata. Other clients cannot take these places. */
+  /**
+   * The same for brokers that wait for their own metadata. Other clients cannot take these places.
+   */
   waitingBrokerReads: 2048,
 
-  /** Concurrent changes that the gateway of `quorate controller` sends to one controller. Reads have a limit of the same size, of which each read takes several places. Further calls wait. */
+  /**
+   * Concurrent changes that the gateway of `quorate controller` sends to one controller. Reads have
+   * a limit of the same size, of which each read takes several places. Further calls wait.
+   */
   gatewayCalls: 64,
-  /** Concurrent calls of that gateway with access tokens that are not verified yet. Further calls wait, and client addresses take turns. */
+  /**
+   * Concurrent calls of that gateway with access tokens that are not verified yet. Further calls
+   * wait, and client addresses take turns.
+   */
   gatewayUnverifiedCalls: 8,
-  /** Reads of the log by that gateway that wait at one controller for new records (long polls). Further ones return within a second. */
+  /**
+   * Reads of the log by that gateway that wait at one controller for new records (long polls).
+   * Further ones return within a second.
+   */
   gatewayPolls: 128,
-  /** How long an HTTP request waits for its turn at a limit of the gateway. Then it gets 429 or 503. */
+  /**
+   * How long an HTTP request waits for its turn at a limit of the gateway. Then it gets 429 or 503.
+   */
   gatewayWaitMs: 5000,
-  /** How long a response that has begun waits for the turn of its next part. Then it can break off. */
+  /**
+   * How long a response that has begun waits for the turn of its next part. Then it can break off.
+   */
   gatewayPartWaitMs: 60_000,
 } as const;
 
 /** How often something may happen. */
 export const RATE = {
-  /** The records that one principal without `ALTER` on the cluster writes (`quorate.change.bytes.per.second`). Beyond it, its further changes wait. */
+  /**
+   * The records that one principal without `ALTER` on the cluster writes
+   * (`quorate.change.bytes.per.second`). Beyond it, its further changes wait.
+   */
   changeBytesPerSecond: 1024 * 1024,
-  /** The burst for that rate: a principal that has been idle can write this much time's allowance at once. */
+  /**
+   * The burst for that rate: a principal that has been idle can write this much time's allowance at
+   * once.
+   */
   changeBurstMs: 300_000,
-  /** How long a change waits when its principal has exceeded that rate. Then it gets `REQUEST_TIMED_OUT`, because a waiting change blocks all other requests that its broker forwards. */
+  /**
+   * How long a change waits when its principal has exceeded that rate. Then it gets
+   * `REQUEST_TIMED_OUT`, because a waiting change blocks all other requests that its broker
+   * forwards.
+   */
   changeDelayMs: 3000,
-  /** The large requests and replies of one token between the gateway of `quorate controller` and a controller. Further calls wait, except for heartbeats. */
+  /**
+   * The large requests and replies of one token between the gateway of `quorate controller` and a
+   * controller. Further calls wait, except for heartbeats.
+   */
   gatewayBytesPerSecond: 8 * 1024 * 1024,
-  /** Lookups in the registry by one isolate of the gateway: for each cluster, and for all unknown names together. Further requests wait for the next lookup, and share its result. */
+  /**
+   * Lookups in the registry by one isolate of the gateway: for each cluster, and for all unknown
+   * names together. Further requests wait for the next lookup, and share its result.
+   */
   registryLookupsPerSecond: 5,
 
   /**
-   * Failed logins of one address for one account, after a burst of 10 s. Further failures are reported with a growing delay. If the
-   * client does not wait for them and the delay reaches 10 s, all logins of that address for the account fail.
+   * Failed logins of one address for one account, after a burst of 10 s. Further failures are
+   * reported with a growing delay. If the client does not wait for them and the delay reaches 10 s,
+   * all logins of that address for the account fail.
    */
   failedLoginsPerSecond: 1,
   /** Failed logins of one address for all accounts together, with the same effect. */
   failedLoginsOfAddressPerSecond: 20,
   /**
-   * Log lines about the refusals of one address or principal, after a burst of 100 s; ten times as many for all clients. Further
-   * lines are only counted, in the field `omittedBefore` of the next line.
+   * Log lines about the refusals of one address or principal, after a burst of 100 s; ten times as
+   * many for all clients. Further lines are only counted, in the field `omittedBefore` of the next
+   * line.
    */
   logLinesPerSecond: 10,
 } as const;

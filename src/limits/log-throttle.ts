@@ -1,4 +1,7 @@
-/** Limits the log lines that clients can cause, so that one client can neither fill the disk nor hide the lines about others. */
+/**
+ * Limits the log lines that clients can cause, so that one client can neither fill the disk nor
+ * hide the lines about others.
+ */
 
 import { RATE } from "./limits.ts";
 import { RateLimit } from "./rate-limit.ts";
@@ -14,8 +17,9 @@ export class LogThrottle {
   #omitted = 0;
 
   /**
-   * Returns the fields to log, or null if the line exceeds a rate. `client` is an address or a principal. The added field
-   * `omittedBefore` counts the lines that were left out since the previous one.
+   * Returns the fields to log, or null if the line exceeds a rate. `client` is an address or a
+   * principal. The added field `omittedBefore` counts the lines that were left out since the
+   * previous one.
    */
   admit<Fields extends object>(client: string, fields: Fields, nowMs: number): Fields | null {
     if (this.#ofClient.take(client, nowMs) > 0 || this.#ofAll.take("", nowMs) > 0) {
@@ -27,7 +31,10 @@ export class LogThrottle {
     return omittedBefore > 0 ? { ...fields, omittedBefore } : fields;
   }
 
-  /** Like `admit`, but admits equal lines only once a minute. A misconfigured peer retries several times per second. */
+  /**
+   * Like `admit`, but admits equal lines only once a minute. A misconfigured peer retries several
+   * times per second.
+   */
   admitUnlessRepeated<Fields extends object>(
     client: string,
     fields: Fields,

@@ -1,4 +1,6 @@
-/** Gives one controller its part of the shares in `MEMORY`, and estimates the memory of requests. */
+/**
+ * Gives one controller its part of the shares in `MEMORY`, and estimates the memory of requests.
+ */
 
 import { MEMORY } from "./limits.ts";
 
@@ -8,18 +10,27 @@ export type ShareName = keyof typeof MEMORY;
 export interface MemoryShare {
   /** The limit while no other controller uses this share. */
   readonly maxBytes: number;
-  /** Reports the current use, and returns the current limit. Absent if the controller does not share its memory. */
+  /**
+   * Reports the current use, and returns the current limit. Absent if the controller does not share
+   * its memory.
+   */
   readonly allowedBytes?: ((usedBytes: number) => number) | undefined;
 }
 
-/** Implements `MemoryShare.allowedBytes` on a host where several controllers share the memory of one isolate. */
+/**
+ * Implements `MemoryShare.allowedBytes` on a host where several controllers share the memory of one
+ * isolate.
+ */
 export type IsolateMemory = (name: ShareName, usedBytes: number, maxBytes: number) => number;
 
 export class MemoryBudget {
   readonly #requestBufferBytes: number;
   readonly #isolate: IsolateMemory | undefined;
 
-  /** `requestBufferBytes` is the configured size of that share. A value above the default enlarges all shares in proportion. */
+  /**
+   * `requestBufferBytes` is the configured size of that share. A value above the default enlarges
+   * all shares in proportion.
+   */
   constructor(requestBufferBytes: number, isolate?: IsolateMemory) {
     this.#requestBufferBytes = requestBufferBytes;
     this.#isolate = isolate;

@@ -1,4 +1,7 @@
-/** Counts the memory of waiting requests by owner, so that new ones can be refused when a share is exhausted. */
+/**
+ * Counts the memory of waiting requests by owner, so that new ones can be refused when a share is
+ * exhausted.
+ */
 
 import type { MemoryShare } from "./memory-budget.ts";
 
@@ -15,8 +18,9 @@ export class MemoryPool {
   }
 
   /**
-   * Whether the owner may add a request. As with Kafka's `queued.max.request.bytes`, the size of that request does not matter, so
-   * smaller ones cannot starve it. The pool can therefore exceed its share by one request.
+   * Whether the owner may add a request. As with Kafka's `queued.max.request.bytes`, the size of
+   * that request does not matter, so smaller ones cannot starve it. The pool can therefore exceed
+   * its share by one request.
    */
   hasRoom(owner: string): boolean {
     const allowedBytes = this.#share.allowedBytes?.(this.#bytes) ?? this.#share.maxBytes;

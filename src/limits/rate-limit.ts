@@ -1,4 +1,7 @@
-/** Limits the requests or changes of each principal with a token bucket, in the memory of one controller. */
+/**
+ * Limits the requests or changes of each principal with a token bucket, in the memory of one
+ * controller.
+ */
 
 /** The least recently used bucket is evicted. Its principal starts again with a full one. */
 const MAX_BUCKETS = 10_000;
@@ -12,7 +15,9 @@ interface Bucket {
 }
 
 export class RateLimit {
-  /** Requests per second, which equals thousandths of a request per millisecond. 0 means no limit. */
+  /**
+   * Requests per second, which equals thousandths of a request per millisecond. 0 means no limit.
+   */
   readonly #perSecond: number;
   readonly #burstSeconds: number;
   readonly #maxBuckets: number;
@@ -35,7 +40,10 @@ export class RateLimit {
     return this.#buckets.size;
   }
 
-  /** Counts a request. Returns 0 if it is within the limit, and otherwise the time after which to retry, in ms. */
+  /**
+   * Counts a request. Returns 0 if it is within the limit, and otherwise the time after which to
+   * retry, in ms.
+   */
   take(principal: string, nowMs: number): number {
     if (this.#perSecond === 0) return 0;
     const bucket = this.#refilled(principal, nowMs);
@@ -53,7 +61,10 @@ export class RateLimit {
     return Math.max(Math.ceil(missing / this.#perSecond), 0);
   }
 
-  /** Counts further requests, even beyond the limit: the cost of a change is known only after it was admitted. */
+  /**
+   * Counts further requests, even beyond the limit: the cost of a change is known only after it was
+   * admitted.
+   */
   charge(principal: string, requests: number, nowMs: number): void {
     if (this.#perSecond > 0) this.#refilled(principal, nowMs).level -= requests * ONE_REQUEST;
   }

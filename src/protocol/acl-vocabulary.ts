@@ -1,4 +1,7 @@
-/** The numbers and names of Kafka's ACLs: resource types, pattern types, operations and permissions (KIP-11, KIP-290). */
+/**
+ * The numbers and names of Kafka's ACLs: resource types, pattern types, operations and permissions
+ * (KIP-11, KIP-290).
+ */
 
 /** The values of AccessControlEntryRecord. Filters also use ANY and MATCH. */
 export const ResourceType = {

@@ -1,6 +1,7 @@
 /**
- * Why a batch was written. The cause is in tagged fields of a NoOpRecord at the end of the batch. It changes no state, so unlike
- * an extension record it stays a NoOpRecord when it is decoded, and only readers of the history look at the fields.
+ * Why a batch was written. The cause is in tagged fields of a NoOpRecord at the end of the batch.
+ * It changes no state, so unlike an extension record it stays a NoOpRecord when it is decoded, and
+ * only readers of the history look at the fields.
  */
 
 import { int32, schema, string } from "./schema/schema.ts";
@@ -26,7 +27,10 @@ export interface CauseRecord {
   readonly cause: BatchCause;
 }
 
-/** A NoOpRecord whose tagged fields are those of `BatchCause`. Tag 1000 belongs to extension records. */
+/**
+ * A NoOpRecord whose tagged fields are those of `BatchCause`. Tag 1000 belongs to extension
+ * records.
+ */
 export const causeCarrier = schema("NoOpRecord", "0", "0+", {
   reason: string("0+", { tag: 1001 }),
   brokerId: int32("0+", { tag: 1002, default: -1 }),
@@ -40,7 +44,10 @@ export function causeRecord(cause: BatchCause): CauseRecord {
   return { type: "noOp", version: 0, data: {}, cause };
 }
 
-/** The decision with its cause as the last record. A decision without records or without a cause stays as it is. */
+/**
+ * The decision with its cause as the last record. A decision without records or without a cause
+ * stays as it is.
+ */
 export function withCause<D extends { readonly records: readonly object[] }>(
   decision: D,
   cause: BatchCause | undefined,

@@ -1,7 +1,7 @@
 /**
- * Encodes and decodes messages according to their schema. The codec of each schema and version is created on first use.
- * Decoding throws MalformedError before it allocates more than the input can contain. Fields of the types `bytes` and
- * `records` are views of the input, not copies.
+ * Encodes and decodes messages according to their schema. The codec of each schema and version is
+ * created on first use. Decoding throws MalformedError before it allocates more than the input can
+ * contain. Fields of the types `bytes` and `records` are views of the input, not copies.
  */
 
 import { AssertionError, assert } from "../base/assert.ts";
@@ -20,7 +20,10 @@ import { type Codec, scalarCodec, sizedCodec, writeLength } from "./schema/value
 
 type Struct = Record<string, unknown>;
 
-/** Caches the bytes of `array` from its first encoding on. The array and its elements must not change any more. */
+/**
+ * Caches the bytes of `array` from its first encoding on. The array and its elements must not
+ * change any more.
+ */
 export function cacheEncoded<T extends readonly unknown[]>(array: T): T {
   ENCODED_ARRAYS.set(array, new Map());
   return array;
@@ -29,8 +32,8 @@ export function cacheEncoded<T extends readonly unknown[]>(array: T): T {
 const COMPILED = new WeakMap<Schema, Map<number, Codec>>();
 
 /**
- * Encodes `value` in `version` of the message. Throws AssertionError if a field is set that the version does not have,
- * unless the field is ignorable.
+ * Encodes `value` in `version` of the message. Throws AssertionError if a field is set that the
+ * version does not have, unless the field is ignorable.
  */
 export function encode<F extends Fields>(
   schema: Schema<F>,
@@ -56,8 +59,8 @@ export function encodeInto<F extends Fields>(
 }
 
 /**
- * Encodes the long arrays of a message in steps, so that encoding the message only copies their bytes. They must not change
- * any more. Returns false if they exceed `SIZE.responseBytes`.
+ * Encodes the long arrays of a message in steps, so that encoding the message only copies their
+ * bytes. They must not change any more. Returns false if they exceed `SIZE.responseBytes`.
  */
 export function* encodeAhead<F extends Fields>(
   schema: Schema<F>,
@@ -105,7 +108,10 @@ export function supports(schema: Schema, version: number): boolean {
   return Number.isInteger(version) && version >= schema.minVersion && version <= schema.maxVersion;
 }
 
-/** Returns `value` as its receiver would decode it: with defaults for omitted fields, and without unknown ones. Throws like `encode`. */
+/**
+ * Returns `value` as its receiver would decode it: with defaults for omitted fields, and without
+ * unknown ones. Throws like `encode`.
+ */
 export function withDefaults<F extends Fields>(
   schema: Schema<F>,
   version: number,
@@ -311,7 +317,8 @@ function arrayCodec(path: string, field: Field, version: number, flexible: boole
     { path, nullable: holds(field.nullable, version), compact: flexible },
     4,
     (reader, length) => {
-      // Every element takes at least one byte, so a larger count is invalid. Do not allocate for it.
+      // Every element takes at least one byte, so a larger count is invalid. Do not allocate for
+      // it.
       if (length > reader.remaining) {
         throw new MalformedError(`${path}: ${length} elements in ${reader.remaining} bytes`);
       }

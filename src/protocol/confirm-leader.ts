@@ -1,11 +1,14 @@
 /**
- * ConfirmLeader, one of Quorate's own messages between controllers. A leader asks a voter whether it still
- * follows this leader in this epoch (see `src/raft/read-barrier.ts`), and a follower asks its leader whether it is alive (see
- * `src/raft/leader-check.ts`). The messages are small, because every linearizable read waits for them. The request begins
- * with the API key -1, which is none of Kafka's. On a Kafka connection it is the payload of a ControllerCall.
+ * ConfirmLeader, one of Quorate's own messages between controllers. A leader asks a voter whether
+ * it still follows this leader in this epoch (see `src/raft/read-barrier.ts`), and a follower asks
+ * its leader whether it is alive (see `src/raft/leader-check.ts`). The messages are small, because
+ * every linearizable read waits for them. The request begins with the API key -1, which is none of
+ * Kafka's. On a Kafka connection it is the payload of a ControllerCall.
  *
- *     request: API key int16 | leader epoch int32 | leader id int32 | directory id of the voter, 16 bytes
- *     response: epoch int32 | id of the leader that the receiver follows, or its own if it leads, -1 for none, int32
+ *     request: API key int16 | leader epoch int32 | leader id int32 |
+ *              directory id of the voter, 16 bytes
+ *     response: epoch int32 | id of the leader that the receiver follows, or its own if it leads,
+ *               -1 for none, int32
  */
 
 import { MalformedError } from "../base/malformed-error.ts";
@@ -14,7 +17,10 @@ import { type Uuid, uuidFromBytes, uuidToBytes } from "../base/uuid.ts";
 export interface ConfirmLeaderRequest {
   readonly leaderEpoch: number;
   readonly leaderId: number;
-  /** The directory id of the receiver. It differs after the voter has lost its disk. ZERO_UUID matches any. */
+  /**
+   * The directory id of the receiver. It differs after the voter has lost its disk. ZERO_UUID
+   * matches any.
+   */
   readonly voterDirectoryId: Uuid;
 }
 

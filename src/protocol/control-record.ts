@@ -55,7 +55,10 @@ export function encodeControlRecord(control: NewControlRecord): BatchRecord {
   return { key: writer.finish(), value: encode(schema, VALUE_VERSION, control.data) };
 }
 
-/** Decodes a record of a control batch. Throws MalformedError for types that do not occur in a metadata log. */
+/**
+ * Decodes a record of a control batch. Throws MalformedError for types that do not occur in a
+ * metadata log.
+ */
 export function decodeControlRecord({ key, value }: BatchRecord): ControlRecord {
   if (key === null) throw new MalformedError("control record without a key");
   const reader = new ByteReader(key);

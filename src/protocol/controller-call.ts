@@ -1,7 +1,8 @@
 /**
- * ControllerCall, the API that carries Quorate's own messages on a controller listener (docs/internals/transport.md). A
- * controller lists it in ApiVersions only for clients with the software name `CONTROLLER_SOFTWARE_NAME`. Unlike Kafka's
- * responses, its responses leave as soon as they are ready, and the client matches them by correlation id.
+ * ControllerCall, the API that carries Quorate's own messages on a controller listener
+ * (docs/internals/transport.md). A controller lists it in ApiVersions only for clients with the
+ * software name `CONTROLLER_SOFTWARE_NAME`. Unlike Kafka's responses, its responses leave as soon
+ * as they are ready, and the client matches them by correlation id.
  *
  *     request: Kafka's request header version 1 | node id of the sender int32 | kind int8 | payload
  *     response: correlation id int32 | error code int16 | payload, or the error message in UTF-8
@@ -26,7 +27,8 @@ const MAX_GENERATION_BYTES = 10;
 
 /**
  * By their number on the wire.
- * - `identify`: the generation of the sender as decimal text, or "empty". The response is a `ControllerIdentity`.
+ * - `identify`: the generation of the sender as decimal text, or "empty". The response is a
+ *   `ControllerIdentity`.
  * - `peer`: a ConfirmLeader request or a message of `peer-messages.ts`.
  * - `gateway`: a call of the gateway.
  */
@@ -47,7 +49,10 @@ export interface ControllerIdentity {
   readonly generation: number | null;
   /** The `RestoreOrigin` of a generation above 0. */
   readonly origin?: unknown;
-  /** For a generation above 0: whether the log of this controller shows that it has elected a leader. */
+  /**
+   * For a generation above 0: whether the log of this controller shows that it has elected a
+   * leader.
+   */
   readonly hasHadLeader?: boolean;
   /** Why the controller refuses the other calls of this sender; null if it accepts them. */
   readonly refusal: string | null;

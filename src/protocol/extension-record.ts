@@ -1,7 +1,8 @@
 /**
- * Extension records: record types that Kafka does not have. Each is stored in a tagged field of a NoOpRecord. Readers skip
- * unknown tagged fields (KIP-482), and a NoOpRecord changes nothing (KIP-835), so brokers can read a log with extension
- * records. They are replicated and truncated with the other records of their batch.
+ * Extension records: record types that Kafka does not have. Each is stored in a tagged field of a
+ * NoOpRecord. Readers skip unknown tagged fields (KIP-482), and a NoOpRecord changes nothing
+ * (KIP-835), so brokers can read a log with extension records. They are replicated and truncated
+ * with the other records of their batch.
  */
 
 import { ByteReader } from "../base/byte-reader.ts";
@@ -81,7 +82,10 @@ export function encodeExtensionRecord({ type, version, data }: NewExtensionRecor
   return writer.finish();
 }
 
-/** Decodes the content of the tagged field. Throws MalformedError if it is invalid, and NewerFormatError if it is unknown. */
+/**
+ * Decodes the content of the tagged field. Throws MalformedError if it is invalid, and
+ * NewerFormatError if it is unknown.
+ */
 export function decodeExtensionRecord(value: Uint8Array): ExtensionRecord {
   const reader = new ByteReader(value);
   const key = reader.uvarint();

@@ -1,4 +1,7 @@
-/** Splits a byte stream into Kafka's length-prefixed frames. The chunks of the stream may have any boundaries. */
+/**
+ * Splits a byte stream into Kafka's length-prefixed frames. The chunks of the stream may have any
+ * boundaries.
+ */
 
 import { allocateBytes } from "../base/byte-slab.ts";
 import { MalformedError } from "../base/malformed-error.ts";
@@ -16,8 +19,9 @@ export function withLengthPrefix(message: Uint8Array): Uint8Array {
 }
 
 /**
- * A frame within one chunk is a view of the chunk. An incomplete frame is copied into a buffer that doubles its size. So
- * small chunks cost neither quadratic time nor an object each, and a large length prefix alone does not allocate memory.
+ * A frame within one chunk is a view of the chunk. An incomplete frame is copied into a buffer that
+ * doubles its size. So small chunks cost neither quadratic time nor an object each, and a large
+ * length prefix alone does not allocate memory.
  */
 export class FrameSplitter {
   readonly #maxFrameBytes: number;
@@ -36,7 +40,10 @@ export class FrameSplitter {
     return this.#buffered;
   }
 
-  /** Adds a chunk and returns the frames that are complete. Throws MalformedError for an invalid length. */
+  /**
+   * Adds a chunk and returns the frames that are complete. Throws MalformedError for an invalid
+   * length.
+   */
   push(bytes: Uint8Array): Uint8Array[] {
     if (this.#buffered === 0) return this.#split(bytes);
     this.#append(bytes);
@@ -68,7 +75,10 @@ export class FrameSplitter {
     return frames;
   }
 
-  /** The length of the frame at `position` including its prefix, or the length of the prefix while that is incomplete. */
+  /**
+   * The length of the frame at `position` including its prefix, or the length of the prefix while
+   * that is incomplete.
+   */
   #sizeAt(source: Uint8Array, position: number): number {
     if (source.length - position < PREFIX_BYTES) return PREFIX_BYTES;
     let length = 0;

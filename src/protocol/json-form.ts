@@ -1,4 +1,7 @@
-/** Converts messages and records to JSON as Kafka's JSON converters do: camelCase names, bytes as base64. */
+/**
+ * Converts messages and records to JSON as Kafka's JSON converters do: camelCase names, bytes as
+ * base64.
+ */
 
 import { encodeBase64 } from "../base/base64.ts";
 import { isDefault } from "./schema/field-default.ts";
@@ -8,8 +11,9 @@ import { holds } from "./schema/schema.ts";
 export type Json = null | boolean | number | string | Json[] | { [name: string]: Json };
 
 /**
- * The JSON of `value` in `version`. Omits fields that the version does not have and tagged fields with their default;
- * `records` fields become their size. An int64 beyond 2^53 loses precision, as in any JSON parser.
+ * The JSON of `value` in `version`. Omits fields that the version does not have and tagged fields
+ * with their default; `records` fields become their size. An int64 beyond 2^53 loses precision, as
+ * in any JSON parser.
  */
 export function toJson(schema: Schema, version: number, value: object): Json {
   const flexible = holds(schema.flexible, version);

@@ -1,4 +1,6 @@
-/** The offsets that a restore or a recovery has skipped, because the lost quorum may have used them. */
+/**
+ * The offsets that a restore or a recovery has skipped, because the lost quorum may have used them.
+ */
 
 import type { MetadataRecord } from "./metadata-record.ts";
 
@@ -20,8 +22,9 @@ export function gapRecord({ sourceEndOffset, sourceEpoch, endOffset }: LogGap): 
 }
 
 /**
- * For a copy of the log that ends before a gap, in the epoch of its source or a later one: the end of that source. The copy has
- * lost records unless it has the same epoch and is not longer. Null for other copies. `gaps` are ascending.
+ * For a copy of the log that ends before a gap, in the epoch of its source or a later one: the end
+ * of that source. The copy has lost records unless it has the same epoch and is not longer. Null
+ * for other copies. `gaps` are ascending.
  */
 export function sourceEndBefore(
   gaps: readonly LogGap[],

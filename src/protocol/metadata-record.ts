@@ -1,6 +1,6 @@
 /**
- * The records of the metadata log: the 27 types of Kafka and the extension records. Encodes and decodes them with their
- * frame: frame version, type, version of the type, body.
+ * The records of the metadata log: the 27 types of Kafka and the extension records. Encodes and
+ * decodes them with their frame: frame version, type, version of the type, body.
  */
 
 import { ByteReader } from "../base/byte-reader.ts";
@@ -138,7 +138,10 @@ export function encodeRecord(record: NewRecord): Uint8Array {
   });
 }
 
-/** Decodes the value of a log record. Throws MalformedError if it is invalid, and NewerFormatError if it is unknown. */
+/**
+ * Decodes the value of a log record. Throws MalformedError if it is invalid, and NewerFormatError
+ * if it is unknown.
+ */
 export function decodeRecord(value: Uint8Array): MetadataRecord {
   const reader = new ByteReader(value);
   const type = readType(reader);

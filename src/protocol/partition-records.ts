@@ -1,6 +1,7 @@
 /**
- * Hand-written codecs for the usual PartitionRecords and PartitionChangeRecords, which are nearly all records of a large
- * cluster. They are several times as fast as the derived codecs, which handle reassignments, recovery and unknown tags.
+ * Hand-written codecs for the usual PartitionRecords and PartitionChangeRecords, which are nearly
+ * all records of a large cluster. They are several times as fast as the derived codecs, which
+ * handle reassignments, recovery and unknown tags.
  */
 
 import type { ByteReader } from "../base/byte-reader.ts";
@@ -21,7 +22,8 @@ export interface PartialCodec {
   readonly schema: Schema;
   readonly version: number;
   /**
-   * Null for other messages; the position of the reader is then undefined. Throws MalformedError if the input is too short.
+   * Null for other messages; the position of the reader is then undefined. Throws MalformedError if
+   * the input is too short.
    */
   readonly read: (reader: ByteReader) => object | null;
   /** False for other messages; the caller must then discard what was written. */
@@ -29,7 +31,9 @@ export interface PartialCodec {
 }
 
 const Tag = { ISR: 0, LEADER: 1, ELR: 6, LAST_KNOWN_ELR: 7 } as const;
-/** The values of a PartitionChangeRecord for an unchanged leader and an unchanged recovery state. */
+/**
+ * The values of a PartitionChangeRecord for an unchanged leader and an unchanged recovery state.
+ */
 export const SAME_LEADER = -2;
 export const SAME_STATE = -1;
 const FIRST_VERSION_WITH_ELR = 2;

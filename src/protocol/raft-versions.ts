@@ -3,7 +3,10 @@
 import type { ApiName, RequestOf } from "./apis.ts";
 import { encodeRequest, readRequest, readRequestBody } from "./request-frame.ts";
 
-/** The versions of Kafka 3.9, the first with directory ids (KIP-853). Later ones have only added ignorable fields and PreVote. */
+/**
+ * The versions of Kafka 3.9, the first with directory ids (KIP-853). Later ones have only added
+ * ignorable fields and PreVote.
+ */
 const OLDEST_VERSION: { readonly [N in ApiName]?: number } = {
   vote: 1,
   beginQuorumEpoch: 1,
@@ -13,8 +16,8 @@ const OLDEST_VERSION: { readonly [N in ApiName]?: number } = {
 };
 
 /**
- * The request, without a length prefix, in the newest version that both sides have. Null if there is none, and for a
- * pre-vote to a receiver without them (KIP-996), which would take it for a vote.
+ * The request, without a length prefix, in the newest version that both sides have. Null if there
+ * is none, and for a pre-vote to a receiver without them (KIP-996), which would take it for a vote.
  */
 export function inCommonVersion(
   request: Uint8Array,

@@ -90,8 +90,8 @@ function writeRecord(writer: ByteWriter, { key, value }: BatchRecord, offsetDelt
 }
 
 /**
- * Decodes the header of the batch at `start` and validates length, magic and checksum. Returns null if the batch is
- * incomplete, which the last batch of a fetch response may be.
+ * Decodes the header of the batch at `start` and validates length, magic and checksum. Returns null
+ * if the batch is incomplete, which the last batch of a fetch response may be.
  */
 export function readBatch(bytes: Uint8Array, start = 0): Batch | null {
   const available = bytes.length - start;
@@ -143,8 +143,8 @@ export function* readBatches(bytes: Uint8Array): Generator<Batch> {
 }
 
 /**
- * The records of a batch, in order, as views of its bytes. Throws MalformedError for records that Kafka's metadata reader
- * rejects.
+ * The records of a batch, in order, as views of its bytes. Throws MalformedError for records that
+ * Kafka's metadata reader rejects.
  */
 export function readRecords(batch: Batch): BatchRecord[] {
   const reader = new ByteReader(batch.bytes, BATCH_OVERHEAD_BYTES);

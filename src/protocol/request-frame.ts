@@ -1,6 +1,6 @@
 /**
- * Encodes and decodes requests and responses with their headers. Headers have hand-written code, since every message has
- * one.
+ * Encodes and decodes requests and responses with their headers. Headers have hand-written code,
+ * since every message has one.
  */
 
 import { ByteReader } from "../base/byte-reader.ts";
@@ -14,7 +14,10 @@ import type { Decoded, Fields, Init, Schema } from "./schema/schema.ts";
 
 const LENGTH_BYTES = 4;
 
-/** A request with its decoded header. The reader is at the start of the body, and enforces the limits of `SIZE`. */
+/**
+ * A request with its decoded header. The reader is at the start of the body, and enforces the
+ * limits of `SIZE`.
+ */
 export interface RequestFrame {
   readonly api: ApiName | null;
   readonly apiKey: number;
@@ -31,15 +34,18 @@ export function requestHeaderVersion(api: Api, version: number): number {
   return version >= api.request.flexibleFrom ? 2 : 1;
 }
 
-/** ApiVersions responses always have header version 0, so that every client can read them (KIP-511). */
+/**
+ * ApiVersions responses always have header version 0, so that every client can read them (KIP-511).
+ */
 export function responseHeaderVersion(api: Api, version: number): number {
   if (api.key === APIS.apiVersions.key) return 0;
   return version >= api.response.flexibleFrom ? 1 : 0;
 }
 
 /**
- * Decodes the header of a request. `api` is null if controller listeners do not have the API. Accepts unsupported versions
- * of ApiVersions, because the response tells the client which versions are supported.
+ * Decodes the header of a request. `api` is null if controller listeners do not have the API.
+ * Accepts unsupported versions of ApiVersions, because the response tells the client which versions
+ * are supported.
  */
 export function readRequest(frame: Uint8Array): RequestFrame {
   const reader = new ByteReader(frame);
@@ -159,7 +165,10 @@ export function encodeResponse<Q extends Fields, A extends Fields>(
   return encodeBytes((writer) => writeResponse(writer, api, version, correlationId, body));
 }
 
-/** Encodes a response with its header and length prefix, as sent on a connection. Throws MessageTooLargeError. */
+/**
+ * Encodes a response with its header and length prefix, as sent on a connection. Throws
+ * MessageTooLargeError.
+ */
 export function encodeResponseFrame<Q extends Fields, A extends Fields>(
   api: Api<Q, A>,
   version: number,
@@ -186,12 +195,18 @@ function writeResponse<Q extends Fields, A extends Fields>(
   encodeInto(writer, api.response, version, body);
 }
 
-/** Decodes a response. The caller must know its API and version, since the response does not contain them. */
+/**
+ * Decodes a response. The caller must know its API and version, since the response does not contain
+ * them.
+ */
 export function decodeResponse<N extends ApiName>(name: N, version: number, bytes: Uint8Array) {
   return readResponse(name, version, new ByteReader(bytes));
 }
 
-/** Decodes a response of another controller, with the size limits of a request. Throws MalformedError. */
+/**
+ * Decodes a response of another controller, with the size limits of a request. Throws
+ * MalformedError.
+ */
 export function decodePeerResponse<N extends ApiName>(name: N, version: number, bytes: Uint8Array) {
   const reader = new ByteReader(bytes);
   reader.limit(SIZE);

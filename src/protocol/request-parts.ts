@@ -1,6 +1,7 @@
 /**
- * Decodes large requests of brokers in parts: a broker sends the changes of all its partitions in one request, which may have
- * hundreds of thousands of entries. Each part is a valid request with some of the entries, in their order.
+ * Decodes large requests of brokers in parts: a broker sends the changes of all its partitions in
+ * one request, which may have hundreds of thousands of entries. Each part is a valid request with
+ * some of the entries, in their order.
  */
 
 import type { ByteReader } from "../base/byte-reader.ts";
@@ -12,7 +13,10 @@ type Struct = Record<string, unknown>;
 
 /** A struct whose last field is an array that can be divided. */
 interface Level {
-  /** The fields before the array. They are numbers and UUIDs, whose encoding is the same in all versions. */
+  /**
+   * The fields before the array. They are numbers and UUIDs, whose encoding is the same in all
+   * versions.
+   */
   readonly head: Schema;
   readonly arrayName: string;
   /** The structs in the array can be divided themselves, or are entries. */
@@ -26,7 +30,10 @@ interface Part {
   number: number;
 }
 
-/** Returns a function that decodes a message. `path` leads to the innermost array that can be divided. */
+/**
+ * Returns a function that decodes a message. `path` leads to the innermost array that can be
+ * divided.
+ */
 export function partsReader(
   schema: Schema,
   path: readonly string[],

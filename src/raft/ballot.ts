@@ -1,6 +1,6 @@
 /**
- * Counts the votes of one election. The candidate asks in rounds, and each round repeats the request to the voters that
- * have not granted their vote.
+ * Counts the votes of one election. The candidate asks in rounds, and each round repeats the
+ * request to the voters that have not granted their vote.
  */
 
 export class Ballot {
@@ -16,7 +16,8 @@ export class Ballot {
   }
 
   /**
-   * Begins a round. Returns the voters of `ids` to send a request to: those without a granted vote or a request in flight.
+   * Begins a round. Returns the voters of `ids` to send a request to: those without a granted vote
+   * or a request in flight.
    */
   startRound(ids: readonly number[]): number[] {
     this.hasStarted = true;
@@ -37,7 +38,9 @@ export class Ballot {
     this.#pending.delete(id);
   }
 
-  /** Discards the votes and postpones the election until `untilMs`, in favour of another candidate. */
+  /**
+   * Discards the votes and postpones the election until `untilMs`, in favour of another candidate.
+   */
   postponeUntil(untilMs: number): void {
     this.granted.clear();
     this.refused.clear();

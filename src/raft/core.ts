@@ -1,4 +1,7 @@
-/** The state that the parts of a replica share: identity, stores, role, and the time of the current event. */
+/**
+ * The state that the parts of a replica share: identity, stores, role, and the time of the current
+ * event.
+ */
 
 import type { Prng } from "../base/prng.ts";
 import type { Uuid } from "../base/uuid.ts";
@@ -31,7 +34,8 @@ export interface ReplicaClock {
   /** The time for the timestamps of batches. */
   timeMs(nowMs: number): number;
   /**
-   * Whether this replica may become a candidate. False while its clock is wrong and another voter could win instead.
+   * Whether this replica may become a candidate. False while its clock is wrong and another voter
+   * could win instead.
    */
   mayStand(nowMs: number): boolean;
 }
@@ -42,42 +46,64 @@ export interface ReplicaOptions {
   readonly clusterId: string;
   readonly nodeId: number;
   /**
-   * An anonymous replica (`quorate follow`) only copies the log. It is never a voter, even if the log lists its node
-   * id. Its fetches have no replica id, so the leader neither tracks it nor counts it towards a majority.
+   * An anonymous replica (`quorate follow`) only copies the log. It is never a voter, even if the
+   * log lists its node id. Its fetches have no replica id, so the leader neither tracks it nor
+   * counts it towards a majority.
    */
   readonly isAnonymous?: boolean;
   readonly directoryId: Uuid;
-  /** The listener on which this replica calls the others, and whose endpoints its responses contain, such as CONTROLLER. */
+  /**
+   * The listener on which this replica calls the others, and whose endpoints its responses contain,
+   * such as CONTROLLER.
+   */
   readonly listenerName: string;
-  /** The advertised listeners. Without any, the endpoints of this replica are those in the voter set. */
+  /**
+   * The advertised listeners. Without any, the endpoints of this replica are those in the voter
+   * set.
+   */
   readonly advertised?: readonly Endpoint[];
-  /** Whether this voter is known to be unreachable at its address in the voter set. False by default. */
+  /**
+   * Whether this voter is known to be unreachable at its address in the voter set. False by
+   * default.
+   */
   readonly hasMoved?: () => boolean;
   readonly log: RaftLog;
   readonly snapshots: Snapshots;
-  /** Protects the data of brokers. Without it observers are served as Kafka's controllers serve them. */
+  /**
+   * Protects the data of brokers. Without it observers are served as Kafka's controllers serve
+   * them.
+   */
   readonly guard?: ObserverGuard;
   /** The default trusts `nowMs`. */
   readonly clock?: ReplicaClock;
   /** Whether another voter is an Apache controller. By default none is. */
   readonly isApache?: (id: number) => boolean;
   /**
-   * Whether a recovery has replaced this quorum: this one has stopped working, and a newer one has elected a leader.
+   * Whether a recovery has replaced this quorum: this one has stopped working, and a newer one has
+   * elected a leader.
    */
   readonly isReplaced?: (nowMs: number) => boolean;
-  /** The bytes that the host can buffer for one more response to an observer. No limit by default. */
+  /**
+   * The bytes that the host can buffer for one more response to an observer. No limit by default.
+   */
   readonly observerPartBytes?: (() => number) | undefined;
   readonly elections: ElectionStore;
   readonly prng: Prng;
   readonly nowMs: number;
-  /** The voters until the log contains a KRaftVoters record. Without directory ids they are a static quorum. May be empty. */
+  /**
+   * The voters until the log contains a KRaftVoters record. Without directory ids they are a static
+   * quorum. May be empty.
+   */
   readonly bootstrapVoters: readonly Voter[];
   /** Where an observer looks for the leader, in addition to the voters that it knows. */
   readonly bootstrapServers?: readonly Address[];
   readonly timing: RaftTiming;
   /** The longest start wait (see `eligibility.ts`); 0 by default. */
   readonly startWaitMs?: number;
-  /** How long the sole voter of a dynamic quorum listens for other voters before it leads; 0 by default. */
+  /**
+   * How long the sole voter of a dynamic quorum listens for other voters before it leads; 0 by
+   * default.
+   */
   readonly soleStartWaitMs?: number;
   /** The supported kraft.version levels, which the KRaftVoters record contains for every voter. */
   readonly kraftVersionRange: { readonly min: number; readonly max: number };
@@ -95,11 +121,15 @@ interface ReachableLeader {
   readonly endpoint: Endpoint;
 }
 
-/** The first version of Vote, BeginQuorumEpoch, EndQuorumEpoch and FetchSnapshot whose responses have NodeEndpoints. */
+/**
+ * The first version of Vote, BeginQuorumEpoch, EndQuorumEpoch and FetchSnapshot whose responses
+ * have NodeEndpoints.
+ */
 export const FIRST_VERSION_WITH_NODE_ENDPOINTS = 1;
 
 /**
- * The id of an anonymous replica. It differs from every node id, every id of a bootstrap server, and -1 (no leader).
+ * The id of an anonymous replica. It differs from every node id, every id of a bootstrap server,
+ * and -1 (no leader).
  */
 const ANONYMOUS_ID = Number.MIN_SAFE_INTEGER;
 
@@ -135,24 +165,31 @@ export class Core {
   /** Follower: the last time at which it had every record that the leader had committed. */
   lastCaughtUpMs = Number.NEGATIVE_INFINITY;
   /**
-   * Anonymous replica: set while all responses name a leader of an epoch before this replica's own. It has that epoch,
-   * and the times of the first and the last such response.
+   * Anonymous replica: set while all responses name a leader of an epoch before this replica's own.
+   * It has that epoch, and the times of the first and the last such response.
    */
   earlierLeader: { readonly epoch: number; readonly firstMs: number; lastMs: number } | null = null;
-  /** Time of the last message of a leader; null if there was none, or if this replica has led since then. */
+  /**
+   * Time of the last message of a leader; null if there was none, or if this replica has led since
+   * then.
+   */
   leaderContactMs: number | null = null;
   /** The newest leader that this replica has known since its start, including a stored one. */
   lastLeader: EpochLeader | undefined;
   /** The records below this offset may have been acknowledged to a leader. */
   acknowledgedEndOffset: number;
-  /** The high watermark at the time when this replica resigned because it could not commit; null if it has not. */
+  /**
+   * The high watermark at the time when this replica resigned because it could not commit; null if
+   * it has not.
+   */
   stalledOffset: number | null = null;
   /** Rounds of vote requests since this replica last had a leader. */
   electionRounds = 0;
   /** Bytes of the log that were read for fetches since the last `takeEffects`. */
   fetchedBytes = 0;
   /**
-   * The part of `fetchedBytes` that was read for voters. It has its own limit, so that observers cannot delay a commit.
+   * The part of `fetchedBytes` that was read for voters. It has its own limit, so that observers
+   * cannot delay a commit.
    */
   voterFetchedBytes = 0;
   /** The snapshot that this replica is fetching from the leader. */
@@ -189,12 +226,14 @@ export class Core {
     this.acknowledgedEndOffset = options.log.endOffset;
     this.eligibility = new Eligibility(options.log, this.quorumState, options.timing);
     const { startWaitMs = 0, soleStartWaitMs = 0 } = options;
-    // An anonymous replica serves reads even if no leader responds, so it starts from the stored high watermark.
+    // An anonymous replica serves reads even if no leader responds, so it starts from the stored
+    // high watermark.
     if (this.isAnonymous) this.raiseHighWatermark(this.committedEndOffset || -1);
     else if (this.peers.length > 0)
       this.eligibility.waitForVoters(this.peers, startWaitMs, this.nowMs);
-    // A voter that is fetching a lost log again (it has a floor) may only seem to be the sole voter, because its log
-    // has not reached the later voter sets yet. On a new disk it is an observer, although such a set has its id.
+    // A voter that is fetching a lost log again (it has a floor) may only seem to be the sole
+    // voter, because its log has not reached the later voter sets yet. On a new disk it is an
+    // observer, although such a set has its id.
     else if (
       soleStartWaitMs > 0 &&
       this.isVoter &&
@@ -211,16 +250,16 @@ export class Core {
   }
 
   /**
-   * Whether this follower checks if its leader is alive (`leader-check.ts`). An Apache leader is not checked: its
-   * operator has chosen the fetch timeout to allow for pauses of the JVM.
+   * Whether this follower checks if its leader is alive (`leader-check.ts`). An Apache leader is
+   * not checked: its operator has chosen the fetch timeout to allow for pauses of the JVM.
    */
   get checksLeader(): boolean {
     return !this.isAnonymous && !this.isApache(this.quorumState.leaderId);
   }
 
   /**
-   * How long a follower waits for a response to a fetch. For an Apache leader this timeout is the only way to detect
-   * silence, so it is never lengthened.
+   * How long a follower waits for a response to a fetch. For an Apache leader this timeout is the
+   * only way to detect silence, so it is never lengthened.
    */
   get leaderTimeoutMs(): number {
     return (this.isApache(this.quorumState.leaderId) ? this.timing : this.timeouts).fetchTimeoutMs;
@@ -231,16 +270,17 @@ export class Core {
   }
 
   /**
-   * True for a voter in a quorum with Apache voters. An Apache controller accepts an epoch and the address of a leader
-   * from any broker, and repeats them in its responses. A broker could thus bypass `quorate.voter.principals`.
+   * True for a voter in a quorum with Apache voters. An Apache controller accepts an epoch and the
+   * address of a leader from any broker, and repeats them in its responses. A broker could thus
+   * bypass `quorate.voter.principals`.
    */
   get distrustsResponses(): boolean {
     return this.peers.some((id) => this.isApache(id)) && this.isVoter;
   }
 
   /**
-   * Notes the leader's address from a response, unless `distrustsResponses`: a voter sends its credentials to that
-   * address. It then relies on the leader's own announcement.
+   * Notes the leader's address from a response, unless `distrustsResponses`: a voter sends its
+   * credentials to that address. It then relies on the leader's own announcement.
    */
   onNodeEndpoints(...response: Parameters<PeerEndpoints["onNodeEndpoints"]>): void {
     if (response[0].length > 0 && !this.distrustsResponses)
@@ -261,7 +301,10 @@ export class Core {
     return this.majority - (this.isVoter ? 1 : 0);
   }
 
-  /** The leader of this epoch and its endpoint; null when one of them is unknown or this replica has resigned. */
+  /**
+   * The leader of this epoch and its endpoint; null when one of them is unknown or this replica has
+   * resigned.
+   */
   get leader(): ReachableLeader | null {
     const id = this.quorumState.role.kind === "resigned" ? -1 : this.quorumState.leaderId;
     const voter = this.voters.byId(id);
@@ -274,7 +317,10 @@ export class Core {
     return this.#leader;
   }
 
-  /** The leader's id for responses; -1 when its endpoint is unknown, because brokers could not connect to it. */
+  /**
+   * The leader's id for responses; -1 when its endpoint is unknown, because brokers could not
+   * connect to it.
+   */
   get advertisedLeaderId(): number {
     return this.leader?.id ?? -1;
   }
@@ -286,20 +332,26 @@ export class Core {
     return [{ nodeId: leader.id, host: leader.endpoint.host, port: leader.endpoint.port }];
   }
 
-  /** The endpoints that this replica announces as the leader. In a dynamic quorum it has written them to the voter set. */
+  /**
+   * The endpoints that this replica announces as the leader. In a dynamic quorum it has written
+   * them to the voter set.
+   */
   get ownEndpoints(): readonly Endpoint[] {
     if (this.voters.kraftVersion === 0 && this.advertised.length > 0) return this.advertised;
     return this.voters.byId(this.self.id)?.endpoints ?? [];
   }
 
-  /** The endpoint for a call to a voter, the leader or a bootstrap server; null if it is unknown. */
+  /**
+   * The endpoint for a call to a voter, the leader or a bootstrap server; null if it is unknown.
+   */
   endpointOf(id: number): Endpoint | null {
     return this.endpoints.find(id, this.voters.voters, this.quorumState.epoch);
   }
 
   /**
-   * The deadline for an election that begins now in `epoch`. Every leader writes a record, so each epoch between the
-   * last one in the log and `epoch` counts as a failed election, which lengthens the timeout.
+   * The deadline for an election that begins now in `epoch`. Every leader writes a record, so each
+   * epoch between the last one in the log and `epoch` counts as a failed election, which lengthens
+   * the timeout.
    */
   electionDeadlineMs(epoch = this.quorumState.epoch): number {
     // If the epoch has a known leader, the missing epochs only mean that this log is behind.
@@ -341,9 +393,9 @@ export class Core {
 const SILENCE: readonly RoleCause[] = ["leader-silent", "fetch-timeout"];
 
 /**
- * The high watermark that a leader sends to replicas; -1 until a record of its epoch is committed. Before that its
- * value can be lower than one that the previous leader has sent, and Apache replicas exit if the high watermark
- * decreases.
+ * The high watermark that a leader sends to replicas; -1 until a record of its epoch is committed.
+ * Before that its value can be lower than one that the previous leader has sent, and Apache
+ * replicas exit if the high watermark decreases.
  */
 export function exposedHighWatermark(core: Core, role: Leader): number {
   return core.highWatermark > role.epochStartOffset ? core.highWatermark : -1;

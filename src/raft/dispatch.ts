@@ -1,4 +1,7 @@
-/** Passes each request, response, failure and deadline to the handler for its API and for the current role. */
+/**
+ * Passes each request, response, failure and deadline to the handler for its API and for the
+ * current role.
+ */
 
 import type { ApiName, RequestOf, ResponseOf } from "../protocol/apis.ts";
 import type { Core } from "./core.ts";
@@ -27,12 +30,15 @@ import type { Call, PeerApi, RaftApi } from "./raft-outbox.ts";
 import { onConfirmLeaderFailure } from "./read-barrier.ts";
 import { becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
 
-/** Handles the report of another voter about its epoch and its log (`eligibility.ts`). Returns whether the start wait needed it. */
+/**
+ * Handles the report of another voter about its epoch and its log (`eligibility.ts`). Returns
+ * whether the start wait needed it.
+ */
 export function onVoterPosition(core: Core, voter: VoterPosition): boolean {
   const { quorumState, log } = core;
   const { id, epoch, isLeader, highWatermark = -1 } = voter;
-  // If this log ends in the leader's epoch, it is a prefix of the leader's log, so the leader's high watermark applies
-  // to it.
+  // If this log ends in the leader's epoch, it is a prefix of the leader's log, so the leader's
+  // high watermark applies to it.
   const isPrefix = isLeader && epoch === quorumState.epoch && epoch === log.lastEpoch;
   if (isPrefix) core.raiseHighWatermark(Math.min(log.endOffset, highWatermark));
   if (!core.eligibility.onVoterPosition(voter, core.nowMs)) return false;

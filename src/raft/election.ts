@@ -1,11 +1,12 @@
 /**
  * The candidate's side of an election, which has two phases:
- * 1. As a prospective replica it asks for pre-votes (KIP-996). That changes no epoch and no stored state.
- * 2. With a majority of pre-votes it becomes a candidate: it enters the next epoch, votes for itself, and asks for
- *    votes.
+ * 1. As a prospective replica it asks for pre-votes (KIP-996). That changes no epoch and no stored
+ *    state.
+ * 2. With a majority of pre-votes it becomes a candidate: it enters the next epoch, votes for
+ *    itself, and asks for votes.
  *
- * Without the first phase, a voter that is cut off would enter a new epoch at every timeout. On its return, its high
- * epoch would depose a leader that has worked all the time.
+ * Without the first phase, a voter that is cut off would enter a new epoch at every timeout. On its
+ * return, its high epoch would depose a leader that has worked all the time.
  */
 
 import type { VoteResponse } from "../protocol/messages/quorum.ts";
@@ -25,15 +26,15 @@ import { mayStand } from "./vote-rules.ts";
 /**
  * Enters the role that follows from the stored election after a start.
  *
- * A replica that was the leader does not continue to lead its epoch. Suppose that it sent a batch at offset 120 to a
- * follower, and crashed before writing it. If it continued, it would write another batch with the same offset and
- * epoch, and no fetch could reveal that the two logs differ.
+ * A replica that was the leader does not continue to lead its epoch. Suppose that it sent a batch
+ * at offset 120 to a follower, and crashed before writing it. If it continued, it would write
+ * another batch with the same offset and epoch, and no fetch could reveal that the two logs differ.
  */
 export function enterInitialRole(core: Core): void {
   const { quorumState, log, self } = core;
   const hasLedThisEpoch = quorumState.leaderId === self.id && quorumState.epoch >= log.lastEpoch;
-  // A sole voter need not resign, because it can begin the next epoch at once. A voter that is fetching a lost log
-  // again may know no peers either, but it may not be a candidate.
+  // A sole voter need not resign, because it can begin the next epoch at once. A voter that is
+  // fetching a lost log again may know no peers either, but it may not be a candidate.
   if (hasLedThisEpoch && (core.peers.length > 0 || !mayStand(core))) {
     const electionDeadlineMs = core.electionDeadlineMs();
     quorumState.transitionToResigned("started", { electionDeadlineMs });
@@ -50,7 +51,8 @@ export function enterInitialRole(core: Core): void {
   } else {
     becomeUnattached(core, quorumState.epoch, "started");
   }
-  // This replica knows no leader. If there is one, the other voters refuse the pre-vote and name it.
+  // This replica knows no leader. If there is one, the other voters refuse the pre-vote and name
+  // it.
   if (quorumState.role.kind === "unattached" && core.isVoter) {
     startElection(core, { atOnce: false, cause: "started" });
   }
@@ -81,18 +83,20 @@ function driveProspective(core: Core, role: Prospective): void {
   const { nowMs, quorumState } = core;
   const isRefused = role.ballot.refused.size >= core.majority;
   const isLate = nowMs >= role.electionDeadlineMs;
-  // A replica that has only waited so far, for example for another candidate, asks once before it gives up.
+  // A replica that has only waited so far, for example for another candidate, asks once before it
+  // gives up.
   const isFirstRound = isLate && !role.ballot.hasStarted;
   if (isRefused || (isLate && !isFirstRound)) {
-    // Without support the other voters probably still have a leader, so this replica follows the last one it knows.
+    // Without support the other voters probably still have a leader, so this replica follows the
+    // last one it knows.
     if (quorumState.leaderId >= 0 && core.endpointOf(quorumState.leaderId) !== null) {
       becomeFollower(core, quorumState.epoch, quorumState.leaderId, "election-lost");
       return;
     }
   }
   const isDue = isFirstRound || nowMs >= role.ballot.nextRoundMs;
-  // Do not wait for the deadline if only the address of the leader is missing: each announcement of that leader ends
-  // the election, so the deadline would never be reached.
+  // Do not wait for the deadline if only the address of the leader is missing: each announcement of
+  // that leader ends the election, so the deadline would never be reached.
   if (isLate || (isDue && lacksLeaderEndpoint(core))) askBootstrapServer(core);
   if (isLate) role.electionDeadlineMs = core.electionDeadlineMs();
   if (isDue) requestVotes(core, role);
@@ -115,8 +119,8 @@ function requestVotes(core: Core, role: Prospective | Candidate): void {
   role.ballot.nextRoundMs =
     core.nowMs + Math.max(1, drawElectionBackoffMs(core.timing, core.prng, core.electionRounds));
   const preVote = role.kind === "prospective";
-  // A pre-vote needs no disk write, so its timeout is not lengthened for slow disks. A lost request would otherwise
-  // delay the next round.
+  // A pre-vote needs no disk write, so its timeout is not lengthened for slow disks. A lost request
+  // would otherwise delay the next round.
   const { requestTimeoutMs } = preVote ? core.timing : core.timeouts;
   for (const id of role.ballot.startRound(core.peers)) {
     core.outbox.send(
@@ -166,9 +170,10 @@ export function onVoteResponse(
 /**
  * Postpones this election in favour of `other`, whose pre-vote this replica has just granted.
  *
- * When a leader dies, both followers notice at once. If each granted the pre-vote of the other and went on, both would
- * become candidates and vote for themselves, and neither would win. So only one continues: the one whose log ends
- * later, or else the one with the larger id. A replica that has sent no requests yet always defers.
+ * When a leader dies, both followers notice at once. If each granted the pre-vote of the other and
+ * went on, both would become candidates and vote for themselves, and neither would win. So only one
+ * continues: the one whose log ends later, or else the one with the larger id. A replica that has
+ * sent no requests yet always defers.
  */
 export function deferTo(core: Core, role: Prospective, other: ReplicaKey & EpochEnd): void {
   const order = compareEnds(endOf(core.log), other);

@@ -1,6 +1,6 @@
 /**
- * Tracks the facts that limit a voter beyond Raft's rules: the waits after its start, and a batch that it has rejected.
- * `vote-rules.ts` decides about votes from these facts.
+ * Tracks the facts that limit a voter beyond Raft's rules: the waits after its start, and a batch
+ * that it has rejected. `vote-rules.ts` decides about votes from these facts.
  */
 
 import { majorityOf } from "./progress/high-watermark.ts";
@@ -21,16 +21,16 @@ export interface Rejection {
 }
 
 /**
- * The start wait. A voter may have lost its last writes without any sign, because a damaged last transaction looks like
- * one that a crash has interrupted. For example:
+ * The start wait. A voter may have lost its last writes without any sign, because a damaged last
+ * transaction looks like one that a crash has interrupted. For example:
  * 1. Voters 1 and 2 commit the record at offset 119. Voter 3 does not have it.
  * 2. All three restart, and voter 2 has lost the record.
- * 3. Voter 3 asks for votes first. Its log is as long as that of voter 2, so Raft would let voter 2 elect it, and the
- *    committed record would be lost.
+ * 3. Voter 3 asks for votes first. Its log is as long as that of voter 2, so Raft would let voter 2
+ *    elect it, and the committed record would be lost.
  *
- * A voter therefore first collects the log ends of all other voters, and grants no vote meanwhile. It then votes only
- * for a log that is as long as the longest of them. Each phase has a timeout, so that a voter that is down cannot block
- * elections.
+ * A voter therefore first collects the log ends of all other voters, and grants no vote meanwhile.
+ * It then votes only for a log that is as long as the longest of them. Each phase has a timeout, so
+ * that a voter that is down cannot block elections.
  */
 interface StartWait {
   readonly durationMs: number;
@@ -38,7 +38,10 @@ interface StartWait {
   untilMs: number;
   /** The voters that have not reported the end of their log. */
   readonly unheard: Set<number>;
-  /** The unheard voters that have not reported their epoch either. An Apache follower reports only its epoch. */
+  /**
+   * The unheard voters that have not reported their epoch either. An Apache follower reports only
+   * its epoch.
+   */
   readonly withoutEpoch: Set<number>;
   longest: EpochEnd;
 }
@@ -52,7 +55,10 @@ export interface VoterPosition {
   readonly isLeader: boolean;
   /** True for an Apache follower, which reveals only its epoch. `logEnd` then means nothing. */
   readonly isLogUnknown?: boolean | undefined;
-  /** The high watermark of an Apache leader, whose fetch responses may not carry it until the next records. */
+  /**
+   * The high watermark of an Apache leader, whose fetch responses may not carry it until the next
+   * records.
+   */
   readonly highWatermark?: number | undefined;
 }
 
@@ -61,7 +67,10 @@ export class Eligibility {
   readonly #quorumState: QuorumState;
   readonly #timing: RaftTiming;
   #startWait: StartWait | null = null;
-  /** The highest epoch that another voter has reported during the start wait. This voter may have voted in it. */
+  /**
+   * The highest epoch that another voter has reported during the start wait. This voter may have
+   * voted in it.
+   */
   #reportedEpoch = -1;
   #mayAcknowledge = true;
   /** The end of the wait of a sole voter; null if it does not wait. */
@@ -90,8 +99,8 @@ export class Eligibility {
   }
 
   /**
-   * True if the wait of a sole voter has revealed another leader or a longer log. A real sole voter would find neither,
-   * so the storage of this replica is an outdated copy.
+   * True if the wait of a sole voter has revealed another leader or a longer log. A real sole voter
+   * would find neither, so the storage of this replica is an outdated copy.
    */
   get isOvertaken(): boolean {
     const isFollower = this.#quorumState.role.kind === "follower";
@@ -99,10 +108,10 @@ export class Eligibility {
   }
 
   /**
-   * Whether this voter may fetch and confirm reads. Suppose that voter 2 has helped to elect voter 3 in epoch 8, and
-   * has lost that vote in a crash. It starts as a follower of leader 1 in epoch 7. With its acknowledgements, the
-   * replaced leader could commit records that leader 3 lacks. So voter 2 waits until it knows the epochs of enough
-   * voters to rule that out.
+   * Whether this voter may fetch and confirm reads. Suppose that voter 2 has helped to elect voter
+   * 3 in epoch 8, and has lost that vote in a crash. It starts as a follower of leader 1 in
+   * epoch 7. With its acknowledgements, the replaced leader could commit records that leader 3
+   * lacks. So voter 2 waits until it knows the epochs of enough voters to rule that out.
    */
   get mayAcknowledge(): boolean {
     return this.#mayAcknowledge;
@@ -113,7 +122,10 @@ export class Eligibility {
     return this.#quorumState.epoch > this.#reportedEpoch;
   }
 
-  /** The end of the longest log that this voter has heard of since its start; null once that no longer limits its vote. */
+  /**
+   * The end of the longest log that this voter has heard of since its start; null once that no
+   * longer limits its vote.
+   */
   get longestReportedLog(): EpochEnd | null {
     return this.#startWait?.longest ?? null;
   }
@@ -137,9 +149,9 @@ export class Eligibility {
   }
 
   /**
-   * Keeps a sole voter from leading until `untilMs`. Its disk may have been restored from a time before other voters
-   * were added, and they would follow it if it led. The wait gives them time to announce their leader or to ask for its
-   * vote.
+   * Keeps a sole voter from leading until `untilMs`. Its disk may have been restored from a time
+   * before other voters were added, and they would follow it if it led. The wait gives them time to
+   * announce their leader or to ask for its vote.
    */
   waitAsSoleVoter(untilMs: number): void {
     this.#soleUntilMs = untilMs;
@@ -175,13 +187,16 @@ export class Eligibility {
       this.#limitVote(started, nowMs);
     if (started !== null && nowMs >= started.untilMs) this.#startWait = null;
     const { role } = this.#quorumState;
-    // The follower has sent no fetch in this time, so the time must not count towards the fetch timeout.
+    // The follower has sent no fetch in this time, so the time must not count towards the fetch
+    // timeout.
     if (!this.#mayAcknowledge && role.kind === "follower") role.fetchedMs = nowMs;
     const wait = this.#startWait;
-    // If this voter and those with an unknown epoch are a majority, they may have elected a newer leader.
+    // If this voter and those with an unknown epoch are a majority, they may have elected a newer
+    // leader.
     this.#mayAcknowledge =
       wait === null || wait.withoutEpoch.size + 1 < majorityOf(wait.voterCount);
-    // A batch that cannot be applied may still be dropped, so the end of the log does not count yet.
+    // A batch that cannot be applied may still be dropped, so the end of the log does not count
+    // yet.
     if (this.#log.applyFailure != null) return;
     const { floor } = this.#quorumState;
     if (floor !== null && compareEnds(endOf(this.#log), floor) >= 0) this.#quorumState.clearFloor();
@@ -195,9 +210,10 @@ export class Eligibility {
   }
 
   /**
-   * Begins the second phase of the start wait, in which the longest reported log limits the vote. The phase must last
-   * until the voter with that log has started an election, so it grows with the election timeout. A new epoch does not
-   * extend it: if that voter cannot read its log, it would be elected again and again.
+   * Begins the second phase of the start wait, in which the longest reported log limits the vote.
+   * The phase must last until the voter with that log has started an election, so it grows with the
+   * election timeout. A new epoch does not extend it: if that voter cannot read its log, it would
+   * be elected again and again.
    */
   #limitVote(wait: StartWait, nowMs: number): void {
     wait.unheard.clear();

@@ -1,6 +1,7 @@
 /**
- * Decides when the leader delays its response to a voter although it has records or a new high watermark. A response
- * has two costs: the voter flushes its disk, and the leader cannot send it anything else until its next fetch arrives.
+ * Decides when the leader delays its response to a voter although it has records or a new high
+ * watermark. A response has two costs: the voter flushes its disk, and the leader cannot send it
+ * anything else until its next fetch arrives.
  */
 
 import { type Core, exposedHighWatermark } from "./core.ts";
@@ -8,22 +9,27 @@ import type { PendingFetch } from "./progress/parked-fetches.ts";
 import type { Leader } from "./quorum-state.ts";
 
 /**
- * Below this round trip `awaitTurn` does nothing, because a change then waits longer for its batch than for a fetch.
+ * Below this round trip `awaitTurn` does nothing, because a change then waits longer for its batch
+ * than for a fetch.
  */
 const MIN_TURN_ROUND_TRIP_MS = 10;
 /** The estimated round trip is the shortest recent one, so most take a little longer. */
 const ROUND_TRIP_MARGIN = 1.25;
 
-/** Until when the leader collects more records for this replica; null for an observer, or if a commit waits for the response. */
+/**
+ * Until when the leader collects more records for this replica; null for an observer, or if a
+ * commit waits for the response.
+ */
 export function lingerDeadlineMs(core: Core, role: Leader, fetch: PendingFetch): number | null {
   if (!core.voters.has(fetch.replica) || !canCommitWithout(core, role, fetch)) return null;
   return Math.min(fetch.deadlineMs, core.nowMs + core.timing.recordsLingerMs);
 }
 
 /**
- * Whether the records after `fetchOffset` can be committed without this voter: enough other voters to form a majority with
- * the leader have these records or were sent them. Among voters with equal logs, the one whose fetch was parked first gets
- * the next records, and keeps getting them. Papers on Paxos call this "thrifty": send to a majority only.
+ * Whether the records after `fetchOffset` can be committed without this voter: enough other voters
+ * to form a majority with the leader have these records or were sent them. Among voters with equal
+ * logs, the one whose fetch was parked first gets the next records, and keeps getting them. Papers
+ * on Paxos call this "thrifty": send to a majority only.
  */
 function canCommitWithout(
   core: Core,
@@ -40,11 +46,13 @@ function canCommitWithout(
 }
 
 /**
- * Postpones a response that has only a new high watermark, so that the voters get it one after another.
+ * Postpones a response that has only a new high watermark, so that the voters get it one after
+ * another.
  *
- * Suppose that the round trip is 100 ms, and the leader answers both followers at once. It then has no parked fetch for
- * 100 ms. A change that arrives just afterwards waits for the next fetch, and needs a second round trip to commit. So
- * this fetch stays parked until enough other voters should have fetched again to commit without it.
+ * Suppose that the round trip is 100 ms, and the leader answers both followers at once. It then has
+ * no parked fetch for 100 ms. A change that arrives just afterwards waits for the next fetch, and
+ * needs a second round trip to commit. So this fetch stays parked until enough other voters should
+ * have fetched again to commit without it.
  */
 export function awaitTurn(core: Core, role: Leader, fetch: PendingFetch): void {
   const { roundTripMs } = core.timeouts;

@@ -8,17 +8,23 @@ import type { Leader } from "./quorum-state.ts";
 
 const FIRST_VERSION_WITH_ENDPOINTS = 17;
 
-/** When this much of the log was read in one event, further fetches wait for the next one. Also the limit of one response. */
+/**
+ * When this much of the log was read in one event, further fetches wait for the next one. Also the
+ * limit of one response.
+ */
 export const MAX_BYTES_PER_EVENT = 512 * 1024;
 
-/** A transfer must make progress, so no limit of the leader makes a part of the log or of a snapshot smaller than this. */
+/**
+ * A transfer must make progress, so no limit of the leader makes a part of the log or of a snapshot
+ * smaller than this.
+ */
 export const MIN_PART_BYTES = 16_384;
 
 export const NO_RECORDS = new Uint8Array(0);
 
 /**
- * The size limit of a response. For an observer it is lowered while unsent responses fill the memory of the host.
- * Voters have a share of the memory for themselves.
+ * The size limit of a response. For an observer it is lowered while unsent responses fill the
+ * memory of the host. Voters have a share of the memory for themselves.
  */
 export function partBytes(core: Core, maxBytes: number, isVoter: boolean): number {
   return isVoter
@@ -26,7 +32,9 @@ export function partBytes(core: Core, maxBytes: number, isVoter: boolean): numbe
     : Math.min(maxBytes, Math.max(core.observerPartBytes(), MIN_PART_BYTES));
 }
 
-/** The error code for a request in `fetchEpoch`; NONE if this replica is the leader of that epoch. */
+/**
+ * The error code for a request in `fetchEpoch`; NONE if this replica is the leader of that epoch.
+ */
 export function leaderError(core: Core, fetchEpoch: number): number {
   const { role, epoch } = core.quorumState;
   if (fetchEpoch < epoch) return ErrorCode.FENCED_LEADER_EPOCH;

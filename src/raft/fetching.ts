@@ -1,7 +1,7 @@
 /**
- * The follower's side of replication. A follower has one fetch in flight at a time, from the end of its log. The
- * response has records to append, an offset to truncate to, or a snapshot to download. The next fetch acknowledges the
- * result.
+ * The follower's side of replication. A follower has one fetch in flight at a time, from the end of
+ * its log. The response has records to append, an offset to truncate to, or a snapshot to download.
+ * The next fetch acknowledges the result.
  */
 
 import { DamageError } from "../base/damage-error.ts";
@@ -39,7 +39,8 @@ export function driveFetching(core: Core, role: Follower | Unattached): void {
   }
   const loss = role.kind === "follower" ? leaderLoss(core, role) : null;
   if (loss !== null) {
-    // After a resignation the election starts at once: the voters have waited in the order of the preferred candidates.
+    // After a resignation the election starts at once: the voters have waited in the order of the
+    // preferred candidates.
     abandonLeader(core, loss, loss === "leader-resigned");
     return;
   }
@@ -61,8 +62,9 @@ export function driveFetching(core: Core, role: Follower | Unattached): void {
 }
 
 /**
- * Truncates the log at a batch that cannot be applied to the state. Returns false if there is none, or if this replica
- * has already acknowledged it: the leader may then have committed the batch with that acknowledgement.
+ * Truncates the log at a batch that cannot be applied to the state. Returns false if there is none,
+ * or if this replica has already acknowledged it: the leader may then have committed the batch with
+ * that acknowledgement.
  */
 function rejectBatch(core: Core): boolean {
   const { log, quorumState } = core;
@@ -139,7 +141,10 @@ function sendFetch(core: Core, to: number): number {
   );
 }
 
-/** Reacts to the loss of the leader: a voter starts an election, an observer looks for the leader among the voters. */
+/**
+ * Reacts to the loss of the leader: a voter starts an election, an observer looks for the leader
+ * among the voters.
+ */
 function abandonLeader(core: Core, cause: RoleCause, atOnce = false): void {
   if (core.isVoter) startElection(core, { atOnce, cause });
   else becomeUnattached(core, core.quorumState.epoch, cause);
@@ -180,7 +185,8 @@ export function noteLeader(core: Core, to: number, response: FetchResponse): voi
   else if (earlierLeader?.epoch === epoch) earlierLeader.lastMs = nowMs;
   else core.earlierLeader = { epoch, firstMs: nowMs, lastMs: nowMs };
   const endpoint = core.endpointOf(to);
-  // Only the leader answers without an error. Outside of the cluster's network, its advertised address may not be reachable.
+  // Only the leader answers without an error. Outside of the cluster's network, its advertised
+  // address may not be reachable.
   if (partition.errorCode === ErrorCode.NONE && endpoint !== null)
     core.endpoints.onLeaderReached(leaderId, endpoint, epoch);
 }
@@ -208,7 +214,8 @@ export function onFetchResponse(
   onFetched(core, role);
   const leaderHighWatermark = Number(partition.highWatermark);
   if (leaderHighWatermark >= 0) core.timeouts.onWorkingLeader(core.quorumState.epoch, core.nowMs);
-  // The response may have been delayed, so it proves only that this replica was caught up when it sent the request.
+  // The response may have been delayed, so it proves only that this replica was caught up when it
+  // sent the request.
   if (leaderHighWatermark >= 0 && core.highWatermark >= leaderHighWatermark) {
     core.lastCaughtUpMs = role.fetching.sentMs;
     core.eligibility.onCaughtUp();
@@ -230,7 +237,10 @@ export function onFetchSnapshotResponse(
   else retryLater(core, role);
 }
 
-/** Whether a response comes from the leader that this replica follows. Otherwise changes the role or schedules a retry. */
+/**
+ * Whether a response comes from the leader that this replica follows. Otherwise changes the role or
+ * schedules a retry.
+ */
 function isFromLeader(
   core: Core,
   role: Follower | Unattached,
@@ -242,8 +252,8 @@ function isFromLeader(
     retryLater(core, role);
   } else if (partition.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) {
     core.endpoints.onLeaderMissed();
-    // In the same epoch this error means that the leader has resigned. The exception is the first response to a new
-    // observer (see `needsLeaderEndpoints`).
+    // In the same epoch this error means that the leader has resigned. The exception is the first
+    // response to a new observer (see `needsLeaderEndpoints`).
     if (!core.isVoter && leaderId === core.quorumState.leaderId) retryLater(core, role);
     else abandonLeader(core, "leader-resigned");
   } else return true;
@@ -260,7 +270,10 @@ function onFetched(core: Core, role: Follower): void {
   role.fetching.retryMs = core.nowMs;
 }
 
-/** Truncates the log, starts to fetch a snapshot, or appends the records of a response. False if the response is unusable. */
+/**
+ * Truncates the log, starts to fetch a snapshot, or appends the records of a response. False if the
+ * response is unusable.
+ */
 function applyFetched(core: Core, partition: FetchedPartition): boolean {
   if (partition.divergingEpoch.epoch >= 0) return truncateDiverging(core, partition.divergingEpoch);
   if (partition.snapshotId.epoch >= 0) return beginDownload(core, partition.snapshotId);
@@ -275,22 +288,25 @@ function applyFetched(core: Core, partition: FetchedPartition): boolean {
 }
 
 /**
- * Removes the records that the leader does not have. Returns false if the response allows no truncation.
+ * Removes the records that the leader does not have. Returns false if the response allows no
+ * truncation.
  *
- * For example, this replica led epoch 7 up to offset 125, but was cut off at 120, where the leader of epoch 8
- * continued. Its fetch from 125 gets the response "epoch 7 ends at 120", so it truncates to 120 and fetches again.
+ * For example, this replica led epoch 7 up to offset 125, but was cut off at 120, where the leader
+ * of epoch 8 continued. Its fetch from 125 gets the response "epoch 7 ends at 120", so it truncates
+ * to 120 and fetches again.
  */
 function truncateDiverging(core: Core, diverging: { epoch: number; endOffset: bigint }): boolean {
   const { log } = core;
   const own = log.endOffsetForEpoch(diverging.epoch);
-  // Without a batch of that epoch, the leader's offset does not apply to this log. The next fetch narrows it down.
+  // Without a batch of that epoch, the leader's offset does not apply to this log. The next fetch
+  // narrows it down.
   const endOffset =
     own.epoch === diverging.epoch
       ? Math.min(own.endOffset, Number(diverging.endOffset))
       : own.endOffset;
   if (endOffset < 0 || endOffset >= log.endOffset) return false;
-  // A correct leader has all committed records (KAFKA-12460). If this one lacks some, the voters that elected it have
-  // lost data, and this log may be the last copy.
+  // A correct leader has all committed records (KAFKA-12460). If this one lacks some, the voters
+  // that elected it have lost data, and this log may be the last copy.
   if (endOffset < core.committedEndOffset) {
     const lost = `the committed offsets ${endOffset} to ${core.committedEndOffset - 1}`;
     const detail = `leader ${core.quorumState.leaderId} lacks ${lost}`;

@@ -1,6 +1,6 @@
 /**
- * Requests of Kafka's protocol that replace Quorate's own messages to an Apache controller (docs/internals/mixed-quorums.md).
- * None of them changes a receiver that knows the current leader.
+ * Requests of Kafka's protocol that replace Quorate's own messages to an Apache controller
+ * (docs/internals/mixed-quorums.md). None of them changes a receiver that knows the current leader.
  */
 
 import { ErrorCode } from "../base/error-code.ts";
@@ -16,13 +16,17 @@ export interface Position {
   readonly epoch: number;
   /** -1 if it knows no leader. A leader that has resigned names itself. */
   readonly leaderId: number;
-  /** Null unless it leads the epoch of the request. The high watermark is -1 until the leader has committed in its epoch. */
+  /**
+   * Null unless it leads the epoch of the request. The high watermark is -1 until the leader has
+   * committed in its epoch.
+   */
   readonly leading: { readonly logEnd: EpochEnd; readonly highWatermark: number } | null;
 }
 
 /**
- * Asks for a `Position`, with a fetch without a replica id from beyond the end of every log. The leader of `epoch` responds at
- * once with the offset at which the logs diverge, which is the end of its own. Other replicas refuse it, and name their leader.
+ * Asks for a `Position`, with a fetch without a replica id from beyond the end of every log. The
+ * leader of `epoch` responds at once with the offset at which the logs diverge, which is the end of
+ * its own. Other replicas refuse it, and name their leader.
  */
 export function positionRequest(clusterId: string, epoch: number): RequestInit<"fetch"> {
   const fetchOffset = BigInt(Number.MAX_SAFE_INTEGER);
@@ -36,7 +40,10 @@ export function positionRequest(clusterId: string, epoch: number): RequestInit<"
   return { clusterId, topics };
 }
 
-/** The position in a response to `positionRequest`. Null if there is none, for example from another cluster. */
+/**
+ * The position in a response to `positionRequest`. Null if there is none, for example from another
+ * cluster.
+ */
 export function positionIn({ errorCode, responses }: ResponseOf<"fetch">): Position | null {
   const partition = responses[0]?.partitions[0];
   if (errorCode !== ErrorCode.NONE || partition === undefined) return null;
@@ -50,9 +57,9 @@ export function positionIn({ errorCode, responses }: ResponseOf<"fetch">): Posit
 }
 
 /**
- * Converts the position of a Kafka 3.9 voter, which has no pre-votes, into the response that it would have given. The
- * pre-vote is refused if the voter has a leader in `epoch`, or a later epoch. The logs are compared only in the real
- * vote.
+ * Converts the position of a Kafka 3.9 voter, which has no pre-votes, into the response that it
+ * would have given. The pre-vote is refused if the voter has a leader in `epoch`, or a later epoch.
+ * The logs are compared only in the real vote.
  */
 export function asPreVote(voterId: number, epoch: number, position: Position): ResponseOf<"vote"> {
   const hasResigned =
@@ -68,7 +75,10 @@ export function asPreVote(voterId: number, epoch: number, position: Position): R
   return { errorCode: ErrorCode.NONE, topics, nodeEndpoints: [] };
 }
 
-/** ConfirmLeader as a BeginQuorumEpoch request, which only the leader itself may send. The receiver checks its id and directory id. */
+/**
+ * ConfirmLeader as a BeginQuorumEpoch request, which only the leader itself may send. The receiver
+ * checks its id and directory id.
+ */
 export function confirmationRequest(
   { leaderId, leaderEpoch, voterDirectoryId }: ConfirmLeaderRequest,
   to: { readonly clusterId: string; readonly voterId: number },

@@ -1,10 +1,11 @@
 /**
- * Detects a leader that has fallen silent without closing its connections: its process is suspended, its machine has lost
- * power, or the network drops its packets.
+ * Detects a leader that has fallen silent without closing its connections: its process is
+ * suspended, its machine has lost power, or the network drops its packets.
  *
- * A follower that misses a message of the leader, or whose clients or peers look for a leader, sends a ConfirmLeader request
- * to it. If there is no answer in time, the follower starts a pre-vote. The other followers refuse it until they have missed
- * an answer too, so the epoch ends only if a majority finds the leader silent. An idle quorum sends no such requests.
+ * A follower that misses a message of the leader, or whose clients or peers look for a leader,
+ * sends a ConfirmLeader request to it. If there is no answer in time, the follower starts a
+ * pre-vote. The other followers refuse it until they have missed an answer too, so the epoch ends
+ * only if a majority finds the leader silent. An idle quorum sends no such requests.
  */
 
 import { ZERO_UUID } from "../base/uuid.ts";
@@ -12,11 +13,14 @@ import type { ConfirmLeaderResponse } from "../protocol/confirm-leader.ts";
 import type { Core } from "./core.ts";
 import type { Follower, LeaderCheck } from "./quorum-state.ts";
 
-/** The wait for a response is counted in steps of this length, so that pauses of this replica can be left out. */
+/**
+ * The wait for a response is counted in steps of this length, so that pauses of this replica can be
+ * left out.
+ */
 const STEP_MS = 25;
 /**
- * If a step ends later than this, the replica itself was paused, and the response may be waiting unread. Such a step
- * does not count against the leader.
+ * If a step ends later than this, the replica itself was paused, and the response may be waiting
+ * unread. Such a step does not count against the leader.
  */
 const LATE_TIMER_MS = 10;
 
@@ -37,14 +41,19 @@ export function onLeaderContact(core: Core, { check }: Follower): void {
   check.dueMs = core.nowMs + core.timeouts.unusualIntervalMs;
 }
 
-/** Checks the leader soon, because a client or a peer looks for a leader. Does nothing if it has just sent a message. */
+/**
+ * Checks the leader soon, because a client or a peer looks for a leader. Does nothing if it has
+ * just sent a message.
+ */
 export function checkLeaderSoon(core: Core, { check }: Follower): void {
   const contactMs = core.leaderContactMs ?? Number.NEGATIVE_INFINITY;
   const soonMs = Math.max(contactMs + core.timing.minLeaderCheckMs, core.nowMs);
   check.dueMs = Math.min(check.dueMs, soonMs);
 }
 
-/** Sends a request when one is due. Returns whether the leader has left it unanswered for too long. */
+/**
+ * Sends a request when one is due. Returns whether the leader has left it unanswered for too long.
+ */
 export function isLeaderSilent(core: Core, { check }: Follower): boolean {
   const { nowMs, timeouts } = core;
   if (check.correlationId === null) {
@@ -59,7 +68,10 @@ export function isLeaderSilent(core: Core, { check }: Follower): boolean {
   return check.unansweredMs >= timeouts.leaderCheckTimeoutMs;
 }
 
-/** A check that lasts as long as the fetch timeout cannot start an election sooner, so it needs no frequent timer. */
+/**
+ * A check that lasts as long as the fetch timeout cannot start an election sooner, so it needs no
+ * frequent timer.
+ */
 function stepMs({ timeouts }: Core): number {
   return timeouts.leaderCheckTimeoutMs < timeouts.fetchTimeoutMs
     ? STEP_MS
@@ -94,7 +106,8 @@ export function onLeaderCheckResponse(
   if (leaderEpoch !== epoch || leaderId !== knownId) return false;
   core.timeouts.onLeaderResponse(core.nowMs - role.check.sentMs);
   onLeaderContact(core, role);
-  // The leader may keep the fetch parked for fetchMaxWaitMs, so silence until then needs no further check.
+  // The leader may keep the fetch parked for fetchMaxWaitMs, so silence until then needs no further
+  // check.
   role.check.dueMs = core.nowMs + core.timing.fetchMaxWaitMs;
   return true;
 }

@@ -1,7 +1,7 @@
 /**
- * Finds the leader through a bootstrap server (KAFKA-17030). Suppose that voter 1 is down while voters 2 and 3 are
- * replaced by 4 and 5. When it returns, it sends its pre-votes to 2 and 3, which no longer exist. After a timeout it
- * therefore asks a bootstrap server for the leader.
+ * Finds the leader through a bootstrap server (KAFKA-17030). Suppose that voter 1 is down while
+ * voters 2 and 3 are replaced by 4 and 5. When it returns, it sends its pre-votes to 2 and 3, which
+ * no longer exist. After a timeout it therefore asks a bootstrap server for the leader.
  */
 
 import { METADATA_TOPIC_ID } from "../base/uuid.ts";
@@ -9,13 +9,19 @@ import type { FetchResponse } from "../protocol/messages/quorum.ts";
 import type { Core } from "./core.ts";
 import { becomeFollower, learnEpoch } from "./transitions.ts";
 
-/** True if the leader has announced itself without an endpoint, and is not among the voters that this replica knows. */
+/**
+ * True if the leader has announced itself without an endpoint, and is not among the voters that
+ * this replica knows.
+ */
 export function lacksLeaderEndpoint(core: Core): boolean {
   const { leaderId } = core.quorumState;
   return leaderId >= 0 && core.endpointOf(leaderId) === null;
 }
 
-/** Sends a fetch without a replica id and for epoch 0. It acknowledges nothing, and its refusal names the leader. */
+/**
+ * Sends a fetch without a replica id and for epoch 0. It acknowledges nothing, and its refusal
+ * names the leader.
+ */
 export function askBootstrapServer(core: Core): void {
   const { bootstrapIds } = core.endpoints;
   if (bootstrapIds.length === 0) return;
@@ -27,8 +33,8 @@ export function askBootstrapServer(core: Core): void {
 }
 
 /**
- * Prospective only: follows the leader that the response names, if its epoch, its id or its address is new to this
- * replica.
+ * Prospective only: follows the leader that the response names, if its epoch, its id or its address
+ * is new to this replica.
  */
 export function onBootstrapResponse(core: Core, response: FetchResponse): void {
   const partition = response.responses[0]?.partitions[0];

@@ -1,4 +1,7 @@
-/** The leader: begins an epoch, appends, advances the high watermark, announces itself, and resigns without a majority. */
+/**
+ * The leader: begins an epoch, appends, advances the high watermark, announces itself, and resigns
+ * without a majority.
+ */
 
 import { assert } from "../base/assert.ts";
 import { encodeControlRecord, type NewControlRecord } from "../protocol/control-record.ts";
@@ -14,9 +17,9 @@ import { completeReadBarriers, confirmationDeadlineMs } from "./read-barrier.ts"
 import { announceIntervalMs } from "./timeouts/timing.ts";
 
 /**
- * Becomes the leader, and appends the first batch of the epoch: a LeaderChange record, and the voters of a dynamic
- * quorum if the log lacks them. Committing this batch also commits the records of earlier leaders (see
- * `advanceHighWatermark`).
+ * Becomes the leader, and appends the first batch of the epoch: a LeaderChange record, and the
+ * voters of a dynamic quorum if the log lacks them. Committing this batch also commits the records
+ * of earlier leaders (see `advanceHighWatermark`).
  */
 export function becomeLeader(core: Core, grantedBy: Iterable<number>): void {
   const { nowMs, quorumState } = core;
@@ -59,9 +62,9 @@ function epochStartRecords(core: Core, granting: readonly number[]): NewControlR
 }
 
 /**
- * The voter set with this leader's advertised listeners (KIP-853); null if nothing changes. The address at which the
- * other voters call this leader is kept as long as it works, because a mistyped one would stop the quorum. A later
- * leader tests the new address before it writes it.
+ * The voter set with this leader's advertised listeners (KIP-853); null if nothing changes. The
+ * address at which the other voters call this leader is kept as long as it works, because a
+ * mistyped one would stop the quorum. A later leader tests the new address before it writes it.
  */
 function votersWithOwnListeners(core: Core): Voter[] | null {
   const { advertised, listenerName, voters } = core;
@@ -100,8 +103,8 @@ export function votersRecord(
 }
 
 /**
- * Appends one batch in the leader's epoch. The leader counts it as stored at once: all messages wait for the write, except
- * those whose `SendOrder` is "before-write".
+ * Appends one batch in the leader's epoch. The leader counts it as stored at once: all messages
+ * wait for the write, except those whose `SendOrder` is "before-write".
  */
 export function appendAsLeader(
   core: Core,
@@ -128,19 +131,21 @@ export function appendAsLeader(
   core.log.append(batch);
   core.voters.onAppend(batch);
   core.acknowledgedEndOffset = core.log.endOffset;
-  // With followers, their next fetches advance the high watermark. Many batches may be appended before that.
+  // With followers, their next fetches advance the high watermark. Many batches may be appended
+  // before that.
   if (control || core.requiredFollowers === 0) advanceHighWatermark(core);
   return batch;
 }
 
 /**
- * Commits the records that a majority has, but only once they include the first record of this epoch (section 5.4.2 of
- * the Raft paper, KAFKA-12619). A record of an earlier epoch is not safe just because a majority has it:
+ * Commits the records that a majority has, but only once they include the first record of this
+ * epoch (section 5.4.2 of the Raft paper, KAFKA-12619). A record of an earlier epoch is not safe
+ * just because a majority has it:
  * 1. Voter 1 leads epoch 2, appends A at offset 10, and crashes before another voter has it.
  * 2. Voter 3 wins epoch 3, appends B at offset 10, and crashes too.
  * 3. Voter 1 wins epoch 4, and voter 2 fetches A. Now a majority has A.
- * 4. Voter 1 crashes. Voter 3 can win with the vote of voter 2, because its log ends in a later epoch. B then replaces
- *    A.
+ * 4. Voter 1 crashes. Voter 3 can win with the vote of voter 2, because its log ends in a later
+ *    epoch. B then replaces A.
  *
  * Once voter 2 also has a record of epoch 4, it refuses that vote, and A is safe.
  */
@@ -158,8 +163,8 @@ export function advanceHighWatermark(core: Core): void {
 }
 
 /**
- * Resigns and sends EndQuorumEpoch to the other voters. The request lists `successorId` first, and then the others by the end
- * of their logs, longest first.
+ * Resigns and sends EndQuorumEpoch to the other voters. The request lists `successorId` first, and
+ * then the others by the end of their logs, longest first.
  */
 export function resign(
   core: Core,
@@ -197,8 +202,9 @@ export function resign(
 }
 
 /**
- * When the leader resigns unless a majority fetches again; Infinity for a sole voter. Without this deadline, a leader
- * that is cut off from the voters would keep its brokers and clients waiting while the others elect a new one.
+ * When the leader resigns unless a majority fetches again; Infinity for a sole voter. Without this
+ * deadline, a leader that is cut off from the voters would keep its brokers and clients waiting
+ * while the others elect a new one.
  */
 export function checkQuorumDeadlineMs(core: Core, role: Leader): number {
   if (core.isVoter && core.voters.voters.length === 1) return Number.POSITIVE_INFINITY;
@@ -219,9 +225,13 @@ export function uncommittedSinceMs({
   return role.kind === "leader" && highWatermark < log.endOffset ? role.progressMs : null;
 }
 
-/** Does the leader's work that is due: resigns without a majority or without progress, announces itself to voters that do not fetch. */
+/**
+ * Does the leader's work that is due: resigns without a majority or without progress, announces
+ * itself to voters that do not fetch.
+ */
 export function driveLeader(core: Core, role: Leader): void {
-  // Nothing is due before `nextCheckMs`: a fetch of a voter can postpone the deadlines below, but never advance them.
+  // Nothing is due before `nextCheckMs`: a fetch of a voter can postpone the deadlines below, but
+  // never advance them.
   if (core.nowMs < role.nextCheckMs) return;
   const resignDeadlineMs = checkQuorumDeadlineMs(core, role);
   if (core.nowMs >= resignDeadlineMs) {
@@ -274,7 +284,10 @@ function announce(core: Core, role: Leader, id: number): void {
   );
 }
 
-/** Handles the end of a BeginQuorumEpoch request. A failed one is repeated after a pause that doubles. */
+/**
+ * Handles the end of a BeginQuorumEpoch request. A failed one is repeated after a pause that
+ * doubles.
+ */
 export function onAnnouncementResult(
   core: Core,
   role: Leader,

@@ -1,4 +1,7 @@
-/** Reads and writes the topic arrays of Raft messages, which contain only partition 0 of `__cluster_metadata`. */
+/**
+ * Reads and writes the topic arrays of Raft messages, which contain only partition 0 of
+ * `__cluster_metadata`.
+ */
 
 import { METADATA_TOPIC } from "../base/uuid.ts";
 

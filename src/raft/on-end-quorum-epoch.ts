@@ -53,9 +53,9 @@ function onResignation(core: Core, partition: EndPartition): number {
 }
 
 /**
- * How long this voter waits before it starts an election. The preferred candidates start one after another, so that
- * they do not split the vote: the first at once, the next ones after doubling pauses, and voters that are not listed
- * last.
+ * How long this voter waits before it starts an election. The preferred candidates start one after
+ * another, so that they do not split the vote: the first at once, the next ones after doubling
+ * pauses, and voters that are not listed last.
  */
 function electionDelayMs(core: Core, partition: EndPartition): number {
   const longestMs = core.timing.electionBackoffMaxMs;

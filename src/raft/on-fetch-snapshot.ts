@@ -54,8 +54,8 @@ function readPart(core: Core, { replicaId, maxBytes }: FetchSnapshotRequest, par
   const { role } = core.quorumState;
   const replica = core.voters.keyOf({ id: replicaId, directoryId: replicaDirectoryId });
   if (role.kind === "leader") {
-    // A follower sends no fetches while it downloads. Count this request as one, or the leader could resign for lack of
-    // a majority.
+    // A follower sends no fetches while it downloads. Count this request as one, or the leader
+    // could resign for lack of a majority.
     const progress = role.progress.get(replica);
     if (progress !== undefined) progress.lastFetchMs = core.nowMs;
     if (core.voters.has(replica)) role.progressMs = core.nowMs;

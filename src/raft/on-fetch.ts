@@ -1,7 +1,7 @@
 /**
- * The leader's side of replication (KIP-595). A fetch first acknowledges the records below its offset, which may commit
- * them. It then gets the following records, or is parked until there are some. A replica that does not lead responds
- * with the leader that it knows.
+ * The leader's side of replication (KIP-595). A fetch first acknowledges the records below its
+ * offset, which may commit them. It then gets the following records, or is parked until there are
+ * some. A replica that does not lead responds with the leader that it knows.
  */
 
 import { ErrorCode } from "../base/error-code.ts";
@@ -36,7 +36,8 @@ const FIRST_VERSION_WITH_HIGH_WATERMARK = 18;
 /** The default of the field, the largest int64: the replica does not send its high watermark. */
 const HIGH_WATERMARK_UNSUPPORTED = 2n ** 63n - 1n;
 /**
- * How long an observer's fetch may wait beyond its own limit for its turn to read the log. Brokers give up after 2 s.
+ * How long an observer's fetch may wait beyond its own limit for its turn to read the log. Brokers
+ * give up after 2 s.
  */
 const MAX_SHARE_WAIT_MS = 1000;
 
@@ -83,18 +84,21 @@ function respondOrPark(core: Core, fetch: PendingFetch): void {
 }
 
 /**
- * Decides whether a response may leave before the leader has written the batches in it. That lets the leader and the
- * followers write at the same time (Ongaro's thesis, 10.2.1). If the leader then crashes, a follower has batches that
- * the leader has lost. They are harmless uncommitted records, under four conditions:
- * - The receiver is a voter. Voters treat fetched records as uncommitted until the high watermark passes them.
- * - The first batch of the leader's epoch is stored. After a restart the replica then knows that it has led this epoch,
- *   and writes no other batches with the same offsets and epoch.
- * - The log is stored up to the high watermark, so the response reports nothing as committed that the leader could
- *   lose.
- * - The voter set is stored, so after a restart the replica knows every voter that can have such batches.
+ * Decides whether a response may leave before the leader has written the batches in it. That lets
+ * the leader and the followers write at the same time (Ongaro's thesis, 10.2.1). If the leader then
+ * crashes, a follower has batches that the leader has lost. They are harmless uncommitted records,
+ * under four conditions:
+ * - The receiver is a voter. Voters treat fetched records as uncommitted until the high watermark
+ *   passes them.
+ * - The first batch of the leader's epoch is stored. After a restart the replica then knows that it
+ *   has led this epoch, and writes no other batches with the same offsets and epoch.
+ * - The log is stored up to the high watermark, so the response reports nothing as committed that
+ *   the leader could lose.
+ * - The voter set is stored, so after a restart the replica knows every voter that can have such
+ *   batches.
  *
- * The leader counts its own copy for the high watermark at once. That is safe because every other reply waits for the
- * write.
+ * The leader counts its own copy for the high watermark at once. That is safe because every other
+ * reply waits for the write.
  */
 function sendOrder(core: Core, { replica }: PendingFetch): SendOrder {
   const { role } = core.quorumState;
@@ -163,7 +167,10 @@ function pendingFetch(
   };
 }
 
-/** Updates the leader's view of the replica. The fetch of a voter acknowledges records and may commit them. */
+/**
+ * Updates the leader's view of the replica. The fetch of a voter acknowledges records and may
+ * commit them.
+ */
 function recordFetch(core: Core, fetch: PendingFetch): void {
   const { role, epoch } = core.quorumState;
   if (role.kind !== "leader" || fetch.epoch !== epoch || fetch.replica.id < 0) return;
@@ -174,7 +181,8 @@ function recordFetch(core: Core, fetch: PendingFetch): void {
     progress.lastFetchMs = core.nowMs;
     return;
   }
-  // A voter that is catching up counts as progress, so the leader does not resign with "commit-stalled" meanwhile.
+  // A voter that is catching up counts as progress, so the leader does not resign with
+  // "commit-stalled" meanwhile.
   const isNeeded = progress.endOffset <= Math.max(core.highWatermark, role.epochStartOffset);
   const hasAdvanced = isNeeded && fetch.fetchOffset > progress.endOffset;
   updateProgress(progress, fetch.fetchOffset, core.log.endOffset, core.nowMs);
@@ -197,8 +205,8 @@ function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | nul
   const errorCode = leaderError(core, fetch.epoch);
   if (errorCode !== ErrorCode.NONE || role.kind !== "leader") {
     if (mustDelay(core, fetch)) return null;
-    // The observer has a higher epoch than this leader. A replaced leader usually learns of that epoch during the
-    // delay. If it has not, the quorum may have been set back to an older log.
+    // The observer has a higher epoch than this leader. A replaced leader usually learns of that
+    // epoch during the delay. If it has not, the quorum may have been set back to an older log.
     if (role.kind === "leader" && fetch.isDelayed && fetch.epoch > core.quorumState.epoch)
       core.guard?.report(fetch, core.nowMs);
     return partitionError(core, fetch.version, errorCode);
@@ -235,8 +243,9 @@ function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | nul
 }
 
 /**
- * Brokers retry a fetch without a pause if their epoch is higher or the response contains no leader. Such a response is
- * therefore delayed. Voters get it at once, since they need it for elections.
+ * Brokers retry a fetch without a pause if their epoch is higher or the response contains no
+ * leader. Such a response is therefore delayed. Voters get it at once, since they need it for
+ * elections.
  */
 function mustDelay(core: Core, fetch: PendingFetch): boolean {
   if (core.voters.has(fetch.replica)) return false;
@@ -249,9 +258,10 @@ function mustDelay(core: Core, fetch: PendingFetch): boolean {
 }
 
 /**
- * A broker that restarts without a log may know the leader's id but not its endpoints, and then fails on a successful
- * response. So the first fetch of an observer with an empty log gets NOT_LEADER_OR_FOLLOWER with the leader and its
- * endpoints. A broker that knows them retries the fetch.
+ * A broker that restarts without a log may know the leader's id but not its endpoints, and then
+ * fails on a successful response. So the first fetch of an observer with an empty log gets
+ * NOT_LEADER_OR_FOLLOWER with the leader and its endpoints. A broker that knows them retries the
+ * fetch.
  */
 function needsLeaderEndpoints(core: Core, progress: ReplicaProgress, fetch: PendingFetch): boolean {
   if (progress.hasLeaderEndpoints || fetch.fetchOffset > 0 || core.leader === null) return false;
@@ -259,9 +269,10 @@ function needsLeaderEndpoints(core: Core, progress: ReplicaProgress, fetch: Pend
 }
 
 /**
- * Whether the fetch comes from a voter that must not start an election yet, because this leader has resigned in favour
- * of another one. NOT_LEADER_OR_FOLLOWER would make it start one at once, and it could overtake the successor. With
- * another error it retries, and waits for its turn in the order of EndQuorumEpoch.
+ * Whether the fetch comes from a voter that must not start an election yet, because this leader has
+ * resigned in favour of another one. NOT_LEADER_OR_FOLLOWER would make it start one at once, and it
+ * could overtake the successor. With another error it retries, and waits for its turn in the order
+ * of EndQuorumEpoch.
  */
 function awaitsSuccessor(
   { quorumState: { role }, voters }: Core,
@@ -272,9 +283,10 @@ function awaitsSuccessor(
 }
 
 /**
- * Checks whether the replica's log is a prefix of this one, and returns null if it is. Otherwise returns the last epoch
- * that both logs may share, and where that epoch ends here. Only one leader writes in an epoch, so the offset and the
- * epoch of the replica's last record identify its whole log.
+ * Checks whether the replica's log is a prefix of this one, and returns null if it is. Otherwise
+ * returns the last epoch that both logs may share, and where that epoch ends here. Only one leader
+ * writes in an epoch, so the offset and the epoch of the replica's last record identify its whole
+ * log.
  */
 function divergence(core: Core, { fetchOffset, lastFetchedEpoch }: PendingFetch): EpochEnd | null {
   if (fetchOffset === 0) return null;
@@ -282,7 +294,10 @@ function divergence(core: Core, { fetchOffset, lastFetchedEpoch }: PendingFetch)
   return end.epoch === lastFetchedEpoch && end.endOffset >= fetchOffset ? null : end;
 }
 
-/** The latest snapshot, if the replica's log is empty, or ends or diverges before the start of this one (KIP-630). */
+/**
+ * The latest snapshot, if the replica's log is empty, or ends or diverges before the start of this
+ * one (KIP-630).
+ */
 function requiredSnapshot(
   { log, snapshots }: Core,
   { fetchOffset, lastFetchedEpoch }: PendingFetch,
@@ -309,8 +324,9 @@ function hasReadShare(core: Core, isVoter: boolean): boolean {
 }
 
 /**
- * Postpones a fetch to the next event, because this one has read its share of the log. An observer eventually gets an
- * empty response, or each event would have to visit thousands of expired fetches.
+ * Postpones a fetch to the next event, because this one has read its share of the log. An observer
+ * eventually gets an empty response, or each event would have to visit thousands of expired
+ * fetches.
  */
 function awaitShare(
   core: Core,
@@ -323,7 +339,10 @@ function awaitShare(
   return null;
 }
 
-/** Reads records, and charges the event for the bytes that the log has loaded, which can be more than it returns. */
+/**
+ * Reads records, and charges the event for the bytes that the log has loaded, which can be more
+ * than it returns.
+ */
 function readCounted(core: Core, fetch: PendingFetch, endOffset: number, isVoter: boolean) {
   const { loadedBytes = 0 } = core.log;
   // `mustWithhold` relies on a broker with an empty log getting all of a short log at once.
@@ -343,7 +362,8 @@ function recordsResponse(
   progress: ReplicaProgress | null,
 ): ResponseInit<"fetch"> | null {
   const isVoter = core.voters.has(fetch.replica);
-  // Observers get committed records only, so that one response both delivers the records and commits them.
+  // Observers get committed records only, so that one response both delivers the records and
+  // commits them.
   const endOffset = isVoter ? core.log.endOffset : core.highWatermark;
   const highWatermark = exposedHighWatermark(core, role);
   const knownHighWatermark = fetch.highWatermark ?? progress?.highWatermarkSent ?? highWatermark;
@@ -355,14 +375,16 @@ function recordsResponse(
   const records = hasRecords ? readCounted(core, fetch, endOffset, isVoter) : NO_RECORDS;
   const hasNews = records.length > 0 || (!isVoter && highWatermark > knownHighWatermark);
   if (!hasNews && highWatermark > knownHighWatermark) {
-    // Voters do not need a new high watermark at once, and the next records usually arrive first and carry it.
+    // Voters do not need a new high watermark at once, and the next records usually arrive first
+    // and carry it.
     fetch.deadlineMs = Math.min(fetch.deadlineMs, core.nowMs + core.timing.highWatermarkLingerMs);
     awaitTurn(core, role, fetch);
   }
   if (!hasNews && core.nowMs < fetch.deadlineMs) return null;
   if (progress !== null) progress.highWatermarkSent = highWatermark;
   if (progress !== null && isVoter) progress.respondedMs = core.nowMs;
-  // A replica that lacks committed records may get only a part of the log, so it is not expected to reach the end.
+  // A replica that lacks committed records may get only a part of the log, so it is not expected to
+  // reach the end.
   const isAllSent = hasRecords && fetch.fetchOffset >= core.highWatermark;
   if (progress !== null && isAllSent) progress.sentEndOffset = endOffset;
   return leaderResponse(core, role, fetch.version, { records });

@@ -1,6 +1,6 @@
 /**
- * The voter's side of an election (KIP-595, KIP-853, KIP-996): grants or refuses a vote or a pre-vote. The rules are in
- * `vote-rules.ts`.
+ * The voter's side of an election (KIP-595, KIP-853, KIP-996): grants or refuses a vote or a
+ * pre-vote. The rules are in `vote-rules.ts`.
  */
 
 import { ErrorCode } from "../base/error-code.ts";
@@ -41,7 +41,10 @@ export function onVote(core: Core, version: number, request: VoteRequest): Respo
   };
 }
 
-/** Validates the request. Enters its epoch if that is higher, even if the request is meant for another voter. */
+/**
+ * Validates the request. Enters its epoch if that is higher, even if the request is meant for
+ * another voter.
+ */
 function validate(core: Core, voterId: number, partition: VotePartition): number {
   const { replicaEpoch, replicaId, lastOffset, lastOffsetEpoch, preVote } = partition;
   const isPast = preVote ? lastOffsetEpoch <= replicaEpoch : lastOffsetEpoch < replicaEpoch;
@@ -54,7 +57,10 @@ function validate(core: Core, voterId: number, partition: VotePartition): number
   return checkVoterKey(core, voterId, partition.voterDirectoryId);
 }
 
-/** INVALID_VOTER_KEY if a request is meant for another replica or another directory id (KAFKA-17426). */
+/**
+ * INVALID_VOTER_KEY if a request is meant for another replica or another directory id
+ * (KAFKA-17426).
+ */
 export function checkVoterKey(core: Core, voterId: number, directoryId: string): number {
   const isSelf = voterId === -1 || voterId === core.self.id;
   const isOwnDirectory = directoryId === ZERO_UUID || directoryId === core.self.directoryId;
@@ -66,8 +72,8 @@ function positionOf({ lastOffsetEpoch, lastOffset }: VotePartition): EpochEnd {
 }
 
 /**
- * `tryGrantVote` for an Apache candidate. Its request also counts as its report for the start wait, because an Apache
- * controller that does not lead reveals the end of its log in no other message.
+ * `tryGrantVote` for an Apache candidate. Its request also counts as its report for the start wait,
+ * because an Apache controller that does not lead reveals the end of its log in no other message.
  */
 function tryGrantToApache(core: Core, partition: VotePartition): boolean {
   const { replicaId: id, replicaEpoch: epoch, replicaDirectoryId: directoryId } = partition;
@@ -77,8 +83,9 @@ function tryGrantToApache(core: Core, partition: VotePartition): boolean {
     eligibility.onVoterPosition(position, core.nowMs);
   }
   if (tryGrantVote(core, partition)) return true;
-  // Kafka 3.9 has no pre-votes. Its candidate with a short log starts a new epoch about once a second, and each one
-  // resets the election timeout of this voter, which has the better log. So this voter starts an election now.
+  // Kafka 3.9 has no pre-votes. Its candidate with a short log starts a new epoch about once a
+  // second, and each one resets the election timeout of this voter, which has the better log. So
+  // this voter starts an election now.
   const isUndecided = quorumState.role.kind === "unattached" && quorumState.votedId === -1;
   if (!partition.preVote && isUndecided && core.isVoter && mayStand(core))
     startElection(core, { atOnce: true, cause: "higher-epoch" });
@@ -93,8 +100,8 @@ function tryGrantVote(core: Core, partition: VotePartition): boolean {
   const isAllowed = raftAllowsVote(core, candidacy) && withholdReason(core, candidacy) === null;
   if (partition.preVote) {
     if (!isAllowed) return false;
-    // This follower still hears from the leader, so the sender may only have a bad link (KIP-996). Refuse, but check
-    // the leader, so that a later pre-vote succeeds if it has really failed.
+    // This follower still hears from the leader, so the sender may only have a bad link (KIP-996).
+    // Refuse, but check the leader, so that a later pre-vote succeeds if it has really failed.
     if (role.kind === "follower" && role.hasReachedLeader && !core.eligibility.rejectsLeader) {
       checkLeaderSoon(core, role);
       return false;

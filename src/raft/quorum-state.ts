@@ -1,9 +1,10 @@
 /**
- * The role of a replica, and the epoch, vote and leader that survive a restart. They are stored before the new role is
- * visible. As in Kafka's `QuorumState`, assertions reject every change of role that is not listed here.
+ * The role of a replica, and the epoch, vote and leader that survive a restart. They are stored
+ * before the new role is visible. As in Kafka's `QuorumState`, assertions reject every change of
+ * role that is not listed here.
  *
- * Every role ends when the replica learns of a higher epoch: it becomes Follower if the leader of that epoch is known, else
- * Unattached. Within an epoch:
+ * Every role ends when the replica learns of a higher epoch: it becomes Follower if the leader of
+ * that epoch is known, else Unattached. Within an epoch:
  *
  *     from         to           when
  *     Unattached   Unattached   it grants its vote to a candidate
@@ -12,14 +13,18 @@
  *                  Follower     it learns of the leader
  *                  Resigned     it restarts and has led this epoch
  *     Prospective  Unattached   it grants its vote to a candidate
- *                  Candidate    a majority grants its pre-vote; it votes for itself in the next epoch
- *                  Follower     it learns of the leader or that the known one is alive, or it wins no majority and knows a leader
+ *                  Candidate    a majority grants its pre-vote; it votes for itself in the next
+ *                               epoch
+ *                  Follower     it learns of the leader or that the known one is alive, or it wins
+ *                               no majority and knows a leader
  *     Candidate    Leader       a majority grants its vote
  *                  Prospective  a voter has refused its vote, or the election timeout expires
  *                  Follower     it learns of the leader
- *     Follower     Prospective  a fetch fails, the leader is silent, the fetch timeout expires, or it rejects a record (voters)
+ *     Follower     Prospective  a fetch fails, the leader is silent, the fetch timeout expires, or
+ *                               it rejects a record (voters)
  *                  Unattached   the same (observers)
- *     Leader       Resigned     no majority fetches or accepts its records, or the controller hands over its leadership
+ *     Leader       Resigned     no majority fetches or accepts its records, or the controller hands
+ *                               over its leadership
  *     Resigned     Unattached   the election timeout expires; it enters the next epoch
  */
 
@@ -32,7 +37,10 @@ import type { RoleCause } from "./role-history.ts";
 import { type ElectionState, type ElectionStore, NO_ELECTION } from "./storage/election-store.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
 
-/** Follows no leader. A voter starts an election at the deadline; an observer sends fetches to random voters. */
+/**
+ * Follows no leader. A voter starts an election at the deadline; an observer sends fetches to
+ * random voters.
+ */
 export interface Unattached {
   readonly kind: "unattached";
   readonly electionDeadlineMs: number;
@@ -65,19 +73,24 @@ export interface Announcement {
 
 export interface Leader {
   readonly kind: "leader";
-  /** Offset of the LeaderChange record. The leader commits nothing until this record is committed. */
+  /**
+   * Offset of the LeaderChange record. The leader commits nothing until this record is committed.
+   */
   readonly epochStartOffset: number;
   readonly sinceMs: number;
   readonly progress: LeaderProgress;
   readonly announcements: Map<number, Announcement>;
   /**
-   * The last progress towards a commit: the high watermark or a voter below it has advanced, or a record was appended
-   * to a fully committed log.
+   * The last progress towards a commit: the high watermark or a voter below it has advanced, or a
+   * record was appended to a fully committed log.
    */
   progressMs: number;
   /** When the remaining voters are asked to confirm the read barrier as well. */
   barrierRetryMs: number;
-  /** When `driveLeader` has work again: an announcement or the check of the quorum. May be early, never late. */
+  /**
+   * When `driveLeader` has work again: an announcement or the check of the quorum. May be early,
+   * never late.
+   */
   nextCheckMs: number;
 }
 
@@ -89,7 +102,9 @@ interface Fetching {
   retryMs: number;
 }
 
-/** The request by which a follower finds out whether its leader is alive (see `leader-check.ts`). */
+/**
+ * The request by which a follower finds out whether its leader is alive (see `leader-check.ts`).
+ */
 export interface LeaderCheck {
   /** When the next request is due, unless the leader sends a message before. */
   dueMs: number;
@@ -106,10 +121,16 @@ export interface Follower {
   readonly kind: "follower";
   /** Time of the last response to a fetch, or of the change to this role. */
   fetchedMs: number;
-  /** When to start an election because the leader has announced its resignation; Infinity without an announcement. */
+  /**
+   * When to start an election because the leader has announced its resignation; Infinity without an
+   * announcement.
+   */
   electionMs: number;
   check: LeaderCheck;
-  /** The leader has responded in this epoch, so the follower refuses pre-votes for other replicas (KIP-996). */
+  /**
+   * The leader has responded in this epoch, so the follower refuses pre-votes for other replicas
+   * (KIP-996).
+   */
   hasReachedLeader: boolean;
   readonly fetching: Fetching;
 }
@@ -181,8 +202,9 @@ export class QuorumState {
   }
 
   /**
-   * Reads the stored epoch. If a newer instance of this Durable Object has taken over the storage, the platform stops the
-   * older one at this read, so a message that follows this call cannot come from a stale instance.
+   * Reads the stored epoch. If a newer instance of this Durable Object has taken over the storage,
+   * the platform stops the older one at this read, so a message that follows this call cannot come
+   * from a stale instance.
    */
   confirmOwnership(): void {
     const stored = this.#store.leaderEpoch();
@@ -192,7 +214,10 @@ export class QuorumState {
     );
   }
 
-  /** Enters a higher epoch whose leader is unknown, or stays in the epoch when an observer loses its leader. */
+  /**
+   * Enters a higher epoch whose leader is unknown, or stays in the epoch when an observer loses its
+   * leader.
+   */
   transitionToUnattached(epoch: number, cause: RoleCause, role: Omit<Unattached, "kind">): void {
     const isNewer = epoch > this.epoch;
     assert(isNewer || epoch === this.epoch, `Cannot go back to epoch ${epoch} from ${this.epoch}`);
@@ -229,7 +254,10 @@ export class QuorumState {
     this.#enter({ kind: "prospective", ...role }, cause);
   }
 
-  /** Votes for itself in the next epoch, or after a restart continues in the epoch of its stored vote for itself. */
+  /**
+   * Votes for itself in the next epoch, or after a restart continues in the epoch of its stored
+   * vote for itself.
+   */
   transitionToCandidate(epoch: number, role: Omit<Candidate, "kind">): void {
     const from = this.#role.kind;
     const isRestart = epoch === this.epoch && from === "unattached" && this.hasVotedFor(this.#self);
@@ -269,7 +297,10 @@ export class QuorumState {
     this.#enter({ kind: "follower", ...role }, cause);
   }
 
-  /** Gives up the leadership of this epoch. A replica that has led the epoch also has this role after a restart. */
+  /**
+   * Gives up the leadership of this epoch. A replica that has led the epoch also has this role
+   * after a restart.
+   */
   transitionToResigned(cause: RoleCause, role: Omit<Resigned, "kind">): void {
     const from = this.#role.kind;
     assert(

@@ -1,4 +1,7 @@
-/** Collects the effects of a replica: calls to peers, each with a correlation id, and replies to requests. */
+/**
+ * Collects the effects of a replica: calls to peers, each with a correlation id, and replies to
+ * requests.
+ */
 
 import type { RequestInit, ResponseInit } from "../protocol/apis.ts";
 import type { ConfirmLeaderRequest } from "../protocol/confirm-leader.ts";
@@ -16,7 +19,10 @@ export type RaftApi =
 /** The Kafka requests that replicas send to each other. */
 export type PeerApi = "vote" | "beginQuorumEpoch" | "endQuorumEpoch" | "fetch" | "fetchSnapshot";
 
-/** The version of each request. A host that reaches a peer with older ones adapts it (`src/protocol/raft-versions.ts`). */
+/**
+ * The version of each request. A host that reaches a peer with older ones adapts it
+ * (`src/protocol/raft-versions.ts`).
+ */
 const PEER_VERSION: Readonly<Record<PeerApi, number>> = {
   vote: 2,
   beginQuorumEpoch: 1,
@@ -26,11 +32,12 @@ const PEER_VERSION: Readonly<Record<PeerApi, number>> = {
 };
 
 /**
- * When a reply leaves this replica: once the writes of the event that caused it are durable, or before they are made.
+ * When a reply leaves this replica: once the writes of the event that caused it are durable, or
+ * before they are made.
  *
- * "after-write" is always safe and is the default. "before-write" is safe only
- * for a reply that stays true when the replica crashes and loses those writes. `sendOrder` in `on-fetch.ts` alone decides
- * that.
+ * "after-write" is always safe and is the default. "before-write" is safe only for a reply that
+ * stays true when the replica crashes and loses those writes. `sendOrder` in `on-fetch.ts` alone
+ * decides that.
  */
 export type SendOrder = "after-write" | "before-write";
 

@@ -1,14 +1,16 @@
 /**
- * Read barriers make reads linearizable (ReadIndex in Raft). Suppose that leader 1 is cut off, and the others elect
- * leader 2 and create a topic. Leader 1 has not noticed yet, and would tell a client that the topic does not exist.
+ * Read barriers make reads linearizable (ReadIndex in Raft). Suppose that leader 1 is cut off, and
+ * the others elect leader 2 and create a topic. Leader 1 has not noticed yet, and would tell a
+ * client that the topic does not exist.
  *
- * A read therefore waits for a barrier. The barrier is complete once a majority has confirmed that it follows this
- * leader in this epoch, in response to ConfirmLeader requests that were sent after the read arrived. An earlier
- * confirmation does not count, because that voter may have elected another leader since.
+ * A read therefore waits for a barrier. The barrier is complete once a majority has confirmed that
+ * it follows this leader in this epoch, in response to ConfirmLeader requests that were sent after
+ * the read arrived. An earlier confirmation does not count, because that voter may have elected
+ * another leader since.
  *
- * The leader asks only as many voters as form a majority with it, first those that have confirmed most recently. If one
- * fails or does not respond within `readBarrierLingerMs`, it asks all others. Reads that arrive meanwhile share the
- * next barrier.
+ * The leader asks only as many voters as form a majority with it, first those that have confirmed
+ * most recently. If one fails or does not respond within `readBarrierLingerMs`, it asks all others.
+ * Reads that arrive meanwhile share the next barrier.
  */
 
 import { assert } from "../base/assert.ts";
@@ -47,7 +49,10 @@ export function requestConfirmations(core: Core): void {
   role.barrierRetryMs = nowMs + core.timing.readBarrierLingerMs;
 }
 
-/** When `requestConfirmations` has work; Infinity without a pending barrier or if every voter has a request in flight. */
+/**
+ * When `requestConfirmations` has work; Infinity without a pending barrier or if every voter has a
+ * request in flight.
+ */
 export function confirmationDeadlineMs(core: Core, role: Leader): number {
   if (!core.readBarriers.isPending) return Number.POSITIVE_INFINITY;
   const freeMs = Math.min(...votersToAsk(core, role).map(({ retryMs }) => retryMs));
@@ -55,8 +60,8 @@ export function confirmationDeadlineMs(core: Core, role: Leader): number {
 }
 
 /**
- * Responds with the leader that this replica follows, or with its own id if it leads; with -1 if there is none, or if the
- * request is meant for another directory id.
+ * Responds with the leader that this replica follows, or with its own id if it leads; with -1 if
+ * there is none, or if the request is meant for another directory id.
  */
 export function onConfirmLeader(core: Core, request: ConfirmLeaderRequest): ConfirmLeaderResponse {
   const { role, epoch, leaderId } = core.quorumState;
@@ -68,8 +73,8 @@ export function onConfirmLeader(core: Core, request: ConfirmLeaderRequest): Conf
   }
   const isFromLeader = request.leaderEpoch === epoch && request.leaderId === leaderId;
   if (role.kind === "follower" && isFromLeader) onLeaderContact(core, role);
-  // A newer instance of this Durable Object may follow another leader by now. If there is one, this read of the storage
-  // stops the old instance.
+  // A newer instance of this Durable Object may follow another leader by now. If there is one, this
+  // read of the storage stops the old instance.
   core.quorumState.confirmOwnership();
   return { leaderEpoch: epoch, leaderId };
 }
@@ -92,7 +97,10 @@ export function onConfirmLeaderResponse(
   completeReadBarriers(core, role);
 }
 
-/** Leader: the request has failed or the voter does not confirm. The remaining voters are asked at once. */
+/**
+ * Leader: the request has failed or the voter does not confirm. The remaining voters are asked at
+ * once.
+ */
 export function onConfirmLeaderFailure(
   core: Core,
   role: Leader,
@@ -104,8 +112,9 @@ export function onConfirmLeaderFailure(
 }
 
 /**
- * Completes the barriers that a majority has confirmed. A new leader completes none until it has committed a record of
- * its epoch: before that, its high watermark can be below a change that the previous leader has acknowledged.
+ * Completes the barriers that a majority has confirmed. A new leader completes none until it has
+ * committed a record of its epoch: before that, its high watermark can be below a change that the
+ * previous leader has acknowledged.
  */
 export function completeReadBarriers(core: Core, role: Leader): void {
   if (!core.readBarriers.isPending) return;

@@ -1,18 +1,21 @@
 /**
- * One replica of the metadata log, and the entry point of src/raft, which implements KRaft (KIP-595).
+ * One replica of the metadata log, and the entry point of src/raft, which implements KRaft
+ * (KIP-595).
  *
- * KRaft is Raft with other names and with replication by pull. A term is an epoch, an index is an offset, and the
- * commit index is the high watermark. The leader does not push records: followers fetch them, and a fetch from offset N
- * acknowledges all records below N. Voters elect the leader and count for a commit. Observers, such as brokers, only
- * fetch.
+ * KRaft is Raft with other names and with replication by pull. A term is an epoch, an index is an
+ * offset, and the commit index is the high watermark. The leader does not push records: followers
+ * fetch them, and a fetch from offset N acknowledges all records below N. Voters elect the leader
+ * and count for a commit. Observers, such as brokers, only fetch.
  *
  * A replica does no IO and reads no clock. Its caller:
- * 1. passes in each event with the current time: `onRequest`, `onResponse`, `onFailure`, `append`, and `onDeadline`
- *    once `nextDeadlineMs` is reached;
+ * 1. passes in each event with the current time: `onRequest`, `onResponse`, `onFailure`, `append`,
+ *    and `onDeadline` once `nextDeadlineMs` is reached;
  * 2. calls `takeEffects` to get the messages to send;
- * 3. flushes the log, and sends the messages when all writes are on disk. `SendOrder` describes the one exception.
+ * 3. flushes the log, and sends the messages when all writes are on disk. `SendOrder` describes the
+ *    one exception.
  *
- * The methods that act come first. The members that only read follow; `replica-views.ts` describes them.
+ * The methods that act come first. The members that only read follow; `replica-views.ts` describes
+ * them.
  *
  * This file only delegates. A good order in which to read the others:
  *
@@ -82,7 +85,10 @@ export class Replica
 {
   readonly #core: Core;
 
-  /** Continues from the stored state. Without `soleStartWaitMs` a sole voter becomes the leader at once. */
+  /**
+   * Continues from the stored state. Without `soleStartWaitMs` a sole voter becomes the leader at
+   * once.
+   */
   constructor(options: ReplicaOptions) {
     this.#core = new Core(options);
     enterInitialRole(this.#core);
@@ -104,7 +110,10 @@ export class Replica
     return changeVoters(this.#core, change);
   }
 
-  /** Leader of a static quorum only: appends kraft.version 1, and its voters with their directory ids. */
+  /**
+   * Leader of a static quorum only: appends kraft.version 1, and its voters with their directory
+   * ids.
+   */
   upgradeVoters(voters: readonly Voter[], nowMs: number): void {
     this.#core.nowMs = nowMs;
     upgradeVoters(this.#core, voters);
@@ -210,8 +219,8 @@ export class Replica
   }
 
   /**
-   * Hands over the leadership: resigns and has the other voters start an election, `successorId` first. Does nothing if this
-   * replica is not the leader.
+   * Hands over the leadership: resigns and has the other voters start an election, `successorId`
+   * first. Does nothing if this replica is not the leader.
    */
   resign(nowMs: number, successorId?: number): void {
     this.#core.nowMs = nowMs;
@@ -219,8 +228,9 @@ export class Replica
   }
 
   /**
-   * Leader only: returns the id of a read barrier. It is complete once this epoch has committed and a majority has
-   * confirmed, in response to requests sent after this call, that it still follows this leader.
+   * Leader only: returns the id of a read barrier. It is complete once this epoch has committed and
+   * a majority has confirmed, in response to requests sent after this call, that it still follows
+   * this leader.
    */
   requestReadBarrier(nowMs: number): number {
     this.#core.nowMs = nowMs;
@@ -238,8 +248,8 @@ export class Replica
   }
 
   /**
-   * Removes and returns the messages to send. Parked fetches are answered here, so that one response carries all
-   * batches that were appended since the last call.
+   * Removes and returns the messages to send. Parked fetches are answered here, so that one
+   * response carries all batches that were appended since the last call.
    */
   takeEffects(): RaftEffect[] {
     requestConfirmations(this.#core);
@@ -426,7 +436,10 @@ export class Replica
     return this.#core.stalledOffset;
   }
 
-  /** Runs the work that is due, again after each change of role, since the new role may have work too. */
+  /**
+   * Runs the work that is due, again after each change of role, since the new role may have work
+   * too.
+   */
   #drive(): void {
     const core = this.#core;
     core.eligibility.update(core.nowMs);

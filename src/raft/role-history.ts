@@ -1,4 +1,7 @@
-/** The role changes of a replica with their causes, and the last change of the leader as this replica has seen it. */
+/**
+ * The role changes of a replica with their causes, and the last change of the leader as this
+ * replica has seen it.
+ */
 
 /** Why a replica has changed its role, or lost its leader. */
 export type RoleCause =
@@ -42,7 +45,10 @@ export interface RoleChange {
   /** -1 while no leader of the epoch is known. */
   readonly leaderId: number;
   readonly cause: RoleCause;
-  /** Milliseconds since the last message of the previous leader; null if there was none, or if this replica led. */
+  /**
+   * Milliseconds since the last message of the previous leader; null if there was none, or if this
+   * replica led.
+   */
   readonly sinceContactMs: number | null;
 }
 
@@ -57,11 +63,17 @@ export interface LeaderChange {
   /** Why this replica lost the previous leader. */
   readonly cause: RoleCause;
   readonly timestampMs: number;
-  /** Milliseconds between the last message of the previous leader and its loss; null as in `RoleChange`. */
+  /**
+   * Milliseconds between the last message of the previous leader and its loss; null as in
+   * `RoleChange`.
+   */
   readonly sinceContactMs: number | null;
 }
 
-/** A safety limit. The caller takes the role changes after every event, and one event causes only a few. */
+/**
+ * A safety limit. The caller takes the role changes after every event, and one event causes only a
+ * few.
+ */
 const MAX_UNTAKEN = 100;
 
 export class RoleHistory {

@@ -1,6 +1,7 @@
 /**
- * The follower's side of FetchSnapshot (KIP-630). If the leader has already deleted the records that a follower needs,
- * the follower downloads the leader's snapshot in parts, and replaces its log with it.
+ * The follower's side of FetchSnapshot (KIP-630). If the leader has already deleted the records
+ * that a follower needs, the follower downloads the leader's snapshot in parts, and replaces its
+ * log with it.
  */
 
 import { DamageError } from "../base/damage-error.ts";
@@ -17,8 +18,8 @@ type Part = ResponseOf<"fetchSnapshot">["topics"][number]["partitions"][number];
 export function beginDownload(core: Core, { endOffset, epoch }: Part["snapshotId"]): boolean {
   const id = { endOffset: Number(endOffset), epoch };
   if (id.endOffset <= 0 || epoch > core.quorumState.epoch) return false;
-  // A correct leader continues this replica's committed log, or names a snapshot beyond it. Installing an earlier one
-  // would discard committed records.
+  // A correct leader continues this replica's committed log, or names a snapshot beyond it.
+  // Installing an earlier one would discard committed records.
   if (id.endOffset <= core.committedEndOffset) {
     const lost = `committed offsets below ${core.committedEndOffset}`;
     const detail = `leader ${core.quorumState.leaderId} lacks ${lost}`;
@@ -52,7 +53,10 @@ export function sendFetchSnapshot(
   return core.outbox.send(to, "fetchSnapshot", request, core.timeouts.followerRequestTimeoutMs);
 }
 
-/** Stores a part, and installs the snapshot after the last one. Gives up the download and returns false if the part is unusable. */
+/**
+ * Stores a part, and installs the snapshot after the last one. Gives up the download and returns
+ * false if the part is unusable.
+ */
 export function storePart(core: Core, part: Part): boolean {
   const { download } = core;
   const isComplete = download === null ? null : attempt(() => append(download, part));

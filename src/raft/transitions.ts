@@ -1,4 +1,6 @@
-/** Changes of role that several events can cause. A new role abandons the calls of the previous one. */
+/**
+ * Changes of role that several events can cause. A new role abandons the calls of the previous one.
+ */
 
 import { Ballot } from "./ballot.ts";
 import type { Core } from "./core.ts";
@@ -29,8 +31,8 @@ export function grantVote(core: Core, candidate: ReplicaKey): void {
 }
 
 /**
- * Follows `leaderId` in `epoch`. The cause "leader-alive" means that the leader itself has just sent a message, so the
- * follower refuses pre-votes from the start.
+ * Follows `leaderId` in `epoch`. The cause "leader-alive" means that the leader itself has just
+ * sent a message, so the follower refuses pre-votes from the start.
  */
 export function becomeFollower(
   core: Core,
@@ -55,7 +57,10 @@ export function becomeFollower(
   if (cause === "leader-alive") core.leaderContactMs = nowMs;
 }
 
-/** Becomes prospective. The first pre-votes are sent at once or after a pause that grows with the number of lost rounds. */
+/**
+ * Becomes prospective. The first pre-votes are sent at once or after a pause that grows with the
+ * number of lost rounds.
+ */
 export function startElection(
   core: Core,
   { atOnce, cause }: { readonly atOnce: boolean; readonly cause: RoleCause },
@@ -70,11 +75,13 @@ export function startElection(
 }
 
 /**
- * Adopts a higher epoch, or the leader of the current one, from a message of a peer (`leaderId` is -1 if unknown).
- * Returns whether the role has changed. A second leader of the same epoch is ignored, because Raft rules it out.
+ * Adopts a higher epoch, or the leader of the current one, from a message of a peer (`leaderId` is
+ * -1 if unknown). Returns whether the role has changed. A second leader of the same epoch is
+ * ignored, because Raft rules it out.
  *
- * An Apache voter may repeat an epoch that a broker has made up (see `Core.distrustsResponses`). In a mixed quorum, an
- * epoch far ahead therefore counts only if `senderId` is its leader or a Quorate voter.
+ * An Apache voter may repeat an epoch that a broker has made up (see `Core.distrustsResponses`). In
+ * a mixed quorum, an epoch far ahead therefore counts only if `senderId` is its leader or a Quorate
+ * voter.
  */
 export function learnEpoch(
   core: Core,

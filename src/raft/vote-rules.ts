@@ -1,7 +1,8 @@
 /**
- * The rules for granting a vote. `raftAllowsVote` is Raft's own rule, which assumes that storage never loses a write
- * and that every record can be applied. `withholdReason` adds the cases in which Quorate cannot assume that.
- * Withholding a vote can delay an election, but never makes one unsafe.
+ * The rules for granting a vote. `raftAllowsVote` is Raft's own rule, which assumes that storage
+ * never loses a write and that every record can be applied. `withholdReason` adds the cases in
+ * which Quorate cannot assume that. Withholding a vote can delay an election, but never makes one
+ * unsafe.
  */
 
 import type { Core } from "./core.ts";
@@ -30,9 +31,10 @@ export type WithholdReason =
 
 /**
  * Whether Raft allows a new vote for another replica (sections 5.2 and 5.4.1 of the paper):
- * - A voter has one vote per epoch. Any two majorities share a voter, so an epoch cannot have two leaders.
- * - The candidate's log must end no earlier than the voter's. A committed record is on a majority, so a candidate that
- *   lacks it is refused by at least one voter of every majority.
+ * - A voter has one vote per epoch. Any two majorities share a voter, so an epoch cannot have two
+ *   leaders.
+ * - The candidate's log must end no earlier than the voter's. A committed record is on a majority,
+ *   so a candidate that lacks it is refused by at least one voter of every majority.
  */
 export function raftAllowsVote({ quorumState, log }: Core, candidacy: Candidacy): boolean {
   if (compareEnds(candidacy.logEnd, endOf(log)) < 0) return false;
@@ -40,7 +42,10 @@ export function raftAllowsVote({ quorumState, log }: Core, candidacy: Candidacy)
   return quorumState.votedId === -1 && quorumState.leaderId === -1;
 }
 
-/** Why this replica withholds its vote from another replica or from itself; null if only Raft's rule applies. */
+/**
+ * Why this replica withholds its vote from another replica or from itself; null if only Raft's rule
+ * applies.
+ */
 export function withholdReason(core: Core, candidacy: Candidacy): WithholdReason | null {
   const { eligibility, quorumState } = core;
   const { rejection } = eligibility;
@@ -55,8 +60,8 @@ export function withholdReason(core: Core, candidacy: Candidacy): WithholdReason
     return "record-rejected";
   if (isOwn && core.log.applyFailure != null) return "apply-failed";
   if (isOwn && isPreVote && core.isReplaced(core.nowMs)) return "quorum-replaced";
-  // This applies only to the pre-vote. A candidate has already ended the previous epoch, and winning and then handing
-  // over is faster than another election.
+  // This applies only to the pre-vote. A candidate has already ended the previous epoch, and
+  // winning and then handing over is faster than another election.
   if (isOwn && isPreVote && !core.clock.mayStand(core.nowMs)) return "clock-skewed";
   return null;
 }
@@ -66,7 +71,10 @@ export function ownCandidacy({ quorumState, log }: Core): Candidacy {
   return { logEnd: endOf(log), isPreVote: quorumState.role.kind !== "candidate", isOwn: true };
 }
 
-/** Whether this replica may become a candidate or the leader. Otherwise its pre-votes only look for a leader. */
+/**
+ * Whether this replica may become a candidate or the leader. Otherwise its pre-votes only look for
+ * a leader.
+ */
 export function mayStand(core: Core): boolean {
   return withholdReason(core, ownCandidacy(core)) === null;
 }

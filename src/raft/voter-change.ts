@@ -1,10 +1,11 @@
 /**
- * The leader changes the voters (KIP-853), one at a time. Suppose that it went from {1, 2, 3} to {1, 2, 3, 4, 5} in one
- * step. Voters 1 and 2 are a majority of the old set, and 3, 4 and 5 of the new one, so each group could elect a
- * leader. If two sets differ by one voter, their majorities always overlap.
+ * The leader changes the voters (KIP-853), one at a time. Suppose that it went from {1, 2, 3} to
+ * {1, 2, 3, 4, 5} in one step. Voters 1 and 2 are a majority of the old set, and 3, 4 and 5 of the
+ * new one, so each group could elect a leader. If two sets differ by one voter, their majorities
+ * always overlap.
  *
- * A change is pending until its record is committed, even if its client has got a timeout. No second change is accepted
- * meanwhile.
+ * A change is pending until its record is committed, even if its client has got a timeout. No
+ * second change is accepted meanwhile.
  */
 
 import { assert } from "../base/assert.ts";
@@ -24,9 +25,10 @@ export interface VoterChange {
 }
 
 /**
- * Whether this replica leads, and has committed both its voter set and a record of its own epoch. The second condition
- * matters because another voter may hold an uncommitted change of an earlier leader. Until this epoch has a commit,
- * that voter can still be elected, with a set that differs from this leader's next one by two voters.
+ * Whether this replica leads, and has committed both its voter set and a record of its own epoch.
+ * The second condition matters because another voter may hold an uncommitted change of an earlier
+ * leader. Until this epoch has a commit, that voter can still be elected, with a set that differs
+ * from this leader's next one by two voters.
  */
 export function hasCommittedVoters(core: Core): boolean {
   const { role } = core.quorumState;
@@ -34,8 +36,9 @@ export function hasCommittedVoters(core: Core): boolean {
 }
 
 /**
- * Leader only: the voters after a change. Error codes, in this order: UNSUPPORTED_VERSION (static quorum), REQUEST_TIMED_OUT
- * (another change is pending), DUPLICATE_VOTER, VOTER_NOT_FOUND, REQUEST_TIMED_OUT (replicas are behind).
+ * Leader only: the voters after a change. Error codes, in this order: UNSUPPORTED_VERSION (static
+ * quorum), REQUEST_TIMED_OUT (another change is pending), DUPLICATE_VOTER, VOTER_NOT_FOUND,
+ * REQUEST_TIMED_OUT (replicas are behind).
  */
 export function votersAfter(core: Core, change: VoterChange): readonly Voter[] | Refusal {
   const { role } = core.quorumState;
@@ -54,11 +57,13 @@ export function votersAfter(core: Core, change: VoterChange): readonly Voter[] |
 }
 
 /**
- * Leader only: appends the new voters, which take effect at once, or returns the refusal of `votersAfter`.
+ * Leader only: appends the new voters, which take effect at once, or returns the refusal of
+ * `votersAfter`.
  *
- * A leader does not remove itself. It returns NOT_CONTROLLER and has to hand over, so that its successor removes it.
- * Suppose that leader 1 of {1, 2} appended its own removal and restarted before voter 2 had the record. Replica 1 would
- * no longer be a candidate. Voter 2 would still need its vote, and be refused for its shorter log.
+ * A leader does not remove itself. It returns NOT_CONTROLLER and has to hand over, so that its
+ * successor removes it. Suppose that leader 1 of {1, 2} appended its own removal and restarted
+ * before voter 2 had the record. Replica 1 would no longer be a candidate. Voter 2 would still need
+ * its vote, and be refused for its shorter log.
  */
 export function changeVoters(core: Core, change: VoterChange): Refusal | null {
   const next = votersAfter(core, change);
@@ -77,8 +82,8 @@ export function changeVoters(core: Core, change: VoterChange): Refusal | null {
 }
 
 /**
- * Leader of a static quorum only, with `hasCommittedVoters`: appends kraft.version 1 and the same voters with their directory
- * ids. The node ids stay, so the majorities of both sets overlap.
+ * Leader of a static quorum only, with `hasCommittedVoters`: appends kraft.version 1 and the same
+ * voters with their directory ids. The node ids stay, so the majorities of both sets overlap.
  */
 export function upgradeVoters(core: Core, voters: readonly Voter[]): void {
   const { role } = core.quorumState;
@@ -134,9 +139,10 @@ export function hasLeft(core: Core, observer: ReplicaKey): boolean {
 }
 
 /**
- * Refuses a change if the new voter, or a majority of the new set, is not caught up. The new set takes effect at once
- * and has to commit its own record, so without a caught-up majority all commits would stop. A new voter that is behind
- * can also raise the size of the majority without helping to reach it.
+ * Refuses a change if the new voter, or a majority of the new set, is not caught up. The new set
+ * takes effect at once and has to commit its own record, so without a caught-up majority all
+ * commits would stop. A new voter that is behind can also raise the size of the majority without
+ * helping to reach it.
  */
 function lagRefusal(
   core: Core,

@@ -1,6 +1,7 @@
 /**
- * Replay: applies batches of metadata records to the state. A batch becomes visible as a whole, at its last offset. A
- * record that does not fit the state is a bug in the writer and aborts the object.
+ * Replay: applies batches of metadata records to the state. A batch becomes visible as a whole, at
+ * its last offset. A record that does not fit the state is a bug in the writer and aborts the
+ * object.
  */
 
 import { assert, present } from "../base/assert.ts";
@@ -65,9 +66,10 @@ export function applyBatch(store: VersionedStore, batch: MetadataBatch): CountCh
 }
 
 /**
- * Applies a batch on top of the state of all lower offsets. Asserts that each record fits, and that a metadata
- * transaction begins and ends within the batch, because the records of an open transaction would be visible. Returns the
- * changes of the cluster counts. The rows are written in the last step, so an unfinished application leaves no trace.
+ * Applies a batch on top of the state of all lower offsets. Asserts that each record fits, and that
+ * a metadata transaction begins and ends within the batch, because the records of an open
+ * transaction would be visible. Returns the changes of the cluster counts. The rows are written in
+ * the last step, so an unfinished application leaves no trace.
  */
 export function* applyingSteps(store: VersionedStore, batch: MetadataBatch): Steps<CountChanges> {
   const edits = new RowEdits(store, batch.lastOffset);
@@ -94,7 +96,10 @@ export function* applyingSteps(store: VersionedStore, batch: MetadataBatch): Ste
   return application.partitions.counts;
 }
 
-/** The totals of topics and partitions are not stored, so that the creation of a healthy topic writes no further row. */
+/**
+ * The totals of topics and partitions are not stored, so that the creation of a healthy topic
+ * writes no further row.
+ */
 function addMarkedCounts(edits: RowEdits, changes: CountChanges): void {
   if (changes.keepsMarkedCounts) return;
   const before = { ...ZERO_COUNTS, ...edits.get(RowKeys.markedCounts, markedCountsRow) };

@@ -1,6 +1,7 @@
 /**
- * `npm run bench`: measures three Apache controllers and three of Quorate on this machine, one quorum at a time, and prints
- * a table with the comparison. The measurements and goals are in `test/bench/case`.
+ * `npm run bench`: measures three Apache controllers and three of Quorate on this machine, one
+ * quorum at a time, and prints a table with the comparison. The measurements and goals are in
+ * `test/bench/case`.
  */
 
 import { cleanUpOnExit } from "../harness/exit-cleanup.ts";

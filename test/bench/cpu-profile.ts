@@ -19,7 +19,10 @@ const STATES: ReadonlyMap<string, Share> = new Map([
   ["(program)", "event loop, kernel and disk"],
   ["(garbage collector)", "garbage collection"],
 ]);
-/** Functions of a Durable Object's `storage.sql` and its cursors: they belong to the engine and have no URL. */
+/**
+ * Functions of a Durable Object's `storage.sql` and its cursors: they belong to the engine and have
+ * no URL.
+ */
 const SQL_FUNCTIONS: ReadonlySet<string> = new Set(["exec", "toArray"]);
 
 /** The share of each category; they add up to 1. Time counts for the innermost function. */

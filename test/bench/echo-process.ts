@@ -1,4 +1,7 @@
-/** A process that echoes all data, and reports its port to the parent process. Its argument is the address, by default loopback. */
+/**
+ * A process that echoes all data, and reports its port to the parent process. Its argument is the
+ * address, by default loopback.
+ */
 
 import { type AddressInfo, createServer } from "node:net";
 

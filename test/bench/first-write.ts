@@ -1,4 +1,7 @@
-/** Measures how long writes are unavailable: sends requests to all reachable controllers until a topic is created. */
+/**
+ * Measures how long writes are unavailable: sends requests to all reachable controllers until a
+ * topic is created.
+ */
 
 import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { REPLICATION_FACTOR } from "../harness/side/cluster.ts";
@@ -86,8 +89,8 @@ async function putUntilTaken(
   const body = JSON.stringify({ key: btoa("failover"), value: btoa(String(startMs)) });
   while (!end.aborted) {
     if (performance.now() - startMs > ETCD_GIVE_UP_MS) throw new Error("etcd takes no put");
-    // An etcd member that has lost its leader holds a request for seconds: short timeouts with retries find the new leader
-    // sooner.
+    // An etcd member that has lost its leader holds a request for seconds: short timeouts with
+    // retries find the new leader sooner.
     const signal = AbortSignal.any([end, AbortSignal.timeout(timeoutMs)]);
     const response = await fetch(url, { method: "POST", body, signal }).catch(() => null);
     if (response?.status === 200) return performance.now() - startMs;

@@ -1,6 +1,7 @@
 /**
- * Metadata reads per second over HTTP, compared with a minimal Worker: Hono, one Durable Object call, and a constant
- * response of the same size. Both run in the same layout and are measured alternately.
+ * Metadata reads per second over HTTP, compared with a minimal Worker: Hono, one Durable Object
+ * call, and a constant response of the same size. Both run in the same layout and are measured
+ * alternately.
  */
 
 import { HttpLoad } from "./http/load.ts";

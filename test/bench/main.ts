@@ -1,4 +1,7 @@
-/** `npm run bench -- [benchmark] [options]`: runs the named benchmark, by default the comparison with Apache's controllers. */
+/**
+ * `npm run bench -- [benchmark] [options]`: runs the named benchmark, by default the comparison
+ * with Apache's controllers.
+ */
 
 import { setup as prepareCommand } from "../harness/prepare-command.ts";
 

@@ -1,4 +1,7 @@
-/** Parses and validates the command line: the cases, the amount of measurements, and the path of the JSON file. */
+/**
+ * Parses and validates the command line: the cases, the amount of measurements, and the path of the
+ * JSON file.
+ */
 
 import { parseArgs } from "node:util";
 import { FAULT_NAMES } from "./applications/results.ts";
@@ -74,7 +77,9 @@ export function readOptions(args: readonly string[]): Options {
   };
 }
 
-/** Each case once and in the order of the table, because later ones use the results of earlier ones. */
+/**
+ * Each case once and in the order of the table, because later ones use the results of earlier ones.
+ */
 function casesOf(names: readonly string[]): readonly Case[] {
   if (names.length === 0) return EVERY_CASE.filter(({ isOnRequest }) => !isOnRequest);
   const wanted = new Set(names.map((name) => name.toUpperCase()));

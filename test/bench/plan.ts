@@ -23,7 +23,10 @@ export interface Plan {
   readonly apacheHeapMb: number;
   /** The clusters in which brokers stop, fail and return. */
   readonly failures: readonly FailuresPlan[];
-  /** The states in which the leader changes of three processes are counted, and their number of topics. */
+  /**
+   * The states in which the leader changes of three processes are counted, and their number of
+   * topics.
+   */
   readonly stability: { readonly states: readonly string[]; readonly topics: number };
   /** The cluster of P14. */
   readonly largest: { readonly partitions: number; readonly brokers: number };

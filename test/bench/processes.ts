@@ -5,7 +5,9 @@ import { closeSync, openSync, readdirSync, readFileSync } from "node:fs";
 import type { Host } from "../harness/network/host.ts";
 import type { CommandLine } from "../harness/network/namespace.ts";
 
-/** Starts a program whose output is appended to a file, so that this process spends no time on it. */
+/**
+ * Starts a program whose output is appended to a file, so that this process spends no time on it.
+ */
 export function spawnLogged(host: Host, command: CommandLine, logPath: string): ChildProcess {
   const log = openSync(logPath, "a");
   try {
@@ -29,7 +31,10 @@ export function treeRssMb(pid: number): number {
   return processTree(pid).reduce((sum, id) => sum + statusField(id, "VmRSS"), 0) / 1024;
 }
 
-/** The sum of the proportional set sizes. A page that several processes of the machine share is divided among them. */
+/**
+ * The sum of the proportional set sizes. A page that several processes of the machine share is
+ * divided among them.
+ */
 export function treePssMb(pid: number): number {
   return (
     processTree(pid).reduce((sum, id) => sum + statusField(id, "Pss", "smaps_rollup"), 0) / 1024

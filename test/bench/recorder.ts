@@ -24,7 +24,10 @@ export class Recorder {
     this.missing.push(what);
   }
 
-  /** Returns the result of `work`. If that fails or exceeds the timeout, records the reason and returns undefined. */
+  /**
+   * Returns the result of `work`. If that fails or exceeds the timeout, records the reason and
+   * returns undefined.
+   */
   async attempt<T>(
     what: string,
     work: () => Promise<T>,

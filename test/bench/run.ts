@@ -1,4 +1,7 @@
-/** The order of a run: one quorum at a time, alternating between the sides, and the growing clusters last. */
+/**
+ * The order of a run: one quorum at a time, alternating between the sides, and the growing clusters
+ * last.
+ */
 
 import { type KafkaSideName, WITHOUT_LINGER } from "../harness/sample.ts";
 import { Cluster } from "../harness/side/cluster.ts";

@@ -1,4 +1,7 @@
-/** Computes the table from the samples: the value of Quorate, the other one, and the ratio with its spread. */
+/**
+ * Computes the table from the samples: the value of Quorate, the other one, and the ratio with its
+ * spread.
+ */
 
 import { median, type Sample, type Samples } from "../harness/sample.ts";
 import type { Case, Goal, RowSpec } from "./case/case.ts";
@@ -10,7 +13,10 @@ export interface Row {
   readonly ours: number;
   readonly against: string | null;
   readonly theirs: number | null;
-  /** By what factor Quorate is better: minimum, median and maximum of all rounds; null without comparison. */
+  /**
+   * By what factor Quorate is better: minimum, median and maximum of all rounds; null without
+   * comparison.
+   */
   readonly ratio: { readonly min: number; readonly median: number; readonly max: number } | null;
   readonly goal: string;
   /** By the median; null without a goal. */

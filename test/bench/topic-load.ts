@@ -1,6 +1,6 @@
 /**
- * Many clients create topics on the active controller. The topics can be deleted again where the size of the cluster
- * matters.
+ * Many clients create topics on the active controller. The topics can be deleted again where the
+ * size of the cluster matters.
  */
 
 import { type Cluster, REPLICATION_FACTOR } from "../harness/side/cluster.ts";

@@ -18,7 +18,10 @@ export function checkedBrowser(): ConsoleBrowser {
   return browser;
 }
 
-/** Expects no overflow and no finding of axe. With QUORATE_SCREENSHOTS it also saves a picture under `name`. */
+/**
+ * Expects no overflow and no finding of axe. With QUORATE_SCREENSHOTS it also saves a picture under
+ * `name`.
+ */
 export async function expectAccessible(page: Page, name: string): Promise<void> {
   if (process.env.QUORATE_SCREENSHOTS)
     await page.screenshot({ path: `dist/screenshots/state-${name}.png` });

@@ -52,7 +52,10 @@ const folder = makeTestFolder("package");
 const cwd = join(folder.path, "project");
 const installed = join(cwd, "node_modules");
 
-/** The environment of a user's shell: without the Node of this clone, and without the variables of `npm run`. */
+/**
+ * The environment of a user's shell: without the Node of this clone, and without the variables of
+ * `npm run`.
+ */
 const env: NodeJS.ProcessEnv = {
   ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("npm_"))),
   PATH: String(process.env.PATH)

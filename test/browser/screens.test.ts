@@ -192,7 +192,8 @@ test("every screen passes axe in both themes, live and in the past, and fits 360
       );
       await page.evaluate(() => document.querySelector(".commands")?.setAttribute("open", ""));
       expect.soft(await overflowing(page), name).toEqual([]);
-      // Each screen is checked in each theme, moment and width, and the screens share the combinations.
+      // Each screen is checked in each theme, moment and width, and the screens share the
+      // combinations.
       await page.emulateMedia({ colorScheme: isPast === (index % 2 === 0) ? "dark" : "light" });
       if (isPast === index % 4 < 2) await page.setViewportSize({ width: 1280, height: 900 });
       await expectAccessible(page, `${name}-${isPast ? "past" : "live"}`);

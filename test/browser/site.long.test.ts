@@ -1,4 +1,6 @@
-/** `npm run site` builds the documentation, and Chromium reads it below a path, as on GitHub Pages. */
+/**
+ * `npm run site` builds the documentation, and Chromium reads it below a path, as on GitHub Pages.
+ */
 
 import { execFile } from "node:child_process";
 import { once } from "node:events";

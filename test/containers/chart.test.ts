@@ -1,4 +1,7 @@
-/** The Helm chart on a Kubernetes node, with TLS, an authorizer, a stock broker and a client that writes. The tests build on each other. */
+/**
+ * The Helm chart on a Kubernetes node, with TLS, an authorizer, a stock broker and a client that
+ * writes. The tests build on each other.
+ */
 
 import { randomBytes } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";

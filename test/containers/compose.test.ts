@@ -10,7 +10,10 @@ import { toolRelease } from "../harness/kafka/releases.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { ROOT, testFolder } from "../support/command.ts";
 
-/** Detects files that do not belong in the image. The base image takes 80 MB, and Quorate with workerd 57 MB. */
+/**
+ * Detects files that do not belong in the image. The base image takes 80 MB, and Quorate with
+ * workerd 57 MB.
+ */
 const MAX_COMPRESSED_BYTES = 140_000_000;
 const PATIENT = { timeout: 300_000, interval: 2000 };
 const CONTROLLERS = ["controller-1", "controller-2", "controller-3"];
@@ -75,7 +78,10 @@ afterAll(async () => {
   folder.remove();
 });
 
-/** Takes the place of the image `apache/kafka`: the JDK of this machine, Kafka's jars, and the class with which that image reads its variables. */
+/**
+ * Takes the place of the image `apache/kafka`: the JDK of this machine, Kafka's jars, and the class
+ * with which that image reads its variables.
+ */
 async function replaceBrokerImage(): Promise<void> {
   const home = join(realpathSync(programPath("java")!), "../..");
   const settings = join(realpathSync(join(home, "conf/security/java.security")), "../..");

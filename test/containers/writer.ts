@@ -1,4 +1,7 @@
-/** A program that changes the metadata until it is killed. It prints one `Write` for each change, which sets a quota of a new user. */
+/**
+ * A program that changes the metadata until it is killed. It prints one `Write` for each change,
+ * which sets a quota of a new user.
+ */
 
 import { setTimeout as wait } from "node:timers/promises";
 import { QuorateClient } from "../../client/quorate-client.ts";

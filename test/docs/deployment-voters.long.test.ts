@@ -1,4 +1,7 @@
-/** The changes of docs/operating/voters.md on a deployment under Miniflare, with a bridge and a stock broker. */
+/**
+ * The changes of docs/operating/voters.md on a deployment under Miniflare, with a bridge and a
+ * stock broker.
+ */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

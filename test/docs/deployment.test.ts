@@ -1,4 +1,7 @@
-/** One Worker under Wrangler and Miniflare: the requests of the README, the HTTP walkthrough, "Write a broker", and the bridge of the Cloudflare guide. */
+/**
+ * One Worker under Wrangler and Miniflare: the requests of the README, the HTTP walkthrough, "Write
+ * a broker", and the bridge of the Cloudflare guide.
+ */
 
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
@@ -11,7 +14,9 @@ import { startPrintedBroker } from "./printed-broker.ts";
 import { sendReadmeRequests } from "./readme-requests.ts";
 import { project, serve } from "./wrangler-project.ts";
 
-/** Requests every route without a token and with an invented one; returns the paths that succeed. */
+/**
+ * Requests every route without a token and with an invented one; returns the paths that succeed.
+ */
 async function scan(url: string): Promise<string[]> {
   const routes = [
     ...ROUTES,

@@ -1,4 +1,7 @@
-/** The recipes of docs/getting-started/embedding.md, in a new project with the tarball of the current files. */
+/**
+ * The recipes of docs/getting-started/embedding.md, in a new project with the tarball of the
+ * current files.
+ */
 
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";

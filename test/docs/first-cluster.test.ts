@@ -1,4 +1,6 @@
-/** The commands of docs/getting-started/first-cluster.md, with the simulated brokers of `--demo`. */
+/**
+ * The commands of docs/getting-started/first-cluster.md, with the simulated brokers of `--demo`.
+ */
 
 import { expect, test } from "vitest";
 import { runUntil, startArguments } from "../support/command.ts";

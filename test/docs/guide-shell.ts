@@ -1,4 +1,7 @@
-/** Runs the `sh` blocks of a document in one bash, command by command, and compares the output with the comments. */
+/**
+ * Runs the `sh` blocks of a document in one bash, command by command, and compares the output with
+ * the comments.
+ */
 
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -47,7 +50,10 @@ export function stepsOf(
   });
 }
 
-/** The `sh` blocks of a document, each with the `text` or `json` block that directly follows it and shows its output. */
+/**
+ * The `sh` blocks of a document, each with the `text` or `json` block that directly follows it and
+ * shows its output.
+ */
 export function examplesOf(
   document: string,
 ): { readonly command: string; readonly output: string }[] {

@@ -1,4 +1,7 @@
-/** The tour of docs/reference/http-api.md on the cluster of the README; in a long run at the speed of a person. */
+/**
+ * The tour of docs/reference/http-api.md on the cluster of the README; in a long run at the speed
+ * of a person.
+ */
 
 import { setTimeout as wait } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
@@ -8,7 +11,10 @@ import { runUntil, startArguments, testFolder } from "../support/command.ts";
 import { GuideShell, stepsOf } from "./guide-shell.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
 
-/** The pauses imitate a reader; nothing is synchronized by them. The long one exceeds a broker's session timeout. */
+/**
+ * The pauses imitate a reader; nothing is synchronized by them. The long one exceeds a broker's
+ * session timeout.
+ */
 const PAUSE_MS = 1000;
 const LONG_PAUSE_MS = 12_000;
 

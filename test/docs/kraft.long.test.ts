@@ -5,7 +5,10 @@ import { expect, test } from "vitest";
 import { runUntil, startArguments } from "../support/command.ts";
 import { examplesOf, GuideShell } from "./guide-shell.ts";
 
-/** The lines of an output without what differs between runs: ids, numbers, the width of columns, and the cause of an election. */
+/**
+ * The lines of an output without what differs between runs: ids, numbers, the width of columns, and
+ * the cause of an election.
+ */
 function shapes(output: string): string[] {
   return output.split("\n").map((line) =>
     line

@@ -1,4 +1,7 @@
-/** The commands of docs/operating/machines.md with the installed package. The machines are folders and loopback addresses. */
+/**
+ * The commands of docs/operating/machines.md with the installed package. The machines are folders
+ * and loopback addresses.
+ */
 
 import { expect, test } from "vitest";
 import { newWorkstation } from "./workstation.ts";

@@ -1,4 +1,7 @@
-/** Prometheus' own tool evaluates the alert rules and the queries of the dashboard on the metrics of several quorums. */
+/**
+ * Prometheus' own tool evaluates the alert rules and the queries of the dashboard on the metrics of
+ * several quorums.
+ */
 
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,7 @@
-/** The commands of docs/operating/runbook.md and backup.md for a service on one machine, with nginx and a stock broker. */
+/**
+ * The commands of docs/operating/runbook.md and backup.md for a service on one machine, with nginx
+ * and a stock broker.
+ */
 
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";

@@ -4,7 +4,10 @@ import { onTestFinished } from "vitest";
 import { createBroker } from "../harness/kafka/broker.ts";
 import { ClientSession } from "../harness/kafka/client-session.ts";
 
-/** Starts the broker, on a port and in a folder of the test, and writes 10 messages to the topic `orders`. */
+/**
+ * Starts the broker, on a port and in a folder of the test, and writes 10 messages to the topic
+ * `orders`.
+ */
 export async function startPrintedBroker(output: string, folder: string) {
   const lines = [...output.matchAll(/^([a-z.]+)=(.+)$/gm)];
   const {

@@ -1,4 +1,7 @@
-/** Prometheus scrapes three `quorate controller`, and evaluates the expressions of the usual alerts for Apache's controllers. */
+/**
+ * Prometheus scrapes three `quorate controller`, and evaluates the expressions of the usual alerts
+ * for Apache's controllers.
+ */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -14,7 +17,10 @@ const CONTROLLER = "kafka_controller_kafkacontroller";
 const OFFLINE_PARTITIONS = 5;
 const POLL = { timeout: 90_000, interval: 500 };
 
-/** Runs Prometheus with the alerts and the guide's rule for Strimzi's names. Returns a function that evaluates a query. */
+/**
+ * Runs Prometheus with the alerts and the guide's rule for Strimzi's names. Returns a function that
+ * evaluates a query.
+ */
 async function startPrometheus(quorate: Quorate) {
   const folder = testFolder();
   const guide = readFileSync(join(ROOT, "docs/operating/metrics.md"), "utf8");

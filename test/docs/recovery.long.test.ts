@@ -1,4 +1,7 @@
-/** The recovery of docs/operating/backup.md for `quorate start` and for a deployment whose first voters were all replaced. */
+/**
+ * The recovery of docs/operating/backup.md for `quorate start` and for a deployment whose first
+ * voters were all replaced.
+ */
 
 import { globSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +18,10 @@ import { project, serve } from "./wrangler-project.ts";
 const MARK = "User:stored-in-every-log";
 const ACCEPT = ["--accept", "unverified", "--execute"];
 
-/** Leaves the voters 4, 5 and 6, which all have the token of `MARK`. Returns the bootstrap servers of the brokers. */
+/**
+ * Leaves the voters 4, 5 and 6, which all have the token of `MARK`. Returns the bootstrap servers
+ * of the brokers.
+ */
 async function replaceVoters(client: QuorateClient) {
   await client.accessTokens.create({ principal: MARK });
   const { changes, voters } = voterCommands(client);

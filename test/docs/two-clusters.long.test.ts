@@ -1,4 +1,7 @@
-/** The commands of docs/operating/cloudflare.md for two clusters in one deployment, under Wrangler and Miniflare. */
+/**
+ * The commands of docs/operating/cloudflare.md for two clusters in one deployment, under Wrangler
+ * and Miniflare.
+ */
 
 import { expect, test } from "vitest";
 import { MAIN, quorate, runUntil, testFolder } from "../support/command.ts";

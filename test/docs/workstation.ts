@@ -1,4 +1,7 @@
-/** The workstation of docs/operating/machines.md, with the installed package. The machines are folders and loopback addresses. */
+/**
+ * The workstation of docs/operating/machines.md, with the installed package. The machines are
+ * folders and loopback addresses.
+ */
 
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +14,10 @@ import { GuideShell, replaced, type Step, stepsOf } from "./guide-shell.ts";
 
 const GUIDE = "docs/operating/machines.md";
 
-/** The last but one digit of an address, by the first letter of the host name. `c1` and `d1` are the same machine. */
+/**
+ * The last but one digit of an address, by the first letter of the host name. `c1` and `d1` are the
+ * same machine.
+ */
 const NETWORKS: Readonly<Record<string, number>> = { c: 1, d: 2, b: 3 };
 
 function withAddresses(text: string): string {
@@ -94,7 +100,10 @@ export async function brokerAccess({ root, kafkaPort, shell }: Workstation): Pro
   };
 }
 
-/** Starts a stock broker of each release, with ids from 11 on, and lists their machines in the variable BROKERS. */
+/**
+ * Starts a stock broker of each release, with ids from 11 on, and lists their machines in the
+ * variable BROKERS.
+ */
 export async function startBrokers(
   { root, shell }: Workstation,
   versions: readonly string[],

@@ -34,7 +34,9 @@ export async function serve(cwd: string) {
   const kafkaPort = await freeTriple(6);
   return {
     output: () => wrangler.output(),
-    /** Like a new deployment: all isolates start again. `whileStopped` can change the stored state. */
+    /**
+     * Like a new deployment: all isolates start again. `whileStopped` can change the stored state.
+     */
     async restart(whileStopped = (): void => {}): Promise<void> {
       await wrangler.stop();
       whileStopped();

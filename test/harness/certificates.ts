@@ -55,7 +55,10 @@ export class Authority {
     this.#chain = parent === undefined ? "" : readFileSync(this.path, "utf8") + parent.#chain;
   }
 
-  /** Issues a certificate for servers and clients. It replaces the files of an earlier one with this name. */
+  /**
+   * Issues a certificate for servers and clients. It replaces the files of an earlier one with this
+   * name.
+   */
   issue(name: string, options: CertificateOptions = {}): Certificate {
     const { subject = `/CN=${name}`, hosts = ["localhost", "127.0.0.1"], days = 30 } = options;
     const path = (extension: string): string => join(this.#folder, `${name}.${extension}`);
@@ -72,7 +75,10 @@ export class Authority {
     return { keyPath: path("key"), chainPath: path("crt"), storePath: path("pem") };
   }
 
-  /** The properties with which a controller, a broker or a tool trusts this authority and presents `certificate`. */
+  /**
+   * The properties with which a controller, a broker or a tool trusts this authority and presents
+   * `certificate`.
+   */
   properties(certificate?: Certificate): Record<string, string> {
     return {
       "ssl.truststore.type": "PEM",
@@ -97,7 +103,10 @@ export class Authority {
   }
 }
 
-/** Writes a PKCS12 key store beside the certificate, and returns its path. `extra` are further arguments of `openssl pkcs12`. */
+/**
+ * Writes a PKCS12 key store beside the certificate, and returns its path. `extra` are further
+ * arguments of `openssl pkcs12`.
+ */
 export function pkcs12Store(
   certificate: Certificate,
   password: string,

@@ -26,7 +26,10 @@ export interface ControllerProcess {
   restart(inspectorPort?: number): Promise<void>;
 }
 
-/** One `quorate controller`. Its signals hit both the command and its workerd, as a fault of the machine does. */
+/**
+ * One `quorate controller`. Its signals hit both the command and its workerd, as a fault of the
+ * machine does.
+ */
 export class CommandProcess implements ControllerProcess {
   readonly id: number;
   readonly kafkaPort: number;
@@ -34,7 +37,10 @@ export class CommandProcess implements ControllerProcess {
   readonly baseUrl: string;
   pid: number | null = null;
   protected readonly controller: HostedController;
-  /** The identities of the workerd processes by id. A process that is exiting is no longer found by its command. */
+  /**
+   * The identities of the workerd processes by id. A process that is exiting is no longer found by
+   * its command.
+   */
   readonly #workerd = new Map<number, string | null>();
 
   constructor(controller: HostedController) {

@@ -1,4 +1,7 @@
-/** Controllers that run as on their own machines: `quorate format` and `quorate controller`, from Apache's properties. */
+/**
+ * Controllers that run as on their own machines: `quorate format` and `quorate controller`, from
+ * Apache's properties.
+ */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -22,13 +25,19 @@ export interface ControllersOptions {
   readonly folder: string;
   /** The node ids of the voters; `[1]` by default. */
   readonly ids?: readonly number[];
-  /** The host of each controller in a test network, in the order of the ids; by default all run on 127.0.0.1. */
+  /**
+   * The host of each controller in a test network, in the order of the ids; by default all run on
+   * 127.0.0.1.
+   */
   readonly hosts?: readonly Host[];
   /** Whether the voters are in controller.quorum.voters instead of the log. */
   readonly isStatic?: boolean;
   /** Extend or replace the properties of a PLAINTEXT listener CONTROLLER. */
   readonly properties?: Properties | ((controller: HostedController) => Properties);
-  /** Further options of `quorate format`. It runs in this process, and reads BOOTSTRAP_TOKEN from its environment. */
+  /**
+   * Further options of `quorate format`. It runs in this process, and reads BOOTSTRAP_TOKEN from
+   * its environment.
+   */
   readonly format?: Partial<FormatOptions>;
 }
 
@@ -86,7 +95,10 @@ export class HostedController {
     return `${this.host?.name ?? "127.0.0.1"}:${this.port}`;
   }
 
-  /** The HTTP API, unless the properties replace quorate.http.listener. No fault of a test network affects it. */
+  /**
+   * The HTTP API, unless the properties replace quorate.http.listener. No fault of a test network
+   * affects it.
+   */
   get baseUrl(): string {
     return `http://127.0.0.1:${this.httpPort}`;
   }
@@ -104,12 +116,15 @@ export class HostedController {
     return ["controller", this.file];
   }
 
-  /** Resolves when the controller accepts connections. Rejects with its output if it exits before. */
+  /**
+   * Resolves when the controller accepts connections. Rejects with its output if it exits before.
+   */
   async start(...args: readonly string[]): Promise<void> {
     const { host, httpPort } = this;
     const command = ["--no-warnings", this.program, ...this.command, ...args];
     const env = { ...process.env, WORKERD_INSPECTOR_PORT: this.inspectorPort?.toString() };
-    // With this variable the command ends with its parent, so a killed test leaves no process behind.
+    // With this variable the command ends with its parent, so a killed test leaves no process
+    // behind.
     const options = { env: { ...env, npm_lifecycle_event: "test" } };
     const child =
       host?.spawn([process.execPath, ...command], options) ??
@@ -138,7 +153,10 @@ export class HostedController {
       .filter(({ event }) => event === name);
   }
 
-  /** The first event of this run with the name and the fields. Rejects with the output if the controller exits before. */
+  /**
+   * The first event of this run with the name and the fields. Rejects with the output if the
+   * controller exits before.
+   */
   waitFor(name: string, fields: Readonly<Record<string, unknown>> = {}): Promise<LogEvent> {
     const matches = (event: LogEvent): boolean =>
       Object.entries(fields).every(([key, value]) => event[key] === value);
@@ -232,7 +250,10 @@ export async function formatControllers(options: ControllersOptions): Promise<Co
   return quorum;
 }
 
-/** Formats and starts a quorum. Resolves when all controllers accept connections, which can be before the first election. */
+/**
+ * Formats and starts a quorum. Resolves when all controllers accept connections, which can be
+ * before the first election.
+ */
 export async function startControllers(options: ControllersOptions): Promise<Controllers> {
   const quorum = await formatControllers(options);
   try {

@@ -2,7 +2,10 @@
 
 import { spawnSync } from "node:child_process";
 
-/** Returns its short hash, followed by "-dirty" if the checkout has changes. Null outside a git checkout. */
+/**
+ * Returns its short hash, followed by "-dirty" if the checkout has changes. Null outside a git
+ * checkout.
+ */
 export function currentCommit(): string | null {
   const { status, stdout } = spawnSync("git", ["describe", "--always", "--dirty", "--exclude=*"], {
     cwd: import.meta.dirname,

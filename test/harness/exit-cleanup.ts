@@ -9,15 +9,16 @@ import { signalAll } from "./controller-process.ts";
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
- * Moves the temporary files of this process into one folder, which is removed at exit, and turns signals into a normal exit:
- * controllers have their own process groups and are killed when this process exits. Returns the function that removes the folder,
- * for a caller of `process.exit`.
+ * Moves the temporary files of this process into one folder, which is removed at exit, and turns
+ * signals into a normal exit: controllers have their own process groups and are killed when this
+ * process exits. Returns the function that removes the folder, for a caller of `process.exit`.
  */
 export function cleanUpOnExit(): () => void {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   process.env.TMPDIR = folder;
   const remove = (): void => {
-    // `quorate controller` would notice the end of this process only later, and write into the folder until then.
+    // `quorate controller` would notice the end of this process only later, and write into the
+    // folder until then.
     const users = runningProcesses().filter(({ command }) => command.includes(`${folder}/`));
     signalAll(
       users.map(({ pid }) => pid),

@@ -2,7 +2,9 @@
 
 import WebSocket from "ws";
 
-/** The format of the inspector and of DevTools (Profiler.Profile in the Chrome DevTools Protocol). */
+/**
+ * The format of the inspector and of DevTools (Profiler.Profile in the Chrome DevTools Protocol).
+ */
 export interface CpuProfile {
   readonly nodes: readonly ProfileNode[];
   /** Ids of nodes. */
@@ -55,7 +57,8 @@ export class Inspector {
 
   /** Live bytes of the heap, including external buffers, after a garbage collection. */
   async usedHeapBytes(): Promise<number> {
-    // The inspector keeps the last thousand messages of the log, which a process without one does not.
+    // The inspector keeps the last thousand messages of the log, which a process without one does
+    // not.
     await this.#call("Runtime.discardConsoleEntries");
     await this.#call("HeapProfiler.collectGarbage");
     return this.allocatedHeapBytes();

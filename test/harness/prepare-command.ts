@@ -1,6 +1,6 @@
 /**
- * Builds the command and the Worker once for a run of tests or benchmarks. From the sources, each process would load
- * hundreds of TypeScript files and bundle the Worker again.
+ * Builds the command and the Worker once for a run of tests or benchmarks. From the sources, each
+ * process would load hundreds of TypeScript files and bundle the Worker again.
  */
 
 import { copyFileSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
@@ -10,7 +10,10 @@ import { buildRuntime } from "../../tools/build/package.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 
-/** Sets the script that `test/harness/command.ts` exports. The build is removed when this process exits. */
+/**
+ * Sets the script that `test/harness/command.ts` exports. The build is removed when this process
+ * exits.
+ */
 export async function setup(): Promise<void> {
   // Vitest calls this once for each layer of a run.
   if (process.env.QUORATE_BUILT_COMMAND !== undefined) return;

@@ -1,4 +1,7 @@
-/** The sources of the builds from which the upgrade tests start. They use the dependencies of the current build. */
+/**
+ * The sources of the builds from which the upgrade tests start. They use the dependencies of the
+ * current build.
+ */
 
 import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
@@ -67,7 +70,10 @@ export async function startQuorumOf(
   return { hosted, quorate: new Quorate(clusterId, options.folder, { controllers, close }) };
 }
 
-/** Writes the sources of a git revision to an empty folder. A shallow clone needs `git fetch --unshallow` first. */
+/**
+ * Writes the sources of a git revision to an empty folder. A shallow clone needs
+ * `git fetch --unshallow` first.
+ */
 export function extractRevision(revision: string, folder: string): PreviousBuild {
   // Earlier revisions lack some of the folders.
   const names = git("ls-tree", "--name-only", revision, ...SOURCES)
@@ -78,7 +84,10 @@ export function extractRevision(revision: string, folder: string): PreviousBuild
   return completeBuild(folder);
 }
 
-/** Copies the current sources to an empty folder, with another state layout and other keys for the names of topics. */
+/**
+ * Copies the current sources to an empty folder, with another state layout and other keys for the
+ * names of topics.
+ */
 export function copyWithOtherLayout(folder: string): PreviousBuild {
   for (const name of SOURCES) cpSync(join(ROOT, name), join(folder, name), { recursive: true });
   replaceIn(join(folder, LAYOUT_FILE), LAYOUT, `STATE_LAYOUT = ${STATE_LAYOUT + 1000};`);
@@ -92,7 +101,9 @@ export function copyWithOtherLayout(folder: string): PreviousBuild {
   return completeBuild(folder);
 }
 
-/** Like `copyWithOtherLayout`, and stores policies in a record that the current build does not know. */
+/**
+ * Like `copyWithOtherLayout`, and stores policies in a record that the current build does not know.
+ */
 export function copyWithNewRecord(folder: string): PreviousBuild {
   const build = copyWithOtherLayout(folder);
   replaceIn(join(folder, "src/protocol/extension-record.ts"), "key: 11,", "key: 99,");

@@ -24,7 +24,10 @@ export interface QuorateOptions {
   readonly features?: Readonly<Record<string, number>>;
   /** Properties of every controller, as in server.properties. */
   readonly properties?: Readonly<Record<string, string>>;
-  /** The voters of a static quorum connect through a second listener, as `User:voter`. Only for `start`. */
+  /**
+   * The voters of a static quorum connect through a second listener, as `User:voter`. Only for
+   * `start`.
+   */
   readonly votersLogIn?: boolean;
   /** Inspector ports of the controller processes. */
   readonly inspectorPorts?: readonly number[];
@@ -46,7 +49,10 @@ function logLine(line: string): void {
   if (process.env.QUORATE_TEST_LOG !== undefined) process.stderr.write(`${line}\n`);
 }
 
-/** Waits until `count` controllers are registered, unless the client may not list them. A new cluster is idle after that. */
+/**
+ * Waits until `count` controllers are registered, unless the client may not list them. A new
+ * cluster is idle after that.
+ */
 async function untilRegistered(client: QuorateClient, count: number): Promise<void> {
   try {
     while ((await client.controllers.list().all()).length < count);
@@ -130,7 +136,10 @@ export class Quorate {
     }
   }
 
-  /** Starts the one process of `quorate start`, which is faster and serves bridges. A signal to a controller hits all three. */
+  /**
+   * Starts the one process of `quorate start`, which is faster and serves bridges. A signal to a
+   * controller hits all three.
+   */
   static async startInOneProcess(
     options: Pick<QuorateOptions, "release" | "features" | "properties"> = {},
   ): Promise<Quorate> {

@@ -105,7 +105,10 @@ export class RandomChanges {
   }
 }
 
-/** The same response, whose body breaks inside one of its first chunks. `beforeRead` can hold up the client. */
+/**
+ * The same response, whose body breaks inside one of its first chunks. `beforeRead` can hold up the
+ * client.
+ */
 export function breaking(response: Response, random: Prng): Response {
   if (!response.ok) return response;
   const reader = (response.body as ReadableStream<Uint8Array>).getReader();

@@ -1,12 +1,15 @@
 /** A sample: one value of one side in one round. All results are computed from samples. */
 
 /**
- * Apache's controllers without linger. By default they wait 25 ms before they write the first record
- * (controller.quorum.append.linger.ms), which is most of the latency with few clients.
+ * Apache's controllers without linger. By default they wait 25 ms before they write the first
+ * record (controller.quorum.append.linger.ms), which is most of the latency with few clients.
  */
 export const WITHOUT_LINGER = "apache, linger 0" as const;
 
-/** Apache's controllers with broker.session.timeout.ms=2000, and brokers that send a heartbeat every 500 ms. */
+/**
+ * Apache's controllers with broker.session.timeout.ms=2000, and brokers that send a heartbeat every
+ * 500 ms.
+ */
 export const SHORT_SESSION = "apache, session 2 s" as const;
 
 /** Quorate under Miniflare, which brokers reach through bridges. */

@@ -1,4 +1,7 @@
-/** A broker without data: registers over the Kafka protocol and sends heartbeats, so that topics can have replicas. */
+/**
+ * A broker without data: registers over the Kafka protocol and sends heartbeats, so that topics can
+ * have replicas.
+ */
 
 import { BROKER_FEATURES } from "../../host/local/demo/broker-features.ts";
 import type { KafkaClient } from "../../host/local/demo/kafka-client.ts";
@@ -82,7 +85,10 @@ export class SimulatedBroker {
     return broker;
   }
 
-  /** Retries while the new leader is not active yet, or the session of the broker's previous incarnation has not expired. */
+  /**
+   * Retries while the new leader is not active yet, or the session of the broker's previous
+   * incarnation has not expired.
+   */
   async #register(request: RequestInit<"brokerRegistration">) {
     for (const endMs = Date.now() + REGISTRATION_TIMEOUT_MS; ; ) {
       const client = await this.#home.connect();
@@ -98,7 +104,10 @@ export class SimulatedBroker {
     return this.#epoch;
   }
 
-  /** Sends a heartbeat to the current active controller; by default the broker stays fenced or unfenced as it was. */
+  /**
+   * Sends a heartbeat to the current active controller; by default the broker stays fenced or
+   * unfenced as it was.
+   */
   async sendHeartbeat(fenced = this.#wantFence): Promise<void> {
     for (const endMs = Date.now() + REGISTRATION_TIMEOUT_MS; ; ) {
       try {
@@ -113,7 +122,10 @@ export class SimulatedBroker {
     }
   }
 
-  /** Requests to be fenced or unfenced. Returns whether the broker is fenced; with many partitions that happens later. */
+  /**
+   * Requests to be fenced or unfenced. Returns whether the broker is fenced; with many partitions
+   * that happens later.
+   */
   async requestFenced(fenced: boolean): Promise<boolean> {
     this.#wantFence = fenced;
     this.#client ??= await this.#home.connect();
@@ -135,7 +147,10 @@ export class SimulatedBroker {
     this.#done = this.#keepAlive();
   }
 
-  /** The longest time from a periodic heartbeat to the next successful response, including retries and a wait that goes on. */
+  /**
+   * The longest time from a periodic heartbeat to the next successful response, including retries
+   * and a wait that goes on.
+   */
   get longestWaitMs(): number {
     const nowMs = performance.now();
     return Math.max(this.#longestWaitMs, nowMs - (this.#waitingSinceMs ?? nowMs));

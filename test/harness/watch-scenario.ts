@@ -1,4 +1,7 @@
-/** Caches with each kind of filter that follow a running cluster through random changes, broken streams and failures. */
+/**
+ * Caches with each kind of filter that follow a running cluster through random changes, broken
+ * streams and failures.
+ */
 
 import type { ExpectStatic } from "vitest";
 import { MetadataCache, QuorateClient } from "../../client/quorate-client.ts";

@@ -1,4 +1,7 @@
-/** What a watch should have at an offset, computed from the complete image without the code of the filters. */
+/**
+ * What a watch should have at an offset, computed from the complete image without the code of the
+ * filters.
+ */
 
 import type { MetadataItem, QuorateClient, WatchFilter } from "../../client/quorate-client.ts";
 

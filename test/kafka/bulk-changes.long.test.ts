@@ -1,4 +1,7 @@
-/** A principal with rights only on its topics changes thousands of them through a real broker, with the same results as at Apache. */
+/**
+ * A principal with rights only on its topics changes thousands of them through a real broker, with
+ * the same results as at Apache.
+ */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -24,7 +27,10 @@ const VERSION = "4.3.1";
 const TIMEOUT_MS = 300_000;
 const PLAIN_LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 const SASL_PLAINTEXT = 2;
-/** A registered broker without a process. It gets all replicas, so that the real one need not create thousands of logs. */
+/**
+ * A registered broker without a process. It gets all replicas, so that the real one need not create
+ * thousands of logs.
+ */
 const ABSENT_BROKER = 99;
 const PROPERTIES = {
   "authorizer.class.name": STANDARD_AUTHORIZER,

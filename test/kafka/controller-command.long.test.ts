@@ -1,4 +1,7 @@
-/** One properties file with Apache's controller and with `quorate controller`, and a stock broker that uses both. */
+/**
+ * One properties file with Apache's controller and with `quorate controller`, and a stock broker
+ * that uses both.
+ */
 
 import { once } from "node:events";
 import { renameSync, rmSync } from "node:fs";

@@ -1,6 +1,7 @@
 /**
- * Sends the same random requests to an Apache controller and to Quorate. Responses and records must agree, except for the
- * differences in test/kafka/differential/explained.ts. QUORATE_SEED sets the seed, QUORATE_REQUESTS the number of requests.
+ * Sends the same random requests to an Apache controller and to Quorate. Responses and records must
+ * agree, except for the differences in test/kafka/differential/explained.ts. QUORATE_SEED sets the
+ * seed, QUORATE_REQUESTS the number of requests.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,7 +1,7 @@
 /**
- * Runs one scenario of the stock tools twice, with the same brokers of three releases: on three Apache controllers and on
- * three of Quorate. Output, exit codes, the metadata log and the final state must be the same, except for explained
- * differences.
+ * Runs one scenario of the stock tools twice, with the same brokers of three releases: on three
+ * Apache controllers and on three of Quorate. Output, exit codes, the metadata log and the final
+ * state must be the same, except for explained differences.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

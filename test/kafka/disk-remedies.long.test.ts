@@ -1,4 +1,7 @@
-/** A stock broker with a full disk, and one with a failed log directory: what the commands say, and the remedies that they print. */
+/**
+ * A stock broker with a full disk, and one with a failed log directory: what the commands say, and
+ * the remedies that they print.
+ */
 
 import { execFile } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,7 @@
-/** A second broker process with the node id of a registered broker must not affect the registered one. */
+/**
+ * A second broker process with the node id of a registered broker must not affect the registered
+ * one.
+ */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Broker, createBroker } from "../harness/kafka/broker.ts";

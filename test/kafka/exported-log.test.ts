@@ -44,7 +44,10 @@ let file = "";
 let dump = "";
 let printed: readonly Printed[] = [];
 
-/** Writes and exports the records on a new quorum. False if a second election has interrupted that or added records. */
+/**
+ * Writes and exports the records on a new quorum. False if a second election has interrupted that
+ * or added records.
+ */
 async function exportFromOneLeader(): Promise<boolean> {
   quorate = await Quorate.startInOneProcess({
     release: "4.3",

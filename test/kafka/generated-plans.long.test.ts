@@ -1,4 +1,7 @@
-/** The copies of the planner beside those of `kafka-reassign-partitions.sh --generate`, which cannot change a replication factor. */
+/**
+ * The copies of the planner beside those of `kafka-reassign-partitions.sh --generate`, which cannot
+ * change a replication factor.
+ */
 
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,4 +1,6 @@
-/** Stock brokers that return with a new disk. Apache's controllers lose all messages if it is empty. */
+/**
+ * Stock brokers that return with a new disk. Apache's controllers lose all messages if it is empty.
+ */
 
 import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -48,7 +50,9 @@ describe.each(CASES)("brokers $version, ELR $elr", ({ version, elr, orders }) =>
       expect(acknowledged).toEqual([[0, count - 1]]);
       counts.set(prefix, count);
     };
-    /** Expects that the topic accepts messages, and has exactly those of these prefixes before them. */
+    /**
+     * Expects that the topic accepts messages, and has exactly those of these prefixes before them.
+     */
     const expectOnly = async (...prefixes: string[]) => {
       await produce("last");
       const kept = [...prefixes, "last"].map((prefix) => [prefix, counts.get(prefix)!] as const);

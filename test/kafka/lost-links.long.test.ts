@@ -1,6 +1,6 @@
 /**
- * Stock brokers whose bridges lose their links to a deployment under Miniflare. The outages last 15 s.
- * `QUORATE_OUTAGE_SECONDS=15,60,300` adds longer ones.
+ * Stock brokers whose bridges lose their links to a deployment under Miniflare. The outages last
+ * 15 s. `QUORATE_OUTAGE_SECONDS=15,60,300` adds longer ones.
  */
 
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
@@ -75,7 +75,8 @@ test.each(OUTAGES)(
       if (index > 0) await waitMs(1000 * apartSeconds);
       link.restore(oldConnections);
     }
-    // The first heartbeat can be one that the link has held, on a connection that the broker has given up.
+    // The first heartbeat can be one that the link has held, on a connection that the broker has
+    // given up.
     await untilAllHeard();
     await untilAllHeard();
     expect(await consequences()).toEqual(NONE);

@@ -1,6 +1,7 @@
 /**
- * The simulator's invariant `messages-kept` has exceptions. Each case here plays one of them against an Apache controller, which
- * leaves the partition to a replica without the messages, as Quorate does.
+ * The simulator's invariant `messages-kept` has exceptions. Each case here plays one of them
+ * against an Apache controller, which leaves the partition to a replica without the messages, as
+ * Quorate does.
  */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -33,7 +34,10 @@ class Play {
     this.#connection = connection;
   }
 
-  /** Starts a broker with new disks, and returns the first. The controller assigns replicas to an only disk by itself. */
+  /**
+   * Starts a broker with new disks, and returns the first. The controller assigns replicas to an
+   * only disk by itself.
+   */
   async start(brokerId: number, diskCount = 1): Promise<string> {
     const logDirs = Array.from({ length: diskCount }, randomKafkaId);
     const { brokerEpoch } = await this.#call("brokerRegistration", 4, {

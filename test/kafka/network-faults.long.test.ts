@@ -1,4 +1,7 @@
-/** Controllers and stock brokers 3.9.2 and 4.4.0 on separate hosts. `npm run faults -- network` prints the pauses of the service. */
+/**
+ * Controllers and stock brokers 3.9.2 and 4.4.0 on separate hosts. `npm run faults -- network`
+ * prints the pauses of the service.
+ */
 
 import { expect, test } from "vitest";
 import { runWorkload } from "../process/faults/driver/run-workload.ts";

@@ -1,4 +1,7 @@
-/** A client logs in at a stock broker with Strimzi's OAuth library, which forwards the whole token inside the principal. */
+/**
+ * A client logs in at a stock broker with Strimzi's OAuth library, which forwards the whole token
+ * inside the principal.
+ */
 
 import { generateKeyPairSync, sign } from "node:crypto";
 import { once } from "node:events";
@@ -23,7 +26,10 @@ const STRIMZI = "io.strimzi.kafka.oauth";
 const LOGIN_MODULE = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required";
 const LISTENER = "listener.name.client.oauthbearer";
 
-/** Serves the public key of an authorization server. Returns its URL, and a function that issues tokens of 8 KB. */
+/**
+ * Serves the public key of an authorization server. Returns its URL, and a function that issues
+ * tokens of 8 KB.
+ */
 async function startIssuer() {
   const { publicKey, privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   const keys = [{ ...publicKey.export({ format: "jwk" }), kid: "key", use: "sig", alg: "RS256" }];

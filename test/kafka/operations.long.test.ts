@@ -1,4 +1,7 @@
-/** Grows, rebalances and shrinks a cluster of stock brokers with the command line, under producers and with failures. */
+/**
+ * Grows, rebalances and shrinks a cluster of stock brokers with the command line, under producers
+ * and with failures.
+ */
 
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";

@@ -20,7 +20,10 @@ const OWN_TYPES = [
   "REMEMBERED_ANSWER_RECORD",
   "REMOVE_ACCESS_TOKEN_RECORD",
 ];
-/** The gateway requests a retention of one minute for stored responses, and expired ones are removed every ten seconds. */
+/**
+ * The gateway requests a retention of one minute for stored responses, and expired ones are removed
+ * every ten seconds.
+ */
 const FORGOTTEN_WITHIN_MS = 100_000;
 
 const folder = makeTestFolder("own-records");

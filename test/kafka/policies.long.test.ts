@@ -1,4 +1,7 @@
-/** Policies bind Kafka's tools, the Java client and Kafka Streams behind a stock broker. The tests share one cluster, in order. */
+/**
+ * Policies bind Kafka's tools, the Java client and Kafka Streams behind a stock broker. The tests
+ * share one cluster, in order.
+ */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -21,7 +24,10 @@ import { Quorate } from "../harness/quorate.ts";
 const PROGRAMS = join(import.meta.dirname, "../harness/kafka/java");
 const TIMEOUT_MS = 300_000;
 const BROKER_ID = 21;
-/** A registered broker without a process. It gets the replicas of thousands of topics, so that the real one need not. */
+/**
+ * A registered broker without a process. It gets the replicas of thousands of topics, so that the
+ * real one need not.
+ */
 const ABSENT_BROKER_ID = 99;
 const UNKNOWN = "the unknown value in the brokers' files";
 

@@ -1,4 +1,7 @@
-/** Kafka's own tools upgrade a static quorum to kraft.version 1 and change its voters, while a stock broker produces. */
+/**
+ * Kafka's own tools upgrade a static quorum to kraft.version 1 and change its voters, while a stock
+ * broker produces.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { readMetaProperties } from "../../host/storage/data/meta-properties.ts";

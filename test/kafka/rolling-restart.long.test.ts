@@ -1,4 +1,7 @@
-/** The script of docs/operating/rolling-restart.md restarts stock brokers while a producer sends with acks=all. */
+/**
+ * The script of docs/operating/rolling-restart.md restarts stock brokers while a producer sends
+ * with acks=all.
+ */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

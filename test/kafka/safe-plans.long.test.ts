@@ -1,4 +1,7 @@
-/** Plans on stock brokers, with controllers under Miniflare: topics with one replica, and the repair of a failed log directory. */
+/**
+ * Plans on stock brokers, with controllers under Miniflare: topics with one replica, and the repair
+ * of a failed log directory.
+ */
 
 import { execFile } from "node:child_process";
 import { mkdirSync, renameSync, writeFileSync } from "node:fs";
@@ -45,7 +48,8 @@ const replicasOf = async (topic: string) =>
 async function create(topic_name: string, replicas: number[][]): Promise<void> {
   const replicas_assignments = Object.fromEntries(replicas.entries());
   await cluster.client.topics.create({ topic_name, replicas_assignments });
-  // If a broker that does not lead yet refuses the first batch and accepts the second, the producer retries the first one in vain.
+  // If a broker that does not lead yet refuses the first batch and accepts the second, the producer
+  // retries the first one in vain.
   const client = { "max.in.flight.requests.per.connection": "1" };
   expect((await cluster.session.produce(topic_name, { ...BULK, client })).failures).toBe(0);
 }

@@ -1,4 +1,7 @@
-/** A stock broker and a stock tool authenticate at controllers that use SASL_PLAINTEXT among themselves too. */
+/**
+ * A stock broker and a stock tool authenticate at controllers that use SASL_PLAINTEXT among
+ * themselves too.
+ */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,7 @@
-/** The command line reads the sizes of stock brokers: it protects a small disk, and finds the rate that a busy partition needs. */
+/**
+ * The command line reads the sizes of stock brokers: it protects a small disk, and finds the rate
+ * that a busy partition needs.
+ */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,4 +1,7 @@
-/** Three `quorate controller` processes with controller.quorum.voters, and a stock broker with the same property. */
+/**
+ * Three `quorate controller` processes with controller.quorum.voters, and a stock broker with the
+ * same property.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../client/quorate-client.ts";

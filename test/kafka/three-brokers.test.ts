@@ -1,6 +1,6 @@
 /**
- * Three stock brokers in one cluster with Quorate's controllers: normal work, crashes, failovers and restarts. In a long run
- * each broker is of another release.
+ * Three stock brokers in one cluster with Quorate's controllers: normal work, crashes, failovers
+ * and restarts. In a long run each broker is of another release.
  */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { type Broker, createBroker, internalTopics } from "../harness/kafka/broker.ts";
@@ -114,7 +114,8 @@ test("10,000 messages are produced and all consumed by a group, and a transactio
 
 test("a killed broker is fenced, its leaderships move, and it rejoins the ISR after a restart", async () => {
   await broker(11).kill();
-  // One description for both: the next one can come from a broker that has not applied the fencing yet.
+  // One description for both: the next one can come from a broker that has not applied the fencing
+  // yet.
   await vi.waitFor(async () => {
     const topic = await session.describeTopic("orders");
     expect(isrsOf(topic)).toEqual(Array(6).fill([12, 13]));

@@ -1,4 +1,7 @@
-/** Kafka's own tool changes the voters of `quorate controller` processes: under the load of a stock broker, and with TLS and SASL. */
+/**
+ * Kafka's own tool changes the voters of `quorate controller` processes: under the load of a stock
+ * broker, and with TLS and SASL.
+ */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -23,7 +26,10 @@ function directoryIdOf({ directory }: HostedController): string {
   return /^directory\.id=(.+)$/m.exec(text)?.[1] ?? "";
 }
 
-/** Runs kafka-metadata-quorum.sh. REQUEST_TIMED_OUT asks for a retry, for example while a controller catches up. */
+/**
+ * Runs kafka-metadata-quorum.sh. REQUEST_TIMED_OUT asks for a retry, for example while a controller
+ * catches up.
+ */
 async function changeVoters(tools: ToolSession, args: string[]): Promise<void> {
   for (;;) {
     const { exitCode, stdout, stderr } = await tools.run("MetadataQuorumCommand", args);
@@ -98,7 +104,9 @@ test(
 
 const SCRAM_LOGIN =
   'org.apache.kafka.common.security.scram.ScramLoginModule required username="controller" password="secret";';
-/** By security protocol. The tool reads its client properties from the file of the new controller. */
+/**
+ * By security protocol. The tool reads its client properties from the file of the new controller.
+ */
 const AUTHENTICATION = {
   SSL: { "ssl.client.auth": "required", "super.users": "User:CN=controller" },
   SASL_SSL: {

@@ -1,4 +1,7 @@
-/** Hostile and invalid requests to a controller get a clear error, change nothing and do not affect other clients. */
+/**
+ * Hostile and invalid requests to a controller get a clear error, change nothing and do not affect
+ * other clients.
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { ErrorCode } from "../../src/base/error-code.ts";

@@ -16,7 +16,8 @@ test("controllers that reopen their links in turn get new ones after the platfor
     return total.calls;
   };
   await expect.poll(count, { timeout: 400_000, interval: 500 }).toBeGreaterThan(50);
-  // Without a new request of their own, the controllers would be refused until their next periodic alarm.
+  // Without a new request of their own, the controllers would be refused until their next periodic
+  // alarm.
   expect(total.refusedCalls).toBeLessThan(25);
   const elections = () => cluster.lines.filter(({ role }) => role === "leader").length;
   const before = elections();

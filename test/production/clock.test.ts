@@ -3,7 +3,10 @@
 import { describe, test } from "vitest";
 import { hostedCluster } from "./hosted-cluster.ts";
 
-/** A few objects can set a few timers in the same millisecond. A stopped clock sets one for each step of work. */
+/**
+ * A few objects can set a few timers in the same millisecond. A stopped clock sets one for each
+ * step of work.
+ */
 const MAX_TIMERS_AT_ONE_TIME = 20;
 
 describe.concurrent.for([1, 3])("with %i controllers", (controllerCount) => {

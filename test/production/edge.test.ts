@@ -1,4 +1,6 @@
-/** What lies between a client and the controllers: several isolates of the gateway, and compression. */
+/**
+ * What lies between a client and the controllers: several isolates of the gateway, and compression.
+ */
 
 import { get } from "node:http";
 import { test } from "vitest";

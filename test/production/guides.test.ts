@@ -1,4 +1,7 @@
-/** The commands of the README and of the Cloudflare guide, with a stock broker. The imitated platform stands in for `wrangler deploy`. */
+/**
+ * The commands of the README and of the Cloudflare guide, with a stock broker. The imitated
+ * platform stands in for `wrangler deploy`.
+ */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,10 +1,16 @@
-/** A sole voter that sleeps between the messages of its bridges. Fencing, the hold and parking must not notice that. */
+/**
+ * A sole voter that sleeps between the messages of its bridges. Fencing, the hold and parking must
+ * not notice that.
+ */
 
 import { type TestContext, test } from "vitest";
 import { waitMs } from "../harness/wait.ts";
 import { type HostedCluster, hostedCluster, untilAsleep } from "./hosted-cluster.ts";
 
-/** Simulated brokers reconnect more slowly than stock ones, so early fencing would mistake them for crashed on a busy machine. */
+/**
+ * Simulated brokers reconnect more slowly than stock ones, so early fencing would mistake them for
+ * crashed on a busy machine.
+ */
 const NO_EARLY_FENCING = { "quorate.broker.disconnect.grace.ms": "0" };
 
 async function sleepingCluster(context: TestContext, properties = {}) {
@@ -36,7 +42,8 @@ test.concurrent("a broker that ends the sleep after a lost link does not get the
   const cluster = await sleepingCluster(context);
   await untilAlarm(context, cluster);
   cluster.first.isSilent = cluster.second.isSilent = true;
-  // The link of one broker returns before the next alarm, and that of the other after the end of its session.
+  // The link of one broker returns before the next alarm, and that of the other after the end of
+  // its session.
   await waitMs(7000);
   cluster.first.isSilent = false;
   await context.expect.poll(() => cluster.events("brokers-silent")).not.toEqual([]);

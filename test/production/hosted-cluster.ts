@@ -46,7 +46,8 @@ export async function hostedCluster(context: Context, options?: Options) {
   const { url } = platform;
   const token = await platform.createCluster();
   const client = new QuorateClient({ url, token });
-  // A build that caches "not found" needs a minute. Only the tests of the first minute should fail for that.
+  // A build that caches "not found" needs a minute. Only the tests of the first minute should fail
+  // for that.
   const readFromEachIsolate = () => Promise.all([1, 2, 3, 4, 5, 6].map(() => client.quorum.get()));
   await expect.poll(readFromEachIsolate, { timeout: 120_000, interval: 500 }).toHaveLength(6);
   const isFenced = async (id: number) => (await client.brokers.get(id)).value.is_fenced;
@@ -61,7 +62,8 @@ export async function hostedCluster(context: Context, options?: Options) {
     async runHttpBroker(broker_id: number): Promise<() => void> {
       const listeners = [{ name: "PLAINTEXT", host: "localhost", port: 9092 }];
       const { value, offset } = await client.brokers.register({ broker_id, listeners });
-      // After a timeout the gateway repeats the registration, whose record then follows the broker epoch.
+      // After a timeout the gateway repeats the registration, whose record then follows the broker
+      // epoch.
       const body = { broker_epoch: value.broker_epoch, current_metadata_offset: offset! };
       const sendHeartbeat = async () => {
         const response = await platform.clientOf(token).brokers.heartbeat(broker_id, body);
@@ -101,7 +103,10 @@ export async function hostedCluster(context: Context, options?: Options) {
   };
 }
 
-/** Waits until the objects are eligible for hibernation for most of a second. A busy machine only delays that. */
+/**
+ * Waits until the objects are eligible for hibernation for most of a second. A busy machine only
+ * delays that.
+ */
 export async function untilAsleep({ expect }: Context, { takeUsage }: Platform): Promise<void> {
   await takeUsage();
   const awakeShare = () =>

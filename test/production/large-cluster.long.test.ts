@@ -1,4 +1,7 @@
-/** Long work on the hosted clock. A busy machine can cause an election too, so only QUORATE_CHECK_TIMING=1 forbids one. */
+/**
+ * Long work on the hosted clock. A busy machine can cause an election too, so only
+ * QUORATE_CHECK_TIMING=1 forbids one.
+ */
 
 import { test } from "vitest";
 import { hostedCluster } from "./hosted-cluster.ts";

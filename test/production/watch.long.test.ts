@@ -1,4 +1,6 @@
-/** `MetadataCache` on the imitated platform, whose requests reach several isolates of the gateway. */
+/**
+ * `MetadataCache` on the imitated platform, whose requests reach several isolates of the gateway.
+ */
 
 import { test } from "vitest";
 import { runWatchScenario, SCENARIO_PROPERTIES } from "../harness/watch-scenario.ts";

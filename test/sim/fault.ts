@@ -23,7 +23,10 @@ export type DamageFault =
       readonly target: Target;
       /** After this time the controller crashes, and loses all writes of this time. */
       readonly forMs: number;
-      /** The other controllers crash with it, and the last one returns after this time. Null if they keep running. */
+      /**
+       * The other controllers crash with it, and the last one returns after this time. Null if they
+       * keep running.
+       */
       readonly othersDownMs: number | null;
     }
   | { readonly kind: "lose-database"; readonly target: Target }
@@ -83,14 +86,20 @@ export type Fault =
 
 export type ScheduledFault = Fault & { readonly atMs: number };
 
-/** A voter stays down, or returns with damaged records, a damaged index of its log, an older copy, or no database. */
+/**
+ * A voter stays down, or returns with damaged records, a damaged index of its log, an older copy,
+ * or no database.
+ */
 export type Mishap = "down" | "records" | "index" | "copy" | "database";
 
 /** Faults of a majority of the voters at the same time. */
 export interface DoubleFault {
   /** One for each victim. The first one strikes the leader, unless that survives. */
   readonly mishaps: readonly Mishap[];
-  /** The best of the other voters. With "behind" and "replaced-leader" they are cut off while the victims commit. */
+  /**
+   * The best of the other voters. With "behind" and "replaced-leader" they are cut off while the
+   * victims commit.
+   */
   readonly survivor: "leader" | "follower" | "behind" | "replaced-leader";
   /** The time until the victims start again. */
   readonly downMs: number;

@@ -1,6 +1,6 @@
 /**
- * The plan of a seed: its base plan, and features that are drawn independently of each other, so that every combination occurs
- * (swarm testing; Groce et al., ISSTA 2012).
+ * The plan of a seed: its base plan, and features that are drawn independently of each other, so
+ * that every combination occurs (swarm testing; Groce et al., ISSTA 2012).
  */
 
 import { Prng } from "../../src/base/prng.ts";
@@ -26,7 +26,10 @@ interface Feature {
   add(plan: Plan): Plan;
 }
 
-/** A feature adapts to those before it. The base plan draws administrators, idempotency keys, write-behind and work limits. */
+/**
+ * A feature adapts to those before it. The base plan draws administrators, idempotency keys,
+ * write-behind and work limits.
+ */
 const FEATURES = {
   snapshots: {
     percent: 33,

@@ -1,6 +1,6 @@
 /**
- * `npm run sim`: runs one seed, several seeds, or a plan from a file, with or without a planted bug. A failure of a single
- * run is shrunk and reported.
+ * `npm run sim`: runs one seed, several seeds, or a plan from a file, with or without a planted
+ * bug. A failure of a single run is shrunk and reported.
  */
 
 import { readFileSync } from "node:fs";

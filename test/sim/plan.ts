@@ -1,6 +1,7 @@
 /**
- * The plan of a run, drawn from its seed: the size of the world, the rates of random faults, and the scheduled faults.
- * Whether a kind of fault occurs at all, and how often, is drawn too (swarm testing).
+ * The plan of a run, drawn from its seed: the size of the world, the rates of random faults, and
+ * the scheduled faults. Whether a kind of fault occurs at all, and how often, is drawn too (swarm
+ * testing).
  */
 
 import { Prng } from "../../src/base/prng.ts";
@@ -25,8 +26,8 @@ export interface Rates {
   /** Bytes of a connection arrive in two parts. */
   readonly splitBytes: number;
   /**
-   * A controller crashes right after it has acknowledged the deletion of ACLs, before another one knows that it is
-   * committed.
+   * A controller crashes right after it has acknowledged the deletion of ACLs, before another one
+   * knows that it is committed.
    */
   readonly crashAfterRevocation: number;
 }
@@ -49,7 +50,10 @@ interface IdempotencyKeyUse {
   readonly perMille: number;
   /** Retention of the stored responses whose keys are reused for other requests. */
   readonly retentionMs: number;
-  /** Maximum delay of a retry after the write of another client (`clients/late-retries.ts`); absent for no such retries. */
+  /**
+   * Maximum delay of a retry after the write of another client (`clients/late-retries.ts`); absent
+   * for no such retries.
+   */
   readonly lateRetryMs?: number;
 }
 
@@ -82,7 +86,10 @@ export interface Plan {
   /** The server properties of every controller. */
   readonly properties: Readonly<Record<string, string>>;
   readonly administrators: number;
-  /** During the faults, clients, administrators and tools pause this many times as long between their requests. */
+  /**
+   * During the faults, clients, administrators and tools pause this many times as long between
+   * their requests.
+   */
   readonly pauseFactor?: number;
   /** A client decommissions brokers and starts other operations that move replicas. */
   readonly hasOperations?: boolean;
@@ -96,13 +103,19 @@ export interface Plan {
   readonly writeBehind?: WriteBehindLimits;
   /** Absent when the work of an event takes no time and has the usual budget. */
   readonly work?: WorkLimits;
-  /** Small limits for snapshots and cleaning, as properties. With them, upgrades change the layout of the state. */
+  /**
+   * Small limits for snapshots and cleaning, as properties. With them, upgrades change the layout
+   * of the state.
+   */
   readonly snapshots?: Readonly<Record<string, string>>;
   /** The controllers run the SQL stores on SQLite, which faults can damage. */
   readonly usesSql?: boolean;
   /** Follows the other faults. */
   readonly doubleFault?: DoubleFault;
-  /** After all other phases, the controllers are lost once for each entry, and restored from this source. */
+  /**
+   * After all other phases, the controllers are lost once for each entry, and restored from this
+   * source.
+   */
   readonly restores?: readonly ("backup" | "broker")[];
   /** The voters are those of controller.quorum.voters, and each controller is formatted alone. */
   readonly isStatic?: boolean;
@@ -116,9 +129,15 @@ export interface Plan {
   readonly checksListeners?: boolean;
   /** Of these episodes only the one with this name. */
   readonly fencingEpisode?: string;
-  /** A broker that is wiped, and some that shut down, return with new log directories, and assign their replicas to them. */
+  /**
+   * A broker that is wiped, and some that shut down, return with new log directories, and assign
+   * their replicas to them.
+   */
   readonly replacesDisks?: boolean;
-  /** With `replacesDisks`: brokers also get their former disks back, and register new ones without a restart. */
+  /**
+   * With `replacesDisks`: brokers also get their former disks back, and register new ones without a
+   * restart.
+   */
   readonly swapsDisks?: boolean;
   readonly rates: Rates;
   readonly speeds: Speeds;
@@ -173,7 +192,10 @@ const WEIGHTS: Readonly<Partial<Record<FaultKind, number>>> = {
   "lose-disk": 1,
 };
 
-/** The plan of a seed before `features.ts` adds to it. The result is stable until this function changes. */
+/**
+ * The plan of a seed before `features.ts` adds to it. The result is stable until this function
+ * changes.
+ */
 export function drawBasePlan(seed: number, { needsPeers = false } = {}): Plan {
   const prng = Prng.fromNumber(seed);
   const controllers = pick(prng, [3, 3, 3, 5, 5, needsPeers ? 5 : 1]);
@@ -243,7 +265,10 @@ function drawWriteBehind(seed: number): Pick<Plan, "writeBehind"> {
   };
 }
 
-/** With the smallest budgets every operation is interrupted, although the simulated clusters are small. */
+/**
+ * With the smallest budgets every operation is interrupted, although the simulated clusters are
+ * small.
+ */
 function drawWork(seed: number): Pick<Plan, "work"> {
   const prng = Prng.fromNumber(seed * 4096 + WORK_STREAM);
   if (prng.below(3) === 0) return {};

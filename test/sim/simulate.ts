@@ -1,6 +1,6 @@
 /**
- * Runs one plan: a fault phase, a recovery phase in which the quorum must settle, and a check of the remaining state.
- * Some plans then lose all controllers, and restore them.
+ * Runs one plan: a fault phase, a recovery phase in which the quorum must settle, and a check of
+ * the remaining state. Some plans then lose all controllers, and restore them.
  */
 
 import { runDoubleFault } from "./damage/double-fault-phase.ts";

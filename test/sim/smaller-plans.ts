@@ -23,7 +23,10 @@ export function withoutAdministrators(plan: Plan): Plan {
   return { ...plan, rates, properties: {}, administrators: 0 };
 }
 
-/** The same plan with at most one client and one administrator. A run has a fixed number of events, so it then lasts longer. */
+/**
+ * The same plan with at most one client and one administrator. A run has a fixed number of events,
+ * so it then lasts longer.
+ */
 export function withFewerRequests(plan: Plan): Plan {
   return { ...plan, clients: 1, administrators: Math.min(plan.administrators, 1) };
 }

@@ -1,4 +1,7 @@
-/** Draws properties with which a simulated cluster creates snapshots and cleans its log within seconds. */
+/**
+ * Draws properties with which a simulated cluster creates snapshots and cleans its log within
+ * seconds.
+ */
 
 import { Prng } from "../../src/base/prng.ts";
 import { pick } from "./pick.ts";

@@ -1,4 +1,7 @@
-/** The load on a stock broker while the voters change: a producer with acks=all, and a client that creates topics. */
+/**
+ * The load on a stock broker while the voters change: a producer with acks=all, and a client that
+ * creates topics.
+ */
 
 import { expect, onTestFinished } from "vitest";
 import type { ClientSession } from "../harness/kafka/client-session.ts";
@@ -22,7 +25,10 @@ export async function startBrokerLoad(session: ClientSession) {
   }, 5);
   onTestFinished(() => clearInterval(timer));
   return {
-    /** The longest creation of a topic since the last call, in ms. Resolves when the broker has created another one. */
+    /**
+     * The longest creation of a topic since the last call, in ms. Resolves when the broker has
+     * created another one.
+     */
     async takeLongestMs(): Promise<number> {
       const { count } = last;
       await expect.poll(() => last.count, { timeout: 60_000 }).toBeGreaterThan(count + 1);

@@ -1,4 +1,7 @@
-/** Subjects in the form of openssl and of Java. `test/kafka/tls/java-stores.long.test.ts` checks the latter against Java. */
+/**
+ * Subjects in the form of openssl and of Java. `test/kafka/tls/java-stores.long.test.ts` checks the
+ * latter against Java.
+ */
 
 export const SUBJECTS: readonly (readonly [string, string])[] = [
   [

@@ -6,7 +6,10 @@ import { vi } from "vitest";
 
 const CHANGES = ["renameSync", "rmSync", "writeFileSync"] as const;
 
-/** Fails every change below `folder` from the step with this number on, as if the process had ended. Returns whether it came that far. */
+/**
+ * Fails every change below `folder` from the step with this number on, as if the process had ended.
+ * Returns whether it came that far.
+ */
 export async function crashAt(
   step: number,
   folder: string,

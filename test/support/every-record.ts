@@ -1,4 +1,7 @@
-/** Makes a quorum write every type of metadata record that its APIs can write, and returns the ids that the quorum chose. */
+/**
+ * Makes a quorum write every type of metadata record that its APIs can write, and returns the ids
+ * that the quorum chose.
+ */
 
 import { BROKER_FEATURES } from "../../host/local/demo/broker-features.ts";
 import type { KafkaClient } from "../../host/local/demo/kafka-client.ts";

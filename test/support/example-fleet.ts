@@ -1,4 +1,7 @@
-/** Processes of examples/broker with a writer, and the faults that their messages must survive. Everything ends with the test. */
+/**
+ * Processes of examples/broker with a writer, and the faults that their messages must survive.
+ * Everything ends with the test.
+ */
 
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -53,7 +56,9 @@ export class ExampleFleet {
     });
   }
 
-  /** Starts the brokers 101 to 103, and creates a topic of three partitions that are on all of them. */
+  /**
+   * Starts the brokers 101 to 103, and creates a topic of three partitions that are on all of them.
+   */
   static async create(context: Context, url: string, token: string, minIsr = 2) {
     const fleet = new ExampleFleet(context, url, token, await freePorts(4));
     await Promise.all([101, 102, 103].map((id) => fleet.start(id)));
@@ -167,7 +172,10 @@ export class ExampleFleet {
     await this.#expect.poll(isrs, PATIENCE).toEqual(PARTITIONS.map(() => ids));
   }
 
-  /** Checks that each of these brokers stores every acknowledged message at its offset, and that consumers get it. Returns their number. */
+  /**
+   * Checks that each of these brokers stores every acknowledged message at its offset, and that
+   * consumers get it. Returns their number.
+   */
   async verify(ids: readonly number[]): Promise<number> {
     await this.stopWriting();
     await this.untilIsr(ids);
@@ -235,7 +243,10 @@ export class ExampleFleet {
   }
 }
 
-/** Takes three brokers through crashes, a freeze, a new disk, a rolling restart, growth, a decommission and a failover. */
+/**
+ * Takes three brokers through crashes, a freeze, a new disk, a rolling restart, growth, a
+ * decommission and a failover.
+ */
 export async function liveWholeLife(
   context: Context,
   deployment: {

@@ -1,4 +1,6 @@
-/** Certificates that Java accepts from a client, and OpenSSL refuses. Each has the serial number 01. */
+/**
+ * Certificates that Java accepts from a client, and OpenSSL refuses. Each has the serial number 01.
+ */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

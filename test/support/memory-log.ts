@@ -120,7 +120,9 @@ export class MemoryLog implements StoredLog {
     }
   }
 
-  /** Index of the first batch that ends after `offset`; the number of batches when there is none. */
+  /**
+   * Index of the first batch that ends after `offset`; the number of batches when there is none.
+   */
   #firstEndingAfter(offset: number): number {
     let low = 0;
     let high = this.#batches.length;

@@ -1,4 +1,7 @@
-/** Global setup of the layer `containers`: builds the image from the package. QUORATE_KEEP_IMAGE=1 uses that of the last run. */
+/**
+ * Global setup of the layer `containers`: builds the image from the package. QUORATE_KEEP_IMAGE=1
+ * uses that of the last run.
+ */
 
 import { buildImages } from "../harness/containers/images.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";

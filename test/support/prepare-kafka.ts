@@ -1,4 +1,6 @@
-/** Global setup of the tests with Apache Kafka: fetches releases and creates class data archives. */
+/**
+ * Global setup of the tests with Apache Kafka: fetches releases and creates class data archives.
+ */
 
 import { classDataFlags } from "../harness/kafka/class-data.ts";
 import {

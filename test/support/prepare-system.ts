@@ -1,4 +1,7 @@
-/** Global setup of the layer `system`: fails before the first test if the machine lacks a requirement. */
+/**
+ * Global setup of the layer `system`: fails before the first test if the machine lacks a
+ * requirement.
+ */
 
 import { findProgram } from "../harness/programs.ts";
 import { isLongRun } from "../layers.ts";

@@ -1,4 +1,6 @@
-/** Property tests use a fixed seed, so that a run can be repeated; QUORATE_SEED sets another one. */
+/**
+ * Property tests use a fixed seed, so that a run can be repeated; QUORATE_SEED sets another one.
+ */
 
 import fc from "fast-check";
 

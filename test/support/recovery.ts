@@ -1,4 +1,7 @@
-/** The steps of an operator around `quorate recover`, for controllers that run as on their own machines. */
+/**
+ * The steps of an operator around `quorate recover`, for controllers that run as on their own
+ * machines.
+ */
 
 import { execFile } from "node:child_process";
 import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -26,7 +29,9 @@ export async function loseDisks(...controllers: readonly HostedController[]): Pr
   }
 }
 
-/** Starts a controller on a copy of its lost directory, and waits until it has found the new quorum. */
+/**
+ * Starts a controller on a copy of its lost directory, and waits until it has found the new quorum.
+ */
 export async function returnWithLostDisk(
   controller: HostedController,
   ...args: readonly string[]
@@ -41,7 +46,10 @@ export async function returnWithLostDisk(
   await controller.waitFor("quorum-conflict");
 }
 
-/** Formats a stopped controller anew, starts it, and makes it a voter through the gateway of `leader`. */
+/**
+ * Formats a stopped controller anew, starts it, and makes it a voter through the gateway of
+ * `leader`.
+ */
 export async function rejoin(
   controller: HostedController,
   { clusterId, bootstrap }: Controllers,

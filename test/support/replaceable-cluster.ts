@@ -1,4 +1,7 @@
-/** A cluster under Miniflare that a test restores or creates again at the same URL, while its gateway keeps running. */
+/**
+ * A cluster under Miniflare that a test restores or creates again at the same URL, while its
+ * gateway keeps running.
+ */
 
 import { execFile } from "node:child_process";
 import { join } from "node:path";

@@ -1,4 +1,6 @@
-/** A front with a server in the place of workerd, and clients of it. Everything ends with the test. */
+/**
+ * A front with a server in the place of workerd, and clients of it. Everything ends with the test.
+ */
 
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
@@ -80,7 +82,9 @@ export function tlsClient(port: number, options: ConnectionOptions): TLSSocket {
   return connectTls({ port, host: "127.0.0.1", ...options }).on("error", () => undefined);
 }
 
-/** Sends a text, and returns the first bytes of the response; null if the connection closes instead. */
+/**
+ * Sends a text, and returns the first bytes of the response; null if the connection closes instead.
+ */
 export function exchange(socket: Socket, text = "hello"): Promise<string | null> {
   socket.write(text);
   return new Promise((resolve) => {

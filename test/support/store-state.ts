@@ -8,7 +8,9 @@ import { SqlLog } from "../../src/raft/storage/sql-log.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
 import { WriteBehindStore } from "../../src/state/table/write-behind-store.ts";
 
-/** Applies the rest of the log, as a controller does when it starts, and writes all buffered rows. */
+/**
+ * Applies the rest of the log, as a controller does when it starts, and writes all buffered rows.
+ */
 export function storeState(sql: NodeSql): void {
   sql.transactionSync(() => {
     const limits = { rows: 4096, bytes: 1_000_000, records: 1 };

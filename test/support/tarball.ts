@@ -8,7 +8,10 @@ import { ROOT } from "./command.ts";
 
 const run = promisify(execFile);
 
-/** Runs `npm pack` and returns the path of the tarball in `folder`. It builds in a copy, so concurrent tests share no dist/. */
+/**
+ * Runs `npm pack` and returns the path of the tarball in `folder`. It builds in a copy, so
+ * concurrent tests share no dist/.
+ */
 export async function packTarball(folder: string): Promise<string> {
   const clone = join(folder, "clone");
   const listed = await run("git", ["ls-files", "-zco", "--exclude-standard"], { cwd: ROOT });

@@ -1,4 +1,7 @@
-/** Which results of a run of Vitest `--resume` accepts. The list of the project's files comes from git. */
+/**
+ * Which results of a run of Vitest `--resume` accepts. The list of the project's files comes from
+ * git.
+ */
 
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,7 @@
-/** The documents match the sources: the files and sections that they name exist, and the groups of folders are complete. */
+/**
+ * The documents match the sources: the files and sections that they name exist, and the groups of
+ * folders are complete.
+ */
 
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";

@@ -11,7 +11,10 @@ const TEST_FILES = globSync("**/*.{test,spec}.*", {
   exclude: ["**/node_modules", "**/dist"],
 }).sort();
 
-/** The files that `npm test` runs with these arguments. A file appears once for each project that has it. */
+/**
+ * The files that `npm test` runs with these arguments. A file appears once for each project that
+ * has it.
+ */
 function filesRunBy(args: readonly string[]): string[] {
   const selection = selectTests(args);
   return selection.projects.flatMap((project) => {

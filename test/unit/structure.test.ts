@@ -8,6 +8,8 @@ const ROOT = join(import.meta.dirname, "../..");
 const IMPORT = /^(?:import|export) [^;]*?from "(\.[^"]+)"/gm;
 /** The path of a source file in a string, relative to its file or to the root. */
 const PATH = /"([\w./-]+\.tsx?)"/g;
+/** A line of a comment. A `biome-ignore` cannot continue on another line. */
+const COMMENT = /^ *(\/\/|\/?\*)(?! biome-ignore)/;
 
 type Graph = ReadonlyMap<string, ReadonlySet<string>>;
 
@@ -28,7 +30,10 @@ const imports: Graph = new Map(
     .map((file) => [file, new Set(importsOf(file))]),
 );
 
-/** The same graph with each file replaced by its folder. A folder below `depth` counts as its ancestor of that depth. */
+/**
+ * The same graph with each file replaced by its folder. A folder below `depth` counts as its
+ * ancestor of that depth.
+ */
 function folderImports(depth: number): Graph {
   const folderOf = (file: string) => dirname(file).split("/").slice(0, depth).join("/");
   const folders = new Map<string, Set<string>>();
@@ -75,6 +80,21 @@ test.each([1, 2, 3, 4, 5])(
 test("no folder has more than 30 source files", () => {
   const folders = Map.groupBy(imports.keys(), dirname);
   expect([...folders].filter(([, files]) => files.length > 30).map(([name]) => name)).toEqual([]);
+});
+
+/** The formatter does not wrap comments. */
+test("no comment is wider than the formatter's lines", () => {
+  const { lineWidth } = JSON.parse(readFileSync(join(ROOT, "biome.json"), "utf8")).formatter;
+  const files = [...imports.keys(), ...filesBelow("test")];
+  const tooWide = files
+    .filter((file) => !file.includes("generated"))
+    .flatMap((file) =>
+      readFileSync(join(ROOT, file), "utf8")
+        .split("\n")
+        .filter((line) => line.length > lineWidth && COMMENT.test(line))
+        .map((line) => `${file}: ${line.trim()}`),
+    );
+  expect(tooWide).toEqual([]);
 });
 
 /** The benchmarks and the tests share only the harness. */

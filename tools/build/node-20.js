@@ -1,4 +1,5 @@
-// The functions that the command uses and Node 20 lacks. The build puts them before the command and the bridge.
+// The functions that the command uses and Node 20 lacks. The build puts them before the command and
+// the bridge.
 
 Map.groupBy ??= (items, keyOf) => {
   const groups = new Map();

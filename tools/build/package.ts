@@ -1,4 +1,5 @@
-// Builds the content of the npm package: the command, the Worker with its console, the client, `quorate/testing`, and the bridge as one file.
+// Builds the content of the npm package: the command, the Worker with its console, the client,
+// `quorate/testing`, and the bridge as one file.
 
 import { execFileSync } from "node:child_process";
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -70,7 +71,10 @@ function writeDeclarations(dist: string): void {
   copyFileSync(join(ROOT, "workers/bindings/worker.d.ts"), join(dist, "worker.d.ts"));
 }
 
-/** The client of `quorate/testing` must throw the `QuorateError` of `quorate/client`, not that of a copy. */
+/**
+ * The client of `quorate/testing` must throw the `QuorateError` of `quorate/client`, not that of a
+ * copy.
+ */
 const sharedClient: Plugin = {
   name: "shared-client",
   setup(bundle) {

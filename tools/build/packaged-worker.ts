@@ -1,4 +1,5 @@
-// The module `#worker` of the npm package. It becomes a part of the command in dist/, next to the bundled Worker.
+// The module `#worker` of the npm package. It becomes a part of the command in dist/, next to the
+// bundled Worker.
 
 import { readFile } from "node:fs/promises";
 

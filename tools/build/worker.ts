@@ -1,4 +1,5 @@
-// Bundles the Worker into one ES module, for the hosts that run it without Wrangler. In a clone, this is the module `#worker`.
+// Bundles the Worker into one ES module, for the hosts that run it without Wrangler. In a clone,
+// this is the module `#worker`.
 
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -10,7 +11,10 @@ const WORKER_ENTRY = fileURLToPath(new URL("../../workers/index.ts", import.meta
 
 let source: Promise<string> | undefined;
 
-/** Returns the Worker with its console. A process bundles it once, in memory, so concurrent starts share no file. */
+/**
+ * Returns the Worker with its console. A process bundles it once, in memory, so concurrent starts
+ * share no file.
+ */
 export function builtWorker(): Promise<string> {
   source ??= inChildProcess(import.meta.url, "bundleWorker", WORKER_ENTRY);
   return source;
@@ -22,8 +26,8 @@ export async function consoleFiles(): Promise<Record<string, string>> {
 }
 
 /**
- * Calls a function that a module exports. The process of esbuild inherits the standard error, which makes writes to that pipe blocking. A stalled reader of the log would
- * then stop a controller.
+ * Calls a function that a module exports. The process of esbuild inherits the standard error, which
+ * makes writes to that pipe blocking. A stalled reader of the log would then stop a controller.
  */
 async function inChildProcess(url: string, name: string, argument = ""): Promise<string> {
   const script = `const module = await import(${JSON.stringify(url)});
@@ -33,7 +37,10 @@ async function inChildProcess(url: string, name: string, argument = ""): Promise
   return (await promisify(execFile)(process.execPath, args, options)).stdout;
 }
 
-/** Returns the Worker with the entry point at `entryPath`. Names are not minified, because stack traces contain them. */
+/**
+ * Returns the Worker with the entry point at `entryPath`. Names are not minified, because stack
+ * traces contain them.
+ */
 export async function bundleWorker(entryPath: string): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [entryPath],

@@ -14,7 +14,10 @@ type Operation = ReturnType<typeof endpointsOf>[number];
 
 const SCHEMAS_PAGE = "http-schemas.md";
 
-/** The document with one line for each operation and each component, so that a change has a short diff. */
+/**
+ * The document with one line for each operation and each component, so that a change has a short
+ * diff.
+ */
 export function documentFile(): string {
   const format = (value: unknown, depth: number): string => {
     if (depth === 0 || typeof value !== "object" || Array.isArray(value))

@@ -1,4 +1,7 @@
-/** The list of the client's methods, from the sources of its areas. A test compares it with the methods of a client. */
+/**
+ * The list of the client's methods, from the sources of its areas. A test compares it with the
+ * methods of a client.
+ */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { apiDocument, endpointsOf } from "../openapi-types.ts";

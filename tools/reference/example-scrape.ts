@@ -1,4 +1,7 @@
-/** A response of `/metrics` with a sample of every metric, formatted by the code of the gateway. The values mean nothing. */
+/**
+ * A response of `/metrics` with a sample of every metric, formatted by the code of the gateway. The
+ * values mean nothing.
+ */
 
 import { LatencyHistogram } from "../../src/base/latency-histogram.ts";
 import {

@@ -1,4 +1,7 @@
-/** Copies the main results from the performance page into the two tables of the README and of the comparison. */
+/**
+ * Copies the main results from the performance page into the two tables of the README and of the
+ * comparison.
+ */
 
 interface Table {
   /** The first cell of the copied table. */

@@ -1,4 +1,7 @@
-/** Generates docs/reference/metrics.md from the names, types, labels and help texts that `/metrics` serves. */
+/**
+ * Generates docs/reference/metrics.md from the names, types, labels and help texts that `/metrics`
+ * serves.
+ */
 
 import { exampleMetrics } from "./example-scrape.ts";
 

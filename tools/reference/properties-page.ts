@@ -1,4 +1,7 @@
-/** Generates docs/reference/properties.md from the definitions that the controller parses its properties with. */
+/**
+ * Generates docs/reference/properties.md from the definitions that the controller parses its
+ * properties with.
+ */
 
 import {
   ACCESS_PROPERTIES,
@@ -76,7 +79,10 @@ function valueText(name: string, value: Definition["byDefault"]): string {
   return unit === undefined ? `\`${value}\`` : `\`${value}\` (${amount / unit[1]} ${unit[0]})`;
 }
 
-/** A heading, unlike a row of a table, has an anchor, is a result of the search, and fits on a phone. */
+/**
+ * A heading, unlike a row of a table, has an anchor, is a result of the search, and fits on a
+ * phone.
+ */
 function entry(name: string, { byDefault, min = 0, note, doc }: Definition): string {
   const facts = [`Default: ${valueText(name, byDefault)}`];
   if (note !== undefined) facts.push(note);

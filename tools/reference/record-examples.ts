@@ -1,6 +1,7 @@
 /**
- * Prints the examples of the OpenAPI document. It sends the example requests of the tests to a cluster in virtual time, and keeps
- * the first success of each operation. It runs as a process of its own, because it replaces the clock and the random source.
+ * Prints the examples of the OpenAPI document. It sends the example requests of the tests to a
+ * cluster in virtual time, and keeps the first success of each operation. It runs as a process of
+ * its own, because it replaces the clock and the random source.
  */
 
 import { createHash } from "node:crypto";
@@ -66,7 +67,10 @@ function shortened(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, shortened(inner)]));
 }
 
-/** The requests that the tests expect to fail, because a success needs a value from an earlier response or a quiet cluster. */
+/**
+ * The requests that the tests expect to fail, because a success needs a value from an earlier
+ * response or a quiet cluster.
+ */
 async function recordCluster(gateway: LiveGateway): Promise<void> {
   const send = (operationId: string, rest: Omit<Example, "operationId">) =>
     record(gateway, { operationId, ...rest });

@@ -1,4 +1,7 @@
-/** The names that docs/reference/compatibility.md promises to keep. `npm run generate -- interface` records them for a release. */
+/**
+ * The names that docs/reference/compatibility.md promises to keep. `npm run generate -- interface`
+ * records them for a release.
+ */
 
 import { apiDocument } from "../openapi-types.ts";
 import { exampleMetrics } from "./example-scrape.ts";
@@ -9,7 +12,10 @@ export const RECORDED_INTERFACE = new URL(
   import.meta.url,
 );
 
-/** One line for each operation, schema, property and metric: its name, a colon, and its parts separated by spaces. */
+/**
+ * One line for each operation, schema, property and metric: its name, a colon, and its parts
+ * separated by spaces.
+ */
 export function stableInterface(): string {
   const { paths, components } = apiDocument();
   const lines = [

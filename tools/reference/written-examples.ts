@@ -1,4 +1,7 @@
-/** The examples that a cluster in one thread cannot give: it has no registry and no spare controller. A test checks them against the schemas. */
+/**
+ * The examples that a cluster in one thread cannot give: it has no registry and no spare
+ * controller. A test checks them against the schemas.
+ */
 
 import type { RecordedExample } from "../../workers/gateway/docs/openapi.ts";
 

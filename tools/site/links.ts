@@ -14,8 +14,9 @@ export function anchorOf(heading: string): string {
 }
 
 /**
- * The links and pictures in the HTML files of `folder` whose file or anchor does not exist, as "<page>: <link>". `base` is the
- * path at which the folder is served. Links to other hosts are not requested.
+ * The links and pictures in the HTML files of `folder` whose file or anchor does not exist, as
+ * "<page>: <link>". `base` is the path at which the folder is served. Links to other hosts are not
+ * requested.
  */
 export function brokenLinks(folder: string, base: string): string[] {
   const pages = new Map(

@@ -37,8 +37,8 @@ export function pagesOf({ items }: Section): Page[] {
 }
 
 /**
- * A heading, with the pages that the paragraphs below it and the first column of its table link to. A page whose link shows
- * the name of its file gets its own title.
+ * A heading, with the pages that the paragraphs below it and the first column of its table link to.
+ * A page whose link shows the name of its file gets its own title.
  */
 function groupOf(root: string, markdown: string): Group {
   const [heading = "", ...lines] = markdown.split("\n");

@@ -1,6 +1,7 @@
 /**
- * Converts the Markdown files of the repository, which are written for GitHub, into the pages of the site. The site has the
- * folders of the repository, and a page for each file and folder that another page links to.
+ * Converts the Markdown files of the repository, which are written for GitHub, into the pages of
+ * the site. The site has the folders of the repository, and a page for each file and folder that
+ * another page links to.
  */
 
 import { execFileSync } from "node:child_process";
@@ -19,8 +20,8 @@ const DOWNLOAD = "docs/reference/openapi.json";
 const LANGUAGES = new Set(["ts", "js", "json", "yml", "yaml", "toml", "sh", "properties"]);
 
 /**
- * The content of all pages and pictures, by their path in the site. Throws for a link to a file that does not exist, and for
- * a diagram that cannot be rendered.
+ * The content of all pages and pictures, by their path in the site. Throws for a link to a file
+ * that does not exist, and for a diagram that cannot be rendered.
  */
 export async function siteFiles(
   root: string,

@@ -1,4 +1,5 @@
-// Names the mistakes in the configuration of a Worker that runs Quorate on Cloudflare or under Miniflare.
+// Names the mistakes in the configuration of a Worker that runs Quorate on Cloudflare or under
+// Miniflare.
 
 import type { Env } from "./env.ts";
 
@@ -20,7 +21,10 @@ export function bindingProblem(env: Env): string | null {
   return `Invalid QUORATE_BASE_PATH=${env.QUORATE_BASE_PATH}: expected a path such as /quorate, without a slash at its end.`;
 }
 
-/** The mistake that the error of a call reveals; null for any other error. The runtime's errors have no codes. */
+/**
+ * The mistake that the error of a call reveals; null for any other error. The runtime's errors have
+ * no codes.
+ */
 export function classProblem(binding: ObjectBinding, errorText: string): string | null {
   const name = CLASSES[binding];
   if (errorText.includes("new_sqlite_classes"))

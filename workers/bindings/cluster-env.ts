@@ -1,4 +1,5 @@
-// The bindings as one cluster sees them. Code that gets them can address only the objects of that cluster.
+// The bindings as one cluster sees them. Code that gets them can address only the objects of that
+// cluster.
 
 import {
   type ClusterRecord,
@@ -10,10 +11,15 @@ import type { Env } from "./env.ts";
 import { controllerIds, stubOptions } from "./placement.ts";
 import { realTimers, withDeadline } from "./timers.ts";
 
-/** Above the time for two deliveries of a record, and below the 10 s after which the client repeats a request. */
+/**
+ * Above the time for two deliveries of a record, and below the 10 s after which the client repeats
+ * a request.
+ */
 const REGISTRY_TIMEOUT_MS = 9000;
 
-/** `deployment` are the bindings of the Worker. Without a record, the result reaches no controller. */
+/**
+ * `deployment` are the bindings of the Worker. Without a record, the result reaches no controller.
+ */
 export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
   const CLUSTER = { deployment, record, isStale: false };
   if (record === null) return { ...deployment, CLUSTER };
@@ -33,7 +39,10 @@ export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
   };
 }
 
-/** A new stub of the registry. The first call creates its object, in the region of the first controller. Calls reject after a timeout. */
+/**
+ * A new stub of the registry. The first call creates its object, in the region of the first
+ * controller. Calls reject after a timeout.
+ */
 export function registryOf(env: Env): RegistryRpc {
   const stub = registryObject<RegistryRpc>(env, "registry", 0);
   const timed = <T>(call: Promise<T>) => withDeadline(realTimers, REGISTRY_TIMEOUT_MS, call);
@@ -45,7 +54,10 @@ export function registryOf(env: Env): RegistryRpc {
   };
 }
 
-/** The copy is in the region of the second controller, so that clusters stay reachable while any one region is down. */
+/**
+ * The copy is in the region of the second controller, so that clusters stay reachable while any one
+ * region is down.
+ */
 export function registryCopyOf(env: Env): RegistryCopyRpc {
   return registryObject(env, "registry-copy", 1);
 }

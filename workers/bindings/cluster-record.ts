@@ -1,4 +1,5 @@
-// What the registry of a deployment knows about each of its clusters, and the requests that change it.
+// What the registry of a deployment knows about each of its clusters, and the requests that change
+// it.
 
 import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 
@@ -51,7 +52,10 @@ export type RegistryChange =
   | { readonly kind: "update"; readonly settings: ClusterSettings }
   | { readonly kind: "delete"; readonly purges: boolean }
   | { readonly kind: "undelete" }
-  /** These three come from a cluster's own administrator, so they apply only to the cluster with this key. */
+  /**
+   * These three come from a cluster's own administrator, so they apply only to the cluster with
+   * this key.
+   */
   | {
       readonly kind: "add-controller";
       readonly key: string;
@@ -84,7 +88,10 @@ export interface RegistryRpc {
   change(name: string, change: RegistryChange): Promise<ClusterRecord | RegistryRefusal>;
 }
 
-/** The RPC methods of the object with a copy of the active records, which gateways read while the registry is down. */
+/**
+ * The RPC methods of the object with a copy of the active records, which gateways read while the
+ * registry is down.
+ */
 export interface RegistryCopyRpc extends Pick<RegistryRpc, "lookUp"> {
   /** Stores an active record, and removes any other. */
   copy(record: ClusterRecord): Promise<void>;

@@ -6,7 +6,10 @@ import type { LifecycleReply, LifecycleRequest } from "./lifecycle.ts";
 /** The RPC methods of a controller, for the gateway and for its peers. */
 export interface ControllerRpc {
   api(request: GatewayCall): Promise<GatewayReply>;
-  /** Several reads in one call. Replies that exceed the size of a call are missing at the end (`batched-reads.ts`). */
+  /**
+   * Several reads in one call. Replies that exceed the size of a call are missing at the end
+   * (`batched-reads.ts`).
+   */
   reads(requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]>;
   fetch(request: Request): Promise<Response>;
 }
@@ -31,7 +34,10 @@ export interface Relay {
   relay(controllerId: number, call: RelayedCall): Promise<unknown>;
 }
 
-/** The result of `encodeReply` or the message of an error, with the controllers that can be called by now. */
+/**
+ * The result of `encodeReply` or the message of an error, with the controllers that can be called
+ * by now.
+ */
 export type CallResult = { readonly controllerIds: readonly number[] } & (
   | { readonly reply: Uint8Array }
   | { readonly error: string }

@@ -67,14 +67,18 @@ function hasController(env: Env, controllerId: number): boolean {
 }
 
 /**
- * A new stub of a controller, or null when no object of this Worker has this id. Use a stub for one call only:
- * after a failure it may stay broken. Any call creates a Durable Object, so an id from a request must be among `deployedIds`.
+ * A new stub of a controller, or null when no object of this Worker has this id. Use a stub for one
+ * call only: after a failure it may stay broken. Any call creates a Durable Object, so an id from a
+ * request must be among `deployedIds`.
  */
 export function controllerStub(env: Env, controllerId: number): ControllerStub | null {
   return hasController(env, controllerId) ? observedStub(env, controllerId) : null;
 }
 
-/** A stub of a local controller that reports failed calls: only a caller learns that a commit has failed. */
+/**
+ * A stub of a local controller that reports failed calls: only a caller learns that a commit has
+ * failed.
+ */
 function observedStub(env: Env, controllerId: number): ControllerStub {
   const stub = localController(env, controllerId) as unknown as ControllerStub;
   const onError = (error: unknown): never => {
@@ -82,7 +86,8 @@ function observedStub(env: Env, controllerId: number): ControllerStub {
     // Calls also fail when a controller parks, which must leave no entry.
     if (faultOfError(reason) !== null)
       hostFaultsOf(controllerId, clusterKeyOf(env)).onCallFailed(reason, Date.now());
-    // If workerd cannot open the database, no code of the object runs. A local host looks the reference up.
+    // If workerd cannot open the database, no code of the object runs. A local host looks the
+    // reference up.
     if (!isCloudflare(env) && reason.startsWith("internal error"))
       console.log(logJson({ event: "internal-error", controllerId, reason }));
     throw error;

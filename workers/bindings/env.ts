@@ -23,10 +23,16 @@ export interface Env extends Partial<QuorateEnv> {
   SECRET_PROPERTIES?: string;
 }
 
-/** The props of a socket for Kafka connections. They come from the configuration of workerd, so no client can set them. */
+/**
+ * The props of a socket for Kafka connections. They come from the configuration of workerd, so no
+ * client can set them.
+ */
 export interface KafkaSocketProps {
   readonly controllerId: number;
-  /** Whether the connections come from the front of `quorate controller`, and begin with a `ConnectionHeader`. */
+  /**
+   * Whether the connections come from the front of `quorate controller`, and begin with a
+   * `ConnectionHeader`.
+   */
   readonly isBehindFront: boolean;
 }
 
@@ -46,7 +52,10 @@ export function isControllerId(value: number): boolean {
   return Number.isInteger(value) && value >= 0 && value < 2 ** 31;
 }
 
-/** Brokers reach Cloudflare over the internet, so the silence of all of them is more likely a lost link than a failure. */
+/**
+ * Brokers reach Cloudflare over the internet, so the silence of all of them is more likely a lost
+ * link than a failure.
+ */
 const CLOUDFLARE_DEFAULTS = { "quorate.broker.silence.hold.ms": "900000" };
 
 /** The Kafka properties of a controller, including secrets. */

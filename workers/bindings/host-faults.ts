@@ -1,7 +1,7 @@
 /**
- * The faults of a controller that its node cannot see, because they end the object. The isolate outlives the object and
- * remembers them. A write that fails when the platform commits the turn resets the object without an exception: only the
- * pending calls get the error.
+ * The faults of a controller that its node cannot see, because they end the object. The isolate
+ * outlives the object and remembers them. A write that fails when the platform commits the turn
+ * resets the object without an exception: only the pending calls get the error.
  */
 
 import { BoundedCache } from "../../src/base/bounded-cache.ts";
@@ -15,7 +15,10 @@ import {
 import { EventLog } from "../../src/controller/engine/reporting/event-log.ts";
 import { Faults } from "../../src/controller/engine/reporting/faults.ts";
 
-/** So many failures within the window are a loop. The platform evicts an idle object after 10 s at the earliest. */
+/**
+ * So many failures within the window are a loop. The platform evicts an idle object after 10 s at
+ * the earliest.
+ */
 const LOOP_FAILURES = 5;
 const LOOP_WINDOW_MS = 30_000;
 const UNEXPLAINED = "The platform has reset the controller without an error.";
@@ -23,7 +26,10 @@ const UNEXPLAINED = "The platform has reset the controller without an error.";
 export class HostFaults {
   /** Shared with the node. */
   readonly counts: FaultCounts = {};
-  /** True when no object may start in this process any more, because the host has to copy the database first. */
+  /**
+   * True when no object may start in this process any more, because the host has to copy the
+   * database first.
+   */
   isAwaitingQuarantine = false;
   readonly #controllerId: number;
   readonly #writeLine: (line: string) => void;
@@ -70,7 +76,10 @@ export class HostFaults {
     return this.#faults.has("restart-loop") ? `restart-loop: ${message}` : message;
   }
 
-  /** Records the damage that aborts the object. If the object restarts in another isolate, it finds the damage again. */
+  /**
+   * Records the damage that aborts the object. If the object restarts in another isolate, it finds
+   * the damage again.
+   */
   onDamage({ part, detail }: Damage): void {
     this.#damage = { part, detail };
   }
@@ -82,7 +91,10 @@ export class HostFaults {
     return damage;
   }
 
-  /** Records the error of a call to the object. Returns whether it is a fault of the disk or of the data on it. */
+  /**
+   * Records the error of a call to the object. Returns whether it is a fault of the disk or of the
+   * data on it.
+   */
   onCallFailed(message: string, nowMs: number): boolean {
     const name = faultOfError(message);
     if (name === null || name === "restart-loop") return false;
@@ -100,7 +112,9 @@ export class HostFaults {
     this.#log(nowMs);
   }
 
-  /** Adds a restart loop to a reply that reports faults. An object that can reply can also write. */
+  /**
+   * Adds a restart loop to a reply that reports faults. An object that can reply can also write.
+   */
   addTo(reply: Partial<FaultReport>, nowMs: number): Partial<FaultReport> {
     if (reply.faults === undefined) return reply;
     this.#expireFailures(nowMs);

@@ -1,5 +1,5 @@
-// The host on which the Worker runs (docs/internals/hosts.md). The local hosts describe themselves with variables, which only this
-// file reads.
+// The host on which the Worker runs (docs/internals/hosts.md). The local hosts describe themselves
+// with variables, which only this file reads.
 
 import { assert } from "../../src/base/assert.ts";
 import type { Damage } from "../../src/base/damage-error.ts";
@@ -7,7 +7,10 @@ import type { FormatDocument } from "../../src/controller/call-data/format-docum
 import type { Salvaged } from "../../src/controller/node/node-event.ts";
 
 export type Host =
-  /** The hosted platform, or Miniflare in its place. Only here do controllers park, and do clusters have a registry. */
+  /**
+   * The hosted platform, or Miniflare in its place. Only here do controllers park, and do clusters
+   * have a registry.
+   */
   | { readonly kind: "cloudflare" }
   /** `quorate start`: one local process runs all controllers and the gateway. */
   | { readonly kind: "single-process"; readonly storage: LocalStorage }
@@ -33,7 +36,10 @@ interface MachineGatewayHost {
   readonly isFollower: boolean;
 }
 
-/** What a local host has done to the databases before it started this process. The records are by controller id. */
+/**
+ * What a local host has done to the databases before it started this process. The records are by
+ * controller id.
+ */
 export interface LocalStorage {
   /** Why a database was replaced with an empty one. */
   readonly lost: Readonly<Record<number, string>>;
@@ -45,7 +51,10 @@ export interface LocalStorage {
   readonly isComplete: boolean;
 }
 
-/** The service of a local host that answers a `ListenerRequest` with a `ListenerReport`. Undefined where only bridges check. */
+/**
+ * The service of a local host that answers a `ListenerRequest` with a `ListenerReport`. Undefined
+ * where only bridges check.
+ */
 export function listenerCheckerOf(env: object): HostVariables["LISTENER_CHECKER"] {
   return (env as HostVariables).LISTENER_CHECKER;
 }
@@ -55,7 +64,10 @@ export interface Dialer {
   connect(address: string): Socket;
 }
 
-/** The bindings that the local hosts set. Texts are JSON unless they are an id or "true". Unset ones can be null. */
+/**
+ * The bindings that the local hosts set. Texts are JSON unless they are an id or "true". Unset ones
+ * can be null.
+ */
 interface HostVariables {
   readonly IS_SINGLE_PROCESS?: string;
   readonly CONTROLLER_ID?: string;

@@ -1,5 +1,6 @@
-// The controllers that the gateway can call on a host with a dialer. No binding lists them: the local controller knows them
-// from its log or its properties. It keeps this up to date for the entry points in its isolate.
+// The controllers that the gateway can call on a host with a dialer. No binding lists them: the
+// local controller knows them from its log or its properties. It keeps this up to date for the
+// entry points in its isolate.
 
 import type { KnownQuorum } from "../../src/controller/node/node-event.ts";
 

@@ -11,7 +11,9 @@ export type LifecycleRequest =
       readonly document: FormatDocument;
       readonly region?: string | undefined;
     }
-  /** Deletes the storage of a controller that is no voter. It then answers every call with `view`. */
+  /**
+   * Deletes the storage of a controller that is no voter. It then answers every call with `view`.
+   */
   | {
       readonly kind: "delete";
       /** The directory that the sender has removed or rejected, if it knows that. */
@@ -34,10 +36,13 @@ export type LifecycleReply =
   | { readonly kind: "refused"; readonly message: string };
 
 /**
- * Begins the reason of an abort that is no failure. Only an abort ends all sockets, timers and calls of an object, and the runtime
- * reports each abort as an uncaught error.
+ * Begins the reason of an abort that is no failure. Only an abort ends all sockets, timers and
+ * calls of an object, and the runtime reports each abort as an uncaught error.
  */
 export const EXPECTED_RESTART = "Expected restart";
 
-/** Longer than a gateway tries to add the directory that it has got from "create". It must not be deleted meanwhile. */
+/**
+ * Longer than a gateway tries to add the directory that it has got from "create". It must not be
+ * deleted meanwhile.
+ */
 export const HOLD_MS = 10_000;

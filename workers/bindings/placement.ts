@@ -1,5 +1,5 @@
-// The ids of the first voters of a deployment, and where Cloudflare creates the Durable Objects. An object stays where it was
-// created; without a hint that is near its first caller.
+// The ids of the first voters of a deployment, and where Cloudflare creates the Durable Objects. An
+// object stays where it was created; without a hint that is near its first caller.
 
 import { controllerConfig } from "../../src/controller/config/controller-config.ts";
 import { type Env, isControllerId } from "./env.ts";
@@ -61,7 +61,10 @@ function homeOf(vars: DeploymentVars, controllerId: number): number {
   return ids.at((controllerId - (ids[0] ?? 0)) % ids.length) ?? controllerId;
 }
 
-/** Ignores an invalid hint: no cluster is created with one, and an existing cluster must not fail because of it. */
+/**
+ * Ignores an invalid hint: no cluster is created with one, and an existing cluster must not fail
+ * because of it.
+ */
 export function placementOf(
   vars: DeploymentVars,
   controllerId: number,
@@ -73,8 +76,9 @@ export function placementOf(
 }
 
 /**
- * The options of every stub. Any call can create an object, so each has a placement. Callers retry themselves, or turn to another
- * object: the platform's five attempts would multiply their calls, and hide a failure.
+ * The options of every stub. Any call can create an object, so each has a placement. Callers retry
+ * themselves, or turn to another object: the platform's five attempts would multiply their calls,
+ * and hide a failure.
  */
 export function stubOptions(vars: DeploymentVars, controllerId: number, region?: string) {
   return { ...placementOf(vars, controllerId, region), retry: { maxRetries: 0 } };

@@ -1,5 +1,5 @@
-// The header with which a host and its Worker begin a byte stream: an int32 length, then that many bytes of JSON.
-// `host/network/front/read-header.ts` reads it in Node.
+// The header with which a host and its Worker begin a byte stream: an int32 length, then that many
+// bytes of JSON. `host/network/front/read-header.ts` reads it in Node.
 
 /** What the host knows about a client of a controller listener. */
 export interface ConnectionHeader {
@@ -7,7 +7,10 @@ export interface ConnectionHeader {
   readonly listener: string;
   /** The client's IP address. */
   readonly host: string;
-  /** The mapped subject of the client's certificate, such as "User:CN=a"; null without one, and on SASL listeners. */
+  /**
+   * The mapped subject of the client's certificate, such as "User:CN=a"; null without one, and on
+   * SASL listeners.
+   */
   readonly principal: string | null;
 }
 
@@ -22,7 +25,10 @@ export function encodeHeader(header: object): Uint8Array {
   return bytes;
 }
 
-/** Reads a header and no byte after it. `read` returns exactly `size` bytes, or rejects. Rejects for an invalid header. */
+/**
+ * Reads a header and no byte after it. `read` returns exactly `size` bytes, or rejects. Rejects for
+ * an invalid header.
+ */
 export async function decodeHeader<T>(read: (size: number) => Promise<Uint8Array>): Promise<T> {
   const field = await read(LENGTH_BYTES);
   const length = new DataView(field.buffer, field.byteOffset).getInt32(0);
@@ -30,7 +36,9 @@ export async function decodeHeader<T>(read: (size: number) => Promise<Uint8Array
   return JSON.parse(new TextDecoder().decode(await read(length)));
 }
 
-/** Reads a header from a socket of the Worker. Rejects if the stream ends before the header does. */
+/**
+ * Reads a header from a socket of the Worker. Rejects if the stream ends before the header does.
+ */
 export function readStreamHeader<T>(reader: ReadableStreamBYOBReader): Promise<T> {
   return decodeHeader(async (size) => {
     const { value } = await reader.readAtLeast(size, new Uint8Array(size));

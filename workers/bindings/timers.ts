@@ -6,8 +6,8 @@ export interface Timers {
   /** The system clock. It jumps when it is set, and after a pause of the process. */
   nowMs(): number;
   /**
-   * Calls `run` once after `delayMs`, rounded up: on Cloudflare the clock advances by exactly the delay, and a fraction would count
-   * as none. Returns a function that cancels the timer.
+   * Calls `run` once after `delayMs`, rounded up: on Cloudflare the clock advances by exactly the
+   * delay, and a fraction would count as none. Returns a function that cancels the timer.
    */
   after(delayMs: number, run: () => void): () => void;
 }
@@ -36,7 +36,9 @@ export function wait(timers: Timers, delayMs: number): Promise<void> {
   });
 }
 
-/** Rejects when `promise` has not settled after `timeoutMs`. The work behind it is not cancelled. */
+/**
+ * Rejects when `promise` has not settled after `timeoutMs`. The work behind it is not cancelled.
+ */
 export function withDeadline<T>(
   timers: Timers,
   timeoutMs: number,

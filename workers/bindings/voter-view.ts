@@ -1,5 +1,6 @@
-// The voters of a hosted quorum as this isolate knows them. Each controller adds the voters of its log to its replies, and the
-// object of a removed one names its successors. The ids in the bindings are only where the search begins.
+// The voters of a hosted quorum as this isolate knows them. Each controller adds the voters of its
+// log to its replies, and the object of a removed one names its successors. The ids in the bindings
+// are only where the search begins.
 
 import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 import type { KnownQuorum } from "../../src/controller/node/node-event.ts";
@@ -9,7 +10,9 @@ import type { ClusterRecord } from "./cluster-record.ts";
 export interface VoterView {
   /** The voters and the leader, by ascending id. */
   readonly endpoints: readonly ControllerEndpoint[];
-  /** The end of the log that has these voters. As in an election, the longer log is the newer one. */
+  /**
+   * The end of the log that has these voters. As in an election, the longer log is the newer one.
+   */
   readonly logEnd: EpochEnd;
 }
 
@@ -49,7 +52,10 @@ export function newestVoterIds(env: Scope): readonly number[] | undefined {
   return knownOf(env)?.ids;
 }
 
-/** Until a controller has replied, the voters are those that the registry has stored, if they have ever changed. */
+/**
+ * Until a controller has replied, the voters are those that the registry has stored, if they have
+ * ever changed.
+ */
 function knownOf({ CLUSTER: cluster }: Scope): Known | undefined {
   const known = newest.get(cluster ?? ONLY_CLUSTER);
   const endpoints = cluster?.record?.voters ?? [];

@@ -1,7 +1,11 @@
-/** The platform's `waitUntil`, which keeps work going after the response to its request was sent. */
+/**
+ * The platform's `waitUntil`, which keeps work going after the response to its request was sent.
+ */
 
 interface ExecutionContext {
-  /** Set by the Worker when it starts. Null in tests, where no request ends the work that it began. */
+  /**
+   * Set by the Worker when it starts. Null in tests, where no request ends the work that it began.
+   */
   waitUntil: ((work: Promise<unknown>) => void) | null;
 }
 

@@ -1,18 +1,28 @@
-// The declarations of `quorate/worker`. They use the global types of `wrangler types` or of @cloudflare/workers-types.
+// The declarations of `quorate/worker`. They use the global types of `wrangler types` or of
+// @cloudflare/workers-types.
 
 import { DurableObject } from "cloudflare:workers";
 
-/** The bindings that Quorate reads. Its Durable Objects get them from the platform, so they need exactly these names. */
+/**
+ * The bindings that Quorate reads. Its Durable Objects get them from the platform, so they need
+ * exactly these names.
+ */
 export type QuorateEnv = {
   /** The class `ControllerObject`, with SQLite storage. */
   CONTROLLER: DurableObjectNamespace;
   /** The class `RegistryObject`, with SQLite storage. */
   REGISTRY: DurableObjectNamespace;
-  /** The secret that authorizes the creation and the management of clusters while authentication is required. At least 32 characters. */
+  /**
+   * The secret that authorizes the creation and the management of clusters while authentication is
+   * required. At least 32 characters.
+   */
   BOOTSTRAP_TOKEN?: string;
   /** The number of the first voters. Default: 3. */
   CONTROLLER_COUNT?: string;
-  /** Their node ids, separated by commas. Replaces CONTROLLER_COUNT, which stands for the ids from 1 upwards. */
+  /**
+   * Their node ids, separated by commas. Replaces CONTROLLER_COUNT, which stands for the ids from 1
+   * upwards.
+   */
   CONTROLLER_IDS?: string;
   /** Cloudflare's location hints in the order of the controller ids, separated by commas. */
   CONTROLLER_LOCATIONS?: string;
@@ -37,7 +47,10 @@ export class ControllerObject extends DurableObject<QuorateEnv> {}
 export class RegistryObject extends DurableObject<QuorateEnv> {}
 
 declare const quorate: {
-  /** Serves the HTTP API, the console, and the WebSockets of bridges. A wrong binding gives a 500 response that names it. */
+  /**
+   * Serves the HTTP API, the console, and the WebSockets of bridges. A wrong binding gives a 500
+   * response that names it.
+   */
   fetch(request: Request, env: QuorateEnv, ctx: ExecutionContext): Response | Promise<Response>;
   /** Stores a backup of each cluster in the bucket BACKUPS. Call it from a Cron Trigger. */
   scheduled(controller: ScheduledController, env: QuorateEnv): Promise<void>;

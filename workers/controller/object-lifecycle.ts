@@ -1,5 +1,6 @@
-// Creates, starts and deletes the controller in a Durable Object. A deleted one keeps a tombstone with the voters at that time: it
-// leads gateways to them, and keeps the object from being formatted by anything but a new request to add its id.
+// Creates, starts and deletes the controller in a Durable Object. A deleted one keeps a tombstone
+// with the voters at that time: it leads gateways to them, and keeps the object from being
+// formatted by anything but a new request to add its id.
 
 import type { Uuid } from "../../src/base/uuid.ts";
 import type { ControllerStatus } from "../../src/controller/call-data/controller-status.ts";
@@ -36,7 +37,10 @@ type State =
 
 const TOMBSTONE_KEY = "tombstone";
 const REGION_KEY = "region";
-/** The time after which a gateway would give up a call that came with the wake. Later calls have enough time of their own. */
+/**
+ * The time after which a gateway would give up a call that came with the wake. Later calls have
+ * enough time of their own.
+ */
 const WAKING_MS = 5000;
 
 export class ObjectLifecycle {

@@ -8,17 +8,21 @@ import { isCloudflare } from "../bindings/host.ts";
 import { forgetHostFaults } from "../bindings/host-faults.ts";
 import { EXPECTED_RESTART } from "../bindings/lifecycle.ts";
 
-/** The bindings of the object's controller. Null if it must not run: its cluster is deleted, or the registry has not created it. */
+/**
+ * The bindings of the object's controller. Null if it must not run: its cluster is deleted, or the
+ * registry has not created it.
+ */
 export function objectEnv(ctx: DurableObjectState, env: Env): Env | null {
-  // Local hosts have one cluster, and their runtime must be the first to read a database that may be damaged.
+  // Local hosts have one cluster, and their runtime must be the first to read a database that may
+  // be damaged.
   if (!isCloudflare(env)) return env;
   const record = ctx.storage.kv.get<ClusterRecord>(RECORD_KEY);
   return record?.state === "active" ? clusterEnv(env, record) : null;
 }
 
 /**
- * Stores a newer record, or deletes the storage for a purged one. Aborts a controller that `hasStarted` with other properties
- * or must stop, so the sender has to repeat the call.
+ * Stores a newer record, or deletes the storage for a purged one. Aborts a controller that
+ * `hasStarted` with other properties or must stop, so the sender has to repeat the call.
  */
 export async function storeRecord(
   ctx: DurableObjectState,

@@ -11,8 +11,9 @@ import { writeProbe } from "./platform/durable-sql.ts";
 import { controllerLog, errorText, logLine } from "./platform/log.ts";
 
 /**
- * A restart begins with a write. If the disk accepts none, every call to the controller fails with the error of the disk.
- * Otherwise the controller would reply to each call, and fail only at its next record.
+ * A restart begins with a write. If the disk accepts none, every call to the controller fails with
+ * the error of the disk. Otherwise the controller would reply to each call, and fail only at its
+ * next record.
  */
 export function startController(
   ctx: DurableObjectState,

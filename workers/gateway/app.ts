@@ -37,7 +37,10 @@ interface AppOptions<E> {
   /** The result of `limitFailedLogins`, if further routes share it. */
   readonly loginLimit?: Middleware;
   readonly routes?: readonly Route[];
-  /** Set where each cluster has bindings of its own, and a base path. Returns its name, if it exists. */
+  /**
+   * Set where each cluster has bindings of its own, and a base path. Returns its name, if it
+   * exists.
+   */
   readonly clusterOf?: (env: E) => string | undefined;
   /** Returns a sentence to add to the message of an error, or null. */
   readonly adviceFor?: (error: HttpError, context: GatewayContext) => string | null;
@@ -51,7 +54,10 @@ const DEFAULT_ACCESS: Access = {
 
 export type Gateway = Hono<{ Variables: GatewayVariables }>;
 
-/** Creates the gateway. `directoryOf` returns the controllers that the bindings of the Worker make reachable. */
+/**
+ * Creates the gateway. `directoryOf` returns the controllers that the bindings of the Worker make
+ * reachable.
+ */
 export function createApp<E extends object>(
   directoryOf: (env: E) => ControllerDirectory,
   options: AppOptions<E> = {},

@@ -1,4 +1,7 @@
-/** What the gateway keeps for each cluster between requests. Nothing in it is shared with another cluster. */
+/**
+ * What the gateway keeps for each cluster between requests. Nothing in it is shared with another
+ * cluster.
+ */
 
 import type { LimitName } from "../../src/limits/limit-counts.ts";
 import type { Timers } from "../bindings/timers.ts";

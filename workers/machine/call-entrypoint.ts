@@ -1,4 +1,5 @@
-// What the gateway of `quorate controller` asks of the process with the controller, through a private socket.
+// What the gateway of `quorate controller` asks of the process with the controller, through a
+// private socket.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
 import type { ProcessCall, Relay, RelayedCall } from "../bindings/controller-rpc.ts";
@@ -12,7 +13,9 @@ import { decodeProcessCall, encodeReply, encodeResult } from "./gateway-codec.ts
 import { KafkaTransport } from "./kafka-transport.ts";
 
 export class CallEntrypoint extends WorkerEntrypoint<Env> {
-  /** Accepts the WebSocket of the gateway. A request for each call would cost more than most reads. */
+  /**
+   * Accepts the WebSocket of the gateway. A request for each call would cost more than most reads.
+   */
   override fetch(): Response {
     const { 0: client, 1: server } = new WebSocketPair();
     server.binaryType = "arraybuffer";
@@ -39,12 +42,16 @@ async function execute(env: Env, processCall: ProcessCall | null): Promise<Uint8
   return encodeReply(call.method, reply);
 }
 
-/** Calls a controller on another machine over the connections of the local one, because those of a request end with it. */
+/**
+ * Calls a controller on another machine over the connections of the local one, because those of a
+ * request end with it.
+ */
 async function relay(env: Env, controllerId: number, call: RelayedCall): Promise<unknown> {
   const { controllerId: ownId, dialer } = machineOf(env);
   if (!hostFaultsOf(ownId).isFailing)
     return (localController(env, ownId) as unknown as Relay).relay(controllerId, call);
-  // A connection for each call is slow, but keeps the API available beside a controller with a full or damaged disk.
+  // A connection for each call is slow, but keeps the API available beside a controller with a full
+  // or damaged disk.
   const transport = new KafkaTransport({ dialer, ownId, quorum: knownQuorum, log: () => {} });
   try {
     return await transport.relay(controllerId, call);

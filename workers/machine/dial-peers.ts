@@ -1,4 +1,5 @@
-// Connects the controller of a machine to the others: with Kafka's protocol, through the dialer of its host.
+// Connects the controller of a machine to the others: with Kafka's protocol, through the dialer of
+// its host.
 
 import { machineOf } from "../bindings/host.ts";
 import type { ConnectPeers } from "../controller/peers/peer-transport.ts";

@@ -1,9 +1,13 @@
-// The headers (`stream-header.ts`) with which the Worker opens a connection through its host (`host/network/dialer`). Each side sends
-// one. After a success, the connection carries the bytes of the other controller.
+// The headers (`stream-header.ts`) with which the Worker opens a connection through its host
+// (`host/network/dialer`). Each side sends one. After a success, the connection carries the bytes
+// of the other controller.
 
 import { CONTROLLER_SOFTWARE_NAME } from "../../src/protocol/controller-call.ts";
 
-/** The first request on a connection to another controller. Every KRaft controller has its version, the first with a software name. */
+/**
+ * The first request on a connection to another controller. Every KRaft controller has its version,
+ * the first with a software name.
+ */
 export const API_VERSIONS_REQUEST = {
   api: "apiVersions",
   version: 3,
@@ -15,13 +19,18 @@ export interface DialRequest {
   readonly port: number;
   /** The controller that is expected there; absent for a bootstrap server. */
   readonly nodeId?: number | undefined;
-  /** Counts the connections to a bootstrap server. If its name has several addresses, each turn begins with the next one. */
+  /**
+   * Counts the connections to a bootstrap server. If its name has several addresses, each turn
+   * begins with the next one.
+   */
   readonly turn?: number | undefined;
   /** With true, the connection fails if the address of its turn does not accept it. */
   readonly isExact?: boolean | undefined;
 }
 
-/** Why a controller cannot use another one. The host finds the first four, the Worker the others. */
+/**
+ * Why a controller cannot use another one. The host finds the first four, the Worker the others.
+ */
 export type PeerFailureCause =
   | "unreachable"
   | "handshake-failed"
@@ -60,8 +69,8 @@ export class PeerFailure extends Error {
 }
 
 /**
- * Whether only an operator can end the failure, so that requests need not repeat the handshakes. After any other failure the
- * peer may just have started, and may already lead.
+ * Whether only an operator can end the failure, so that requests need not repeat the handshakes.
+ * After any other failure the peer may just have started, and may already lead.
  */
 export function isLasting({ cause }: PeerFailure): boolean {
   return cause !== "unreachable" && cause !== "handshake-failed";

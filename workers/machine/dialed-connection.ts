@@ -1,5 +1,6 @@
-// One Kafka connection to another controller, through the dialer of the host. It assigns the correlation ids and matches the
-// responses by them, because those of ControllerCall arrive in any order.
+// One Kafka connection to another controller, through the dialer of the host. It assigns the
+// correlation ids and matches the responses by them, because those of ControllerCall arrive in any
+// order.
 
 import { copyOf } from "../../src/base/byte-slab.ts";
 import { SIZE } from "../../src/limits/limits.ts";
@@ -18,11 +19,16 @@ import { type ApiVersionRange, type DialRequest, type DialResult, PeerFailure } 
 const MAX_RESPONSE_BYTES = SIZE.responseBytes + 1024;
 /** After the length, the API key and the version. */
 const CORRELATION_ID_POSITION = PREFIX_BYTES + 4;
-/** The part of a SASL session after which the connection is replaced. Kafka's clients authenticate again after 85 to 95 %. */
+/**
+ * The part of a SASL session after which the connection is replaced. Kafka's clients authenticate
+ * again after 85 to 95 %.
+ */
 const SESSION_SHARE = 0.75;
 
 export class DialedConnection {
-  /** Resolves when requests can be sent. Rejects with a PeerFailure, or with the reason of `close`. */
+  /**
+   * Resolves when requests can be sent. Rejects with a PeerFailure, or with the reason of `close`.
+   */
   readonly opened: Promise<void>;
   /** Set to zero by each received byte, and increased by the owner. */
   silentTicks = 0;
@@ -64,7 +70,9 @@ export class DialedConnection {
     return this.#apiKeys.find((range) => range.apiKey === apiKey);
   }
 
-  /** Sends a request with its header on an open connection. The response includes its header too. */
+  /**
+   * Sends a request with its header on an open connection. The response includes its header too.
+   */
   send(request: Uint8Array, resolvers: Resolvers): void {
     if (this.#isClosed) throw new Error("the connection is closed");
     this.#lastCorrelationId = (this.#lastCorrelationId + 1) % 2 ** 31;
@@ -83,8 +91,8 @@ export class DialedConnection {
   close(error: Error): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    // Alone, `socket.close` waits for pending writes, which a silent peer never accepts. After `writer.abort` it leaves the
-    // socket open until a garbage collection.
+    // Alone, `socket.close` waits for pending writes, which a silent peer never accepts. After
+    // `writer.abort` it leaves the socket open until a garbage collection.
     this.#writer.close().catch(() => undefined);
     this.#socket.close().catch(() => undefined);
     this.#opening.reject(error);

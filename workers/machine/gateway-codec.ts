@@ -28,12 +28,18 @@ const FIELD = v.union([
   v.object({ name: v.string(), json: v.string() }),
   v.object({ name: v.string(), value: v.unknown() }),
 ]);
-/** An exception in the gateway fails only its own request, so the content of replies needs no schema. */
+/**
+ * An exception in the gateway fails only its own request, so the content of replies needs no
+ * schema.
+ */
 const REPLIES = v.object({ distinct: v.array(v.array(FIELD)), indexes: v.array(v.number()) });
 
 type Field = v.InferOutput<typeof FIELD>;
 
-/** The replies of a call stay in memory until the last one is ready, so no read may wait longer than the others. */
+/**
+ * The replies of a call stay in memory until the last one is ready, so no read may wait longer than
+ * the others.
+ */
 function isBatch(requests: ApiRequest[]): boolean {
   if (requests.every((one) => isBatchedRead(one) && one.waits === false)) return true;
   if (!requests.every(isCoalescedLogRead)) return false;
@@ -44,12 +50,18 @@ export function encodeCall(call: RelayedCall): Uint8Array {
   return encode(call);
 }
 
-/** Throws unless the bytes are a call that a controller can execute: an exception in its node would abort the object. */
+/**
+ * Throws unless the bytes are a call that a controller can execute: an exception in its node would
+ * abort the object.
+ */
 export function decodeCall(bytes: Uint8Array): RelayedCall {
   return v.parse(CALL, decode(bytes), { abortEarly: true });
 }
 
-/** The messages between a gateway and the process of its own controller. Both sides trust each other. */
+/**
+ * The messages between a gateway and the process of its own controller. Both sides trust each
+ * other.
+ */
 export function encodeProcessCall(id: number, call: ProcessCall | null): Uint8Array {
   return encode([id, call]);
 }
@@ -66,7 +78,10 @@ export function decodeResult(bytes: Uint8Array): [id: number, result: CallResult
   return decode(bytes) as [number, CallResult];
 }
 
-/** Replies to `reads` that are the same object are encoded once, as in a call between Durable Objects. */
+/**
+ * Replies to `reads` that are the same object are encoded once, as in a call between Durable
+ * Objects.
+ */
 export function encodeReply(method: RelayedCall["method"], reply: unknown): Uint8Array {
   const replies = (method === "reads" ? reply : [reply]) as readonly object[];
   const distinct = [...new Set(replies)];
@@ -86,7 +101,10 @@ export function decodeReply(method: RelayedCall["method"], bytes: Uint8Array): u
   return method === "reads" ? indexes.map((index) => replyAt(index)) : replyAt(indexes[0]);
 }
 
-/** Uses JSON where that loses nothing: a large page in CBOR keeps the controller from its other events eight times as long. */
+/**
+ * Uses JSON where that loses nothing: a large page in CBOR keeps the controller from its other
+ * events eight times as long.
+ */
 function fieldOf([name, value]: [string, unknown]): Field {
   if (typeof value !== "object") return { name, value };
   let isExact = true;

@@ -1,4 +1,5 @@
-// What a local host asks of one of its processes. Only the host can reach this entry point, through a private socket.
+// What a local host asks of one of its processes. Only the host can reach this entry point, through
+// a private socket.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
 import type { ControllerStatus } from "../../src/controller/call-data/controller-status.ts";
@@ -12,12 +13,18 @@ import { CLOCK_PATH, clockSetBackMs } from "../bindings/system-clock.ts";
 import { errorText } from "../controller/platform/log.ts";
 import { RESIGN_PATH, STATUS_PATH } from "./host-paths.ts";
 
-/** Far more than the three round trips of a handover. Without a majority there is no successor to wait for. */
+/**
+ * Far more than the three round trips of a handover. Without a majority there is no successor to
+ * wait for.
+ */
 const MAX_HANDOVER_MS = 3000;
 const POLL_MS = 10;
 
 export class HostEntrypoint extends WorkerEntrypoint<Env> {
-  /** Any other path starts the controller, and responds when what it has written at its start is on disk. */
+  /**
+   * Any other path starts the controller, and responds when what it has written at its start is on
+   * disk.
+   */
   override async fetch(request: Request): Promise<Response> {
     const { pathname } = new URL(request.url);
     if (pathname === CLOCK_PATH) {
@@ -36,13 +43,18 @@ export class HostEntrypoint extends WorkerEntrypoint<Env> {
     }
   }
 
-  /** An object that aborts before its first alarm starts again only with a call, and no voter calls an observer or a clone. */
+  /**
+   * An object that aborts before its first alarm starts again only with a call, and no voter calls
+   * an observer or a clone.
+   */
   #restartIfAborted(): void {
     if (!hostFaultsOf(machineOf(this.env).controllerId).isFailing) return;
     this.ctx.waitUntil(this.#status().catch(() => undefined));
   }
 
-  /** The successor may need the vote of this controller, so the process must run until there is one. */
+  /**
+   * The successor may need the vote of this controller, so the process must run until there is one.
+   */
   async #handOver(): Promise<void> {
     const { role, controllerId, voters } = await this.#status();
     if (role !== "leader" || voters.length < 2) return;

@@ -14,7 +14,8 @@ import { PeerChannel } from "./peer-channel.ts";
 import { ConflictFailure, type Expectation, identify, softwareOf } from "./peer-identification.ts";
 
 /**
- * A connection delivers its responses in order, so requests that can take long have connections of their own.
+ * A connection delivers its responses in order, so requests that can take long have connections of
+ * their own.
  * - `control`: votes, announcements of leaders, read barriers and the other small messages.
  * - `fetch`: Fetch, which the leader parks, and FetchSnapshot.
  * - `gateway`: calls of the gateway, whose replies can have megabytes.
@@ -29,7 +30,10 @@ export interface PeerOptions {
   onOrigin?(origin: RestoreOrigin): void;
   /** Called for each new connection to a controller with a known id, before it carries a call. */
   onSoftware?(id: number, software: PeerSoftware): void;
-  /** Called for each attempt that fails until an operator acts, and with null for each new connection. */
+  /**
+   * Called for each attempt that fails until an operator acts, and with null for each new
+   * connection.
+   */
   onProblem?(id: number, problem: PeerProblem | null): void;
   log(event: string, fields: LogFields): void;
 }
@@ -49,11 +53,17 @@ export class KafkaPeer {
   isApache = false;
   readonly #id: number;
   readonly #options: PeerOptions;
-  /** The causes that were logged since the last success. A bootstrap server keeps them: its addresses can fail and work in turn. */
+  /**
+   * The causes that were logged since the last success. A bootstrap server keeps them: its
+   * addresses can fail and work in turn.
+   */
   readonly #loggedCauses = new Set<PeerFailure["cause"]>();
   #isFailureLogged = false;
   #ticks = 0;
-  /** The cause of the last attempt, and the tick since which attempts fail with it. Null after a success. */
+  /**
+   * The cause of the last attempt, and the tick since which attempts fail with it. Null after a
+   * success.
+   */
   #failing: { readonly cause: PeerFailure["cause"]; readonly tick: number } | null = null;
   #isClosed = false;
 
@@ -75,12 +85,18 @@ export class KafkaPeer {
     };
   }
 
-  /** Its address can stand for several controllers: a name with several addresses, or a load balancer. */
+  /**
+   * Its address can stand for several controllers: a name with several addresses, or a load
+   * balancer.
+   */
   get isBootstrapServer(): boolean {
     return this.#id <= FIRST_BOOTSTRAP_ID;
   }
 
-  /** Whether the peer denies this controller the rights of a voter. Only the connection for fetches is open then. */
+  /**
+   * Whether the peer denies this controller the rights of a voter. Only the connection for fetches
+   * is open then.
+   */
   get isRefusing(): boolean {
     return this.#failing?.cause === "not-authorized";
   }
@@ -92,7 +108,10 @@ export class KafkaPeer {
     for (const channel of Object.values(this.channels)) channel.tick();
   }
 
-  /** Opens the missing connections, so that an election waits for no handshake. After a failure it tries only one. */
+  /**
+   * Opens the missing connections, so that an election waits for no handshake. After a failure it
+   * tries only one.
+   */
   warm(): void {
     for (const channel of Object.values(this.channels)) {
       channel.warm();
@@ -146,7 +165,8 @@ export class KafkaPeer {
     try {
       await identify(connection, () => this.#expectation());
     } catch (error) {
-      // An empty peer has joined another generation. After other errors the connection closes itself.
+      // An empty peer has joined another generation. After other errors the connection closes
+      // itself.
       if (error instanceof ConflictFailure) connection.close(error);
     }
   }

@@ -1,4 +1,5 @@
-// Reaches the other controllers on their controller listeners, as an Apache controller does (docs/internals/transport.md).
+// Reaches the other controllers on their controller listeners, as an Apache controller does
+// (docs/internals/transport.md).
 
 import { attempt } from "../../src/base/malformed-error.ts";
 import type { RestoreOrigin } from "../../src/controller/call-data/restore.ts";
@@ -27,7 +28,10 @@ import type { PeerChannel } from "./peer-channel.ts";
 import { servesControllerCall } from "./peer-identification.ts";
 
 const TICK_MS = 1000;
-/** Connections to a controller outside the known quorum, such as a bootstrap server, are closed after this time without use. */
+/**
+ * Connections to a controller outside the known quorum, such as a bootstrap server, are closed
+ * after this time without use.
+ */
 const MAX_UNUSED_TICKS = 30;
 
 const NO_GATEWAY = new Error("the peer is an Apache controller");
@@ -76,7 +80,8 @@ export class KafkaTransport implements PeerTransport {
     const send = (connection: DialedConnection): void => {
       if (apiKeyOf(bytes) < 0) this.#sendOwn(connection, "peer", bytes, resolvers);
       else sendRaft(connection, bytes, resolvers);
-      // A further request means that this one has not led to the leader. A new connection may reach another controller.
+      // A further request means that this one has not led to the leader. A new connection may reach
+      // another controller.
       if (peer.isBootstrapServer) channel.retire();
     };
     if (!channel.isOpen) this.#delayed.add(call);
@@ -87,13 +92,17 @@ export class KafkaTransport implements PeerTransport {
     const peer = this.#peers.get(keyOf(call.voterId, call.endpoint));
     if (peer === undefined) return;
     const error = new Error("a request timed out");
-    // If handshakes take nearly as long as the timeout, closing their connection would repeat this forever.
+    // If handshakes take nearly as long as the timeout, closing their connection would repeat this
+    // forever.
     if (this.#delayed.has(call)) channelOf(peer, call).rejectWaiting(error);
     // The other connections take the same route.
     else for (const channel of Object.values(peer.channels)) channel.reset(error);
   }
 
-  /** Sends a call of the gateway to another controller. After a rejection, it may or may not have been executed. */
+  /**
+   * Sends a call of the gateway to another controller. After a rejection, it may or may not have
+   * been executed.
+   */
   async relay(controllerId: number, call: RelayedCall): Promise<unknown> {
     const payload = encodeCall(call);
     let isSent = false;

@@ -20,21 +20,33 @@ export interface ChannelOptions {
   readonly hasTimeouts: boolean;
 }
 
-/** A silent connection gets a probe, which also keeps it open at firewalls and beyond connections.max.idle.ms. */
+/**
+ * A silent connection gets a probe, which also keeps it open at firewalls and beyond
+ * connections.max.idle.ms.
+ */
 const PROBE_TICKS = 2;
 /** A connection that stays silent after its probe is closed. */
 const MAX_SILENT_TICKS = 7;
-/** Longer than a leader parks a fetch, and than an idle connection waits for the response to its probe. */
+/**
+ * Longer than a leader parks a fetch, and than an idle connection waits for the response to its
+ * probe.
+ */
 const MAX_USUAL_TICKS = 4;
 /** Longer than any request waits for its response. */
 const MAX_DRAIN_TICKS = 120;
-/** Without a leader, a controller asks a bootstrap server every few ms. Each new connection costs handshakes. */
+/**
+ * Without a leader, a controller asks a bootstrap server every few ms. Each new connection costs
+ * handshakes.
+ */
 const MAX_RETIRED_PER_TICK = 3;
 
 export class PeerChannel {
   readonly #options: ChannelOptions;
   #connection: DialedConnection | null = null;
-  /** Connections that are retired or whose SASL session ends, until their last responses have arrived. */
+  /**
+   * Connections that are retired or whose SASL session ends, until their last responses have
+   * arrived.
+   */
   #replaced: DialedConnection[] = [];
   #waiting: ChannelRequest[] = [];
   #turn = 0;
@@ -76,7 +88,10 @@ export class PeerChannel {
     if (isNeeded && this.#failure === null) void this.#open();
   }
 
-  /** Lets the next request use a new connection, a few times between two ticks. Pending requests get their responses. */
+  /**
+   * Lets the next request use a new connection, a few times between two ticks. Pending requests get
+   * their responses.
+   */
   retire(): void {
     if (this.#connection === null || this.#retiredInTick >= MAX_RETIRED_PER_TICK) return;
     this.#retiredInTick += 1;
@@ -116,15 +131,19 @@ export class PeerChannel {
   }
 
   /**
-   * To be called when the peer has responded on a new connection. If this one is silent, the peer is not slow: the connection
-   * has lost its route. Its requests could otherwise wait for a minute, because their timeouts adapt to slow leaders.
+   * To be called when the peer has responded on a new connection. If this one is silent, the peer
+   * is not slow: the connection has lost its route. Its requests could otherwise wait for a minute,
+   * because their timeouts adapt to slow leaders.
    */
   resetIfSilent(): void {
     if (this.isOpen && (this.#connection?.silentTicks ?? 0) > MAX_USUAL_TICKS)
       this.reset(new Error("the peer responds only on a new connection"));
   }
 
-  /** Rejects the requests that wait for a connection. The attempt to open it continues: it may need longer than a request. */
+  /**
+   * Rejects the requests that wait for a connection. The attempt to open it continues: it may need
+   * longer than a request.
+   */
   rejectWaiting(error: Error): void {
     for (const request of this.#waiting.splice(0)) request.reject(error);
   }

@@ -21,9 +21,15 @@ import type { DialedConnection } from "./dialed-connection.ts";
 
 export interface Expectation extends Omit<KnownQuorum, "endpoints"> {
   readonly ownId: number;
-  /** Negative for a bootstrap server, which can be any controller. -1 for an address that a client has named. */
+  /**
+   * Negative for a bootstrap server, which can be any controller. -1 for an address that a client
+   * has named.
+   */
   readonly peerId: number;
-  /** Called if this controller is empty, and the peer belongs to a newer generation that has had a leader. */
+  /**
+   * Called if this controller is empty, and the peer belongs to a newer generation that has had a
+   * leader.
+   */
   onOrigin(origin: RestoreOrigin): void;
 }
 
@@ -69,8 +75,9 @@ const IDENTITY = v.object({
 });
 
 /**
- * Resolves to the reason why the peer does not let this controller act as a voter, or to null. Rejects with a PeerFailure
- * for the wrong node, cluster or generation. Has no effect on the peer, so it also tests idle connections.
+ * Resolves to the reason why the peer does not let this controller act as a voter, or to null.
+ * Rejects with a PeerFailure for the wrong node, cluster or generation. Has no effect on the peer,
+ * so it also tests idle connections.
  */
 export async function identify(
   connection: DialedConnection,
@@ -107,7 +114,8 @@ function requireGeneration(
   if (generation === null || generation === expected.generation) return;
   if (generation < expected.generation || origin === undefined)
     throw new ConflictFailure(nodeId, { kind: "former-voter" });
-  // Joining is permanent. Neither an address that a client has named, nor one restored voter of several may cause it.
+  // Joining is permanent. Neither an address that a client has named, nor one restored voter of
+  // several may cause it.
   const mayJoin = expected.isEmpty && expected.peerId !== -1 && hasHadLeader;
   if (!mayJoin)
     throw new ConflictFailure(nodeId, {
@@ -130,8 +138,9 @@ export function softwareOf(connection: DialedConnection): PeerSoftware {
 }
 
 /**
- * An Apache controller checks the permission and the cluster id of a Vote request before it finds that the request has no
- * partition. It does not reveal its node id, but refuses votes that are meant for another one.
+ * An Apache controller checks the permission and the cluster id of a Vote request before it finds
+ * that the request has no partition. It does not reveal its node id, but refuses votes that are
+ * meant for another one.
  */
 async function identifyByVote(
   connection: DialedConnection,

@@ -1,5 +1,5 @@
-// Executes the calls that the gateways of other machines send over Kafka connections. The node has checked the rights of a
-// voter, which a broker has too unless voters are bound to principals.
+// Executes the calls that the gateways of other machines send over Kafka connections. The node has
+// checked the rights of a voter, which a broker has too unless voters are bound to principals.
 
 import { ErrorCode } from "../../src/base/error-code.ts";
 import type { RelayedCallEffect } from "../../src/controller/call-data/relayed-call.ts";
@@ -23,7 +23,10 @@ export class RelayedCalls {
     this.#options = options;
   }
 
-  /** Writes the response when it is ready. An invalid call gets an error, and does not reach the node. */
+  /**
+   * Writes the response when it is ready. An invalid call gets an error, and does not reach the
+   * node.
+   */
   async serve(effect: RelayedCallEffect): Promise<void> {
     const { connectionId, correlationId, payload } = effect;
     this.#pendingBytes += payload.length;

@@ -1,4 +1,5 @@
-// Forwards the Kafka connections of a local host to the controller that the configuration of their socket names.
+// Forwards the Kafka connections of a local host to the controller that the configuration of their
+// socket names.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
 import { localController } from "../bindings/controller-stub.ts";
@@ -8,8 +9,8 @@ import { FRONT_ADDRESS, pipe } from "../controller/connections/kafka-socket.ts";
 const UNKNOWN_ADDRESS = "unknown:1";
 
 /**
- * Serves the Kafka sockets only. As a handler of the default entry point, it would also get the CONNECT requests of the HTTP port,
- * which have passed no authentication.
+ * Serves the Kafka sockets only. As a handler of the default entry point, it would also get the
+ * CONNECT requests of the HTTP port, which have passed no authentication.
  */
 export class KafkaEntrypoint extends WorkerEntrypoint<Env, KafkaSocketProps> {
   override async connect(socket: Socket): Promise<void> {
@@ -17,8 +18,9 @@ export class KafkaEntrypoint extends WorkerEntrypoint<Env, KafkaSocketProps> {
     try {
       const { remoteAddress } = await socket.opened;
       const address = isBehindFront ? FRONT_ADDRESS : (remoteAddress ?? UNKNOWN_ADDRESS);
-      // The stub determines the destination and ignores the address argument, which the object reads as its local address.
-      // That is the only way to tell the object the address of the client.
+      // The stub determines the destination and ignores the address argument, which the object
+      // reads as its local address. That is the only way to tell the object the address of the
+      // client.
       await pipe(socket, localController(this.env, controllerId).connect(address));
     } catch {
       // After a reset by either side, or an aborted object, the client reconnects.

@@ -1,5 +1,5 @@
-// `quorate-health [alive]` in the image: exits with 0 if the controller is ready, or only alive. Probes run it every few seconds,
-// so it is a small program of its own.
+// `quorate-health [alive]` in the image: exits with 0 if the controller is ready, or only alive.
+// Probes run it every few seconds, so it is a small program of its own.
 
 import { containerHealth } from "./health.ts";
 

@@ -1,5 +1,6 @@
-// Whether the controller of a container is ready. A rolling update may stop the next voter only when this one can take its place in
-// a majority. `/readyz` cannot tell that, because it describes the quorum.
+// Whether the controller of a container is ready. A rolling update may stop the next voter only
+// when this one can take its place in a majority. `/readyz` cannot tell that, because it describes
+// the quorum.
 
 import { join, resolve } from "node:path";
 import type { ControllerStatus } from "../../../src/controller/call-data/controller-status.ts";
@@ -19,7 +20,10 @@ export interface Health {
 /** A probe can have a shorter one. */
 const TIMEOUT_MS = 25_000;
 
-/** Asks the controller through the private socket of its host, so it needs neither a port nor a token. Never rejects. */
+/**
+ * Asks the controller through the private socket of its host, so it needs neither a port nor a
+ * token. Never rejects.
+ */
 export async function containerHealth(variables: Variables): Promise<Health> {
   try {
     const properties = containerProperties(variables);

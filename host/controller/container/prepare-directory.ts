@@ -1,4 +1,5 @@
-// Formats the directory of a controller in a container if it is empty. An empty directory of a voter never counts as new by itself.
+// Formats the directory of a controller in a container if it is empty. An empty directory of a
+// voter never counts as new by itself.
 
 import { createHash } from "node:crypto";
 import { chmodSync, statSync } from "node:fs";
@@ -21,7 +22,9 @@ export interface DirectoryOptions extends Pick<FormatOptions, "releaseVersion"> 
   readonly clusterId?: string;
   /** `id@host:port,…`, each with or without a directory id. */
   readonly initialControllers?: string;
-  /** With "false", a voter with an empty directory recovers also if no other controller has a log. */
+  /**
+   * With "false", a voter with an empty directory recovers also if no other controller has a log.
+   */
   readonly newCluster?: "true" | "false";
   /** With "true", the directory of an Apache controller is left for the controller to adopt. */
   readonly adopt?: "true" | "false";
@@ -32,7 +35,10 @@ const DEFAULT_CLUSTER_ID = "5L6g3nShT-eMCtK--X86sw";
 const UUID_BYTES = 16;
 const PRIVATE = 0o700;
 
-/** `overrides` are all properties, as `name=value`. Throws if they or the options are invalid, or do not fit the directory. */
+/**
+ * `overrides` are all properties, as `name=value`. Throws if they or the options are invalid, or do
+ * not fit the directory.
+ */
 export async function prepareDirectory(
   overrides: readonly string[],
   options: DirectoryOptions,
@@ -80,7 +86,10 @@ function membershipOptions(
   return isVoter ? { ...asVoter, initialControllers: voters } : asObserver;
 }
 
-/** All controllers derive the same directory ids. The derivation must never change: a lost voter recovers under its id. */
+/**
+ * All controllers derive the same directory ids. The derivation must never change: a lost voter
+ * recovers under its id.
+ */
 function withDirectoryIds(initialControllers: string, clusterId: string): string {
   return initialControllers.replaceAll(
     /(\d+)@(?:\[[^\]]*\]|[^:,]+):\d+(?=\s*(?:,|$))/g,
@@ -95,7 +104,10 @@ function withDirectoryIds(initialControllers: string, clusterId: string): string
   );
 }
 
-/** For `fsGroup`, Kubernetes lets the group write to all files of a volume. The controller refuses such a folder. */
+/**
+ * For `fsGroup`, Kubernetes lets the group write to all files of a volume. The controller refuses
+ * such a folder.
+ */
 function revokeGroupAccess(folder: string): void {
   const owner = statSync(folder, { throwIfNoEntry: false })?.uid;
   if (owner !== undefined && owner === process.getuid?.()) chmodSync(folder, PRIVATE);

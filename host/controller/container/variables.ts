@@ -1,4 +1,5 @@
-// The properties of a controller in a container, from the variables and the mounts of the image `apache/kafka`.
+// The properties of a controller in a container, from the variables and the mounts of the image
+// `apache/kafka`.
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -24,7 +25,10 @@ const SECRET_FILES: Readonly<Record<string, string>> = {
   "ssl.truststore.credentials": "ssl.truststore.password",
 };
 
-/** Those of a mounted file, replaced by those of the variables, with the defaults of the image. `root` is that of the file system. */
+/**
+ * Those of a mounted file, replaced by those of the variables, with the defaults of the image.
+ * `root` is that of the file system.
+ */
 export function containerProperties(variables: Variables, root = "/"): Map<string, string> {
   const mounted = join(root, MOUNTED_FILE);
   const properties = new Map(
@@ -37,7 +41,8 @@ export function containerProperties(variables: Variables, root = "/"): Map<strin
   resolveSecretFiles(properties, join(root, SECRETS));
   // Compose files set it to an empty text, because Apache's image has refused it for controllers.
   if (properties.get("advertised.listeners") === "") properties.delete("advertised.listeners");
-  // A volume at Kafka's default can hold the log of an Apache controller, which must not be overlooked.
+  // A volume at Kafka's default can hold the log of an Apache controller, which must not be
+  // overlooked.
   const folder = join(root, existsSync(join(root, KAFKA_DEFAULT)) ? KAFKA_DEFAULT : VOLUME);
   if (!properties.has("log.dirs") && !properties.has("log.dir"))
     properties.set("log.dirs", properties.get("metadata.log.dir") || folder);
@@ -49,7 +54,10 @@ function propertyName(variable: string): string {
   return name.replaceAll(/_{1,3}/g, ({ length }) => SEPARATORS[length] ?? "");
 }
 
-/** Apache's image writes the text into a properties file, so its escapes apply. Several lines, as of a key, stay as they are. */
+/**
+ * Apache's image writes the text into a properties file, so its escapes apply. Several lines, as of
+ * a key, stay as they are.
+ */
 function propertyValue(text: string): string {
   const parsed = parseProperties(`name=${text}`);
   return parsed.size === 1 ? (parsed.get("name") ?? "") : text;

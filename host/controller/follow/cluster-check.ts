@@ -1,5 +1,5 @@
-// Finds the id of the cluster to follow, and checks its release and the permissions, so that a mistake ends the command with its
-// remedy.
+// Finds the id of the cluster to follow, and checks its release and the permissions, so that a
+// mistake ends the command with its remedy.
 
 import type { Socket } from "node:net";
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
@@ -21,7 +21,10 @@ export interface ClusterOptions {
 /** No controller responds. This can end without a change of the options. */
 export class UnreachableError extends Error {}
 
-/** A controller has responded, and cannot be followed. Any other failure may come from its security protocol. */
+/**
+ * A controller has responded, and cannot be followed. Any other failure may come from its security
+ * protocol.
+ */
 class CheckError extends Error {}
 
 /** The controllers run a release before Kafka 3.9. */
@@ -35,7 +38,10 @@ export const FETCH_VERSION = 17;
 const DESCRIBE_VERSION = 1;
 const CONTROLLERS = 2;
 
-/** Returns the cluster id of the first controller that passes. Otherwise rejects with one line for each address. */
+/**
+ * Returns the cluster id of the first controller that passes. Otherwise rejects with one line for
+ * each address.
+ */
 export async function checkCluster(
   dialerPath: string,
   addresses: readonly Address[],
@@ -81,7 +87,8 @@ function checkRelease(apiKeys: readonly ApiVersionRange[]): void {
 }
 
 async function checkAccess(socket: Socket, expectedId: string | undefined): Promise<string> {
-  // A controller checks the permission and the cluster id before it finds that the request has no partition.
+  // A controller checks the permission and the cluster id before it finds that the request has no
+  // partition.
   const fetched = await call(socket, "fetch", FETCH_VERSION, { clusterId: expectedId ?? null });
   if (fetched.errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
     throw new CheckError(

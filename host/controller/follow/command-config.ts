@@ -1,4 +1,5 @@
-// Reads the file of `--command-config`: the security properties of a Kafka client, as Kafka's tools take them.
+// Reads the file of `--command-config`: the security properties of a Kafka client, as Kafka's tools
+// take them.
 
 import {
   SECURITY_PROTOCOLS,

@@ -1,4 +1,5 @@
-// Turns the options of `quorate format` into a format document, with the rules and messages of Kafka's StorageTool.
+// Turns the options of `quorate format` into a format document, with the rules and messages of
+// Kafka's StorageTool.
 
 import { Refusal } from "../../../src/base/refusal.ts";
 import type {
@@ -14,7 +15,10 @@ import { newUuid } from "../../../workers/gateway/http/kafka-uuid.ts";
 import { parseInitialControllers } from "./initial-controllers.ts";
 import { parseScramArgument } from "./scram-argument.ts";
 
-/** The options of `kafka-storage.sh format` that determine the document. At most one chooses the voters. */
+/**
+ * The options of `kafka-storage.sh format` that determine the document. At most one chooses the
+ * voters.
+ */
 export interface DocumentOptions {
   readonly clusterId: string;
   readonly standalone?: boolean;

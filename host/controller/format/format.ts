@@ -1,4 +1,5 @@
-// `quorate format`: prepares the directories of one controller, as `kafka-storage.sh format` does. It starts no process.
+// `quorate format`: prepares the directories of one controller, as `kafka-storage.sh format` does.
+// It starts no process.
 
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -24,9 +25,15 @@ export interface FormatOptions extends DocumentOptions {
   /** The path of the properties file. */
   readonly config: string;
   readonly ignoreFormatted?: boolean;
-  /** The controller has lost its former directory. It recovers from the other voters before it votes. */
+  /**
+   * The controller has lost its former directory. It recovers from the other voters before it
+   * votes.
+   */
   readonly recover?: boolean;
-  /** For `quorate container`: the first start finds out whether the controller is new or has to recover. */
+  /**
+   * For `quorate container`: the first start finds out whether the controller is new or has to
+   * recover.
+   */
   readonly undecided?: boolean;
   /** Each is `name=value`, and replaces a property of the file. */
   readonly overrides?: readonly string[];
@@ -69,7 +76,10 @@ export async function format(options: FormatOptions, print: (line: string) => vo
   }
 }
 
-/** Creates and locks a directory for `write`. Throws if another process has formatted it since it was read. */
+/**
+ * Creates and locks a directory for `write`. Throws if another process has formatted it since it
+ * was read.
+ */
 async function whileUnformatted(directory: string, write: () => void): Promise<void> {
   mkdirSync(directory, { recursive: true });
   await whileLocked(directory, "Stop that process first.", () => {

@@ -1,4 +1,5 @@
-// The value of `--add-scram`, with the rules and messages of Kafka's ScramParser. No message repeats a password.
+// The value of `--add-scram`, with the rules and messages of Kafka's ScramParser. No message
+// repeats a password.
 
 import { pbkdf2Sync, randomBytes } from "node:crypto";
 import type { BootstrapCredential } from "../../../src/controller/call-data/format-document.ts";
@@ -15,7 +16,10 @@ const COMPONENTS = ["name", "salt", "iterations", "password", "saltedpassword"];
 const BASE64 = /^([A-Za-z\d+/]{4})*([A-Za-z\d+/]{2}(==)?|[A-Za-z\d+/]{3}=?)?$/;
 const SALT_BYTES = 24;
 
-/** Parses `SCRAM-SHA-256=[name=alice,password=secret]` into the keys that a server stores. Throws for invalid text. */
+/**
+ * Parses `SCRAM-SHA-256=[name=alice,password=secret]` into the keys that a server stores. Throws
+ * for invalid text.
+ */
 export function parseScramArgument(text: string): BootstrapCredential {
   const [, mechanismName, list = ""] = /^([^=[]*)=(.*)$/s.exec(text.trim()) ?? [];
   if (mechanismName === undefined) throw new Error("Failed to find equals sign in SCRAM argument");

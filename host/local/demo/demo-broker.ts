@@ -1,4 +1,5 @@
-// A broker without data. It registers, sends heartbeats and fetches the metadata log over the Kafka protocol.
+// A broker without data. It registers, sends heartbeats and fetches the metadata log over the Kafka
+// protocol.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KafkaPartition } from "../../../client/quorate-client.ts";
@@ -16,7 +17,10 @@ export interface DemoBrokerOptions {
   readonly controllerPorts: readonly number[];
   /** While this is true the broker sends nothing. */
   readonly isSilent: () => boolean;
-  /** For a heartbeat and a fetch together, with a new connection and a registration if they are needed. Default: 2 s. */
+  /**
+   * For a heartbeat and a fetch together, with a new connection and a registration if they are
+   * needed. Default: 2 s.
+   */
   readonly timeoutMs?: number;
 }
 
@@ -80,7 +84,10 @@ export class DemoBroker {
     this.#connection?.close();
   }
 
-  /** Sends the `isr` of partitions that this broker leads, by topic id. The controller ignores outdated ones. */
+  /**
+   * Sends the `isr` of partitions that this broker leads, by topic id. The controller ignores
+   * outdated ones.
+   */
   async alterIsrs(byTopicId: ReadonlyMap<string, readonly KafkaPartition[]>): Promise<void> {
     if (this.#connection === null)
       throw new Error(`Broker ${this.#options.brokerId} is not connected.`);
@@ -121,7 +128,8 @@ export class DemoBroker {
 
   async #register(connection: KafkaClient): Promise<bigint> {
     const { brokerId, clusterId, rack } = this.#options;
-    // With the same ids after a restart of the demo, the controller does not assume that data was lost.
+    // With the same ids after a restart of the demo, the controller does not assume that data was
+    // lost.
     const id = Buffer.from(`demo-${brokerId}`.padEnd(16)).toString("base64url");
     const listeners = [
       {

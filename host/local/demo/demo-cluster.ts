@@ -1,4 +1,5 @@
-// The cluster of `quorate start --demo` and of `quorate/testing`: simulated brokers, whose replicas catch up as soon as they are active, or at the rate of an operation.
+// The cluster of `quorate start --demo` and of `quorate/testing`: simulated brokers, whose replicas
+// catch up as soon as they are active, or at the rate of an operation.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KafkaPartition, QuorateClient } from "../../../client/quorate-client.ts";
@@ -28,7 +29,10 @@ export class DemoCluster {
     this.#client = client;
   }
 
-  /** Joins the brokers in `racks`. With `addsTopics` it fills a cluster that has none. Call `close` also if this throws. */
+  /**
+   * Joins the brokers in `racks`. With `addsTopics` it fills a cluster that has none. Call `close`
+   * also if this throws.
+   */
   async start(
     racks: ReadonlyMap<number, string | null>,
     isSilent: (brokerId: number) => boolean,
@@ -145,7 +149,10 @@ export class DemoCluster {
   }
 }
 
-/** The partition with all active replicas in its ISR; null if that changes nothing, or if its leader is not active. */
+/**
+ * The partition with all active replicas in its ISR; null if that changes nothing, or if its leader
+ * is not active.
+ */
 function withActiveReplicas(
   partition: KafkaPartition,
   active: readonly number[],

@@ -23,7 +23,10 @@ const TOPICS = [
   { name: "shipments", partitions: 3, replicas: 2, configs: {} },
 ];
 
-/** Creates the topics, with fixed replicas: broker 12 leads orders/3. `alterIsr` sends an ISR as the leader would. */
+/**
+ * Creates the topics, with fixed replicas: broker 12 leads orders/3. `alterIsr` sends an ISR as the
+ * leader would.
+ */
 export async function createDemoMetadata(
   client: QuorateClient,
   alterIsr: (partition: KafkaPartition) => Promise<void>,

@@ -1,4 +1,5 @@
-// Runs the brokers of `quorate start --demo`. A file in the data folder tells the running demo that a broker is silent.
+// Runs the brokers of `quorate start --demo`. A file in the data folder tells the running demo that
+// a broker is silent.
 
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +13,10 @@ export const DEMO_DATA = ".quorate-demo";
 
 const silentFolder = (data: string): string => join(data, "silent-brokers");
 
-/** Starts the brokers; returns the function that stops them. Only spare brokers without a registration are silent. */
+/**
+ * Starts the brokers; returns the function that stops them. Only spare brokers without a
+ * registration are silent.
+ */
 export async function startDemo(client: QuorateClient, data: string): Promise<() => Promise<void>> {
   const brokers = await client.brokers.list().all();
   if (

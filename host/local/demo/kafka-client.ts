@@ -1,6 +1,7 @@
 /**
- * A small Kafka client for the demo, tests and benchmarks: one TCP connection with typed requests and responses, many of them in
- * flight. It sends requests unchanged, so it can also send invalid ones.
+ * A small Kafka client for the demo, tests and benchmarks: one TCP connection with typed requests
+ * and responses, many of them in flight. It sends requests unchanged, so it can also send invalid
+ * ones.
  */
 
 import { connect, type Socket } from "node:net";
@@ -78,7 +79,8 @@ export class KafkaClient {
     if (this.#lost !== null) return Promise.reject(this.#lost);
     return new Promise((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
-      // One write, as Kafka's clients do: with two, the first would wake up the other side for nothing.
+      // One write, as Kafka's clients do: with two, the first would wake up the other side for
+      // nothing.
       this.write(withLengthPrefix(frame));
     });
   }

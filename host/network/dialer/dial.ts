@@ -11,14 +11,17 @@ import {
 } from "../../../workers/machine/dial.ts";
 import { readHeader } from "../front/read-header.ts";
 
-/** So many connections reach each controller behind a name with several addresses, or behind a load balancer that takes turns. */
+/**
+ * So many connections reach each controller behind a name with several addresses, or behind a load
+ * balancer that takes turns.
+ */
 export const BOOTSTRAP_TURNS = 10;
 /** Less than the timeouts of the dialer and of its users. */
 const SILENCE_MS = 2000;
 
 /**
- * Calls `attempt` with the addresses behind a bootstrap name until it succeeds, or `isOver`. Rejects with the last failure. A
- * timeout or a refusal of this client also ends the attempts.
+ * Calls `attempt` with the addresses behind a bootstrap name until it succeeds, or `isOver`.
+ * Rejects with the last failure. A timeout or a refusal of this client also ends the attempts.
  */
 export async function inTurns<T>(
   { host, port }: DialRequest,
@@ -37,7 +40,10 @@ export async function inTurns<T>(
   }
 }
 
-/** Closes the connection after `use`, or after `timeoutMs`. Rejects with a PeerFailure if the dialer reports one. */
+/**
+ * Closes the connection after `use`, or after `timeoutMs`. Rejects with a PeerFailure if the dialer
+ * reports one.
+ */
 export async function withConnection<T>(
   { dialerPath, timeoutMs }: { readonly dialerPath: string; readonly timeoutMs: number },
   { host, port, nodeId, turn, isExact }: DialRequest,

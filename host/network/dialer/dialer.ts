@@ -1,5 +1,6 @@
-// Opens the connections of the Worker to other controllers. workerd can neither reload certificates nor say why a connection
-// has failed, so the host resolves the name, connects, negotiates and authenticates. Then it forwards the bytes.
+// Opens the connections of the Worker to other controllers. workerd can neither reload certificates
+// nor say why a connection has failed, so the host resolves the name, connects, negotiates and
+// authenticates. Then it forwards the bytes.
 
 import { lookup } from "node:dns";
 import { type EventEmitter, once } from "node:events";
@@ -20,7 +21,10 @@ import { handshake } from "./handshake.ts";
 
 type Callback = Parameters<LookupFunction>[2];
 
-/** Returns a `lookup` for sockets with the same options, which has at most one call in progress for each name. It keeps no result. */
+/**
+ * Returns a `lookup` for sockets with the same options, which has at most one call in progress for
+ * each name. It keeps no result.
+ */
 export function sharedLookup(lookup: LookupFunction): LookupFunction {
   const waiting = new Map<string, Callback[]>();
   return (host, options, callback) => {
@@ -39,8 +43,9 @@ export function sharedLookup(lookup: LookupFunction): LookupFunction {
 }
 
 /**
- * Returns a `lookup` that orders the addresses of a name for a `DialRequest`. As in Kafka's clients, only those of the first family
- * take turns: one address of each family is one server. They are sorted, because name servers vary the order.
+ * Returns a `lookup` that orders the addresses of a name for a `DialRequest`. As in Kafka's
+ * clients, only those of the first family take turns: one address of each family is one server.
+ * They are sorted, because name servers vary the order.
  */
 export function lookupInTurn(
   lookup: LookupFunction,
@@ -76,11 +81,17 @@ export interface RunningDialer {
 export interface Security {
   readonly tls: ListenerTls | null;
   readonly login: SaslLogin | null;
-  /** Creates the stream through which the requests of a connection pass. Its error closes the connection. */
+  /**
+   * Creates the stream through which the requests of a connection pass. Its error closes the
+   * connection.
+   */
   readonly filter?: () => Transform;
 }
 
-/** For TCP alone. Its retransmissions back off, so a new attempt finds a repaired network or a new address sooner. */
+/**
+ * For TCP alone. Its retransmissions back off, so a new attempt finds a repaired network or a new
+ * address sooner.
+ */
 const CONNECT_TIMEOUT_MS = 2500;
 /** For all steps together: the default of Kafka's socket.connection.setup.timeout.ms. */
 const SETUP_TIMEOUT_MS = 10_000;
@@ -135,7 +146,9 @@ async function serve(worker: Socket, security: Security): Promise<void> {
   (filter ? worker.pipe(filter) : worker).pipe(peer).pipe(worker);
 }
 
-/** Connects, negotiates and authenticates. The returned socket closes when `owner` emits `close`. */
+/**
+ * Connects, negotiates and authenticates. The returned socket closes when `owner` emits `close`.
+ */
 export async function setUp(
   owner: EventEmitter,
   { host, port, nodeId, ...order }: DialRequest,
@@ -145,7 +158,8 @@ export async function setUp(
   const lookup = lookupInTurn(LOOKUP, order);
   const tcp = connect({ host, port, lookup, noDelay: true }).on("error", () => {});
   let peer = tcp;
-  // Not `tcp`: Node can crash if a TLS socket is written to after the socket below it was destroyed.
+  // Not `tcp`: Node can crash if a TLS socket is written to after the socket below it was
+  // destroyed.
   owner.on("close", () => peer.destroy());
   const expire = (timeoutMs: number) => {
     const failure = new PeerFailure("unreachable", `no response in ${timeoutMs} ms`);

@@ -1,4 +1,5 @@
-// The first requests on a connection to another controller, as a Kafka client sends them: ApiVersions, then SASL.
+// The first requests on a connection to another controller, as a Kafka client sends them:
+// ApiVersions, then SASL.
 
 import { pbkdf2Sync, randomUUID } from "node:crypto";
 import type { Socket } from "node:net";

@@ -1,5 +1,5 @@
-// What the Kafka front and the HTTP front have in common: a listening server of Node, the identity of its clients, and the log of
-// failed handshakes.
+// What the Kafka front and the HTTP front have in common: a listening server of Node, the identity
+// of its clients, and the log of failed handshakes.
 
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import type { TLSSocket, Server as TlsServer } from "node:tls";
@@ -51,7 +51,10 @@ interface Handshake {
 
 /** For the listening server. After the delay Node sends ten probes, one per second. */
 export const TCP_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 };
-/** The default of `net.core.somaxconn`. A client that finds the backlog full repeats its SYN only after seconds. */
+/**
+ * The default of `net.core.somaxconn`. A client that finds the backlog full repeats its SYN only
+ * after seconds.
+ */
 const BACKLOG = 4096;
 /** The first bytes of a TLS handshake. As a Kafka frame they would announce more than 350 MB. */
 const TLS_RECORD = [0x16, 0x03];
@@ -75,7 +78,8 @@ export class Acceptor {
   /** Opens the port. Rejects with a message for the operator if that fails. */
   async listen(server: Server): Promise<Front> {
     const { total, logins, ofVoters } = this.limits;
-    // Node refuses further connections, whatever their client. So this leaves room for all that the other limits allow.
+    // Node refuses further connections, whatever their client. So this leaves room for all that the
+    // other limits allow.
     server.maxConnections = total + ofVoters + 3 * logins;
     server.on("connection", (tcp) => this.#track(tcp));
     await listen(server, this.#options);
@@ -103,7 +107,10 @@ export class Acceptor {
       this.#report(hostOf(socket), "it uses TLS, but the listener does not");
   }
 
-  /** Serves the clients of a server that was created with `tls.serverOptions()`, and keeps its certificates current. */
+  /**
+   * Serves the clients of a server that was created with `tls.serverOptions()`, and keeps its
+   * certificates current.
+   */
   acceptTls(server: TlsServer, tls: ListenerTls): void {
     tls.onReloaded(() => server.setSecureContext(tls.serverOptions()));
     this.#limitHandshakes(server);
@@ -154,7 +161,8 @@ export class Acceptor {
   }
 
   #reportFailedHandshakes(server: TlsServer, tls: ListenerTls): void {
-    // Node reports an invalid certificate after closing the socket, which then has no address. This is the only earlier event with the socket.
+    // Node reports an invalid certificate after closing the socket, which then has no address. This
+    // is the only earlier event with the socket.
     const hosts = new WeakMap<TLSSocket, string | null>();
     server.on("keylog", (_secret, socket) => hosts.set(socket, hostOf(socket)));
     server.prependListener("tlsClientError", (error, socket) => {
@@ -191,7 +199,10 @@ function endsOf({ remoteAddress, remotePort, localAddress }: Socket): string {
 
 type ListenerAddress = Pick<FrontOptions, "listener" | "host" | "port">;
 
-/** Throws the error with which the listeners would fail to open now. Its `cause` is the code of the system. */
+/**
+ * Throws the error with which the listeners would fail to open now. Its `cause` is the code of the
+ * system.
+ */
 export async function checkAddresses(addresses: readonly ListenerAddress[]): Promise<void> {
   const servers: Server[] = [];
   try {

@@ -1,4 +1,5 @@
-// The WebSocket on which the gateway calls the process of its controller (`workers/machine/call-entrypoint.ts`).
+// The WebSocket on which the gateway calls the process of its controller
+// (`workers/machine/call-entrypoint.ts`).
 
 import { connect } from "node:net";
 import { WebSocket } from "ws";

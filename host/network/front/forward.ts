@@ -10,8 +10,9 @@ interface ForwardOptions {
 }
 
 /**
- * Forwards bytes in both directions, with backpressure. A peer that has closed its side still gets its responses, but cannot
- * keep a connection that workerd has ended. An error on one side closes the other.
+ * Forwards bytes in both directions, with backpressure. A peer that has closed its side still gets
+ * its responses, but cannot keep a connection that workerd has ended. An error on one side closes
+ * the other.
  */
 export function forward(
   network: Socket,
@@ -26,7 +27,8 @@ export function forward(
   }
   network.allowHalfOpen = true;
   let hasEnded = false;
-  // The end of a connection waits behind its unsent bytes, so a peer that does not read would outlast every limit of the Worker.
+  // The end of a connection waits behind its unsent bytes, so a peer that does not read would
+  // outlast every limit of the Worker.
   let unreadTimer: NodeJS.Timeout | undefined;
   const awaitReading = (): void => {
     clearTimeout(unreadTimer);

@@ -1,4 +1,5 @@
-// The gateway of `quorate controller` and `quorate follow`: the Hono application of the Worker, run by Node in the HTTP thread.
+// The gateway of `quorate controller` and `quorate follow`: the Hono application of the Worker, run
+// by Node in the HTTP thread.
 
 import { pbkdf2Sync } from "node:crypto";
 import { consoleFiles } from "#worker";
@@ -25,7 +26,8 @@ export async function openGateway(settings: GatewaySettings): Promise<Gateway> {
   const { controllerId, isFollower, socketPath, properties } = settings;
   const waitUntil = (): void => undefined;
   executionContext.waitUntil = waitUntil;
-  // Web Crypto would occupy the thread pool, in which the main thread resolves the names of the other controllers.
+  // Web Crypto would occupy the thread pool, in which the main thread resolves the names of the
+  // other controllers.
   passwordHash.derive = async (password, { salt, iterations, hash, sizeBytes }) =>
     new Uint8Array(pbkdf2Sync(password, salt, iterations, sizeBytes, hash));
   const options = linkedGateway(controllerId, new CallSocket(socketPath));

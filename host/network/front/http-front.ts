@@ -1,5 +1,5 @@
-// The front of the HTTP listener. It ends TLS, names the client's address, closes idle and slow connections, and passes the requests
-// to the gateway.
+// The front of the HTTP listener. It ends TLS, names the client's address, closes idle and slow
+// connections, and passes the requests to the gateway.
 
 import {
   createServer,
@@ -34,9 +34,14 @@ export interface HttpFrontOptions extends FrontOptions {
   readonly localToken?: LocalToken | undefined;
 }
 
-/** Node reads and keeps any number of requests that wait behind the first one of their connection. */
+/**
+ * Node reads and keeps any number of requests that wait behind the first one of their connection.
+ */
 const MAX_PIPELINED_REQUESTS = 4;
-/** Longer than the usual interval of Prometheus, and than the time after which clients and proxies close idle connections. */
+/**
+ * Longer than the usual interval of Prometheus, and than the time after which clients and proxies
+ * close idle connections.
+ */
 const IDLE_TIMEOUT_MS = 65_000;
 /** The time for a whole request, as a multiple of that for its headers. */
 const REQUEST_TIMEOUT_FACTOR = 6;
@@ -114,7 +119,10 @@ function createFrontServer(acceptor: Acceptor, { tls }: FrontOptions): Server {
 class Requests {
   readonly #options: HttpFrontOptions;
   readonly #maxAbandoned: number;
-  /** By network, the requests on which the gateway still works although their connections have closed. */
+  /**
+   * By network, the requests on which the gateway still works although their connections have
+   * closed.
+   */
   readonly #abandoned = new Map<string, number>();
   #abandonedCount = 0;
   readonly #addresses = new WeakMap<IncomingMessage, string>();
@@ -208,14 +216,18 @@ class Requests {
 }
 
 /**
- * A load balancer chooses a controller for each connection. One that is cut off from the quorum responds with 503 and ends its event
- * streams, and its clients would return to it on the same connection.
+ * A load balancer chooses a controller for each connection. One that is cut off from the quorum
+ * responds with 503 and ends its event streams, and its clients would return to it on the same
+ * connection.
  */
 function endsConnection({ status, headers }: Response): boolean {
   return status === 503 || headers.get("Content-Type") === "text/event-stream";
 }
 
-/** Node would send 408 also on an unused connection, where a client can take it for the response to its first request. */
+/**
+ * Node would send 408 also on an unused connection, where a client can take it for the response to
+ * its first request.
+ */
 function closeAfterError(socket: Socket, { code }: NodeJS.ErrnoException, isIdle: boolean): void {
   const status = code === "HPE_HEADER_OVERFLOW" ? 431 : 400;
   if (isIdle && code !== "ERR_HTTP_REQUEST_TIMEOUT" && socket.writable)

@@ -1,5 +1,5 @@
-// The thread of the HTTP front and the gateway. The main thread carries the traffic between the voters, and HTTP clients must not
-// occupy it.
+// The thread of the HTTP front and the gateway. The main thread carries the traffic between the
+// voters, and HTTP clients must not occupy it.
 
 import { constants, getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
@@ -9,7 +9,10 @@ import { openGateway } from "./gateway.ts";
 import { startHttpFront } from "./http-front.ts";
 import type { ThreadData } from "./threaded-http-front.ts";
 
-/** A third of the usual share on Linux. With less, other programs of a busy machine would make health checks time out. */
+/**
+ * A third of the usual share on Linux. With less, other programs of a busy machine would make
+ * health checks time out.
+ */
 const NICE_STEPS = 5;
 
 const { protocol, gateway, expiries, ...address } = workerData as ThreadData;

@@ -1,4 +1,5 @@
-// The front of a controller listener. workerd neither reveals client certificates nor reloads its own, so the host ends TLS.
+// The front of a controller listener. workerd neither reveals client certificates nor reloads its
+// own, so the host ends TLS.
 
 import { createServer, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
@@ -22,7 +23,10 @@ const RESPONSE = Buffer.from(
 /** workerd can close its side before the first request has arrived. */
 const REQUEST_WAIT_MS = 1000;
 
-/** Watches a new connection. Returns the function that closes it if workerd has ended it without any response. */
+/**
+ * Watches a new connection. Returns the function that closes it if workerd has ended it without any
+ * response.
+ */
 export function watchForDialer(socket: Socket): () => void {
   let client: "unknown" | "dialer" | "other" = "unknown";
   socket.prependOnceListener("data", (bytes: Buffer) => {
@@ -48,8 +52,9 @@ export interface KafkaFrontOptions extends FrontOptions {
 }
 
 /**
- * Listens, and forwards each connection to workerd after a `ConnectionHeader`. workerd's socket is a `tcp` socket whose service
- * has the entry point `KafkaEntrypoint` and the props `{"controllerId": id}`; all listeners can share it. Rejects if it cannot listen.
+ * Listens, and forwards each connection to workerd after a `ConnectionHeader`. workerd's socket is
+ * a `tcp` socket whose service has the entry point `KafkaEntrypoint` and the props
+ * `{"controllerId": id}`; all listeners can share it. Rejects if it cannot listen.
  */
 export function startKafkaFront(options: KafkaFrontOptions): Promise<Front> {
   const { listener, tls, socketPath, acceptsPerSecond = 0 } = options;

@@ -1,6 +1,7 @@
-// Keeps the other users of a machine away from an HTTP API on loopback that requires no access tokens. Access tokens are records in
-// the log, which a follower and a quorum with Apache voters cannot write. The local token is a file instead, so it admits exactly
-// the users that can read the metadata on disk anyway.
+// Keeps the other users of a machine away from an HTTP API on loopback that requires no access
+// tokens. Access tokens are records in the log, which a follower and a quorum with Apache voters
+// cannot write. The local token is a file instead, so it admits exactly the users that can read the
+// metadata on disk anyway.
 
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -12,10 +13,16 @@ export interface LocalToken {
   readonly text: string;
 }
 
-/** What the console needs before its sign-in, and the health checks. Nothing here can be normalized to another path. */
+/**
+ * What the console needs before its sign-in, and the health checks. Nothing here can be normalized
+ * to another path.
+ */
 const PUBLIC_TARGET =
   /^\/(?:|log|compare|tour|docs|livez|readyz|openapi\.json|v1\/metadata\/id|(?:assets|topics|brokers)(?:\/[\w-][\w.-]*)*)(?:\?|$)/;
-/** The Host header and the target are joined to a URL, so a header with a slash would replace the path. */
+/**
+ * The Host header and the target are joined to a URL, so a header with a slash would replace the
+ * path.
+ */
 const PLAIN_HOST = /^[\w.:[\]-]+$/;
 
 /** Whether a request has the token, or needs none. */

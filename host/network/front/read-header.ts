@@ -3,12 +3,18 @@
 import type { Readable } from "node:stream";
 import { decodeHeader } from "../../../workers/bindings/stream-header.ts";
 
-/** Reads a header, and leaves the bytes after it in the stream. Rejects if the stream ends before the header does. */
+/**
+ * Reads a header, and leaves the bytes after it in the stream. Rejects if the stream ends before
+ * the header does.
+ */
 export function readHeader<T>(stream: Readable): Promise<T> {
   return decodeHeader((size) => readBytes(stream, size));
 }
 
-/** Reads exactly `size` bytes, at least one, from a stream that is not flowing. Rejects if the stream ends before. */
+/**
+ * Reads exactly `size` bytes, at least one, from a stream that is not flowing. Rejects if the
+ * stream ends before.
+ */
 export function readBytes(stream: Readable, size: number): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
     const attempt = (): void => {

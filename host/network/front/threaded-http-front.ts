@@ -1,4 +1,5 @@
-// Runs the HTTP front and the gateway in a thread of their own (`http-thread.ts`), which can end and start again without the other listeners.
+// Runs the HTTP front and the gateway in a thread of their own (`http-thread.ts`), which can end
+// and start again without the other listeners.
 
 import { extname } from "node:path";
 import { createInterface } from "node:readline";
@@ -29,7 +30,10 @@ interface ThreadedHttpFrontOptions extends Omit<ThreadData, "expiries"> {
 }
 
 const THREAD = new URL(`./http-thread${extname(import.meta.url)}`, import.meta.url);
-/** V8 lets the young generation of a busy thread grow to 48 MB. With a higher limit, the old one grows to four times its live size. */
+/**
+ * V8 lets the young generation of a busy thread grow to 48 MB. With a higher limit, the old one
+ * grows to four times its live size.
+ */
 const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 8, maxOldGenerationSizeMb: 512 };
 const THREAD_OPTIONS = { resourceLimits: RESOURCE_LIMITS, stdout: true, stderr: true };
 
@@ -51,7 +55,10 @@ export class ThreadedHttpFront {
     return this.#thread === null ? null : process.pid;
   }
 
-  /** Ends the thread if it runs, and starts it. Rejects with a message for the operator if it cannot listen. */
+  /**
+   * Ends the thread if it runs, and starts it. Rejects with a message for the operator if it cannot
+   * listen.
+   */
   async restart(): Promise<void> {
     const previous = this.#thread;
     this.#thread = null;

@@ -10,12 +10,17 @@ type Version = (typeof VERSIONS)[number];
 const OBSOLETE_VERSIONS = ["SSLv2Hello", "SSLv3", "TLSv1", "TLSv1.1"];
 const TLS_12_SUITE =
   /^TLS_(?:(ECDHE_ECDSA|ECDHE_RSA|DHE_RSA)|RSA)_WITH_(?:AES_(128|256)_(GCM|CBC)_(SHA\d*)|CHACHA20_POLY1305_SHA256)$/;
-/** Before 3.5, OpenSSL's default lets a client choose a group of 8,192 bits, which costs the server a hundred times more. */
+/**
+ * Before 3.5, OpenSSL's default lets a client choose a group of 8,192 bits, which costs the server
+ * a hundred times more.
+ */
 const GROUPS = /^3\.[0-4]\./.test(process.versions.openssl)
   ? "X25519:P-256:P-384:P-521:X448"
   : "auto";
 
-/** Throws if the properties leave no way to connect. `warn` is told about suites that are left out. */
+/**
+ * Throws if the properties leave no way to connect. `warn` is told about suites that are left out.
+ */
 export function cipherOptions(
   properties: TlsProperties,
   warn: (message: string) => void,

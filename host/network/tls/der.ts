@@ -1,5 +1,6 @@
-// Reads the parts of a certificate (RFC 5280, section 4.1) that Node does not reveal. All functions throw for malformed input.
-// The parser of node-forge does not fit: it misreads tags of several bytes, and does not keep the encoding of an element.
+// Reads the parts of a certificate (RFC 5280, section 4.1) that Node does not reveal. All functions
+// throw for malformed input. The parser of node-forge does not fit: it misreads tags of several
+// bytes, and does not keep the encoding of an element.
 
 export interface Element {
   readonly tag: number;
@@ -28,7 +29,9 @@ export function signatureAlgorithmOf(certificate: Buffer): string {
   return oid?.content.toString("hex") ?? "";
 }
 
-/** The value of the extension with an encoded OID in hexadecimal; null if the certificate lacks it. */
+/**
+ * The value of the extension with an encoded OID in hexadecimal; null if the certificate lacks it.
+ */
 export function extensionOf(certificate: Buffer, oid: string): Buffer | null {
   const [signed] = fieldsOf(certificate);
   const list = children(signed).find(({ tag }) => tag === EXTENSIONS_TAG);
@@ -41,7 +44,10 @@ export function fieldsOf(sequence: Buffer): Element[] {
   return children(elementsOf(sequence)[0]);
 }
 
-/** For `X509Certificate`. Given DER, it first searches the bytes for a certificate in PEM, and takes that one instead. */
+/**
+ * For `X509Certificate`. Given DER, it first searches the bytes for a certificate in PEM, and takes
+ * that one instead.
+ */
 export function pemOf(certificate: Uint8Array, label = "CERTIFICATE"): string {
   const lines =
     Buffer.from(certificate)
@@ -62,7 +68,8 @@ function elementsOf(bytes: Buffer): Element[] {
     const first = bytes[offset + 1] ?? 0x80;
     const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
     const start = offset + 2 + lengthBytes;
-    // OpenSSL accepts a tag of several bytes. Reading it as one would turn the text of a value into further attributes.
+    // OpenSSL accepts a tag of several bytes. Reading it as one would turn the text of a value into
+    // further attributes.
     if ((tag & LONG_TAG) === LONG_TAG || first === 0x80 || lengthBytes > 4 || start > bytes.length)
       throw new Error(NOT_DER);
     const end = start + (first < 0x80 ? first : bytes.readUIntBE(offset + 2, lengthBytes));

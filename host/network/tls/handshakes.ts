@@ -1,4 +1,5 @@
-// What Quorate checks after OpenSSL has verified the chain of a peer: the principal of a client, and the identity of a server.
+// What Quorate checks after OpenSSL has verified the chain of a peer: the principal of a client,
+// and the identity of a server.
 
 import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
@@ -30,12 +31,14 @@ export interface ClientSettings {
 const NO_CERTIFICATE = "UNABLE_TO_GET_ISSUER_CERT";
 
 /**
- * The principal of a client of a `tls.Server`; null without a certificate or without a mapping. Throws with the reason if the
- * client must be refused. As in Java, a certificate must be valid also where it is only requested.
+ * The principal of a client of a `tls.Server`; null without a certificate or without a mapping.
+ * Throws with the reason if the client must be refused. As in Java, a certificate must be valid
+ * also where it is only requested.
  *
- * Only verified certificates are read, because both methods of Node have a bug. In Node 22, `getPeerCertificate` crashes the process
- * if an extended key usage has an OID of more than 586 bytes, which a trusted authority would have to sign. In Node 22 and 24,
- * `getPeerX509Certificate` leaks the issuers that the client has sent, on every connection.
+ * Only verified certificates are read, because both methods of Node have a bug. In Node 22,
+ * `getPeerCertificate` crashes the process if an extended key usage has an OID of more than 586
+ * bytes, which a trusted authority would have to sign. In Node 22 and 24, `getPeerX509Certificate`
+ * leaks the issuers that the client has sent, on every connection.
  */
 export function clientPrincipal(
   socket: TLSSocket,
@@ -50,7 +53,10 @@ export function clientPrincipal(
   throw new Error(certificateFailure(socket, trust));
 }
 
-/** Begins TLS on a connected socket. The result emits "secureConnect" when the server is accepted, or an error. */
+/**
+ * Begins TLS on a connected socket. The result emits "secureConnect" when the server is accepted,
+ * or an error.
+ */
 export function clientHandshake(tcp: Duplex, settings: ClientSettings): TLSSocket {
   const { secureContext, host } = settings;
   const checkServerIdentity = (_: string, { raw }: PeerCertificate): PeerFailure | undefined => {
@@ -68,14 +74,17 @@ export function clientHandshake(tcp: Duplex, settings: ClientSettings): TLSSocke
     checkServerIdentity,
     ...(isIP(host) === 0 && { servername: host }),
   });
-  // For `checkServerIdentity` Node calls this public method with `detailed`, which also converts unverified issuers that the server has
-  // added. Those can crash Node 22 (see `clientPrincipal`).
+  // For `checkServerIdentity` Node calls this public method with `detailed`, which also converts
+  // unverified issuers that the server has added. Those can crash Node 22 (see `clientPrincipal`).
   Object.assign(socket, { getPeerCertificate: socket.getPeerCertificate.bind(socket, false) });
   // After the handshake, Node reports an invalid record but keeps the connection open.
   return socket.on("error", (error) => socket.destroy(error));
 }
 
-/** A server votes and leads with its responses, and the certificate of a broker can contain the host of a voter. */
+/**
+ * A server votes and leads with its responses, and the certificate of a broker can contain the host
+ * of a voter.
+ */
 function checkServer(certificate: Buffer, settings: ClientSettings): void {
   const { host, verifiesHostName, binding } = settings;
   if (verifiesHostName) {

@@ -1,5 +1,6 @@
-// Translates the regular expressions of `java.util.regex.Pattern` to JavaScript. Letter case and character classes are spelled
-// out, because JavaScript's flag `i` also folds letters outside ASCII, and would give a principal to a subject that Java refuses.
+// Translates the regular expressions of `java.util.regex.Pattern` to JavaScript. Letter case and
+// character classes are spelled out, because JavaScript's flag `i` also folds letters outside
+// ASCII, and would give a principal to a subject that Java refuses.
 
 const LINE_END = String.raw`[\n\r\x85\u2028\u2029]`;
 const TEXT_END = String.raw`(?=(?:\r\n|${LINE_END})?$)`;
@@ -41,8 +42,9 @@ const ASCII_LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 const CASE_BIT = 0x20;
 
 /**
- * Returns a global expression with the same groups. Throws a SyntaxError for an invalid pattern, and for syntax without a
- * translation: possessive quantifiers, atomic groups, Unicode blocks, and flags other than `i` and `s`.
+ * Returns a global expression with the same groups. Throws a SyntaxError for an invalid pattern,
+ * and for syntax without a translation: possessive quantifiers, atomic groups, Unicode blocks, and
+ * flags other than `i` and `s`.
  */
 export function javaPattern(pattern: string): RegExp {
   const unquoted = pattern.replace(/\\Q(.*?)(?:\\E|$)|\\./gs, (text, quoted?: string) =>
@@ -115,7 +117,10 @@ class Translator {
     return CLASSES.get(name) ?? `\\p{${category ?? `Script=${name.replace(/^Is/, "")}`}}`;
   }
 
-  /** A class is an intersection of unions. Each union becomes a lookahead, so that overlapping members cause no backtracking. */
+  /**
+   * A class is an intersection of unions. Each union becomes a lookahead, so that overlapping
+   * members cause no backtracking.
+   */
   #bracketClass(): string {
     const isNegated = this.#take(/^\^/) !== null;
     let conditions = "";

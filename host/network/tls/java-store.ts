@@ -9,7 +9,10 @@ import type { StoreEntries, StoreFailure, StoreRequest } from "./store-entries.t
 const JKS_MAGIC = "feedfeed";
 const CONVERT = "Copy its entries to a new JKS file with keytool -importkeystore";
 const DER_SEQUENCE = 0x30;
-/** The attribute with which keytool marks a trusted certificate. forge drops attributes that have no name. */
+/**
+ * The attribute with which keytool marks a trusted certificate. forge drops attributes that have no
+ * name.
+ */
 const TRUSTED = "trustedKeyUsage";
 forge.pki.oids["2.16.840.1.113894.746875.1.1"] = TRUSTED;
 
@@ -69,7 +72,10 @@ function readPkcs12(bytes: Buffer, { isKeyStore, password }: StoreRequest): Stor
   return { key, hasFurtherKeys: further.length > 0, certificates: certificates.map(certificateOf) };
 }
 
-/** The same holds for certificates. forge keeps the signed part of a decoded one, so its signature stays valid. */
+/**
+ * The same holds for certificates. forge keeps the signed part of a decoded one, so its signature
+ * stays valid.
+ */
 function certificateOf({ cert, asn1 }: forge.pkcs12.Bag): Uint8Array {
   const encoded = forge.asn1.toDer(cert ? forge.pki.certificateToAsn1(cert) : asn1);
   return Buffer.from(encoded.getBytes(), "latin1");
@@ -82,10 +88,12 @@ function decryptPkcs12(bytes: Buffer, password: string | null): forge.pkcs12.Pkc
     return pkcs12.pkcs12FromAsn1(store, password ?? "");
   } catch (error) {
     if (password) throw error;
-    // Without a password Java skips the checksum, which is the third field, and reads what is not encrypted.
+    // Without a password Java skips the checksum, which is the third field, and reads what is not
+    // encrypted.
     if (password === null) store.value = store.value.slice(0, 2);
     try {
-      // Some tools encode the empty password without its terminating zero, as forge does for an absent one.
+      // Some tools encode the empty password without its terminating zero, as forge does for an
+      // absent one.
       return pkcs12.pkcs12FromAsn1(store);
     } catch {
       throw error;

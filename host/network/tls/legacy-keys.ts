@@ -1,5 +1,5 @@
-// Decrypts the private keys that Java reads and Node does not. Each input is an EncryptedPrivateKeyInfo (RFC 5208, section 6), and
-// each result a PrivateKeyInfo, both in DER.
+// Decrypts the private keys that Java reads and Node does not. Each input is an
+// EncryptedPrivateKeyInfo (RFC 5208, section 6), and each result a PrivateKeyInfo, both in DER.
 
 import { createDecipheriv, createHash } from "node:crypto";
 import { children, fieldsOf } from "./der.ts";
@@ -9,7 +9,10 @@ const PBE_MD5_DES = "2a864886f70d010503";
 const SHA1_BYTES = 20;
 const DES_KEY_BYTES = 8;
 
-/** PBES1 with MD5 and DES (RFC 8018, section 6.1), the default of OpenSSL 1.0. Null for another algorithm; throws for a wrong password. */
+/**
+ * PBES1 with MD5 and DES (RFC 8018, section 6.1), the default of OpenSSL 1.0. Null for another
+ * algorithm; throws for a wrong password.
+ */
 export function decryptMd5DesKey(encrypted: Buffer, password: string): Buffer | null {
   const [algorithm, data] = fieldsOf(encrypted);
   const [oid, parameters] = children(algorithm);
@@ -27,8 +30,8 @@ export function decryptMd5DesKey(encrypted: Buffer, password: string): Buffer | 
 }
 
 /**
- * A key in a JKS file: a salt, the key masked with a chain of SHA-1 hashes, and a checksum. Null for a wrong password. jks-js
- * has such a function too, but only for RSA and EC keys.
+ * A key in a JKS file: a salt, the key masked with a chain of SHA-1 hashes, and a checksum. Null
+ * for a wrong password. jks-js has such a function too, but only for RSA and EC keys.
  */
 export function decryptJksKey(encrypted: Buffer, password: string): Buffer | null {
   const data = fieldsOf(encrypted)[1]?.content ?? Buffer.alloc(0);

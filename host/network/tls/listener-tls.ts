@@ -1,5 +1,6 @@
-// The TLS material of one listener, from Kafka's `ssl.*` properties. It serves the connections that the listener accepts and
-// those that the controller opens to other voters, and follows changes of its files.
+// The TLS material of one listener, from Kafka's `ssl.*` properties. It serves the connections that
+// the listener accepts and those that the controller opens to other voters, and follows changes of
+// its files.
 
 import { constants } from "node:crypto";
 import type { Socket } from "node:net";
@@ -41,7 +42,10 @@ export interface ListenerTlsOptions {
 }
 
 const CHECK_INTERVAL_MS = 1000;
-/** A resumed session would skip the check of the certificate, and a renegotiation could replace the certificate. */
+/**
+ * A resumed session would skip the check of the certificate, and a renegotiation could replace the
+ * certificate.
+ */
 const SECURE_OPTIONS = constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION;
 
 export class ListenerTls {
@@ -78,7 +82,10 @@ export class ListenerTls {
     if (warning !== null) this.#warn(warning);
   }
 
-  /** Reads the stores and begins to watch their files. Rejects with one line that names the property and the cause. */
+  /**
+   * Reads the stores and begins to watch their files. Rejects with one line that names the property
+   * and the cause.
+   */
   static async open(options: ListenerTlsOptions): Promise<ListenerTls> {
     const properties = new TlsProperties(options.properties, options.listener, options.protocol);
     const keys = new StoreSource(properties, "keystore");
@@ -87,7 +94,8 @@ export class ListenerTls {
       const location = properties.get("ssl.keystore.location");
       throw propertyError(location, `the listener ${options.listener} needs a key store`);
     }
-    // Before the stores, so that `quorate migrate check` finds invalid properties also without the files.
+    // Before the stores, so that `quorate migrate check` finds invalid properties also without the
+    // files.
     const tls = new ListenerTls(options, properties);
     for (const source of [keys, trust].filter(({ isSet }) => isSet)) {
       const store = await WatchedStore.open(source);
@@ -102,7 +110,10 @@ export class ListenerTls {
     return tls;
   }
 
-  /** The options for a `tls.Server` with the current stores. The server must pass each client to `principalOf`. */
+  /**
+   * The options for a `tls.Server` with the current stores. The server must pass each client to
+   * `principalOf`.
+   */
   serverOptions(): TlsOptions {
     return {
       ...this.#contextOptions(),
@@ -126,7 +137,10 @@ export class ListenerTls {
     this.#reloadListeners.push(listener);
   }
 
-  /** Begins the handshake with a voter that is advertised as `host`. `nodeId` is null for a bootstrap server. See `clientHandshake`. */
+  /**
+   * Begins the handshake with a voter that is advertised as `host`. `nodeId` is null for a
+   * bootstrap server. See `clientHandshake`.
+   */
   connect(tcp: Socket, host: string, nodeId: number | null): TLSSocket {
     return clientHandshake(tcp, this.clientSettings(host, nodeId));
   }
@@ -153,7 +167,10 @@ export class ListenerTls {
     }));
   }
 
-  /** Looks at the files once, as the timer does every second. Open connections keep their certificates. */
+  /**
+   * Looks at the files once, as the timer does every second. Open connections keep their
+   * certificates.
+   */
   async check(): Promise<void> {
     for (const store of this.#stores) {
       const change = await store.check();

@@ -39,7 +39,10 @@ function compile(pattern: string, property: Property): RegExp {
   }
 }
 
-/** As in Kafka, the pattern must match the whole subject, and then each of its occurrences is replaced. */
+/**
+ * As in Kafka, the pattern must match the whole subject, and then each of its occurrences is
+ * replaced.
+ */
 function rule(pattern: RegExp, replacement: string, letterCase: string): PrincipalMapping {
   const whole = new RegExp(`^(?:${pattern.source})$`, "u");
   const groupCount = (new RegExp(`${pattern.source}|`, "u").exec("") as RegExpExecArray).length - 1;
@@ -52,7 +55,10 @@ function rule(pattern: RegExp, replacement: string, letterCase: string): Princip
   };
 }
 
-/** Translates Java's replacement syntax. A reference to a group that does not exist is literal text, as in Kafka. */
+/**
+ * Translates Java's replacement syntax. A reference to a group that does not exist is literal text,
+ * as in Kafka.
+ */
 function replacementTemplate(replacement: string, groupCount: number): string {
   const token = /\\(.)|\$\{(\w+)\}|\$(\d+)|\$/g;
   return replacement.replace(token, (text, escaped?: string, name?: string, digits?: string) => {

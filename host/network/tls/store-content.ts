@@ -18,7 +18,10 @@ export interface StoreContent {
   readonly expiring: X509Certificate;
   /** The certificate that becomes valid last among those that matter. */
   readonly newest: X509Certificate;
-  /** The certificates of a trust store that are no authorities and lack their issuer. `tls.Server` does not accept them from clients. */
+  /**
+   * The certificates of a trust store that are no authorities and lack their issuer. `tls.Server`
+   * does not accept them from clients.
+   */
   readonly pinnedSubjects?: readonly string[];
   /** The names that authorities with different keys share in a trust store. */
   readonly ambiguousSubjects?: readonly string[];
@@ -85,7 +88,10 @@ function parseCertificate(bytes: Uint8Array): X509Certificate {
   }
 }
 
-/** Trust stores often keep authorities that have expired long ago. Those count only if there is no other. */
+/**
+ * Trust stores often keep authorities that have expired long ago. Those count only if there is no
+ * other.
+ */
 function trustContent(certificates: readonly X509Certificate[], nowMs: number): StoreContent {
   const current = certificates.filter((each) => expiryMs(each) >= nowMs);
   const counted = current.length > 0 ? current : certificates;
@@ -119,8 +125,9 @@ function hasSameKey(a: X509Certificate, b: X509Certificate): boolean {
 }
 
 /**
- * `tls.Server` ignores `allowPartialTrustChain`, so a chain can end at an intermediate authority only if that is marked as trusted,
- * as by `openssl x509 -addtrust`. The mark overrides the extended key usage of the authority, so it must not allow more.
+ * `tls.Server` ignores `allowPartialTrustChain`, so a chain can end at an intermediate authority
+ * only if that is marked as trusted, as by `openssl x509 -addtrust`. The mark overrides the
+ * extended key usage of the authority, so it must not allow more.
  */
 function trustAnchor(certificate: X509Certificate): string {
   const { ca, subject, issuer, raw } = certificate;

@@ -2,10 +2,16 @@
 
 /** Plain data, which can pass between threads. */
 export interface StoreEntries {
-  /** The first private key in PEM, not encrypted; null if the store has none, or if it was not asked for. */
+  /**
+   * The first private key in PEM, not encrypted; null if the store has none, or if it was not asked
+   * for.
+   */
   readonly key: string | null;
   readonly hasFurtherKeys?: boolean;
-  /** In DER. With a key: its certificate and the issuers of that, in any order. Otherwise the trusted certificates. */
+  /**
+   * In DER. With a key: its certificate and the issuers of that, in any order. Otherwise the
+   * trusted certificates.
+   */
   readonly certificates: readonly Uint8Array[];
 }
 

@@ -1,4 +1,5 @@
-// Finds the key store and the trust store of a listener in its properties, and reads them. Every error names a property.
+// Finds the key store and the trust store of a listener in its properties, and reads them. Every
+// error names a property.
 
 import { createPrivateKey } from "node:crypto";
 import { once } from "node:events";
@@ -14,7 +15,10 @@ const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----([\s\S]*?)-----END \1-----/g;
 const OBSOLETE_CIPHER =
   "its private key is encrypted with an obsolete cipher. Convert it with openssl pkcs8 -topk8 -provider legacy -provider default";
 
-/** Accepts any white space in a block: the continuation lines of a properties file lose their line breaks. */
+/**
+ * Accepts any white space in a block: the continuation lines of a properties file lose their line
+ * breaks.
+ */
 export function readPemStore(request: StoreRequest): StoreEntries | StoreFailure {
   const blocks = [...Buffer.from(request.bytes).toString("latin1").matchAll(BLOCK)].map(
     ([text, label = "", body = ""]) => ({ text, label, body }),

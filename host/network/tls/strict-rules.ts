@@ -1,5 +1,6 @@
-// The rules for certificates in which OpenSSL is stricter than Java. Node reports only a code for a refused chain, so these functions
-// find the certificate behind the code, and the remedy. They only produce messages: no connection depends on them.
+// The rules for certificates in which OpenSSL is stricter than Java. Node reports only a code for a
+// refused chain, so these functions find the certificate behind the code, and the remedy. They only
+// produce messages: no connection depends on them.
 
 import type { X509Certificate } from "node:crypto";
 import { extensionOf, fieldsOf, signatureAlgorithmOf } from "./der.ts";
@@ -7,7 +8,10 @@ import { subjectName } from "./subject-name.ts";
 
 type Certificates = readonly X509Certificate[];
 
-/** The certificates that one side of a handshake sends, its own first, and the trust store of the other side. */
+/**
+ * The certificates that one side of a handshake sends, its own first, and the trust store of the
+ * other side.
+ */
 export interface PresentedChain {
   readonly chain: Certificates;
   readonly trusted: Certificates;
@@ -26,7 +30,10 @@ const OIDS = {
 const SHA1_SIGNATURES = ["2a864886f70d010105", "2a8648ce3d0401", "2a8648ce380403"];
 const MIN_RSA_BITS = 2048;
 
-/** The certificate, the cause and the remedy for OpenSSL's `code`. Null if the cause is none of these rules. */
+/**
+ * The certificate, the cause and the remedy for OpenSSL's `code`. Null if the cause is none of
+ * these rules.
+ */
 export function explainRefusal(code: string, presented: PresentedChain): string | null {
   const path = trustedPath(presented);
   switch (code) {
@@ -49,14 +56,19 @@ export function explainRefusal(code: string, presented: PresentedChain): string 
   }
 }
 
-/** The rules that apply only to clients, for the chain of a remote server. Without its key, no handshake can test it as a client. */
+/**
+ * The rules that apply only to clients, for the chain of a remote server. Without its key, no
+ * handshake can test it as a client.
+ */
 export function predictClientRefusal(chain: Certificates, trusted: Certificates): string | null {
   const presented = { chain, trusted, usage: "clientAuth" } as const;
   const path = trustedPath(presented);
   return missingUsage(path, presented) ?? missingAuthority(path);
 }
 
-/** Names a certificate with a signature or a key below OpenSSL's security level, with the remedy. */
+/**
+ * Names a certificate with a signature or a key below OpenSSL's security level, with the remedy.
+ */
 export function weakAlgorithm(path: Certificates): string | null {
   const withSha1 = path.find(
     ({ subject, issuer, raw }) =>
@@ -76,7 +88,10 @@ function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): bool
   return certificate.issuer === issuer.subject && certificate.verify(issuer.publicKey);
 }
 
-/** From the certificate of the peer up to the last issuer in the trust store. Empty if the store has none of them. */
+/**
+ * From the certificate of the peer up to the last issuer in the trust store. Empty if the store has
+ * none of them.
+ */
 function trustedPath({ chain, trusted }: PresentedChain): Certificates {
   const candidates = [...trusted.filter((one) => !hasExpired(one)), ...trusted, ...chain];
   const path: X509Certificate[] = [];
@@ -129,7 +144,10 @@ function ambiguousIssuer(path: Certificates, { trusted }: PresentedChain): strin
   return null;
 }
 
-/** Not `keyUsage` of Node, which is unsafe for the long OIDs that a peer can send (see `clientPrincipal`). */
+/**
+ * Not `keyUsage` of Node, which is unsafe for the long OIDs that a peer can send (see
+ * `clientPrincipal`).
+ */
 function hasUsage({ raw }: X509Certificate, oid: string): boolean {
   const usages = extensionOf(raw, OIDS.extendedKeyUsage);
   return usages === null || fieldsOf(usages).some(({ content }) => content.toString("hex") === oid);

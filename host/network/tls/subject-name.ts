@@ -1,9 +1,12 @@
-// The subject of a certificate as Java's `X500Principal.getName()` prints it: RFC 2253. ACLs match this text exactly. Node's
-// own text has another order and other escapes, and lacks the encoding that Java prints for an attribute such as emailAddress.
+// The subject of a certificate as Java's `X500Principal.getName()` prints it: RFC 2253. ACLs match
+// this text exactly. Node's own text has another order and other escapes, and lacks the encoding
+// that Java prints for an attribute such as emailAddress.
 
 import { children, type Element, subjectOf } from "./der.ts";
 
-/** RFC 2253, section 2.3. Other attributes are printed as their OID with the value in hexadecimal. */
+/**
+ * RFC 2253, section 2.3. Other attributes are printed as their OID with the value in hexadecimal.
+ */
 const KEYWORDS: Readonly<Record<string, string>> = {
   "2.5.4.3": "CN",
   "2.5.4.6": "C",
@@ -16,7 +19,9 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   "0.9.2342.19200300.100.1.25": "DC",
 };
 
-/** By the tags of UTF8String, PrintableString, T61String, IA5String, GeneralString and BMPString. */
+/**
+ * By the tags of UTF8String, PrintableString, T61String, IA5String, GeneralString and BMPString.
+ */
 const ENCODINGS: Readonly<Record<number, "utf8" | "latin1" | "utf16be">> = {
   12: "utf8",
   19: "latin1",

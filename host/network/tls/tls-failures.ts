@@ -1,4 +1,5 @@
-// Explains why the TLS handshake with a peer has failed. The texts contain nothing that differs between two attempts.
+// Explains why the TLS handshake with a peer has failed. The texts contain nothing that differs
+// between two attempts.
 
 import type { TLSSocket } from "node:tls";
 import { PeerFailure } from "../../../workers/machine/dial.ts";
@@ -12,7 +13,10 @@ const NO_TLS = "it does not use TLS";
 const NO_VERSION = "it supports none of the versions of ssl.enabled.protocols";
 const REFUSED = "it does not accept the certificate of this controller";
 
-/** By the codes of Node, without their prefixes. The peer is "it". Node does not tell which certificate of a chain has failed. */
+/**
+ * By the codes of Node, without their prefixes. The peer is "it". Node does not tell which
+ * certificate of a chain has failed.
+ */
 const REASONS: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: "its certificate or one of its authorities has expired",
   CERT_NOT_YET_VALID: "its certificate or one of its authorities is not valid yet",
@@ -45,7 +49,10 @@ const REASONS: Readonly<Record<string, string>> = {
   CERTIFICATE_EXPIRED: `${REFUSED}, which has expired`,
 };
 
-/** The cause of an error of a TLS socket, as a clause about the peer; null if the error is not one of TLS. */
+/**
+ * The cause of an error of a TLS socket, as a clause about the peer; null if the error is not one
+ * of TLS.
+ */
 export function tlsFailure(error: Error & { code?: string; reason?: string }): string | null {
   if (error instanceof PeerFailure) return error.message;
   const code = error.code ?? "";
@@ -54,7 +61,10 @@ export function tlsFailure(error: Error & { code?: string; reason?: string }): s
   return /SSL|TLS|CERT/.test(code) ? `TLS has failed (${error.reason ?? error.message})` : null;
 }
 
-/** Why OpenSSL has refused the certificate of the peer, as a clause about the peer. Names the entries of `trust` that can be the cause. */
+/**
+ * Why OpenSSL has refused the certificate of the peer, as a clause about the peer. Names the
+ * entries of `trust` that can be the cause.
+ */
 export function certificateFailure(
   { authorizationError }: TLSSocket,
   trust: StoreContent | undefined,
@@ -74,7 +84,9 @@ export function certificateFailure(
     : `${reason} (expired in the trust store: ${listOf(expired)})`;
 }
 
-/** A connection to a name with several addresses fails with one error for each. Returns the first. */
+/**
+ * A connection to a name with several addresses fails with one error for each. Returns the first.
+ */
 export function firstError(error: Error): Error {
   return error instanceof AggregateError ? error.errors[0] : error;
 }

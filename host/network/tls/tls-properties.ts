@@ -1,4 +1,5 @@
-// The `ssl.*` properties of one listener. A property with the listener's prefix overrides the one without.
+// The `ssl.*` properties of one listener. A property with the listener's prefix overrides the one
+// without.
 
 import type { Definitions } from "../../../src/controller/config/properties/definitions/definition.ts";
 import { TLS_PROPERTIES } from "../../../src/controller/config/properties/definitions/listener-properties.ts";
@@ -35,7 +36,9 @@ export class TlsProperties {
     this.prefix = protocol === "HTTPS" ? HTTPS_PREFIX : `listener.name.${listener.toLowerCase()}.`;
   }
 
-  /** An empty value overrides the default, and one with the prefix also overrides the value without. */
+  /**
+   * An empty value overrides the default, and one with the prefix also overrides the value without.
+   */
   get(key: string): Property {
     const byDefault = String((TLS_PROPERTIES as Definitions)[key]?.byDefault ?? "");
     const name = this.#properties[this.prefix + key] === undefined ? key : this.prefix + key;
@@ -47,7 +50,10 @@ export class TlsProperties {
     return this.#properties[this.get(key).name] !== undefined;
   }
 
-  /** As in Kafka (KIP-684), a listener with another way to authenticate takes it only with its prefix. */
+  /**
+   * As in Kafka (KIP-684), a listener with another way to authenticate takes it only with its
+   * prefix.
+   */
   clientAuth(): ClientAuth {
     const property = this.get(CLIENT_AUTH);
     const value = property.value.toLowerCase();
@@ -59,7 +65,9 @@ export class TlsProperties {
     return this.#protocol === "SSL" || property.name !== CLIENT_AUTH ? value : "none";
   }
 
-  /** Says why `ssl.client.auth` has no effect on a SASL_SSL listener; null if it has, or is not set. */
+  /**
+   * Says why `ssl.client.auth` has no effect on a SASL_SSL listener; null if it has, or is not set.
+   */
   clientAuthWarning(): string | null {
     const { name, value } = this.get(CLIENT_AUTH);
     const isIgnored = name === CLIENT_AUTH && value.toLowerCase() !== "none";

@@ -1,5 +1,5 @@
-// A store that follows its file. The content is compared, because events of the file system miss the swap of a symbolic link
-// to a folder, with which Kubernetes updates a secret.
+// A store that follows its file. The content is compared, because events of the file system miss
+// the swap of a symbolic link to a folder, with which Kubernetes updates a secret.
 
 import { type StoreContent, storeContent, validityFailure } from "./store-content.ts";
 import type { StoreSource } from "./store-source.ts";
@@ -26,13 +26,19 @@ export class WatchedStore {
     this.content = content;
   }
 
-  /** Rejects with a message that names the property. A certificate that is not valid now is left to `check`. */
+  /**
+   * Rejects with a message that names the property. A certificate that is not valid now is left to
+   * `check`.
+   */
   static async open(source: StoreSource): Promise<WatchedStore> {
     const bytes = await source.bytes();
     return new WatchedStore(source, bytes, await parse(source, bytes));
   }
 
-  /** Takes over a file that has not changed since the previous check, so not one that is being written. Never rejects. */
+  /**
+   * Takes over a file that has not changed since the previous check, so not one that is being
+   * written. Never rejects.
+   */
   async check(): Promise<StoreChange | null> {
     const seen = await this.source.bytes().catch(messageOf);
     const previous = this.#seen;

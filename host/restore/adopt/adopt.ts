@@ -1,5 +1,6 @@
-// `quorate controller --adopt`: converts the directory of a stopped Apache controller. For Raft this is a restart of the same
-// replica, so its identity, its vote and every record that it has acknowledged remain.
+// `quorate controller --adopt`: converts the directory of a stopped Apache controller. For Raft
+// this is a restart of the same replica, so its identity, its vote and every record that it has
+// acknowledged remain.
 
 import { join } from "node:path";
 import { present } from "../../../src/base/assert.ts";
@@ -27,7 +28,10 @@ import { convert, requireOwnFiles } from "./conversion.ts";
 const STOP_APACHE = "Stop the Apache controller, and disable its service.";
 const RUN_APACHE = "Start the Apache controller, wait until it has no lag, and stop it again.";
 
-/** Returns the fields of the log line. Throws before any change if Apache runs, if Quorate cannot continue the directory, or if `check` rejects. */
+/**
+ * Returns the fields of the log line. Throws before any change if Apache runs, if Quorate cannot
+ * continue the directory, or if `check` rejects.
+ */
 export async function adoptDirectory(
   file: ControllerFile,
   check?: (peers: Peers) => Promise<void>,
@@ -102,8 +106,9 @@ function electionOf({ election, end, path }: MetadataCopy): ElectionState {
 }
 
 /**
- * Replays the whole log, as the controller will. Apache reads only the part after its newest snapshot, so it runs with older records
- * that are damaged or come from an unsupported release. Those are committed, and are then left out; `omission` is the reason.
+ * Replays the whole log, as the controller will. Apache reads only the part after its newest
+ * snapshot, so it runs with older records that are damaged or come from an unsupported release.
+ * Those are committed, and are then left out; `omission` is the reason.
  */
 function replayLongest(copy: MetadataCopy, workspace: Workspace) {
   const whole = copy.whole?.() ?? copy;
@@ -115,7 +120,10 @@ function replayLongest(copy: MetadataCopy, workspace: Workspace) {
   }
 }
 
-/** The voters of the document only count while the log has none: after the loss of the database, or if nothing was committed. */
+/**
+ * The voters of the document only count while the log has none: after the loss of the database, or
+ * if nothing was committed.
+ */
 function documentOf(
   { node }: ControllerFile,
   copy: MetadataCopy,

@@ -1,4 +1,5 @@
-// Exchanges the files of one kind of controller for those of the other kind. docs/internals/hosts.md describes the steps.
+// Exchanges the files of one kind of controller for those of the other kind.
+// docs/internals/hosts.md describes the steps.
 
 import { statSync } from "node:fs";
 import { join } from "node:path";
@@ -7,13 +8,17 @@ import { META_PROPERTIES, setFenced } from "../../storage/data/meta-properties.t
 import { METADATA_ENTRIES } from "../../storage/data/metadata-directory.ts";
 import { completeReplacement, decideReplacement } from "../../storage/data/replacement.ts";
 
-/** meta.properties stays: without it, `kafka-storage.sh format --ignore-formatted` would create a voter with an empty log. */
+/**
+ * meta.properties stays: without it, `kafka-storage.sh format --ignore-formatted` would create a
+ * voter with an empty log.
+ */
 const ENTRIES = METADATA_ENTRIES.filter((entry) => entry !== META_PROPERTIES);
 
 /**
- * Replaces the controller of a directory by what `write` puts into a new folder, and returns the folder with the former files. No
- * controller starts from before the decision until the last file is in place, so neither side can become outdated.
- * `completeWhileStopped` ends an interrupted call.
+ * Replaces the controller of a directory by what `write` puts into a new folder, and returns the
+ * folder with the former files. No controller starts from before the decision until the last file
+ * is in place, so neither side can become outdated. `completeWhileStopped` ends an interrupted
+ * call.
  */
 export function convert(directory: string, write: (staging: string) => void): string {
   const aside = decideReplacement(directory, ENTRIES, (staging) => {

@@ -1,4 +1,5 @@
-// `quorate migrate revert`: converts the directory of a stopped controller for Apache Kafka, with the same identity, vote and log.
+// `quorate migrate revert`: converts the directory of a stopped controller for Apache Kafka, with
+// the same identity, vote and log.
 
 import { present } from "../../../src/base/assert.ts";
 import { complete } from "../../../src/base/steps.ts";
@@ -33,7 +34,10 @@ const RECOVER = "Start the Quorate controller, wait until it has no fault and no
 const NOT_MIXED =
   "This quorum comes from an import, a restore or a recovery, and its other voters would refuse an Apache controller. Stop all of them, and use `quorate migrate export`: see docs/operating/import.md.";
 
-/** Prints the plan and the result. Throws before any change if Apache could not continue as this voter. */
+/**
+ * Prints the plan and the result. Throws before any change if Apache could not continue as this
+ * voter.
+ */
 export async function revertDirectory(
   file: ControllerFile,
   options: RevertOptions,
@@ -75,7 +79,10 @@ export async function revertDirectory(
   }
 }
 
-/** Apache cannot know that a voter has lost records, and would let it vote for a leader that lacks them. */
+/**
+ * Apache cannot know that a voter has lost records, and would let it vote for a leader that lacks
+ * them.
+ */
 function readIntactCopy({ metadataDirectory }: ControllerFile, workspace: Workspace): MetadataCopy {
   const { copies, errors } = readDataFolder(metadataDirectory, workspace);
   const [copy] = copies;

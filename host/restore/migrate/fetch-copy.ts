@@ -1,4 +1,5 @@
-// Fetches the committed metadata of a running cluster once, into a folder with the layout of Kafka's metadata directory.
+// Fetches the committed metadata of a running cluster once, into a folder with the layout of
+// Kafka's metadata directory.
 
 import { appendFileSync } from "node:fs";
 import type { Socket } from "node:net";
@@ -49,7 +50,10 @@ const FETCH_SNAPSHOT_VERSION = 1;
 const DESCRIBE_QUORUM_VERSION = 2;
 const EMPTY: EpochEnd = { endOffset: 0, epoch: 0 };
 
-/** Returns the path from `newPath` that has the copy, and the quorum that has sent it. Rejects if no active controller serves it to its end. */
+/**
+ * Returns the path from `newPath` that has the copy, and the quorum that has sent it. Rejects if no
+ * active controller serves it to its end.
+ */
 export async function fetchCopy(
   { dialerPath, clusterId, addresses }: Cluster,
   newPath: () => string,

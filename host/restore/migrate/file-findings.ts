@@ -1,4 +1,5 @@
-// Runs the steps of a controller's start for the properties files of `quorate migrate check`, while Apache still runs.
+// Runs the steps of a controller's start for the properties files of `quorate migrate check`, while
+// Apache still runs.
 
 import type { Properties } from "../../../src/controller/config/properties/listeners.ts";
 import { HTTP_LISTENER_PROPERTY } from "../../../src/controller/config/properties/node-config.ts";
@@ -25,7 +26,8 @@ export async function fileFindings(given: Properties, peers: Peers | null): Prom
   const { nodeId } = file.node;
   const ownerId = ownerOf(file.metadataDirectory);
   const isLocal = ownerId === nodeId;
-  // Machines often have the same paths, so the stores beside the directory of another node belong to that node.
+  // Machines often have the same paths, so the stores beside the directory of another node belong
+  // to that node.
   if (isLocal || ownerId === null) findings.push(...(await securityFindings(file, peers, isLocal)));
   if (isLocal) return [...findings, ...(await machineFindings(file))];
   return [

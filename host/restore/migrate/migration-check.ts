@@ -1,4 +1,5 @@
-// `quorate migrate check`: what keeps a running cluster from moving to Quorate, and the steps of its move. It changes nothing.
+// `quorate migrate check`: what keeps a running cluster from moving to Quorate, and the steps of
+// its move. It changes nothing.
 
 import { join } from "node:path";
 import { listed } from "../../../src/base/name-list.ts";
@@ -59,7 +60,10 @@ export interface RunningCluster extends DescribedQuorum {
 /** 4.1-IV0. Its release was the first that upgrades kraft.version. */
 const QUORUM_UPGRADE_LEVEL = 26;
 
-/** `paths` are the properties of the controllers. Rejects if a file cannot be read, or the cluster while no blocker is known. */
+/**
+ * `paths` are the properties of the controllers. Rejects if a file cannot be read, or the cluster
+ * while no blocker is known.
+ */
 export async function checkMigration(
   paths: readonly string[],
   options: CheckOptions,
@@ -76,7 +80,10 @@ export async function checkMigration(
   }
 }
 
-/** The certificates that a controller would refuse can also keep this command from reading the cluster. */
+/**
+ * The certificates that a controller would refuse can also keep this command from reading the
+ * cluster.
+ */
 async function reportWithoutCluster(
   error: Error,
   files: Files,

@@ -1,4 +1,5 @@
-// The routes from Apache's controllers to Quorate: which one applies to a cluster, and its steps. docs/operating/migration.md and import.md explain them.
+// The routes from Apache's controllers to Quorate: which one applies to a cluster, and its steps.
+// docs/operating/migration.md and import.md explain them.
 
 import { listed } from "../../../src/base/name-list.ts";
 import type { ControllerEndpoint } from "../../../src/controller/call-data/controller-facts.ts";
@@ -25,7 +26,10 @@ export interface Layout {
   readonly listenerName: string;
   /** Whether all controllers run a release that can make a static quorum dynamic. */
   readonly canUpgradeQuorum: boolean;
-  /** The options with which Kafka's tools and `quorate follow` reach the controllers, without the addresses. */
+  /**
+   * The options with which Kafka's tools and `quorate follow` reach the controllers, without the
+   * addresses.
+   */
   readonly clientOptions: readonly string[];
   /** The new controllers, if the operator has chosen them. */
   readonly chosen?: readonly ControllerEndpoint[] | undefined;
@@ -107,7 +111,8 @@ function newVoters(layout: Layout): Route {
   const added = layout.chosen ?? besideFormer(layout);
   const bootstrap = `${BOOTSTRAP_SERVERS}=${addressesOf(added)}`;
   const combinedIds = combinedIdsOf(layout);
-  // A node that has lost the leader asks only its bootstrap servers, and one of the former ones must know it until the end.
+  // A node that has lost the leader asks only its bootstrap servers, and one of the former ones
+  // must know it until the end.
   const prepared = [
     ...brokerIds.filter((id) => !combinedIds.includes(id)),
     controllers.at(-1)?.id ?? "",
@@ -292,7 +297,10 @@ function votersText(controllers: readonly ControllerEndpoint[]): string {
   return controllers.map((one) => `${one.id}@${addressText(one)}`).join();
 }
 
-/** Quotes a text from the cluster or from the command line, so that a printed command can be pasted into a shell. */
+/**
+ * Quotes a text from the cluster or from the command line, so that a printed command can be pasted
+ * into a shell.
+ */
 export function shellWord(text: string): string {
   return /^[\w./:@=,+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

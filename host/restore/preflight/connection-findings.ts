@@ -20,7 +20,10 @@ export interface Peers {
   readonly brokers: readonly Pick<BrokerState, "brokerId" | "fenced" | "endpoints">[];
 }
 
-/** Tries each listener with its own certificate, the other voters, and the brokers. A node that does not respond is no blocker. */
+/**
+ * Tries each listener with its own certificate, the other voters, and the brokers. A node that does
+ * not respond is no blocker.
+ */
 export async function connectionFindings(
   file: ControllerFile,
   certificates: Certificates,
@@ -56,8 +59,9 @@ interface OwnListener {
 }
 
 /**
- * The controller's certificate stands for those of the nodes that cannot be asked. A refusal that Java shares is only a note: in a
- * cluster that works with Apache, the other nodes then have other certificates or trust stores.
+ * The controller's certificate stands for those of the nodes that cannot be asked. A refusal that
+ * Java shares is only a note: in a cluster that works with Apache, the other nodes then have other
+ * certificates or trust stores.
  */
 async function ownFindings(
   tls: ListenerTls,
@@ -102,7 +106,10 @@ async function voterFindings(
   }
 }
 
-/** A broker shows only the certificates of its own listeners. Most brokers use the same one towards the controllers. */
+/**
+ * A broker shows only the certificates of its own listeners. Most brokers use the same one towards
+ * the controllers.
+ */
 async function brokerFindings(
   tls: ListenerTls,
   listener: string,

@@ -1,7 +1,9 @@
 // The result of a check before a controller is replaced.
 
 export interface Finding {
-  /** False for a note: the controller would start and reach its quorum, or the check cannot tell. */
+  /**
+   * False for a note: the controller would start and reach its quorum, or the check cannot tell.
+   */
   readonly isBlocker: boolean;
   /** Whole sentences. */
   readonly text: string;

@@ -1,5 +1,5 @@
-// Handshakes with the TLS settings of a real start. They continue where a controller would close the connection, so that they
-// can report the certificates together with OpenSSL's verdict.
+// Handshakes with the TLS settings of a real start. They continue where a controller would close
+// the connection, so that they can report the certificates together with OpenSSL's verdict.
 
 import type { X509Certificate } from "node:crypto";
 import { once } from "node:events";
@@ -27,10 +27,15 @@ export interface ServerTrial {
   readonly refusal: CertificateRefusal | null;
 }
 
-/** During an adoption the quorum lacks this voter, so a peer that hangs must not delay it for long. */
+/**
+ * During an adoption the quorum lacks this voter, so a peer that hangs must not delay it for long.
+ */
 const TIMEOUT_MS = 5000;
 
-/** Connects two listeners in memory, with the server at `host`. Rejects if they cannot complete a handshake. */
+/**
+ * Connects two listeners in memory, with the server at `host`. Rejects if they cannot complete a
+ * handshake.
+ */
 export async function tryInMemory(
   server: ListenerTls,
   client: ListenerTls,
@@ -58,7 +63,10 @@ export async function tryInMemory(
   }
 }
 
-/** Connects to a running node. With `session`, it also negotiates and logs in, unless the node is refused. Rejects if a step fails. */
+/**
+ * Connects to a running node. With `session`, it also negotiates and logs in, unless the node is
+ * refused. Rejects if a step fails.
+ */
 export async function tryServer(
   tls: ListenerTls | null,
   address: DialRequest,
@@ -92,7 +100,10 @@ function beginTrial(
   return clientHandshake(stream, { ...settings, isTrial: true });
 }
 
-/** Reads the result within the event, because OpenSSL can close the connection right after a wrong signature. */
+/**
+ * Reads the result within the event, because OpenSSL can close the connection right after a wrong
+ * signature.
+ */
 function verdictOf(socket: TLSSocket, tls: ListenerTls): Promise<ServerTrial> {
   const presented = new Promise<X509Certificate[]>((resolve, reject) => {
     socket.once("error", reject).once("secureConnect", () => resolve(chainOf(socket)));

@@ -14,7 +14,10 @@ import { blocker, type Finding } from "./finding.ts";
 
 const ANY_DIRECTORY_ID = "dHJpYWwtZGlyZWN0b3J5IQ" as Uuid;
 
-/** A blocker if workerd cannot run on this machine, or if the controller in it refuses the properties. */
+/**
+ * A blocker if workerd cannot run on this machine, or if the controller in it refuses the
+ * properties.
+ */
 export async function tryStart(file: ControllerFile): Promise<Finding[]> {
   const workspace = new Workspace();
   const socketFolder = createSocketFolder(workspace.newPath());

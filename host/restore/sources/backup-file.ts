@@ -11,7 +11,10 @@ import {
 import { checkpointBatches, DamagedFileError, firstLine } from "./batch-file.ts";
 import { type MetadataCopy, USE_NEWER_BUILD } from "./metadata-copy.ts";
 
-/** The header, and the position of the snapshot after it. Throws for a damaged header, and for a file of another format or size. */
+/**
+ * The header, and the position of the snapshot after it. Throws for a damaged header, and for a
+ * file of another format or size.
+ */
 export function readBackupHeader(path: string): { header: BackupHeader; start: number } {
   const { text, sizeBytes: start } = firstLine(path);
   const schema = v.pipe(v.string(), v.parseJson(), BACKUP_HEADER);

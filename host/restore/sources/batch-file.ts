@@ -49,8 +49,8 @@ export function firstLine(path: string): { readonly text: string; readonly sizeB
 }
 
 /**
- * The batches of a file. Ignores what an interrupted write leaves at its end: an incomplete or invalid last batch, and zeros.
- * Throws for an invalid batch that other data follows.
+ * The batches of a file. Ignores what an interrupted write leaves at its end: an incomplete or
+ * invalid last batch, and zeros. Throws for an invalid batch that other data follows.
  */
 export function* fileBatches(path: string, start = 0): Generator<Batch> {
   let rest = Buffer.alloc(0);
@@ -84,7 +84,10 @@ function requireLastBatch(path: string, position: number, size: number): void {
   }
 }
 
-/** The batches of a checkpoint that begins at byte `start`. Throws unless they are consecutive, have one epoch and end with the footer. */
+/**
+ * The batches of a checkpoint that begins at byte `start`. Throws unless they are consecutive, have
+ * one epoch and end with the footer.
+ */
 export function* checkpointBatches(
   path: string,
   start = 0,

@@ -1,4 +1,5 @@
-// Reads the databases in a data folder, or in the metadata directory of one controller. Changes nothing in it.
+// Reads the databases in a data folder, or in the metadata directory of one controller. Changes
+// nothing in it.
 
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
@@ -26,9 +27,9 @@ import type { Workspace } from "./workspace.ts";
 const READ_BYTES = 1024 * 1024;
 
 /**
- * The copies of the formatted controllers, and an error for each database that is damaged or cannot be opened. A controller
- * that has not recovered also has copies in quarantine. Throws for a database with another storage version: it is intact, and
- * may have the newest records.
+ * The copies of the formatted controllers, and an error for each database that is damaged or cannot
+ * be opened. A controller that has not recovered also has copies in quarantine. Throws for a
+ * database with another storage version: it is intact, and may have the newest records.
  */
 export function readDataFolder(
   data: string,
@@ -60,7 +61,8 @@ export function readDataFolder(
       }
       errors.push(`Controller ${id} in ${data} is damaged, and may lack changes: ${reason}.`);
       for (const path of damagedDatabases(data, id)) {
-        // Without a node, the copy does not count towards the majority that has every committed record.
+        // Without a node, the copy does not count towards the majority that has every committed
+        // record.
         const marked = (copy: MetadataCopy) => ({ ...copy, node: null, path: dirname(path) });
         read(id, () => damaged.push(...open(id, path).map(marked)));
       }
@@ -69,7 +71,10 @@ export function readDataFolder(
   return { copies: [...intact, ...damaged], errors };
 }
 
-/** The copy in one folder of a quarantine; null for another folder. It does not count as a voter that was read. */
+/**
+ * The copy in one folder of a quarantine; null for another folder. It does not count as a voter
+ * that was read.
+ */
 export function readQuarantined(folder: string, workspace: Workspace): MetadataCopy | null {
   const database = databaseIn(folder);
   return database === null ? null : copyOf(workspace.openDatabase(database), folder, null);

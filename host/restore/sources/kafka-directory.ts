@@ -10,7 +10,10 @@ import { type EpochStart, readEpochStarts, readIdentity, rootOf } from "./log-di
 import type { Checkpoint, MetadataCopy } from "./metadata-copy.ts";
 import { QUORUM_STATE, readQuorumState, readStaticVoterIds } from "./quorum-state.ts";
 
-/** `path` is `__cluster_metadata-0` or its parent; null if it is neither. Throws for missing and damaged files. */
+/**
+ * `path` is `__cluster_metadata-0` or its parent; null if it is neither. Throws for missing and
+ * damaged files.
+ */
 export function readKafkaDirectory(path: string): MetadataCopy | null {
   const root = rootOf(path);
   const folder = join(root, METADATA_FOLDER);
@@ -51,7 +54,10 @@ export function readKafkaDirectory(path: string): MetadataCopy | null {
   return copy;
 }
 
-/** Kafka deletes whole segments, so the first one can begin before the oldest snapshot. Such records cannot be replayed. */
+/**
+ * Kafka deletes whole segments, so the first one can begin before the oldest snapshot. Such records
+ * cannot be replayed.
+ */
 function wholeLog(
   segments: readonly string[],
   snapshots: readonly Checkpoint[],
@@ -63,7 +69,10 @@ function wholeLog(
   return { snapshot, batches: () => batchesBetween(segments, startOffset, end.endOffset) };
 }
 
-/** Oldest first. The checkpoint at offset 0 does not count: the first leader has copied it to the log. */
+/**
+ * Oldest first. The checkpoint at offset 0 does not count: the first leader has copied it to the
+ * log.
+ */
 function snapshotsIn(folder: string, names: readonly string[]): Checkpoint[] {
   return names.flatMap((name) => {
     const [, endOffset = 0, epoch = 0] =
@@ -74,8 +83,8 @@ function snapshotsIn(folder: string, names: readonly string[]): Checkpoint[] {
 }
 
 /**
- * Finds the end of the log, and checks that the log continues the snapshot without a gap. `storedEndOffset` is the end of the
- * segments alone; -1 without any.
+ * Finds the end of the log, and checks that the log continues the snapshot without a gap.
+ * `storedEndOffset` is the end of the segments alone; -1 without any.
  */
 function scanLog(segments: readonly string[], start: EpochEnd) {
   let end = start;
@@ -112,7 +121,8 @@ function missingPart({ names, epochs, storedEndOffset, endOffset }: LogTraces): 
     return `leader-epoch-checkpoint names offset ${later.startOffset}, beyond its end`;
   const trace = names.find((name) => {
     const [, digits = "-1", kind] = /^(\d{20})\.(log|index|timeindex|snapshot)$/.exec(name) ?? [];
-    // Kafka writes the state of the producers at the end of the log, and indexes at the start of each segment.
+    // Kafka writes the state of the producers at the end of the log, and indexes at the start of
+    // each segment.
     const lacksSegment = kind !== "snapshot" && !names.includes(`${digits}.log`);
     return Number(digits) > endOffset || (Number(digits) === endOffset && lacksSegment);
   });
@@ -158,7 +168,9 @@ function* batchesAfter(
   if (!isContinued) throw new Error(`it does not continue end offset ${other.endOffset}.`);
 }
 
-/** 0 for a missing or damaged file. The first epoch of the new controllers has a margin for that. */
+/**
+ * 0 for a missing or damaged file. The first epoch of the new controllers has a margin for that.
+ */
 function storedEpoch(path: string, notes: string[]): number {
   if (!existsSync(path)) return 0;
   const epoch = /"leaderEpoch" *: *(\d+)/.exec(readFileSync(path, "utf8"))?.[1];

@@ -1,5 +1,5 @@
-// Reads which partitions one of the log.dirs of a broker stores, and how far. It opens no segment, so a copy without the
-// messages is enough. Changes nothing in the directory.
+// Reads which partitions one of the log.dirs of a broker stores, and how far. It opens no segment,
+// so a copy without the messages is enough. Changes nothing in the directory.
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
@@ -20,7 +20,10 @@ export interface StoredReplica {
   readonly topicName: string;
   readonly topicId: string;
   readonly index: number;
-  /** Exact after a clean shutdown. Otherwise the high watermark of the last checkpoint, by default at most 5 s old. */
+  /**
+   * Exact after a clean shutdown. Otherwise the high watermark of the last checkpoint, by default
+   * at most 5 s old.
+   */
   readonly endOffset: number;
   /** Its leader epochs, oldest first. */
   readonly epochs: readonly EpochStart[];
@@ -69,7 +72,10 @@ export function readIdentity(root: string): Pick<LogDirectory, "clusterId" | "no
   return { clusterId, node: { id, directoryId: properties.get("directory.id") ?? ZERO_UUID } };
 }
 
-/** The leader-epoch-checkpoint of a log, oldest first. Kafka rebuilds that file, so it may be missing. */
+/**
+ * The leader-epoch-checkpoint of a log, oldest first. Kafka rebuilds that file, so it may be
+ * missing.
+ */
 export function readEpochStarts(folder: string): EpochStart[] {
   const text = textOf(join(folder, "leader-epoch-checkpoint"));
   return [...text.matchAll(/^(\d+) (\d+)\r?$/gm)].map(([, epoch, offset]) => ({
@@ -99,7 +105,10 @@ function readOffsets(path: string): Map<string, number> {
   return new Map(entries.map(([, topic, index, offset]) => [`${topic}-${index}`, Number(offset)]));
 }
 
-/** Kafka names segments and the snapshots of producers after the end that the log had then. Unlike checkpoints, they move with the folder. */
+/**
+ * Kafka names segments and the snapshots of producers after the end that the log had then. Unlike
+ * checkpoints, they move with the folder.
+ */
 function highestNamedOffset(folder: string): number {
   const names = readdirSync(folder).filter((name) => /^\d{20}\.(log|snapshot)$/.test(name));
   return Number.parseInt(names.sort().at(-1) ?? "0", 10);

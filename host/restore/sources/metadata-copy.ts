@@ -28,19 +28,34 @@ export interface MetadataCopy {
   readonly snapshot: Checkpoint | null;
   /** The log from the end of the snapshot to `end`. */
   batches(): Iterable<Batch>;
-  /** The log from the end of another copy to `end`, also below the snapshot. Throws unless it continues that copy. */
+  /**
+   * The log from the end of another copy to `end`, also below the snapshot. Throws unless it
+   * continues that copy.
+   */
   batchesAfter?(other: EpochEnd): Iterable<Batch>;
-  /** The same copy from its oldest record on, with the snapshot before that. Throws if that part is damaged. */
+  /**
+   * The same copy from its oldest record on, with the snapshot before that. Throws if that part is
+   * damaged.
+   */
   whole?(): MetadataCopy;
   /** The stored epoch, leader and vote; null if they are missing or damaged. */
   readonly election?: ElectionState | null;
   /** The ids in controller.quorum.voters, if the node has stored them. */
   readonly staticVoterIds?: readonly number[];
-  /** True if its quorum comes from an import, a restore or a recovery, and accepts only controllers that prove to belong to it. */
+  /**
+   * True if its quorum comes from an import, a restore or a recovery, and accepts only controllers
+   * that prove to belong to it.
+   */
   readonly excludesFormerVoters?: boolean;
-  /** The addresses in the properties of the brokers of a hosted quorum. Its voters can have other ones by now. */
+  /**
+   * The addresses in the properties of the brokers of a hosted quorum. Its voters can have other
+   * ones by now.
+   */
   readonly bootstrapServers?: readonly Address[];
-  /** True if its files show that the node had a longer log. It then proves nothing about what was committed. */
+  /**
+   * True if its files show that the node had a longer log. It then proves nothing about what was
+   * committed.
+   */
   readonly isIncomplete?: boolean;
   /** True for the copy of `quorate follow`, which no quorum has waited for. */
   readonly isOfFollower?: boolean;

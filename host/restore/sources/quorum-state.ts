@@ -1,4 +1,5 @@
-// Kafka's file quorum-state: the epoch, the leader and the vote of a replica. A static quorum has version 0, without a directory id.
+// Kafka's file quorum-state: the epoch, the leader and the vote of a replica. A static quorum has
+// version 0, without a directory id.
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -32,7 +33,9 @@ function textIn(folder: string): string {
   return existsSync(path) ? readFileSync(path, "utf8") : "";
 }
 
-/** `folder` is that of the log. Null if the file is missing or damaged, or has an unknown version. */
+/**
+ * `folder` is that of the log. Null if the file is missing or damaged, or has an unknown version.
+ */
 export function readQuorumState(folder: string): ElectionState | null {
   const parsed = v.safeParse(CONTENT, textIn(folder));
   if (!parsed.success) return null;

@@ -1,4 +1,5 @@
-// Downloads the logs of the controllers that a gateway reaches, or that of a follower. That needs no leader, and is the only way on Cloudflare.
+// Downloads the logs of the controllers that a gateway reaches, or that of a follower. That needs
+// no leader, and is the only way on Cloudflare.
 
 import { createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
@@ -60,7 +61,10 @@ export async function readRunningControllers(
   return { copies, errors };
 }
 
-/** The copy of `quorate follow` at `url`, with its uncommitted records. Rejects if another program responds there. */
+/**
+ * The copy of `quorate follow` at `url`, with its uncommitted records. Rejects if another program
+ * responds there.
+ */
 export async function readFollower(
   url: string,
   workspace: Workspace,

@@ -1,4 +1,5 @@
-// Checks a copy of the database of one stopped controller: the file, every checksum, and the state against a replay.
+// Checks a copy of the database of one stopped controller: the file, every checksum, and the state
+// against a replay.
 
 import { setImmediate as handleSignals } from "node:timers/promises";
 import { DamageError } from "../../../src/base/damage-error.ts";
@@ -55,7 +56,10 @@ export class StoppedController {
     await this.#run("scrubbing", this.#scrubbing(data));
   }
 
-  /** Compares the state and the snapshots with a replay, and computes the digest at an end offset of the log, if one is given. */
+  /**
+   * Compares the state and the snapshots with a replay, and computes the digest at an end offset of
+   * the log, if one is given.
+   */
   async replay(endOffset: number | null): Promise<void> {
     if (this.#opened === null) return;
     const { stores, snapshots } = this.#opened;
@@ -102,7 +106,10 @@ export class StoppedController {
     if (stores.log.endOffset > 0) this.#opened = { stores, snapshots };
   }
 
-  /** The result of a check; null if it or an earlier one has failed. Errors of this machine are thrown. */
+  /**
+   * The result of a check; null if it or an earlier one has failed. Errors of this machine are
+   * thrown.
+   */
   async #run<T>(activity: string, steps: Steps<T>): Promise<T | null> {
     if (this.#hasFailed) return null;
     try {
@@ -152,7 +159,10 @@ function* applying(stored: StoredLog, state: VersionedStore, snapshots: Snapshot
   );
 }
 
-/** The replay begins with the snapshot at the start of the log. Only the other controllers can contradict that one. */
+/**
+ * The replay begins with the snapshot at the start of the log. Only the other controllers can
+ * contradict that one.
+ */
 function* comparingSnapshots(
   log: StoredLog,
   replayed: VersionedStore,

@@ -1,4 +1,5 @@
-// Verifies the data folder of a stopped quorum. It works on copies of the databases, because SQLite writes to one that it opens.
+// Verifies the data folder of a stopped quorum. It works on copies of the databases, because SQLite
+// writes to one that it opens.
 
 import { existsSync } from "node:fs";
 import {
@@ -66,7 +67,10 @@ async function verifyCopies(
   return { isRunning: false, endOffset: common?.endOffset ?? null, controllers: results };
 }
 
-/** The last point that as many logs as possible have in common. Their ends can differ, also in uncommitted records. */
+/**
+ * The last point that as many logs as possible have in common. Their ends can differ, also in
+ * uncommitted records.
+ */
 function commonEnd(logs: readonly StoredLog[]): EpochEnd | null {
   const ends = logs.flatMap((log) => logs.map(({ lastEpoch }) => log.endOffsetForEpoch(lastEpoch)));
   const countOf = (end: EpochEnd): number => logs.filter((log) => contains(log, end)).length;

@@ -1,5 +1,5 @@
-// The Kafka ports with which a cluster was created. Brokers learn them from the metadata log, so the controllers must listen
-// there.
+// The Kafka ports with which a cluster was created. Brokers learn them from the metadata log, so
+// the controllers must listen there.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,10 @@ import { writePrivateFile } from "../secrets/private-files.ts";
 const FILE = "kafka-port";
 const LOOPBACK_HOST = /^(localhost|127\..*|::1)$/;
 
-/** Returns the port of the first controller: the given one, or that of the existing cluster. Throws when they differ. */
+/**
+ * Returns the port of the first controller: the given one, or that of the existing cluster. Throws
+ * when they differ.
+ */
 export function choosePort(data: string, given: number | undefined): number {
   const created = readCreatedPort(data);
   const port = given ?? created ?? DEFAULT_KAFKA_PORT;
@@ -58,8 +61,9 @@ function requireSamePort(data: string, port: number, created: number): void {
 }
 
 /**
- * The Kafka port of each controller in the metadata log, in the order of their ids. Only of those with a loopback address:
- * brokers reach others through programs that may listen on other ports. Null without the permission to read them.
+ * The Kafka port of each controller in the metadata log, in the order of their ids. Only of those
+ * with a loopback address: brokers reach others through programs that may listen on other ports.
+ * Null without the permission to read them.
  */
 async function portsInLog(client: QuorateClient): Promise<ReadonlyMap<number, number> | null> {
   try {

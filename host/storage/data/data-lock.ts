@@ -1,4 +1,5 @@
-// Gives each data folder and metadata directory one writer. Two would run the same voter twice, which corrupts its log.
+// Gives each data folder and metadata directory one writer. Two would run the same voter twice,
+// which corrupts its log.
 
 import { existsSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import { resolve } from "node:path";
@@ -28,7 +29,10 @@ export const CLUSTER_ENTRIES = [
   "kafka-port",
   "protection",
 ];
-/** Names the host that has locked a folder. It remains after a crash, so it counts only together with the lock. */
+/**
+ * Names the host that has locked a folder. It remains after a crash, so it counts only together
+ * with the lock.
+ */
 const PID_FILE = "pid";
 /** What the commands create in a data folder. */
 const OWN_ENTRIES = [
@@ -45,7 +49,10 @@ const WRITABLE_BY_OTHERS = 0o022;
 
 const POLL_MS = 20;
 const MAX_POLLS = 1500;
-/** Another command can hold the lock for a moment, and so do the children of a killed host while they exit. */
+/**
+ * Another command can hold the lock for a moment, and so do the children of a killed host while
+ * they exit.
+ */
 const LOCK_ATTEMPTS = 30;
 const LOCK_RETRY_MS = 100;
 
@@ -54,7 +61,10 @@ export interface FolderLock extends DirectoryLock {
   readonly hasEndedProcesses: boolean;
 }
 
-/** Creates and locks a data folder of `quorate start`, and makes it private. `advice` ends the error if it is in use. */
+/**
+ * Creates and locks a data folder of `quorate start`, and makes it private. `advice` ends the error
+ * if it is in use.
+ */
 export async function lockDataFolder(
   folder: string,
   advice = "Use --data for another folder.",
@@ -68,7 +78,10 @@ export async function lockDataFolder(
   return await lockForHost(folder, folder, advice);
 }
 
-/** Locks `directory` for a process that runs controllers in `ownFolder`, which it creates and makes private. */
+/**
+ * Locks `directory` for a process that runs controllers in `ownFolder`, which it creates and makes
+ * private.
+ */
 export async function lockForHost(
   directory: string,
   ownFolder: string,
@@ -95,7 +108,10 @@ export async function lockForHost(
   return { ...lock, release };
 }
 
-/** Runs `action` as the only writer of an existing directory. `advice` ends the error if it is in use. */
+/**
+ * Runs `action` as the only writer of an existing directory. `advice` ends the error if it is in
+ * use.
+ */
 export async function whileLocked<T>(
   directory: string,
   advice: string,
@@ -110,7 +126,8 @@ export async function whileLocked<T>(
 }
 
 async function lockDirectory(directory: string, advice: string): Promise<FolderLock> {
-  // A host records its id before it starts workerd, so this order cannot mistake the children of a new host for left ones.
+  // A host records its id before it starts workerd, so this order cannot mistake the children of a
+  // new host for left ones.
   const workerd = workerdProcessesOf(directory);
   const left = hasPidFile(directory) && recordedHost(directory) === null ? workerd : [];
   await killProcesses(left);
@@ -133,7 +150,10 @@ export function requireStopped(folder: string, advice = "Stop the quorum first."
     throw inUseError(folder, advice);
 }
 
-/** Whether Quorate controllers run on a data folder or a metadata directory, also in another container. */
+/**
+ * Whether Quorate controllers run on a data folder or a metadata directory, also in another
+ * container.
+ */
 export function isHostRunning(folder: string): boolean {
   return hasPidFile(folder) && !hasApacheLog(folder) && isLocked(folder);
 }
@@ -193,7 +213,10 @@ interface KnownProcess {
   readonly identity: string | null;
 }
 
-/** Kills those of the processes that still run, and waits until they have closed their files and ports. */
+/**
+ * Kills those of the processes that still run, and waits until they have closed their files and
+ * ports.
+ */
 export async function killProcesses(processes: readonly KnownProcess[]): Promise<void> {
   const isRunning = ({ pid, identity }: KnownProcess): boolean =>
     identity !== null && identityOf(pid) === identity;
@@ -214,7 +237,10 @@ function kill(pid: number): void {
   }
 }
 
-/** The workerd processes with a configuration in the data folder. In another container the same path can be another folder. */
+/**
+ * The workerd processes with a configuration in the data folder. In another container the same path
+ * can be another folder.
+ */
 export function workerdProcessesOf(folder: string): KnownProcess[] {
   const start = `${realpathSync(folder)}/`;
   return runningProcesses()

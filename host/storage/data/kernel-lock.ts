@@ -1,8 +1,11 @@
-// Exclusive locks of directories. The kernel releases them when their process ends, and they are valid across containers.
+// Exclusive locks of directories. The kernel releases them when their process ends, and they are
+// valid across containers.
 //
 // Node has no call for file locks, so a process takes each of these two that its machine provides:
-// - Kafka's fcntl lock on `.lock`, through SQLite. It needs Node 22.13, and also excludes Apache Kafka.
-// - flock(2) on the directory. On Linux it needs the program flock. A child can inherit it, and it survives the deletion of files.
+// - Kafka's fcntl lock on `.lock`, through SQLite. It needs Node 22.13, and also excludes Apache
+//   Kafka.
+// - flock(2) on the directory. On Linux it needs the program flock. A child can inherit it, and it
+//   survives the deletion of files.
 
 import { spawnSync } from "node:child_process";
 import { closeSync, constants, existsSync, openSync, statSync } from "node:fs";
@@ -11,7 +14,10 @@ import type { DatabaseSync } from "node:sqlite";
 import { loadNodeSqlite } from "../databases/node-version.ts";
 import { withPrivateUmask } from "../secrets/private-files.ts";
 
-/** The owner of the lock must not open this file in any other way: closing it would release the fcntl lock. */
+/**
+ * The owner of the lock must not open this file in any other way: closing it would release the
+ * fcntl lock.
+ */
 export const LOCK_FILE = ".lock";
 
 const SQLITE_BUSY = 5;
@@ -31,7 +37,10 @@ type NoLock = "taken" | "unavailable";
 /** The garbage collector would close a database without a reference, and so release its lock. */
 const lockedFiles = new Set<DatabaseSync>();
 
-/** Locks an existing directory. Returns null if it is locked, also by this process. Throws if it cannot be locked. */
+/**
+ * Locks an existing directory. Returns null if it is locked, also by this process. Throws if it
+ * cannot be locked.
+ */
 export function tryLock(directory: string): DirectoryLock | null {
   const { ino } = statSync(directory);
   const flock = tryFlock(directory);
@@ -62,7 +71,9 @@ export function tryLock(directory: string): DirectoryLock | null {
   return null;
 }
 
-/** Whether a process has locked a directory. Changes no file, but a simultaneous `tryLock` can fail. */
+/**
+ * Whether a process has locked a directory. Changes no file, but a simultaneous `tryLock` can fail.
+ */
 export function isLocked(directory: string): boolean {
   const flock = tryFlock(directory);
   if (flock === "taken") return true;
@@ -74,7 +85,10 @@ export function isLocked(directory: string): boolean {
   return file === "taken";
 }
 
-/** The database that holds the lock. SQLite locks a range that Kafka's lock of the whole file includes. */
+/**
+ * The database that holds the lock. SQLite locks a range that Kafka's lock of the whole file
+ * includes.
+ */
 function tryFcntlLock(path: string, { readOnly }: { readOnly: boolean }): DatabaseSync | NoLock {
   const sqlite = loadNodeSqlite();
   if (sqlite === undefined) return "unavailable";

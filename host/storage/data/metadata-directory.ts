@@ -1,4 +1,5 @@
-// The metadata.log.dir of a controller on its own machine. docs/internals/hosts.md describes its files.
+// The metadata.log.dir of a controller on its own machine. docs/internals/hosts.md describes its
+// files.
 
 import { createHash } from "node:crypto";
 import {
@@ -21,16 +22,27 @@ import { META_PROPERTIES, type MetaProperties, writeMetaProperties } from "./met
 export const METADATA_FOLDER = "__cluster_metadata-0";
 /** Marks the data folder of a follower. It is empty until a cluster has responded. */
 export const FOLLOWER_FILE = "follower.json";
-/** Outside the folder of the process, so that a controller knows its identity and its voters without its database. */
+/**
+ * Outside the folder of the process, so that a controller knows its identity and its voters without
+ * its database.
+ */
 const DOCUMENT_FILE = "quorate-format.json";
-/** Allows an empty database. Its absence is the safe state: a lost folder loses the permission too. */
+/**
+ * Allows an empty database. Its absence is the safe state: a lost folder loses the permission too.
+ */
 const FIRST_START_FILE = "first-start";
-/** Becomes `FIRST_START_FILE` if no other controller has a log. Until then the database counts as lost. */
+/**
+ * Becomes `FIRST_START_FILE` if no other controller has a log. Until then the database counts as
+ * lost.
+ */
 const UNDECIDED_FILE = "undecided";
 const APACHE_NOTE =
   "This directory belongs to a Quorate controller. This file keeps an Apache Kafka controller from starting here with an empty log.\nDo not delete it. `quorate migrate revert` converts the directory for Apache Kafka.\n";
 
-/** The paths in a directory that make up a controller, also an Apache one. The lock and the sockets belong to its host. */
+/**
+ * The paths in a directory that make up a controller, also an Apache one. The lock and the sockets
+ * belong to its host.
+ */
 export const METADATA_ENTRIES = [
   META_PROPERTIES,
   DOCUMENT_FILE,
@@ -61,7 +73,10 @@ function hasApacheFolder(directory: string): boolean {
   return stats?.isDirectory() === true;
 }
 
-/** Throws if Apache's tools or controller have written to a directory. `howToAdopt` is the advice for one with a log. */
+/**
+ * Throws if Apache's tools or controller have written to a directory. `howToAdopt` is the advice
+ * for one with a log.
+ */
 export function refuseApacheDirectory(
   directory: string,
   howToAdopt = "stop it and run `quorate controller <file> --adopt`",
@@ -85,9 +100,9 @@ export function refuseApacheDirectory(
 }
 
 /**
- * Writes a directory that has no meta.properties. That file comes last, so after a crash the directory is either complete or not
- * formatted. Without `mayStartEmpty`, the controller treats a missing database as lost. With "undecided", its first start asks the
- * other controllers.
+ * Writes a directory that has no meta.properties. That file comes last, so after a crash the
+ * directory is either complete or not formatted. Without `mayStartEmpty`, the controller treats a
+ * missing database as lost. With "undecided", its first start asks the other controllers.
  */
 export function writeMetadataDirectory(
   directory: string,
@@ -136,7 +151,10 @@ export function readFormatDocument(directory: string, meta: MetaProperties): For
   );
 }
 
-/** Whether the controller has never had contact with another node, so that an empty database loses nothing. */
+/**
+ * Whether the controller has never had contact with another node, so that an empty database loses
+ * nothing.
+ */
 export function isFirstStart(directory: string): boolean {
   return existsSync(join(processFolder(directory), FIRST_START_FILE));
 }
@@ -152,7 +170,10 @@ export function allowFirstStart(directory: string): void {
   renameSync(join(folder, UNDECIDED_FILE), join(folder, FIRST_START_FILE));
 }
 
-/** From now on an empty database counts as lost. A new controller calls it before it opens or accepts a connection. */
+/**
+ * From now on an empty database counts as lost. A new controller calls it before it opens or
+ * accepts a connection.
+ */
 export function endFirstStart(directory: string): void {
   for (const name of [FIRST_START_FILE, UNDECIDED_FILE])
     rmSync(join(processFolder(directory), name), { force: true });

@@ -1,5 +1,6 @@
-// Replaces the controllers of a data folder or of a metadata directory, and keeps the former ones below `replaced`. One rename
-// decides the replacement. After a crash, the next process that locks the folder completes it.
+// Replaces the controllers of a data folder or of a metadata directory, and keeps the former ones
+// below `replaced`. One rename decides the replacement. After a crash, the next process that locks
+// the folder completes it.
 
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
@@ -14,7 +15,10 @@ import { LOCK_FILE, tryLock } from "./kernel-lock.ts";
 
 const STAGING = "restoring";
 const DECIDED = "restored";
-/** In `DECIDED` until the former entries have moved. Its lines are their new folder, and their paths. */
+/**
+ * In `DECIDED` until the former entries have moved. Its lines are their new folder, and their
+ * paths.
+ */
 const JOURNAL = "set-aside";
 /** In `DECIDED` until the replacement is complete. */
 const INCOMPLETE = "incomplete";
@@ -22,8 +26,9 @@ const INCOMPLETE = "incomplete";
 const FORMER_VOTER = "former-voter";
 
 /**
- * Decides to replace `entries`, which are paths in `folder`, by what `write` puts into a new folder. Returns the folder to which
- * they will move; null if none of them exists. Changes none of them, so their controller can still run.
+ * Decides to replace `entries`, which are paths in `folder`, by what `write` puts into a new
+ * folder. Returns the folder to which they will move; null if none of them exists. Changes none of
+ * them, so their controller can still run.
  */
 export function decideReplacement(
   folder: string,
@@ -64,7 +69,10 @@ export function hasReplacement(folder: string): boolean {
   return existsSync(join(folder, DECIDED, INCOMPLETE));
 }
 
-/** Completes a decided replacement, if there is one. The caller holds the lock, and runs no controller. */
+/**
+ * Completes a decided replacement, if there is one. The caller holds the lock, and runs no
+ * controller.
+ */
 export function completeReplacement(folder: string): void {
   if (!hasReplacement(folder)) return;
   const decided = join(folder, DECIDED);

@@ -1,4 +1,5 @@
-// Finds processes of this machine: the owner of a data folder, and controller processes that a killed start has left behind.
+// Finds processes of this machine: the owner of a data folder, and controller processes that a
+// killed start has left behind.
 
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
@@ -13,8 +14,9 @@ interface RunningProcess {
 }
 
 /**
- * A text that identifies a running process, also after its id was used again; null when no such process runs. A process that
- * has exited does not run, even if its parent has not read its status yet.
+ * A text that identifies a running process, also after its id was used again; null when no such
+ * process runs. A process that has exited does not run, even if its parent has not read its status
+ * yet.
  */
 export function identityOf(pid: number): string | null {
   if (!isLinux) return runPs(["-o", "lstart=", "-p", String(pid)]).trim() || null;
@@ -26,7 +28,8 @@ export function identityOf(pid: number): string | null {
     17: threads,
     19: startTime = null,
   } = text.slice(text.lastIndexOf(")") + 2).split(" ");
-  // The state is that of the main thread. The sockets of the process stay open until its last thread has exited.
+  // The state is that of the main thread. The sockets of the process stay open until its last
+  // thread has exited.
   return (state === "Z" || state === "X") && Number(threads) <= 1 ? null : startTime;
 }
 
@@ -61,7 +64,10 @@ export function runningProcesses(): RunningProcess[] {
     });
 }
 
-/** False for a process in a container with its own process ids, and for one that has exited or belongs to another user. */
+/**
+ * False for a process in a container with its own process ids, and for one that has exited or
+ * belongs to another user.
+ */
 export function isInOwnNamespace(pid: number): boolean {
   try {
     return !isLinux || readlinkSync(`/proc/${pid}/ns/pid`) === readlinkSync("/proc/self/ns/pid");

@@ -1,4 +1,5 @@
-// Refuses properties of `quorate start` that would lock out brokers or the administrator, or open a protected cluster.
+// Refuses properties of `quorate start` that would lock out brokers or the administrator, or open a
+// protected cluster.
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";

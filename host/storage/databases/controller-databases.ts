@@ -1,4 +1,5 @@
-// Where the databases of the controllers are, in a data folder of `quorate start` and in a metadata directory.
+// Where the databases of the controllers are, in a data folder of `quorate start` and in a metadata
+// directory.
 
 import { createHash, createHmac } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -9,7 +10,10 @@ import { lossOf } from "./quarantine.ts";
 /** The folder of the databases, in the folder of the process. */
 export const STORAGE_FOLDER = "storage";
 
-/** Part of the names of the database files. A change would make the databases of existing clusters unreachable. */
+/**
+ * Part of the names of the database files. A change would make the databases of existing clusters
+ * unreachable.
+ */
 export const UNIQUE_KEY = "quorate-controller";
 
 const ID_BYTES = 16;
@@ -24,7 +28,9 @@ export function processesFolder(data: string): string {
   return join(data, "processes");
 }
 
-/** The folder in the metadata directory of `quorate controller`, with the database and the sockets. */
+/**
+ * The folder in the metadata directory of `quorate controller`, with the database and the sockets.
+ */
 export function processFolder(directory: string): string {
   return join(directory, "quorate");
 }
@@ -34,7 +40,10 @@ export function launchedDirectory(data: string, controllerId: number): string {
   return join(processesFolder(data), `controller-${controllerId}`);
 }
 
-/** The existing database of a controller in a data folder of either layout, or in a metadata directory; null when there is none. */
+/**
+ * The existing database of a controller in a data folder of either layout, or in a metadata
+ * directory; null when there is none.
+ */
 export function findDatabase(data: string, controllerId: number): string | null {
   return databasePaths(data, controllerId).find(existsSync) ?? null;
 }
@@ -49,7 +58,10 @@ export function databasePaths(data: string, controllerId: number): string[] {
   return folders.map((folder) => databaseOf(folder, controllerId));
 }
 
-/** Why the database of a stopped controller may lack changes that it has acknowledged; null if nothing suggests that. */
+/**
+ * Why the database of a stopped controller may lack changes that it has acknowledged; null if
+ * nothing suggests that.
+ */
 export function incompletenessOf(data: string, controllerId: number): string | null {
   const reasons = databasePaths(data, controllerId).map(
     (path) => databaseDamage(path) ?? lossOf(path),
@@ -62,7 +74,10 @@ export function databaseOf(folder: string, controllerId: number): string {
   return join(folder, STORAGE_FOLDER, UNIQUE_KEY, fileName(controllerId));
 }
 
-/** workerd names a database after the id of its Durable Object, which it derives from the key and the object's name. */
+/**
+ * workerd names a database after the id of its Durable Object, which it derives from the key and
+ * the object's name.
+ */
 function fileName(controllerId: number): string {
   const key = createHash("sha256").update(UNIQUE_KEY).digest();
   const mac = (bytes: Uint8Array): Buffer => {

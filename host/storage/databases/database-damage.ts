@@ -3,11 +3,17 @@
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { writeAheadLogDamage } from "./write-ahead-log.ts";
 
-/** SQLite opens a file with a higher write version as read-only (https://sqlite.org/fileformat2.html, section 1.3.3). */
+/**
+ * SQLite opens a file with a higher write version as read-only
+ * (https://sqlite.org/fileformat2.html, section 1.3.3).
+ */
 const MAX_WRITE_VERSION = 2;
 const WRITE_VERSION_POSITION = 18;
 
-/** Describes the damage; null if there is none, or no database. No process may use it. Throws the errors of the file system. */
+/**
+ * Describes the damage; null if there is none, or no database. No process may use it. Throws the
+ * errors of the file system.
+ */
 export function databaseDamage(path: string): string | null {
   if (sizeOf(path) === 0) {
     // SQLite would delete the log.

@@ -1,5 +1,5 @@
-// The core's SQL interface on node:sqlite, for repairs and tests: the same dialect and limits as in a Durable Object.
-// The caller opens the transactions.
+// The core's SQL interface on node:sqlite, for repairs and tests: the same dialect and limits as in
+// a Durable Object. The caller opens the transactions.
 
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import type { DatabaseSpace, Row, Sql, SqlValue } from "../../../src/base/sql.ts";
@@ -39,7 +39,8 @@ export class NodeSql implements Sql {
 
   exec(statement: string, ...params: SqlValue[]): void {
     checkSqlLimits(statement, params);
-    // node:sqlite counts the columns of a prepared statement before SQLite compiles it again for the new table.
+    // node:sqlite counts the columns of a prepared statement before SQLite compiles it again for
+    // the new table.
     if (SCHEMA_CHANGE.test(statement)) this.#statements.clear();
     if (params.length === 0) this.#database.exec(statement);
     else this.#prepared(statement).run(...params);
@@ -81,7 +82,10 @@ export class NodeSql implements Sql {
     this.#database.close();
   }
 
-  /** Rounds integers beyond 2^53, as a Durable Object does. Only damage produces them, and the stores report it. */
+  /**
+   * Rounds integers beyond 2^53, as a Durable Object does. Only damage produces them, and the
+   * stores report it.
+   */
   #allRounded(statement: string, params: SqlValue[]): Row[] {
     const prepared = this.#database.prepare(statement);
     prepared.setReadBigInts(true);

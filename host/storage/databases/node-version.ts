@@ -10,7 +10,9 @@ export function loadNodeSqlite(): typeof import("node:sqlite") | undefined {
   return sqlite;
 }
 
-/** Throws unless this Node has node:sqlite. Call it before importing a module that uses `NodeSql`. */
+/**
+ * Throws unless this Node has node:sqlite. Call it before importing a module that uses `NodeSql`.
+ */
 export function requireNodeSqlite(): void {
   if (loadNodeSqlite() !== undefined) return;
   throw new Error(

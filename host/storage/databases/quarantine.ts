@@ -1,16 +1,22 @@
-// Moves a damaged database out of the way of its controller. A marker beside the database is written first, and stays until
-// the controller has recovered. So after a crash at any point the move is completed, and the controller is told of its loss.
+// Moves a damaged database out of the way of its controller. A marker beside the database is
+// written first, and stays until the controller has recovered. So after a crash at any point the
+// move is completed, and the controller is told of its loss.
 
 import { copyFileSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { createPrivateFolder, flush, writeDurableFile } from "../secrets/private-files.ts";
 
-/** The suffixes of the files of a database. The write-ahead log comes first: without its main file, no process uses it. */
+/**
+ * The suffixes of the files of a database. The write-ahead log comes first: without its main file,
+ * no process uses it.
+ */
 export const DATABASE_FILES = ["-wal", "-shm", ""];
 /** The suffix of the marker. */
 const MARKER_FILE = "-lost";
 
-/** The newest copies of a controller that are kept, besides the first one of an unfinished recovery. */
+/**
+ * The newest copies of a controller that are kept, besides the first one of an unfinished recovery.
+ */
 const KEPT_COPIES = 2;
 const COPY_NAME = /^controller-(\d+)\.(\d+)$/;
 
@@ -22,7 +28,10 @@ interface Marker {
   readonly moving: string | null;
 }
 
-/** Moves the files of a database that no process uses to a new folder, which it returns. Deletes older copies. */
+/**
+ * Moves the files of a database that no process uses to a new folder, which it returns. Deletes
+ * older copies.
+ */
 export function quarantine(database: string, controllerId: number, detail: string): string {
   const newest = copyNames(database, controllerId).at(-1);
   const name = `controller-${controllerId}.${newest === undefined ? 1 : numberOf(newest) + 1}`;
@@ -37,8 +46,9 @@ export function quarantine(database: string, controllerId: number, detail: strin
 }
 
 /**
- * Copies the files of an intact database that no process uses to a new folder, which it returns. The controller keeps its vote.
- * Only an operator deletes the folder, because it may have the only copy of committed records.
+ * Copies the files of an intact database that no process uses to a new folder, which it returns.
+ * The controller keeps its vote. Only an operator deletes the folder, because it may have the only
+ * copy of committed records.
  */
 export function quarantineCommitted(database: string, controllerId: number): string {
   const parent = quarantineOf(database);
@@ -79,7 +89,10 @@ export function completeQuarantine(database: string): void {
   writeMarker(database, { ...marker, moving: null });
 }
 
-/** Why the former database of a controller is in quarantine; null if there was none, or if the controller has recovered. */
+/**
+ * Why the former database of a controller is in quarantine; null if there was none, or if the
+ * controller has recovered.
+ */
 export function lossOf(database: string): string | null {
   return readMarker(database)?.detail ?? null;
 }

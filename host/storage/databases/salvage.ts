@@ -1,5 +1,6 @@
-// Reads the vote of a controller from a database with a damaged write-ahead log. SQLite would drop all transactions from the
-// damage on, but their frames have checksums of their own. With its vote, the controller can rejoin while another voter is down.
+// Reads the vote of a controller from a database with a damaged write-ahead log. SQLite would drop
+// all transactions from the damage on, but their frames have checksums of their own. With its vote,
+// the controller can rejoin while another voter is down.
 
 import { constants, copyFileSync, rmSync } from "node:fs";
 import type { Salvaged } from "../../../src/controller/node/node-event.ts";
@@ -10,7 +11,10 @@ import { NodeSql } from "./node-sql.ts";
 import { DATABASE_FILES } from "./quarantine.ts";
 import { replayDamagedLog, writeAheadLogDamage } from "./write-ahead-log.ts";
 
-/** Null if the write-ahead log is not the damaged part, or the vote is in doubt. Works on a temporary copy, and does not throw. */
+/**
+ * Null if the write-ahead log is not the damaged part, or the vote is in doubt. Works on a
+ * temporary copy, and does not throw.
+ */
 export function salvage(database: string): Salvaged | null {
   const image = `${database}-salvage`;
   try {

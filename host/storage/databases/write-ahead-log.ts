@@ -1,10 +1,12 @@
-// Finds damage in the write-ahead log of a SQLite database (https://sqlite.org/fileformat2.html#walformat). SQLite ignores the
-// first invalid frame and all later ones without an error, so the check must run before anything opens the database.
+// Finds damage in the write-ahead log of a SQLite database
+// (https://sqlite.org/fileformat2.html#walformat). SQLite ignores the first invalid frame and all
+// later ones without an error, so the check must run before anything opens the database.
 //
-// An invalid frame alone is normal: a power failure leaves any subset of the sectors of the last transaction, and the file
-// ends with frames of rolled-back transactions and of earlier generations. But SQLite begins a transaction only when the
-// previous one is on disk. So a frame that continues the checksum of a commit frame proves that everything up to that commit
-// was once valid.
+// An invalid frame alone is normal: a power failure leaves any subset of the sectors of the last
+// transaction, and the file ends with frames of rolled-back transactions and of earlier
+// generations. But SQLite begins a transaction only when the previous one is on disk. So a frame
+// that continues the checksum of a commit frame proves that everything up to that commit was once
+// valid.
 
 import { closeSync, existsSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
 import { endianness } from "node:os";
@@ -17,7 +19,9 @@ const MAGIC = 0x377f0682;
 const DEFAULT_PAGE_BYTES = 4096;
 /** The smallest unit that a disk writes as a whole. */
 const SECTOR_BYTES = 512;
-/** Of the number of committed frames in the index (mxFrame in https://sqlite.org/walformat.html). */
+/**
+ * Of the number of committed frames in the index (mxFrame in https://sqlite.org/walformat.html).
+ */
 const FRAME_COUNT_POSITION = 16;
 
 type Checksum = readonly [number, number];
@@ -31,9 +35,9 @@ interface Header {
 }
 
 /**
- * Describes the damage for which SQLite would drop committed transactions of the database at `databasePath`. Null if the log
- * is intact or absent, or if only its last transaction is invalid. No process may write to the database. Changes nothing;
- * throws the errors of the file system.
+ * Describes the damage for which SQLite would drop committed transactions of the database at
+ * `databasePath`. Null if the log is intact or absent, or if only its last transaction is invalid.
+ * No process may write to the database. Changes nothing; throws the errors of the file system.
  */
 export function writeAheadLogDamage(databasePath: string): string | null {
   const path = `${databasePath}-wal`;
@@ -41,8 +45,9 @@ export function writeAheadLogDamage(databasePath: string): string | null {
 }
 
 /**
- * Writes the pages of all committed frames, also of invalid ones, into `imagePath`, a copy of the main file. Returns the pages
- * whose newest version is damaged; null if it is unknown to which page a damaged frame belongs. Throws the errors of the file system.
+ * Writes the pages of all committed frames, also of invalid ones, into `imagePath`, a copy of the
+ * main file. Returns the pages whose newest version is damaged; null if it is unknown to which page
+ * a damaged frame belongs. Throws the errors of the file system.
  */
 export function replayDamagedLog(databasePath: string, imagePath: string): Set<number> | null {
   return withFile(`${databasePath}-wal`, "r", (file) =>
@@ -60,8 +65,9 @@ function withFile<T>(path: string, flags: string, use: (file: number) => T): T {
 }
 
 /**
- * Whether every transaction that the last process has committed is valid, including the last one. SQLite counts the committed frames
- * in an index that it never flushes, so the result is only meaningful if the machine has kept running since that process.
+ * Whether every transaction that the last process has committed is valid, including the last one.
+ * SQLite counts the committed frames in an index that it never flushes, so the result is only
+ * meaningful if the machine has kept running since that process.
  */
 export function hasEveryCommit(databasePath: string): boolean {
   const logPath = `${databasePath}-wal`;
@@ -82,8 +88,9 @@ export function hasEveryCommit(databasePath: string): boolean {
 }
 
 /**
- * Moves an intact log into its database. A flipped bit then affects one page instead of all later commits. Does nothing before
- * Node 22.13. Throws the errors of SQLite, after which the log is still valid.
+ * Moves an intact log into its database. A flipped bit then affects one page instead of all later
+ * commits. Does nothing before Node 22.13. Throws the errors of SQLite, after which the log is
+ * still valid.
  */
 export function mergeWriteAheadLog(databasePath: string): void {
   const sqlite = loadNodeSqlite();
@@ -169,7 +176,10 @@ class Frame {
   readonly salt: bigint;
   readonly stored: Checksum;
   readonly computed: Checksum;
-  /** Whether the frame was written after the previous one, and its page number, marker and page are unchanged. */
+  /**
+   * Whether the frame was written after the previous one, and its page number, marker and page are
+   * unchanged.
+   */
   readonly isIntact: boolean;
   readonly #position: number;
   readonly #bytes: DataView;
@@ -207,15 +217,18 @@ class Frame {
   /** Whether the page number is impossible, or the checksum fits the frame with another one. */
   hasWrongPageNumber(): boolean {
     if (this.isIntact) return false;
-    // The checksum is linear, and the page number is its first word. A change of that word alone therefore moves the
-    // checksum by a multiple of `step`.
+    // The checksum is linear, and the page number is its first word. A change of that word alone
+    // therefore moves the checksum by a multiple of `step`.
     const zeros = new DataView(new ArrayBuffer(8 + this.page.length));
     const step = continued([1, 0], zeros, 0, zeros.byteLength, this.#isLittleEndian);
     const moved = [this.stored[0] - this.computed[0], this.stored[1] - this.computed[1]] as const;
     return this.pageNumber === 0 || Math.imul(moved[0], step[1]) === Math.imul(moved[1], step[0]);
   }
 
-  /** Whether the frame ends a transaction. Its marker is then the size of the database in pages, and otherwise 0. */
+  /**
+   * Whether the frame ends a transaction. Its marker is then the size of the database in pages, and
+   * otherwise 0.
+   */
   isCommit(): boolean {
     const marker = this.#bytes.getUint32(4);
     if (this.isIntact) return marker !== 0;

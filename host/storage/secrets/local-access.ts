@@ -1,5 +1,5 @@
-// Authentication of HTTP clients for a quorum on this machine: off by default, because the gateway listens on loopback
-// only. When a property turns it on, the first start creates an access token.
+// Authentication of HTTP clients for a quorum on this machine: off by default, because the gateway
+// listens on loopback only. When a property turns it on, the first start creates an access token.
 
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,10 @@ import { writeDurableFile, writePrivateFile } from "./private-files.ts";
 import { newSecret } from "./secret-sources.ts";
 
 const FILE = "bootstrap-token";
-/** The size of Kafka's largest request. The default is lower because of the memory of a Durable Object. */
+/**
+ * The size of Kafka's largest request. The default is lower because of the memory of a Durable
+ * Object.
+ */
 const CLIENT_BUFFER_BYTES = 100 * 1024 * 1024;
 
 /** Controller properties with the defaults for a quorum that listens on loopback only. */
@@ -25,7 +28,10 @@ export function localProperties(
   };
 }
 
-/** The token that authenticates the creation of the cluster. It is kept until the first access token was printed. */
+/**
+ * The token that authenticates the creation of the cluster. It is kept until the first access token
+ * was printed.
+ */
 export interface BootstrapToken {
   readonly text: string;
   /** True when an earlier start stopped before it printed the access token. */
@@ -46,7 +52,10 @@ export function openBootstrapToken(dataPath: string): BootstrapToken {
   };
 }
 
-/** Reads the local token (`local-token.ts`) in the private folder of a process; creates it when there is none. */
+/**
+ * Reads the local token (`local-token.ts`) in the private folder of a process; creates it when
+ * there is none.
+ */
 export function openLocalToken(folder: string): { readonly path: string; readonly text: string } {
   const path = join(folder, "local-token");
   if (!existsSync(path)) writeDurableFile(path, newSecret());

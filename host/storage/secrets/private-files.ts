@@ -1,4 +1,5 @@
-// Files that only their owner can read. The databases contain the passwords of brokers and the keys of SCRAM users.
+// Files that only their owner can read. The databases contain the passwords of brokers and the keys
+// of SCRAM users.
 
 import {
   chmodSync,
@@ -28,7 +29,10 @@ export function createPrivateFolder(path: string): void {
   mkdirSync(path, { recursive: true, mode: FOLDER_MODE });
 }
 
-/** Creates a folder for sockets with names of up to 15 bytes: `preferred`, or a temporary one if that path is too long. */
+/**
+ * Creates a folder for sockets with names of up to 15 bytes: `preferred`, or a temporary one if
+ * that path is too long.
+ */
 export function createSocketFolder(preferred: string): string {
   const fits = Buffer.byteLength(preferred) <= MAX_SOCKET_FOLDER_BYTES;
   const folder = fits ? preferred : mkdtempSync(join(tmpdir(), "quorate-sockets-"));
@@ -36,13 +40,19 @@ export function createSocketFolder(preferred: string): string {
   return folder;
 }
 
-/** Replaces a file. It is created anew, because an existing one may be a link, or be open in another user's process. */
+/**
+ * Replaces a file. It is created anew, because an existing one may be a link, or be open in another
+ * user's process.
+ */
 export function writePrivateFile(path: string, text: string | Uint8Array): void {
   rmSync(path, { force: true });
   writeFileSync(path, text, { mode: FILE_MODE, flag: "wx" });
 }
 
-/** Replaces a file as a whole, and returns when it is on disk. After a crash it has either the old or the new content. */
+/**
+ * Replaces a file as a whole, and returns when it is on disk. After a crash it has either the old
+ * or the new content.
+ */
 export function writeDurableFile(path: string, text: string | Uint8Array, mode?: number): void {
   writePrivateFile(`${path}.new`, text);
   if (mode !== undefined) chmodSync(`${path}.new`, mode);
@@ -63,7 +73,10 @@ export function flush(path: string): void {
   }
 }
 
-/** Removes the permissions of other users from a file, or from a folder with its contents. Does not follow links. */
+/**
+ * Removes the permissions of other users from a file, or from a folder with its contents. Does not
+ * follow links.
+ */
 export function makePrivate(path: string): void {
   const stats = lstatSync(path);
   if (stats.isSymbolicLink()) return;
@@ -72,14 +85,19 @@ export function makePrivate(path: string): void {
     try {
       makePrivate(join(path, name));
     } catch {
-      // The private folder protects it. It may be the read-only or failed disk of one controller, without which the others run.
+      // The private folder protects it. It may be the read-only or failed disk of one controller,
+      // without which the others run.
     }
   }
 }
 
-/** Calls `create`. Files and sockets that it creates at once are private, and so are those of a process that it starts. */
+/**
+ * Calls `create`. Files and sockets that it creates at once are private, and so are those of a
+ * process that it starts.
+ */
 export function withPrivateUmask<T>(create: () => T): T {
-  // A thread, as of a test runner with `quorate/testing`, cannot set the mask. The private data folder protects its files.
+  // A thread, as of a test runner with `quorate/testing`, cannot set the mask. The private data
+  // folder protects its files.
   if (!isMainThread) return create();
   const previous = process.umask(UMASK);
   try {

@@ -1,4 +1,5 @@
-// Creates secrets, and reads them from files and environment variables. Never from arguments: all users can list those.
+// Creates secrets, and reads them from files and environment variables. Never from arguments: all
+// users can list those.
 
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
@@ -10,7 +11,10 @@ import { writePrivateFile } from "./private-files.ts";
 
 /** The file from which `wrangler dev` reads the secrets of the Worker. */
 export const DEV_VARS = ".dev.vars";
-/** The file for `wrangler deploy --secrets-file`, with the token of the deployment. It has the format of `.dev.vars`. */
+/**
+ * The file for `wrangler deploy --secrets-file`, with the token of the deployment. It has the
+ * format of `.dev.vars`.
+ */
 export const DEPLOYMENT_SECRETS = "deployment.env";
 export const DELEGATION_SECRET_PROPERTY = "delegation.token.secret.key";
 
@@ -38,7 +42,10 @@ export function readSecretFile(path: string): string {
   return text;
 }
 
-/** The content of the file that the variable `<name>_FILE` names, or the variable `name`; throws for both. Empty ones are unset. */
+/**
+ * The content of the file that the variable `<name>_FILE` names, or the variable `name`; throws for
+ * both. Empty ones are unset.
+ */
 export function secretFromEnvironment(name: string): string | undefined {
   const path = process.env[`${name}_FILE`];
   if (path && process.env[name])
@@ -51,14 +58,20 @@ export function bootstrapTokenIn(path: string): string | undefined {
   return parseEnv(readIfPresent(path)).BOOTSTRAP_TOKEN || undefined;
 }
 
-/** BOOTSTRAP_TOKEN, or else the token that this folder has for the deployment at `url`: on this machine that of `.dev.vars`. */
+/**
+ * BOOTSTRAP_TOKEN, or else the token that this folder has for the deployment at `url`: on this
+ * machine that of `.dev.vars`.
+ */
 export function deploymentTokenFor(url: string): string | undefined {
   const exported = secretFromEnvironment("BOOTSTRAP_TOKEN");
   if (exported !== undefined) return exported;
   return bootstrapTokenIn(isLoopbackName(new URL(url).hostname) ? DEV_VARS : DEPLOYMENT_SECRETS);
 }
 
-/** Makes a file of secrets private, and adds a bootstrap token unless it has one. Returns whether it added one. */
+/**
+ * Makes a file of secrets private, and adds a bootstrap token unless it has one. Returns whether it
+ * added one.
+ */
 export function ensureBootstrapToken(path: string): boolean {
   const isNew = bootstrapTokenIn(path) === undefined;
   const lines = [readIfPresent(path).trimEnd(), isNew ? `BOOTSTRAP_TOKEN=${newSecret()}` : ""];

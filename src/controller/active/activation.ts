@@ -1,4 +1,7 @@
-/** The records that a controller writes when it becomes active: the bootstrap records of a new cluster, or why it was elected. */
+/**
+ * The records that a controller writes when it becomes active: the bootstrap records of a new
+ * cluster, or why it was elected.
+ */
 
 import { hexToBytes } from "@noble/hashes/utils.js";
 import { causeRecord, sinceContact } from "../../protocol/batch-cause.ts";
@@ -17,8 +20,9 @@ interface ActivationContext {
 }
 
 /**
- * The bootstrap records for a log without metadata (KIP-778), among them SCRAM credentials and the first access token. None when the log has
- * metadata, so that a revoked first token is not created again.
+ * The bootstrap records for a log without metadata (KIP-778), among them SCRAM credentials and the
+ * first access token. None when the log has metadata, so that a revoked first token is not created
+ * again.
  */
 export function missingBootstrapRecords(
   view: MetadataView,

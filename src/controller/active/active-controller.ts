@@ -1,6 +1,7 @@
 /**
- * Everything that exists only while this controller is active: the commit pipeline, the sessions of brokers, the mutation quotas
- * and the periodic tasks. Each election creates a new one, so none of this state is ever reset.
+ * Everything that exists only while this controller is active: the commit pipeline, the sessions of
+ * brokers, the mutation quotas and the periodic tasks. Each election creates a new one, so none of
+ * this state is ever reset.
  */
 
 import type { Prng } from "../../base/prng.ts";
@@ -118,7 +119,9 @@ export class ActiveController {
     return nowMs - this.#sinceMs < NEW_MS;
   }
 
-  /** Removes what has expired at the next deadline, instead of after the intervals of these tasks. */
+  /**
+   * Removes what has expired at the next deadline, instead of after the intervals of these tasks.
+   */
   expireSoon(nowMs: number): void {
     this.#tasks.expireSoon(nowMs);
   }
@@ -132,7 +135,10 @@ export class ActiveController {
     this.transfer.settle(nowMs);
   }
 
-  /** Fails overdue requests, and queues the check of broker sessions and the periodic tasks that are due. */
+  /**
+   * Fails overdue requests, and queues the check of broker sessions and the periodic tasks that are
+   * due.
+   */
   onDeadline(nowMs: number): void {
     this.pipeline.onDeadline(nowMs);
     const queue = (step: (nowMs: number) => void): void => {

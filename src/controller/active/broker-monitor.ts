@@ -1,6 +1,7 @@
 /**
- * Watches the brokers for the active controller: fences those that the failure detector names, and continues what one event has
- * not finished, such as the removal of a broker from very many partitions.
+ * Watches the brokers for the active controller: fences those that the failure detector names, and
+ * continues what one event has not finished, such as the removal of a broker from very many
+ * partitions.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -27,7 +28,10 @@ import type { DecisionScope } from "./decision-scope.ts";
 
 /** Broker sessions are checked this often within one session timeout, as in Kafka. */
 const CHECKS_PER_SESSION = 8;
-/** How long after a mass fencing preferred leaders are elected without the usual interval. A broker may never return. */
+/**
+ * How long after a mass fencing preferred leaders are elected without the usual interval. A broker
+ * may never return.
+ */
 const MAX_MASS_RETURN_MS = 900_000;
 
 export class BrokerMonitor {
@@ -39,11 +43,17 @@ export class BrokerMonitor {
   #nextCheckMs: number;
   /** A step is queued and has not run yet. */
   #isQueued = false;
-  /** The last deadline or step. While a step waits for a long change, deadlines follow each other at once. */
+  /**
+   * The last deadline or step. While a step waits for a long change, deadlines follow each other at
+   * once.
+   */
   #lastRunningMs = 0;
   /** The process was paused since the last check. */
   #wasPaused = false;
-  /** The brokers that stayed unfenced beyond their sessions at the last check, because all have fallen silent together. */
+  /**
+   * The brokers that stayed unfenced beyond their sessions at the last check, because all have
+   * fallen silent together.
+   */
   heldBrokers: readonly BrokerState[] = [];
   /** The brokers whose metadata offset was stuck at the last check. */
   stuckBrokers: readonly BrokerState[] = [];
@@ -83,7 +93,10 @@ export class BrokerMonitor {
     return this.#scope.detector.canSleep(this.#scope.metadata.view(), nowMs);
   }
 
-  /** Unlike after a pause, the sessions continue. A short pause during the sleep begins a hold, which the waiting heartbeats end. */
+  /**
+   * Unlike after a pause, the sessions continue. A short pause during the sleep begins a hold,
+   * which the waiting heartbeats end.
+   */
   onSleepEnd(nowMs: number): void {
     this.#scope.detector.wokenMs = nowMs;
     if (nowMs - this.#nextCheckMs <= MAX_SLEEP_MS) this.#lastRunningMs = nowMs;
@@ -106,7 +119,8 @@ export class BrokerMonitor {
     const view = metadata.view();
     this.#onRunning(nowMs);
     if (this.#wasPaused) {
-      // A new session would refuse the next process of a held broker, and change the order of fencing.
+      // A new session would refuse the next process of a held broker, and change the order of
+      // fencing.
       const notHeld = view.brokers().filter((broker) => !detector.isHeld(broker, nowMs));
       this.#sessions.activate(notHeld, nowMs);
     }
@@ -124,7 +138,10 @@ export class BrokerMonitor {
     pipeline.append(withCause({ records: decision.records, atomic: false }, decision.cause));
   }
 
-  /** Checks the sessions if that is due. As in Kafka, one broker is fenced after the other: their order decides the last ISR and ELR. */
+  /**
+   * Checks the sessions if that is due. As in Kafka, one broker is fenced after the other: their
+   * order decides the last ISR and ELR.
+   */
   #check(view: MetadataView, context: DepartureContext): BrokerDecision<null> | null {
     const { detector } = this.#scope;
     const { nowMs } = context;
@@ -147,8 +164,9 @@ export class BrokerMonitor {
   }
 
   /**
-   * After a pause of this process or a step of its clock, sessions look expired although no heartbeat was missed. A shorter
-   * delay cannot end the session of a broker that sends two heartbeats within it.
+   * After a pause of this process or a step of its clock, sessions look expired although no
+   * heartbeat was missed. A shorter delay cannot end the session of a broker that sends two
+   * heartbeats within it.
    */
   #onRunning(nowMs: number): void {
     const expectedMs = Math.max(this.#nextCheckMs, this.#lastRunningMs);
@@ -158,8 +176,9 @@ export class BrokerMonitor {
 }
 
 /**
- * Fences the held brokers in the order of their last heartbeats, and then calls `register`. Kafka would have fenced them long before
- * that registration, whose effect on the ISR and the ELR depends on it (KIP-966).
+ * Fences the held brokers in the order of their last heartbeats, and then calls `register`. Kafka
+ * would have fenced them long before that registration, whose effect on the ISR and the ELR depends
+ * on it (KIP-966).
  */
 export function* afterEndingHold<T>(
   scope: DecisionScope,

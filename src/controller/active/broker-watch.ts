@@ -1,6 +1,6 @@
 /**
- * Raises the faults about brokers that stay unfenced, and so look healthy: those that get no metadata, those that are held, and
- * those with emptied replicas that must not lead.
+ * Raises the faults about brokers that stay unfenced, and so look healthy: those that get no
+ * metadata, those that are held, and those with emptied replicas that must not lead.
  */
 
 import { listedWithoutCount } from "../../base/name-list.ts";

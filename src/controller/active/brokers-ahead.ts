@@ -6,8 +6,8 @@ import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { Leadership } from "./leadership.ts";
 
 /**
- * The brokers that have been refused metadata, or whose heartbeats report a lost offset. A stop check waits only for
- * heartbeats, which can reach a new leader before the first fetch does.
+ * The brokers that have been refused metadata, or whose heartbeats report a lost offset. A stop
+ * check waits only for heartbeats, which can reach a new leader before the first fetch does.
  */
 export function idsOfBrokersAhead(
   { guard, leadership }: { readonly guard: ObserverGuard; readonly leadership: Leadership },

@@ -1,6 +1,6 @@
 /**
- * The writes and linearizable reads of one epoch of leadership: appends the records of a decision, and sends its response when
- * they are committed. Knows neither sockets nor wire formats.
+ * The writes and linearizable reads of one epoch of leadership: appends the records of a decision,
+ * and sends its response when they are committed. Knows neither sockets nor wire formats.
  */
 
 import { assert } from "../../base/assert.ts";
@@ -34,16 +34,17 @@ export interface PipelineParts {
 }
 
 /**
- * Creates the records that store the response of a change under its idempotency key. They are written in the batch of the
- * change itself, so that both are committed or neither. Returns none for a response that is not stored.
+ * Creates the records that store the response of a change under its idempotency key. They are
+ * written in the batch of the change itself, so that both are committed or neither. Returns none
+ * for a response that is not stored.
  */
 export type ResponseRecords = (decision: Decision<object>) => readonly NewRecord[];
 
 export interface WriteOptions {
   readonly deadlineMs: number;
   /**
-   * Whether a response without records waits for a read barrier. False for heartbeats: a stale response does no harm there,
-   * a missing one does.
+   * Whether a response without records waits for a read barrier. False for heartbeats: a stale
+   * response does no harm there, a missing one does.
    */
   readonly linearizable: boolean;
   readonly responseRecords?: ResponseRecords | undefined;
@@ -53,7 +54,10 @@ const TOO_LARGE_TO_WRITE = "The operation is too large for one batch.";
 const TOO_LARGE_WITH_RESPONSE =
   "The operation and its response are too large for one batch: send it without an idempotency key or in parts.";
 const READ_TIMEOUT_MS = 4000;
-/** Below the gateway's timeout for one attempt, so that it gets the error and can retry at another controller. */
+/**
+ * Below the gateway's timeout for one attempt, so that it gets the error and can retry at another
+ * controller.
+ */
 const READ_BARRIER_TIMEOUT_MS = 3000;
 
 export class CommitPipeline {
@@ -92,9 +96,10 @@ export class CommitPipeline {
   }
 
   /**
-   * Appends the records of a decision, and sends its response when the high watermark has passed them. If nothing is
-   * appended, not even a stored response, the decision may be based on an outdated state because another controller leads by
-   * now: when `linearizable`, its response waits for a read barrier.
+   * Appends the records of a decision, and sends its response when the high watermark has passed
+   * them. If nothing is appended, not even a stored response, the decision may be based on an
+   * outdated state because another controller leads by now: when `linearizable`, its response waits
+   * for a read barrier.
    */
   write(decision: Decision<object>, responder: ResponseSender, options: WriteOptions): void {
     complete(this.writing(decision, responder, options));
@@ -128,7 +133,8 @@ export class CommitPipeline {
     this.#writes.add({
       endOffset,
       barrier: needsBarrier ? replica.requestReadBarrier(nowMs) : 0,
-      // A response after the client's timeout does not mislead the client here: nothing was written.
+      // A response after the client's timeout does not mislead the client here: nothing was
+      // written.
       deadlineMs: needsBarrier ? Math.max(deadlineMs, nowMs + READ_BARRIER_TIMEOUT_MS) : deadlineMs,
       onCommitted: () =>
         isDelayed ? this.#propagation.delay(endOffset, scheduler.nowMs, respond) : respond(),
@@ -140,28 +146,39 @@ export class CommitPipeline {
     });
   }
 
-  /** Calls `onConfirmed` when the newest state is committed and a majority has confirmed this leader, or else `refuse`. */
+  /**
+   * Calls `onConfirmed` when the newest state is committed and a majority has confirmed this
+   * leader, or else `refuse`.
+   */
   confirm(refuse: ResponseSender["refuse"], onConfirmed: (at: OffsetAndEpoch) => void): void {
     const at = { offset: this.#parts.metadata.log.endOffset - 1, epoch: this.#epoch };
     const responder = { respond: () => onConfirmed(at), refuse };
     this.write(responseOnly({}), responder, { deadlineMs: 0, linearizable: true });
   }
 
-  /** Appends records that no request waits for. Atomic records that exceed one batch are not appended. */
+  /**
+   * Appends records that no request waits for. Atomic records that exceed one batch are not
+   * appended.
+   */
   append(decision: Pick<Decision<unknown>, "records" | "atomic">): void {
     const { records, atomic } = decision;
     this.#parts.budget.spend(WorkCost.RECORD * records.length);
     this.#appendBatches(complete(batchRecords(records, atomic)) ?? [], decision);
   }
 
-  /** Runs a linearizable read: on committed metadata, after a read barrier that is requested now. */
+  /**
+   * Runs a linearizable read: on committed metadata, after a read barrier that is requested now.
+   */
   read(read: Omit<PendingRead, "barrier" | "deadlineMs">): void {
     const { nowMs } = this.#parts.scheduler;
     const barrier = this.#parts.replica.requestReadBarrier(nowMs);
     this.#reads.add({ ...read, barrier, deadlineMs: nowMs + READ_TIMEOUT_MS });
   }
 
-  /** To be called after each event: the high watermark may have advanced, and read barriers may be complete. */
+  /**
+   * To be called after each event: the high watermark may have advanced, and read barriers may be
+   * complete.
+   */
   settle(nowMs: number): void {
     const { replica } = this.#parts;
     this.#writes.advance(replica.highWatermark, replica.completedReadBarrier);
@@ -183,8 +200,9 @@ export class CommitPipeline {
   }
 
   /**
-   * Fails every pending write and read with NOT_CONTROLLER. The outcome of such a write is unknown to its client: the next
-   * leader commits its records if it has them, and otherwise they are truncated (`ApplyingLog.truncate`).
+   * Fails every pending write and read with NOT_CONTROLLER. The outcome of such a write is unknown
+   * to its client: the next leader commits its records if it has them, and otherwise they are
+   * truncated (`ApplyingLog.truncate`).
    */
   close(): void {
     this.#propagation.sendAll();
@@ -210,7 +228,9 @@ export class CommitPipeline {
     return metadata.log.endOffset;
   }
 
-  /** Runs the reads whose barrier is complete, on a state that has every record committed before it. */
+  /**
+   * Runs the reads whose barrier is complete, on a state that has every record committed before it.
+   */
   #runConfirmedReads(): void {
     const { replica, metadata, scheduler } = this.#parts;
     const { completedReadBarrier, highWatermark } = replica;

@@ -29,7 +29,9 @@ import type { PeriodicTask, TaskName } from "./periodic-tasks.ts";
 
 /** Expired tokens are refused immediately. The task only frees their storage. */
 const ACCESS_TOKEN_CHECK_INTERVAL_MS = 600_000;
-/** Short, so that one run suffices for the responses that the gateway stores for its own retries. */
+/**
+ * Short, so that one run suffices for the responses that the gateway stores for its own retries.
+ */
 const EXPIRE_RESPONSES_INTERVAL_MS = 10_000;
 /** The pause of a maintenance that waits for heartbeats or ISRs. */
 const MAINTENANCE_RETRY_MS = 250;
@@ -129,8 +131,8 @@ function expiry(
 }
 
 /**
- * Passes over all partitions that might need an election, in steps. If the metadata has not changed since the last pass
- * began, there is nothing to do.
+ * Passes over all partitions that might need an election, in steps. If the metadata has not changed
+ * since the last pass began, there is nothing to do.
  */
 function leaderTask<G>(
   { metadata, budget, sessions }: DecisionScope,

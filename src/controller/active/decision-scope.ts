@@ -1,4 +1,7 @@
-/** What handlers and periodic tasks use to decide a change. It gives no access to Raft or to the scheduler. */
+/**
+ * What handlers and periodic tasks use to decide a change. It gives no access to Raft or to the
+ * scheduler.
+ */
 
 import type { Prng } from "../../base/prng.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";

@@ -1,6 +1,6 @@
 /**
- * Hands the leadership to a named voter. A voter whose log is shorter than that of the others loses the election, so the
- * leader starts no change until the successor has the whole log.
+ * Hands the leadership to a named voter. A voter whose log is shorter than that of the others loses
+ * the election, so the leader starts no change until the successor has the whole log.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
@@ -22,7 +22,10 @@ interface TransferParts {
   readonly apachePeers: ApachePeers;
 }
 
-/** The longest pause of changes for a successor that does not catch up. Far below the session timeout of brokers. */
+/**
+ * The longest pause of changes for a successor that does not catch up. Far below the session
+ * timeout of brokers.
+ */
 const TIMEOUT_MS = 1000;
 
 export class LeadershipTransfer {
@@ -42,7 +45,10 @@ export class LeadershipTransfer {
     return this.#parts.replica.keepsUp(successor, nowMs) ? null : behind(successor);
   }
 
-  /** The other voter with the longest log among those that keep up, if possible one of Quorate; undefined if there is none. */
+  /**
+   * The other voter with the longest log among those that keep up, if possible one of Quorate;
+   * undefined if there is none.
+   */
   bestSuccessor(nowMs: number): Voter | undefined {
     const { replica, apachePeers } = this.#parts;
     const endOffsetOf = (voter: Voter): number => this.#progressOf(voter)?.endOffset ?? -1;
@@ -52,8 +58,9 @@ export class LeadershipTransfer {
   }
 
   /**
-   * To be called in the turn of a change, so that no other change and no other transfer is in progress. `responder` gets
-   * NOT_CONTROLLER when this controller no longer leads, so that the request is repeated at the next one.
+   * To be called in the turn of a change, so that no other change and no other transfer is in
+   * progress. `responder` gets NOT_CONTROLLER when this controller no longer leads, so that the
+   * request is repeated at the next one.
    */
   begin(successor: Voter, nowMs: number, responder: Responder): void {
     this.#pending = { successor, deadlineMs: nowMs + TIMEOUT_MS, responder };

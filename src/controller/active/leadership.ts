@@ -1,4 +1,7 @@
-/** Follows the role of this controller: creates an `ActiveController` after an election, and drops it when leadership ends. */
+/**
+ * Follows the role of this controller: creates an `ActiveController` after an election, and drops
+ * it when leadership ends.
+ */
 
 import { encodeRecord } from "../../protocol/metadata-record.ts";
 import type { Replica } from "../../raft/replica.ts";
@@ -15,7 +18,9 @@ interface LeadershipParts {
 /** Longer than an election among running voters. */
 const MAX_LEADER_WAIT_MS = 2000;
 const MAX_WAITING = 100;
-/** Ends the metadata transaction that an Apache leader has left open, with Kafka's text (KIP-868). */
+/**
+ * Ends the metadata transaction that an Apache leader has left open, with Kafka's text (KIP-868).
+ */
 const ABORT = {
   key: null,
   value: encodeRecord({

@@ -1,6 +1,7 @@
 /**
- * Executes the operation that moves replicas (docs/internals/operations.md). After a change of the metadata it runs one round: a
- * search for moves on a fixed state, during which other changes continue, and a short decision on the newest state.
+ * Executes the operation that moves replicas (docs/internals/operations.md). After a change of the
+ * metadata it runs one round: a search for moves on a fixed state, during which other changes
+ * continue, and a short decision on the newest state.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -18,7 +19,10 @@ import type { DecisionScope } from "./decision-scope.ts";
 
 /** Moves that end within this time share a batch. */
 const MIN_REST_MS = 100;
-/** Four times the duration of a unit of work, so that searches take at most a fifth of the controller's time. */
+/**
+ * Four times the duration of a unit of work, so that searches take at most a fifth of the
+ * controller's time.
+ */
 const REST_MS_PER_UNIT = 0.032;
 
 const RESTORED = "The metadata was restored. Check the brokers before you resume the operation.";
@@ -60,7 +64,10 @@ export class OperationExecutor {
   readonly #parts: PipelineParts;
   readonly #scope: DecisionScope;
   readonly #epoch: number;
-  /** Whether this controller has taken over the log of an Apache controller since it last registered. */
+  /**
+   * Whether this controller has taken over the log of an Apache controller since it last
+   * registered.
+   */
   readonly #followsApache: boolean;
   #phase: Phase;
   #planned: PlannedMoves | null = null;
@@ -85,7 +92,10 @@ export class OperationExecutor {
     };
   }
 
-  /** Infinity while the metadata does not change, so that a waiting operation does not keep a cluster from parking. */
+  /**
+   * Infinity while the metadata does not change, so that a waiting operation does not keep a
+   * cluster from parking.
+   */
   nextDeadlineMs(): number {
     const phase = this.#phase;
     if (phase.kind !== "resting") return Number.POSITIVE_INFINITY;
@@ -116,7 +126,8 @@ export class OperationExecutor {
     const view = metadata.view();
     const operation = view.operation();
     const seenChanges = metadata.log.changes;
-    // An extension first reverts the moves to its brokers, so that the plan of the next round includes these partitions.
+    // An extension first reverts the moves to its brokers, so that the plan of the next round
+    // includes these partitions.
     const isExtended = this.#planned !== null && operation?.requestId !== this.#planned.requestId;
     const needsRound = isExtended || this.#hasDepartingBroker;
     if (isExtended || operation?.state !== "running" || this.#pauseReason(operation) !== null) {
@@ -179,7 +190,9 @@ export class OperationExecutor {
     for (const index of startedIndexes) this.#planned?.queue.remove(index);
   }
 
-  /** A departing broker gets no replica. It may stay after all, without a change of the metadata. */
+  /**
+   * A departing broker gets no replica. It may stay after all, without a change of the metadata.
+   */
   get #hasDepartingBroker(): boolean {
     return this.#scope.sessions.departures.hasWork;
   }

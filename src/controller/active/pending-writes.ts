@@ -1,6 +1,7 @@
 /**
- * Writes whose response is not sent yet. It waits until the high watermark has passed the records of the write and, for a
- * write without records, until a read barrier is complete. A write fails when its deadline passes or leadership is lost.
+ * Writes whose response is not sent yet. It waits until the high watermark has passed the records
+ * of the write and, for a write without records, until a read barrier is complete. A write fails
+ * when its deadline passes or leadership is lost.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
@@ -8,9 +9,14 @@ import { ErrorCode } from "../../base/error-code.ts";
 interface PendingWrite {
   /** The exclusive offset that the high watermark must reach. */
   readonly endOffset: number;
-  /** The read barrier that must be complete; 0 for a write with records, whose commit itself confirms the leader. */
+  /**
+   * The read barrier that must be complete; 0 for a write with records, whose commit itself
+   * confirms the leader.
+   */
   readonly barrier: number;
-  /** After this time the client gets REQUEST_TIMED_OUT, although the records may still be committed. */
+  /**
+   * After this time the client gets REQUEST_TIMED_OUT, although the records may still be committed.
+   */
   readonly deadlineMs: number;
   onCommitted(): void;
   onFailed(error: number, message: string): void;

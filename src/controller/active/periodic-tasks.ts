@@ -19,8 +19,9 @@ export interface PeriodicTask {
   /** True for a task that removes what has expired. `expireSoon` makes it due. */
   readonly isExpiry?: boolean;
   /**
-   * Returns the records to write, or null. A step respects the work budget of the event; `again` makes the next step follow
-   * as soon as possible. With `retryMs` the task cannot run yet, and runs again at that time.
+   * Returns the records to write, or null. A step respects the work budget of the event; `again`
+   * makes the next step follow as soon as possible. With `retryMs` the task cannot run yet, and
+   * runs again at that time.
    */
   run(nowMs: number): TaskStep | { readonly retryMs: number } | null;
 }
@@ -67,7 +68,10 @@ export class PeriodicTasks {
     if (scheduled !== undefined) scheduled.dueMs = Math.min(scheduled.dueMs, dueMs);
   }
 
-  /** Passes each task that is due to `queue`. One step of a task runs at a time, so that other tasks run in between. */
+  /**
+   * Passes each task that is due to `queue`. One step of a task runs at a time, so that other tasks
+   * run in between.
+   */
   queueDue(nowMs: number, queue: (run: Run) => void, append: (step: TaskStep) => void): void {
     for (const scheduled of this.#scheduled) {
       if (scheduled.isQueued || nowMs < scheduled.dueMs) continue;

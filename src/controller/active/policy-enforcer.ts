@@ -1,4 +1,7 @@
-/** Gives the decisions of the active controller their guard of policies, and logs and counts the violations. */
+/**
+ * Gives the decisions of the active controller their guard of policies, and logs and counts the
+ * violations.
+ */
 
 import type { Steps } from "../../base/steps.ts";
 import { LogThrottle } from "../../limits/log-throttle.ts";
@@ -38,7 +41,10 @@ export class PolicyEnforcer {
   readonly #throttle = new LogThrottle();
   /** Null while there is no policy: then the decisions do not report their changes. */
   #totals: TopicTotals | null = null;
-  /** The count of `countAhead`, and the offset at which it reads. A decision ends it, because it can change topics. */
+  /**
+   * The count of `countAhead`, and the offset at which it reads. A decision ends it, because it can
+   * change topics.
+   */
   #count: { readonly offset: number; readonly steps: Steps<void> } | null = null;
   /** The policies whose totals are all counted. */
   #counted: readonly TopicPolicy[] | null = null;
@@ -48,8 +54,8 @@ export class PolicyEnforcer {
   }
 
   /**
-   * Does one step of counting the totals that are not known yet, and returns whether more are needed. Unlike in a decision, other
-   * changes may run between two steps.
+   * Does one step of counting the totals that are not known yet, and returns whether more are
+   * needed. Unlike in a decision, other changes may run between two steps.
    */
   countAhead(): boolean {
     const { metadata } = this.#parts;
@@ -61,7 +67,10 @@ export class PolicyEnforcer {
     return this.#count !== null;
   }
 
-  /** Runs a decision on the newest state. Every decision that adds or removes topics or partitions must run here, for the totals. */
+  /**
+   * Runs a decision on the newest state. Every decision that adds or removes topics or partitions
+   * must run here, for the totals.
+   */
   enforcing<T>(view: MetadataView, requester: Requester, decide: Decide<T>): Steps<T> {
     this.#count = null;
     if (!lacksPolicies(view)) return this.#checking(view, requester, decide);

@@ -1,6 +1,7 @@
 /**
- * Delays the responses to committed changes of clients until the brokers have fetched the change. The client may send its
- * next request to any broker, and expects that broker to know a topic that has just been created.
+ * Delays the responses to committed changes of clients until the brokers have fetched the change.
+ * The client may send its next request to any broker, and expects that broker to know a topic that
+ * has just been created.
  */
 
 import type { Replica } from "../../raft/replica.ts";
@@ -14,7 +15,10 @@ interface DelayedResponse {
 
 /** A broker needs less for its next fetch, unless its machine is overloaded. */
 const MAX_DELAY_MS = 3;
-/** A broker without a fetch for this time is not waited for. The leader parks each fetch for half of it. */
+/**
+ * A broker without a fetch for this time is not waited for. The leader parks each fetch for half of
+ * it.
+ */
 const LIVE_BROKER_MS = 1000;
 
 export class Propagation {

@@ -11,7 +11,10 @@ export const MAX_RECORDS_PER_BATCH = 10_000;
 /** A batch is stored in one row, and a row of the storage has at most 2 MB. */
 const MAX_ATOMIC_BYTES = 1_800_000;
 const MAX_BATCH_BYTES = 1_000_000;
-/** The rows that a batch changes are collected in memory and buffered in one step. This is the weight of 1,000 small topics. */
+/**
+ * The rows that a batch changes are collected in memory and buffered in one step. This is the
+ * weight of 1,000 small topics.
+ */
 const MAX_BATCH_WEIGHT = 64_000;
 /** The maximum size of a record without its value. */
 const RECORD_OVERHEAD_BYTES = 24;
@@ -23,9 +26,10 @@ const ATTACHED_RECORDS: ReadonlySet<NewRecord["type"]> = new Set([
 ]);
 
 /**
- * The batches of a decision in order. Null when a record is too large for a batch, or an atomic decision does not
- * fit into one. The records of an idempotency key are in the same batch as the last record of their change, so that both are
- * committed or neither, and do not count towards the limit on records. The same holds for the NoOpRecord with the cause.
+ * The batches of a decision in order. Null when a record is too large for a batch, or an atomic
+ * decision does not fit into one. The records of an idempotency key are in the same batch as the
+ * last record of their change, so that both are committed or neither, and do not count towards the
+ * limit on records. The same holds for the NoOpRecord with the cause.
  */
 export function* batchRecords(
   records: readonly NewRecord[],
@@ -34,7 +38,10 @@ export function* batchRecords(
   const batches: BatchRecord[][] = [];
   const maxBytes = atomic ? MAX_ATOMIC_BYTES : MAX_BATCH_BYTES;
   const encoded: BatchRecord[] = [];
-  /** The first record of the current batch, and of the current unit: the records that must be in the same batch. */
+  /**
+   * The first record of the current batch, and of the current unit: the records that must be in the
+   * same batch.
+   */
   let batchStart = 0;
   let unitStart = 0;
   let batchBytes = 0;
@@ -62,7 +69,10 @@ export function* batchRecords(
   return batches;
 }
 
-/** The batches of a client's change, followed by the records of its stored response. Null when the change is too large. */
+/**
+ * The batches of a client's change, followed by the records of its stored response. Null when the
+ * change is too large.
+ */
 export function batchChange(
   { records, atomic, groups = [] }: Omit<Decision<unknown>, "response">,
   responseRecords: readonly NewRecord[],
@@ -75,8 +85,9 @@ export function batchChange(
 }
 
 /**
- * The batches of a decision with groups: a single one if possible, and no group in two of them. The record that may follow the
- * last group is the cause, which ends every batch. Null when a group is too large for a batch, or all exceed `SIZE.changeBytes`.
+ * The batches of a decision with groups: a single one if possible, and no group in two of them. The
+ * record that may follow the last group is the cause, which ends every batch. Null when a group is
+ * too large for a batch, or all exceed `SIZE.changeBytes`.
  */
 function* batchGroups(
   records: readonly NewRecord[],

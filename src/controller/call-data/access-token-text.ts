@@ -8,7 +8,8 @@ const TOKEN_LENGTH = SECRET_START + SECRET_LENGTH;
 const BASE64URL = /^[A-Za-z0-9_-]+$/;
 
 /**
- * The parts of an access token. Both are base64url, which includes the separator `_`, so they are found by their lengths.
+ * The parts of an access token. Both are base64url, which includes the separator `_`, so they are
+ * found by their lengths.
  */
 export interface AccessToken {
   readonly tokenId: string;

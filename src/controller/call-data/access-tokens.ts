@@ -1,4 +1,7 @@
-/** Access tokens in calls of the gateway: the first one of a cluster, changes, and what the API shows of a token. */
+/**
+ * Access tokens in calls of the gateway: the first one of a cluster, changes, and what the API
+ * shows of a token.
+ */
 
 import * as v from "valibot";
 import { integer, sha256, shortText, withWhat } from "../../limits/call-input.ts";
@@ -16,7 +19,9 @@ export interface FirstAccessToken {
 const durationMs = integer(0, 2 ** 50);
 
 export const TOKEN_CHANGE = v.variant("what", [
-  /** Idempotent: to create the same token again, with the same secret, succeeds and changes nothing. */
+  /**
+   * Idempotent: to create the same token again, with the same secret, succeeds and changes nothing.
+   */
   withWhat("create", {
     tokenId: shortText,
     principal: shortText,
@@ -39,6 +44,8 @@ export interface AccessTokenFacts {
   readonly createdTimestampMs: number;
   /** Null when the token does not expire. */
   readonly expirationTimestampMs: number | null;
-  /** When the secret before the last rotation expires; null when it has expired or there is none. */
+  /**
+   * When the secret before the last rotation expires; null when it has expired or there is none.
+   */
   readonly previousExpirationTimestampMs: number | null;
 }

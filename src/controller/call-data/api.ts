@@ -1,6 +1,7 @@
 /**
- * What several calls of the gateway have in common: parts of their inputs, and the replies that report a failure. The calls
- * themselves are in `call-table.ts`. All are plain data that survives a structured clone, because they cross an RPC boundary.
+ * What several calls of the gateway have in common: parts of their inputs, and the replies that
+ * report a failure. The calls themselves are in `call-table.ts`. All are plain data that survives a
+ * structured clone, because they cross an RPC boundary.
  */
 
 import * as v from "valibot";
@@ -52,7 +53,10 @@ export const PAGE = v.object({
 });
 export type Page = v.InferOutput<typeof PAGE>;
 
-/** A resource with configs. The name of a broker is its id; an empty name stands for the defaults of all brokers. */
+/**
+ * A resource with configs. The name of a broker is its id; an empty name stands for the defaults of
+ * all brokers.
+ */
 export const CONFIG_RESOURCE = v.object({
   type: v.picklist(["topic", "broker", "group", "client-metrics"]),
   name: v.string(),
@@ -73,16 +77,19 @@ export type Precondition = v.InferOutput<typeof PRECONDITION>;
 export type TaggedResource = Precondition["resource"];
 
 /**
- * The consistency of a read. `committed`: linearizable, by a read barrier of the active controller. `min-offset`: any
- * committed state that includes this offset. `at-offset`: the state at exactly this offset, which must be the last one of a
- * batch.
+ * The consistency of a read. `committed`: linearizable, by a read barrier of the active controller.
+ * `min-offset`: any committed state that includes this offset. `at-offset`: the state at exactly
+ * this offset, which must be the last one of a batch.
  */
 export const CONSISTENCY = v.variant("kind", [
   withKind("committed", {}),
   v.object({
     kind: v.picklist(["min-offset", "at-offset"]),
     offset: integer(-1),
-    /** Whether a controller that is not active may answer. It waits up to a second for an offset that it does not have yet. */
+    /**
+     * Whether a controller that is not active may answer. It waits up to a second for an offset
+     * that it does not have yet.
+     */
     anywhere: v.boolean(),
   }),
 ]);
@@ -98,8 +105,8 @@ export const LOG_FILTER = v.object({
 export type LogFilter = v.InferOutput<typeof LOG_FILTER>;
 
 /**
- * The reply to a `write`. `body` is the decoded response (`ResponseOf` of the API), which contains Kafka's error codes.
- * An accepted heartbeat with a `watch` also gets its part.
+ * The reply to a `write`. `body` is the decoded response (`ResponseOf` of the API), which contains
+ * Kafka's error codes. An accepted heartbeat with a `watch` also gets its part.
  */
 export interface WrittenReply extends OffsetAndEpoch, Partial<WatchPart> {
   readonly kind: "written";
@@ -122,9 +129,15 @@ export type ParkedReply = ApiFailure | ResultReply<ClusterResult>;
 
 /** The replies that any call can get in place of its own. */
 export type ApiFailure =
-  /** Not executed: credentials are missing or invalid. The message does not reveal whether the token exists. */
+  /**
+   * Not executed: credentials are missing or invalid. The message does not reveal whether the token
+   * exists.
+   */
   | { readonly kind: "unauthenticated"; readonly message: string }
-  /** Not executed: the idempotency key was used for another request, or the quorum has Apache voters. */
+  /**
+   * Not executed: the idempotency key was used for another request, or the quorum has Apache
+   * voters.
+   */
   | { readonly kind: "key-reused" | "key-unsupported"; readonly message: string }
   /** Not executed: the principal exceeds its request rate. */
   | { readonly kind: "throttled"; readonly retryAfterMs: number }
@@ -144,16 +157,25 @@ export type ApiFailure =
       readonly offset: number;
       readonly epoch: number;
     }
-  /** This controller does not have the offset yet, or cannot authorize the caller. The gateway tries another one. */
+  /**
+   * This controller does not have the offset yet, or cannot authorize the caller. The gateway tries
+   * another one.
+   */
   | { readonly kind: "behind"; readonly endOffset: number; readonly epoch: number }
   /** Not executed: this controller is not active. `leaderId` is -1 while it knows no leader. */
   | {
       readonly kind: "not-controller";
       readonly leaderId: number;
       readonly epoch: number;
-      /** From a parked controller: the reply that holds if a majority of these voters gives it (`parked.ts`). */
+      /**
+       * From a parked controller: the reply that holds if a majority of these voters gives it
+       * (`parked.ts`).
+       */
       readonly parked?: { readonly voterIds: readonly number[]; readonly reply: ParkedReply };
-      /** From a controller that was woken in the last seconds. It may be waiting for a voter that is down. */
+      /**
+       * From a controller that was woken in the last seconds. It may be waiting for a voter that is
+       * down.
+       */
       readonly isWaking?: true;
       /** From the transport, for an Apache controller. It serves no call. */
       readonly isApache?: true;
@@ -163,8 +185,8 @@ export type ApiFailure =
   /** Not executed: the controller is not formatted. */
   | { readonly kind: "not-formatted" }
   /**
-   * A Kafka error. After NOT_CONTROLLER and REQUEST_TIMED_OUT the outcome is unknown: the change may be committed, also
-   * later.
+   * A Kafka error. After NOT_CONTROLLER and REQUEST_TIMED_OUT the outcome is unknown: the change
+   * may be committed, also later.
    */
   | { readonly kind: "refused"; readonly error: ErrorName; readonly message: string };
 

@@ -1,4 +1,6 @@
-/** The values behind the metrics of a controller. `workers/gateway/metrics` gives them their names. */
+/**
+ * The values behind the metrics of a controller. `workers/gateway/metrics` gives them their names.
+ */
 
 import type { LatencyCounts } from "../../base/latency-histogram.ts";
 import type { MinIsrCounts } from "../../state/partitions/min-isr.ts";
@@ -22,7 +24,10 @@ export interface MemberState {
   readonly withholdReason?: string;
 }
 
-/** The role of a controller that has closed its damaged storage. It belongs to a cluster, also without a format document. */
+/**
+ * The role of a controller that has closed its damaged storage. It belongs to a cluster, also
+ * without a format document.
+ */
 export const RECOVERING = "recovering";
 
 /** The role of a running Apache controller, which does not report its state. */
@@ -120,7 +125,9 @@ export interface RuntimeFacts {
 
 export interface ControllerFacts {
   readonly isActive: boolean;
-  /** The timestamp of the last batch in the log, which is always applied; -1 when the log is empty. */
+  /**
+   * The timestamp of the last batch in the log, which is always applied; -1 when the log is empty.
+   */
   readonly lastAppliedTimestampMs: number;
   readonly nowMs: number;
   /** See `Staleness`. Absent unless this is a follower with a copy. */

@@ -19,7 +19,10 @@ export interface ControllerStatus {
   /** Set while the leader is an Apache controller. Its followers then serve the gateway. */
   readonly followsApache?: true;
   readonly isVoter: boolean;
-  /** True for a leader that has committed a record, and for a follower that had all committed records within the fetch timeout. */
+  /**
+   * True for a leader that has committed a record, and for a follower that had all committed
+   * records within the fetch timeout.
+   */
   readonly isCaughtUp: boolean;
   /** Absent while the controller is parked: it wakes with the properties of that time. */
   readonly protection?: Protection;

@@ -1,4 +1,7 @@
-/** The ids of the events of watches and feeds: an offset, and the time of its batch, which tells one log from another. */
+/**
+ * The ids of the events of watches and feeds: an offset, and the time of its batch, which tells one
+ * log from another.
+ */
 
 const EVENT_ID = /^(0|[1-9]\d{0,14})(?:-(\d{1,15}))?$/;
 

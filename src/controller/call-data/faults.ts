@@ -1,6 +1,7 @@
 /**
- * The faults of a controller: the one list of conditions that need an operator, for `quorate status`, `quorate doctor`, the
- * console and the alerts. A rule that refuses work until an operator acts must raise one.
+ * The faults of a controller: the one list of conditions that need an operator, for
+ * `quorate status`, `quorate doctor`, the console and the alerts. A rule that refuses work until an
+ * operator acts must raise one.
  *
  * Each name also has an entry in `client/sentences/faults.ts`, a rule in ops/alerts.yml and a
  * section in docs/operating/faults.md. A fault with a critical rule is also in `CRITICAL_FAULTS`.
@@ -13,9 +14,15 @@ export const FAULT_NAMES = [
   "state-damaged",
   /** The log or a snapshot failed its verification, and is fetched from the leader again. */
   "log-damaged",
-  /** The vote, the format document or whole transactions are lost. The controller rejoins with the help of the others. */
+  /**
+   * The vote, the format document or whole transactions are lost. The controller rejoins with the
+   * help of the others.
+   */
   "storage-lost",
-  /** The database lacks records that this controller had acknowledged, or is the clone of a running voter's. */
+  /**
+   * The database lacks records that this controller had acknowledged, or is the clone of a running
+   * voter's.
+   */
   "storage-copied",
   /** One of these repairs cannot end without a risk to committed records. */
   "repair-blocked",
@@ -33,19 +40,31 @@ export const FAULT_NAMES = [
   "clock-skewed",
   /** Another voter has other values of properties that protect the cluster. */
   "properties-differ",
-  /** Another voter runs, but a certificate, a password, a permission or its identity prevents a connection. */
+  /**
+   * Another voter runs, but a certificate, a password, a permission or its identity prevents a
+   * connection.
+   */
   "peer-refused",
   /** Controllers from before and from after a recovery or a restore are running. */
   "quorum-conflict",
   /** This leader sends no records to brokers that have metadata which its log lacks. */
   "broker-ahead",
-  /** Unfenced brokers send heartbeats, but their metadata offset stays at one value behind the committed log. */
+  /**
+   * Unfenced brokers send heartbeats, but their metadata offset stays at one value behind the
+   * committed log.
+   */
   "broker-stuck",
   /** All brokers have fallen silent together, and this leader holds their fencing back. */
   "brokers-silent",
-  /** A partition stays offline, because its eligible replica has lost its disk and the best survivor is not available. */
+  /**
+   * A partition stays offline, because its eligible replica has lost its disk and the best survivor
+   * is not available.
+   */
   "replica-emptied",
-  /** A write has failed because the disk is full. The host or the gateway reports this fault and the following ones. */
+  /**
+   * A write has failed because the disk is full. The host or the gateway reports this fault and the
+   * following ones.
+   */
   "disk-full",
   /** A write has failed because the file system is read-only. */
   "disk-read-only",
@@ -77,7 +96,10 @@ export interface FaultReport {
   readonly faultCounts: FaultCounts;
 }
 
-/** The host adds this to each reply with a `FaultReport`, and to that of a read with `requiresProgress`. */
+/**
+ * The host adds this to each reply with a `FaultReport`, and to that of a read with
+ * `requiresProgress`.
+ */
 export interface TimerReport {
   /** The time on the controller's clock up to which its timers have fired. */
   readonly timersMs?: number;
@@ -91,7 +113,10 @@ const ERROR_PATTERNS: readonly (readonly [FaultName, RegExp])[] = [
   ["restart-loop", /^restart-loop: /],
 ];
 
-/** The fault that the message of an error names; null for other errors. The platform passes on nothing but the message. */
+/**
+ * The fault that the message of an error names; null for other errors. The platform passes on
+ * nothing but the message.
+ */
 export function faultOfError(message: string): FaultName | null {
   return ERROR_PATTERNS.find(([, pattern]) => pattern.test(message))?.[0] ?? null;
 }

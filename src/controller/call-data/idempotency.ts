@@ -1,4 +1,7 @@
-/** The idempotency key of a change, under which the controllers store the response with the change (`Idempotency-Key`). */
+/**
+ * The idempotency key of a change, under which the controllers store the response with the change
+ * (`Idempotency-Key`).
+ */
 
 import * as v from "valibot";
 import { flag, integer, sha256, shortText } from "../../limits/call-input.ts";
@@ -15,8 +18,8 @@ export const IDEMPOTENCY = v.object({
   /** For how long the response is stored. */
   retentionMs: integer(0, MAX_RETENTION_MS),
   /**
-   * True when no other attempt with this key can be in progress, and none follows a reply. Only the gateway knows that, for
-   * its own keys. A success without a change is then not stored.
+   * True when no other attempt with this key can be in progress, and none follows a reply. Only the
+   * gateway knows that, for its own keys. A success without a change is then not stored.
    */
   isOnlyAttempt: flag,
 });

@@ -24,7 +24,10 @@ export interface LogRecordJson {
   readonly emptiesLastReplica?: true;
 }
 
-/** The difference between two voter sets. A voter with another directory id is both removed and added. */
+/**
+ * The difference between two voter sets. A voter with another directory id is both removed and
+ * added.
+ */
 export interface VoterSetChange {
   readonly addedIds: readonly number[];
   readonly removedIds: readonly number[];

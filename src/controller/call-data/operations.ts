@@ -95,7 +95,10 @@ export interface VisibleOperation extends Omit<OperationStatus, "moves"> {
     VisiblePartition)[];
 }
 
-/** Whether a move has a known obstacle, or a running operation cannot start any of its remaining moves. */
+/**
+ * Whether a move has a known obstacle, or a running operation cannot start any of its remaining
+ * moves.
+ */
 export function isStalled({ state, moves, blockedCount }: VisibleOperation): boolean {
   if (moves.length === 0) return state === "running" && blockedCount > 0;
   return moves.some(({ stallReason }) => stallReason !== null);

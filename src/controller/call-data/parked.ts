@@ -1,4 +1,7 @@
-/** What a parked controller keeps and replies, and when the gateway can rely on such replies (docs/internals/parking.md). */
+/**
+ * What a parked controller keeps and replies, and when the gateway can rely on such replies
+ * (docs/internals/parking.md).
+ */
 
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import type { ApiFailure, ParkedReply } from "./api.ts";
@@ -32,12 +35,16 @@ function isNotController(
   return reply?.kind === "not-controller";
 }
 
-/** Far longer than the voters take to park one after the other, and shorter than a check of readiness. */
+/**
+ * Far longer than the voters take to park one after the other, and shorter than a check of
+ * readiness.
+ */
 const MAJORITY_WAIT_MS = 1000;
 
 /**
- * Collects the replies of parked controllers to one request. One of them may have missed a wake. But if a majority is parked in
- * the same epoch, no later record was committed before the request, so their reply is linearizable.
+ * Collects the replies of parked controllers to one request. One of them may have missed a wake.
+ * But if a majority is parked in the same epoch, no later record was committed before the request,
+ * so their reply is linearizable.
  */
 export class ParkedReplies {
   /** The epoch of each controller whose last reply was that of a parked one. */
@@ -47,7 +54,10 @@ export class ParkedReplies {
   readonly #repeated = new Set<number>();
   #firstMs = Number.POSITIVE_INFINITY;
 
-  /** Adds the reply of a controller. Returns the reply of the parked cluster once a majority has given it; else null. */
+  /**
+   * Adds the reply of a controller. Returns the reply of the parked cluster once a majority has
+   * given it; else null.
+   */
   add(controllerId: number, reply: AnyReply, nowMs: number): ParkedReply | null {
     if (this.#epochs.delete(controllerId)) this.#repeated.add(controllerId);
     if (!isNotController(reply) || reply.parked === undefined) return null;
@@ -61,7 +71,10 @@ export class ParkedReplies {
     return agreeing.length >= majorityOf(parked.voterIds.length) ? parked.reply : null;
   }
 
-  /** Whether this controller has to get `WAKE`: it is parked, and no majority has agreed in time. One slow round does not suffice: a flood causes that. */
+  /**
+   * Whether this controller has to get `WAKE`: it is parked, and no majority has agreed in time.
+   * One slow round does not suffice: a flood causes that.
+   */
   mustWake(controllerId: number, nowMs: number): boolean {
     const isStillParked = this.#epochs.has(controllerId) && this.#repeated.has(controllerId);
     return isStillParked && nowMs - this.#firstMs >= MAJORITY_WAIT_MS;

@@ -1,9 +1,15 @@
-/** What the host of a controller measures for `quorate doctor`. The node only authorizes the call "member" that asks for it. */
+/**
+ * What the host of a controller measures for `quorate doctor`. The node only authorizes the call
+ * "member" that asks for it.
+ */
 
 import * as v from "valibot";
 
 export const PROBE_REQUEST = v.object({
-  /** Whether to ask Cloudflare for the data centre. An emulator would get the one that is nearest to its machine. */
+  /**
+   * Whether to ask Cloudflare for the data centre. An emulator would get the one that is nearest to
+   * its machine.
+   */
   locates: v.boolean(),
 });
 export type ProbeRequest = v.InferOutput<typeof PROBE_REQUEST>;

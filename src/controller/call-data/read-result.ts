@@ -50,9 +50,9 @@ export interface NextPage {
 }
 
 /**
- * A page of a list that omits the items that the caller may not see. If `next` differs from `shown`, the page ended early
- * because many items were hidden. The gateway then reads on, and never sends such a position to the client: it would reveal
- * hidden items.
+ * A page of a list that omits the items that the caller may not see. If `next` differs from
+ * `shown`, the page ended early because many items were hidden. The gateway then reads on, and
+ * never sends such a position to the client: it would reveal hidden items.
  */
 export interface VisiblePage extends NextPage {
   /** The position of the last visible item; null for a page without items. */
@@ -62,7 +62,10 @@ export interface VisiblePage extends NextPage {
 export interface ListedTopic extends TopicState {
   /** The number of replicas of partition 0. */
   readonly replicationFactor: number;
-  /** The distinct factors of all partitions, ascending. Replicas that a reassignment is adding do not count. */
+  /**
+   * The distinct factors of all partitions, ascending. Replicas that a reassignment is adding do
+   * not count.
+   */
   readonly replicationFactors?: readonly number[];
 }
 
@@ -106,7 +109,9 @@ export interface FoundPartitions extends VisiblePage {
   readonly partitions: readonly NamedPartition[];
 }
 
-/** A SCRAM credential without its keys. `mechanism` is 1 for SCRAM-SHA-256 and 2 for SCRAM-SHA-512. */
+/**
+ * A SCRAM credential without its keys. `mechanism` is 1 for SCRAM-SHA-256 and 2 for SCRAM-SHA-512.
+ */
 export interface ScramCredentialFacts {
   readonly name: string;
   readonly mechanism: number;
@@ -139,7 +144,10 @@ export type ImageItem =
   | { readonly kind: "acl"; readonly acl: AclState }
   | { readonly kind: "producer-ids"; readonly nextProducerId: string };
 
-/** An item in two states; null where it does not exist. `offset` is the last one of the batch that wrote its row. */
+/**
+ * An item in two states; null where it does not exist. `offset` is the last one of the batch that
+ * wrote its row.
+ */
 export interface MetadataChange {
   readonly offset: number;
   readonly before: ImageItem | null;

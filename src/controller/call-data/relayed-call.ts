@@ -1,6 +1,7 @@
 /**
- * A call of the gateway of another machine, from a connection with the rights of a voter. The host decodes it, passes it to
- * the node as `api` events, and writes the response (`controller-call.ts`).
+ * A call of the gateway of another machine, from a connection with the rights of a voter. The host
+ * decodes it, passes it to the node as `api` events, and writes the response
+ * (`controller-call.ts`).
  */
 export interface RelayedCallEffect {
   kind: "relayed-call";

@@ -1,4 +1,7 @@
-/** Where a request of the gateway comes from, and the credentials in it. The controller verifies them. */
+/**
+ * Where a request of the gateway comes from, and the credentials in it. The controller verifies
+ * them.
+ */
 
 /** An access token as the client sends it: its id and the SHA-256 of its secret. */
 export interface Credentials {
@@ -6,7 +9,10 @@ export interface Credentials {
   readonly secretHash: Uint8Array;
 }
 
-/** Credentials with which a Kafka connection was opened, after the active controller has verified them. */
+/**
+ * Credentials with which a Kafka connection was opened, after the active controller has verified
+ * them.
+ */
 export interface VerifiedCredentials extends Credentials {
   /** The principal of the access token, for example "User:alice". */
   readonly principal: string;
@@ -21,6 +27,9 @@ export interface RequestIdentity {
   readonly host: string;
   /** Null when the request has none. */
   readonly credentials: Credentials | null;
-  /** The Kafka connection that has relayed the request from another machine. It can name any id and address. */
+  /**
+   * The Kafka connection that has relayed the request from another machine. It can name any id and
+   * address.
+   */
   readonly forwardedBy?: { readonly principal: string; readonly host: string } | undefined;
 }

@@ -9,8 +9,8 @@ export function firstErrorCode(response: object): number {
 }
 
 /**
- * False when the request as a whole was refused, or each of its entries. An election that is not needed is a success.
- * `response` is decoded, so each entry has its error code.
+ * False when the request as a whole was refused, or each of its entries. An election that is not
+ * needed is a success. `response` is decoded, so each entry has its error code.
  */
 export function isSuccess(response: object): boolean {
   const { errorCode = ErrorCode.NONE, ...entries } = response as { errorCode?: number };

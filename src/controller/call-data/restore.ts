@@ -1,4 +1,7 @@
-/** The data with which the gateway starts unformatted controllers from a snapshot, and reads the log of a survivor. */
+/**
+ * The data with which the gateway starts unformatted controllers from a snapshot, and reads the log
+ * of a survivor.
+ */
 
 import * as v from "valibot";
 import { anyBytes, natural, shortText } from "../../limits/call-input.ts";
@@ -17,7 +20,10 @@ export const SNAPSHOT_PART = v.object({
 });
 export type SnapshotPart = v.InferOutput<typeof SNAPSHOT_PART>;
 
-/** A part of one controller's storage. `start` is a position in its latest snapshot, or an offset of its log. */
+/**
+ * A part of one controller's storage. `start` is a position in its latest snapshot, or an offset of
+ * its log.
+ */
 export const COPY_RANGE = v.object({
   what: v.picklist(["facts", "snapshot", "log"]),
   start: natural,
@@ -43,7 +49,10 @@ export interface CopyPart {
   readonly next: number;
 }
 
-/** How a restored cluster began. Together with the snapshot it determines every byte of the first log. */
+/**
+ * How a restored cluster began. Together with the snapshot it determines every byte of the first
+ * log.
+ */
 export interface RestoreOrigin {
   readonly restoreId: string;
   readonly snapshotId: EpochEnd;
@@ -54,6 +63,8 @@ export interface RestoreOrigin {
   readonly isComplete?: true;
   /** With `excludesFormerVoters`: the end of the source. If absent, `snapshotId`. */
   readonly sourceEnd?: EpochEnd;
-  /** Set for controllers on their own machines, which the former ones can reach (`generation.ts`). */
+  /**
+   * Set for controllers on their own machines, which the former ones can reach (`generation.ts`).
+   */
   readonly excludesFormerVoters?: true;
 }

@@ -10,7 +10,10 @@ export const SNAPSHOT_ID = v.object({ endOffset: natural, epoch: int32 });
 export const SNAPSHOT_ACTION = v.variant("what", [
   /** The reply is `snapshots`. */
   withWhat("list", {}),
-  /** Starts a snapshot unless one reaches `endOffset`, which is committed. The reply is `snapshots`, and does not wait. */
+  /**
+   * Starts a snapshot unless one reaches `endOffset`, which is committed. The reply is `snapshots`,
+   * and does not wait.
+   */
   withWhat("create", { endOffset: natural }),
   /** The reply is `snapshot-part`. `position` is in bytes. */
   withWhat("read", { id: SNAPSHOT_ID, position: natural }),

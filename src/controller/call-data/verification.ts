@@ -1,4 +1,7 @@
-/** The report of a verification: the voters check their storage and compare the digests of their states. */
+/**
+ * The report of a verification: the voters check their storage and compare the digests of their
+ * states.
+ */
 
 import type { FaultName } from "./faults.ts";
 

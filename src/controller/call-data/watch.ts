@@ -1,4 +1,7 @@
-/** The read by which a client watches the metadata: the next events after a position (docs/internals/watches.md). */
+/**
+ * The read by which a client watches the metadata: the next events after a position
+ * (docs/internals/watches.md).
+ */
 
 import * as v from "valibot";
 import { type InputOf, int32, integer, shortText } from "../../limits/call-input.ts";
@@ -39,14 +42,17 @@ export interface WatchReply extends WatchPart, OffsetAndEpoch {
 }
 
 /**
- * Whether more is known to follow a position. Only such a read can be large, and it never waits. So a gateway can reserve memory
- * before a large read, and needs none for the many that wait.
+ * Whether more is known to follow a position. Only such a read can be large, and it never waits. So
+ * a gateway can reserve memory before a large read, and needs none for the many that wait.
  */
 export function isBehind(position: string | null): boolean {
   return position === null || position.includes(".");
 }
 
-/** The broker resources whose configs a filter selects. The empty name stands for the defaults of all brokers. */
+/**
+ * The broker resources whose configs a filter selects. The empty name stands for the defaults of
+ * all brokers.
+ */
 export function brokerResourcesOf({ brokerId, topics }: WatchFilter): readonly string[] {
   // The permissions on topics do not cover the configs of brokers.
   return topics === null ? ["", String(brokerId)] : [];

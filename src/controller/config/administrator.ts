@@ -1,7 +1,8 @@
 /**
- * A cluster that requires access tokens always has an administrator, like etcd's root user: the principal of its first token.
- * That principal keeps one token that does not expire, and its tokens have all permissions. So neither a property, an ACL, a
- * revocation nor an expiry leaves a cluster in which no token can be created.
+ * A cluster that requires access tokens always has an administrator, like etcd's root user: the
+ * principal of its first token. That principal keeps one token that does not expire, and its tokens
+ * have all permissions. So neither a property, an ACL, a revocation nor an expiry leaves a cluster
+ * in which no token can be created.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -20,7 +21,9 @@ export function administratorOf({ config, document }: AdministeredCluster): stri
   return document.accessToken?.principal ?? DEFAULT_ADMIN_PRINCIPAL;
 }
 
-/** The error message for properties that take permissions from the administrator; null for others. */
+/**
+ * The error message for properties that take permissions from the administrator; null for others.
+ */
 export function superUsersProblem(config: ControllerConfig, administrator: string): string | null {
   const { httpAuthenticationRequired, authorizerEnabled, superUsers } = config;
   if (!httpAuthenticationRequired || !authorizerEnabled || superUsers.has(administrator))
@@ -28,7 +31,9 @@ export function superUsersProblem(config: ControllerConfig, administrator: strin
   return `Invalid super.users=${[...superUsers].join(";")}: it must include the administrator ${administrator}. Separate principals with ";", and quote them in a shell.`;
 }
 
-/** Whether the revocation of a token would leave the administrator without one that does not expire. */
+/**
+ * Whether the revocation of a token would leave the administrator without one that does not expire.
+ */
 export function* isLastAdministratorToken(
   cluster: AdministeredCluster,
   view: MetadataView,

@@ -18,8 +18,9 @@ import {
 import { voterPrincipals } from "./properties/voter-principals.ts";
 
 /**
- * Names and defaults are Kafka's, except for the properties that begin with `quorate.`, and for the default of
- * `metadata.max.idle.interval.ms`: periodic NoOpRecords would put the brokers ahead of every backup.
+ * Names and defaults are Kafka's, except for the properties that begin with `quorate.`, and for the
+ * default of `metadata.max.idle.interval.ms`: periodic NoOpRecords would put the brokers ahead of
+ * every backup.
  */
 export interface ControllerConfig {
   /** authorizer.class.name: whether ACLs are enforced. */
@@ -32,7 +33,9 @@ export interface ControllerConfig {
   /** The controller listeners by name. Empty on hosts without such listeners. */
   readonly listenerSecurity: ReadonlyMap<string, ListenerSecurity>;
   readonly brokerSessionTimeoutMs: number;
-  /** quorate.broker.disconnect.grace.ms; 0 when no broker is fenced before the end of its session. */
+  /**
+   * quorate.broker.disconnect.grace.ms; 0 when no broker is fenced before the end of its session.
+   */
   readonly brokerDisconnectGraceMs: number;
   /** quorate.broker.silence.hold.ms; 0 when there is no hold. */
   readonly brokerSilenceHoldMs: number;
@@ -41,7 +44,9 @@ export interface ControllerConfig {
   readonly deleteTopicEnable: boolean;
   /** quorate.voters.fixed */
   readonly hasFixedVoters: boolean;
-  /** controller.quorum.auto.join.enable: whether a controller with listeners makes itself a voter. */
+  /**
+   * controller.quorum.auto.join.enable: whether a controller with listeners makes itself a voter.
+   */
   readonly autoJoinEnable: boolean;
   readonly autoLeaderRebalanceEnable: boolean;
   readonly leaderImbalanceCheckIntervalMs: number;
@@ -53,7 +58,10 @@ export interface ControllerConfig {
   readonly delegationTokenMaxLifetimeMs: bigint;
   readonly delegationTokenExpiryTimeMs: bigint;
   readonly delegationTokenExpiryCheckIntervalMs: number;
-  /** quorate.delegation.max.tokens: the maximum number of delegation tokens. One owner can have a quarter of them. */
+  /**
+   * quorate.delegation.max.tokens: the maximum number of delegation tokens. One owner can have a
+   * quarter of them.
+   */
   readonly delegationMaxTokens: number;
   /** quorate.delegation.max.renewers.bytes: for the names of all renewers of one token. */
   readonly delegationMaxRenewersBytes: number;
@@ -66,28 +74,50 @@ export interface ControllerConfig {
   readonly httpAuthenticationRequired: boolean;
   /** quorate.http.requests.per.second: the limit for each principal; 0 for none. */
   readonly httpRequestsPerSecond: number;
-  /** quorate.change.bytes.per.second: the limit on the records of each principal without ALTER on the cluster; 0 for none. */
+  /**
+   * quorate.change.bytes.per.second: the limit on the records of each principal without ALTER on
+   * the cluster; 0 for none.
+   */
   readonly changeBytesPerSecond: number;
-  /** quorate.client.buffer.max.bytes: the memory for the requests of all Kafka connections. See `MemoryBudget`. */
+  /**
+   * quorate.client.buffer.max.bytes: the memory for the requests of all Kafka connections. See
+   * `MemoryBudget`.
+   */
   readonly clientBufferBytes: number;
   readonly connections: ConnectionConfig;
-  /** quorate.idempotency.max.answers: the maximum number of stored responses. One principal can have a quarter of them. */
+  /**
+   * quorate.idempotency.max.answers: the maximum number of stored responses. One principal can have
+   * a quarter of them.
+   */
   readonly idempotencyMaxAnswers: number;
   /**
-   * quorate.idempotency.max.bytes: the total size from which on no more are stored. One principal can use a quarter of it.
+   * quorate.idempotency.max.bytes: the total size from which on no more are stored. One principal
+   * can use a quarter of it.
    */
   readonly idempotencyMaxBytes: number;
   /** The timeouts and limits of `controller.quorum.*`. */
   readonly timing: RaftTiming;
-  /** quorate.broker.truncation.enable: whether brokers with metadata that the quorum lacks are told to discard it. */
+  /**
+   * quorate.broker.truncation.enable: whether brokers with metadata that the quorum lacks are told
+   * to discard it.
+   */
   readonly brokerTruncationEnable: boolean;
   /** quorate.survivor.election.enable. Decisions read it with `electsSurvivors`. */
   readonly survivorElectionEnable: boolean;
-  /** quorate.verify.interval.ms: the time between two scrubs and comparisons of the state; Infinity when switched off. */
+  /**
+   * quorate.verify.interval.ms: the time between two scrubs and comparisons of the state; Infinity
+   * when switched off.
+   */
   readonly verifyIntervalMs: number;
-  /** quorate.start.wait.ms: how long a voter that has started waits for all others before it takes part in an election. */
+  /**
+   * quorate.start.wait.ms: how long a voter that has started waits for all others before it takes
+   * part in an election.
+   */
   readonly startWaitMs: number;
-  /** quorate.park.idle.ms: the time without activity after which a host that can do so parks; Infinity when switched off. */
+  /**
+   * quorate.park.idle.ms: the time without activity after which a host that can do so parks;
+   * Infinity when switched off.
+   */
   readonly parkIdleMs: number;
   readonly snapshots: SnapshotConfig;
   /** Every given property, for topic defaults such as log.retention.ms. */
@@ -114,13 +144,18 @@ export interface SnapshotConfig {
   readonly bytesBetween: number;
   /** metadata.log.max.snapshot.interval.ms; Infinity when switched off. */
   readonly intervalMs: number;
-  /** metadata.max.retention.bytes, for the log and all snapshots together; Infinity when switched off. */
+  /**
+   * metadata.max.retention.bytes, for the log and all snapshots together; Infinity when switched
+   * off.
+   */
   readonly retentionBytes: number;
   /** metadata.max.retention.ms; Infinity when switched off. */
   readonly retentionMs: number;
   /** quorate.cleaning.interval.ms */
   readonly cleaningIntervalMs: number;
-  /** quorate.history.records: how far back the state can be read, at least; Infinity for no limit. */
+  /**
+   * quorate.history.records: how far back the state can be read, at least; Infinity for no limit.
+   */
   readonly historyRecords: number;
 }
 
@@ -132,7 +167,10 @@ export const STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.Standar
 export const WITHOUT_AUTHORIZER =
   "Brokers do not authorize the changes that they forward, even if they have an authorizer. Without one on the controllers, every client can delete topics, and change configs, ACLs and passwords.";
 
-/** Parses and validates properties. Throws a RangeError with the invalid property and the allowed values. */
+/**
+ * Parses and validates properties. Throws a RangeError with the invalid property and the allowed
+ * values.
+ */
 export function controllerConfig(given: Readonly<Record<string, string>> = {}): ControllerConfig {
   const properties = new Map(Object.entries(given).map(([name, value]) => [name, trimJava(value)]));
   refuseUnsupported(properties);
@@ -228,7 +266,10 @@ function authorizerEnabled(className: string): boolean {
   );
 }
 
-/** Kafka's authorizer parses its properties itself, with other rules than those for the types of properties. */
+/**
+ * Kafka's authorizer parses its properties itself, with other rules than those for the types of
+ * properties.
+ */
 function authorizerConfig(properties: ReadonlyMap<string, string>) {
   const isEnabled = authorizerEnabled(properties.get("authorizer.class.name") ?? "");
   // Semicolons separate the principals, because distinguished names contain commas.

@@ -19,7 +19,10 @@ export interface Membership {
   readonly listeners: readonly Listener[];
   /** The advertised listeners; none for a controller with a shared document. */
   readonly endpoints: readonly Endpoint[];
-  /** The voters until the log has some: the initial voters, else those of controller.quorum.voters. May be empty. */
+  /**
+   * The voters until the log has some: the initial voters, else those of controller.quorum.voters.
+   * May be empty.
+   */
   readonly bootstrapVoters: readonly Voter[];
   readonly bootstrapServers: readonly Address[];
 }

@@ -1,4 +1,6 @@
-/** The properties that protect a cluster, and that must therefore be equal on all its controllers. */
+/**
+ * The properties that protect a cluster, and that must therefore be equal on all its controllers.
+ */
 
 import type { ControllerConfig } from "./controller-config.ts";
 import { listenerPrefix, listenerProperty, usesSasl, usesTls } from "./properties/listeners.ts";
@@ -6,8 +8,8 @@ import { staticVoters } from "./properties/node-config.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "./properties/voter-principals.ts";
 
 /**
- * By property name, JSON values that are equal if the effects are. They contain nothing that is derived from a secret,
- * because a digest would let its receiver guess the secret.
+ * By property name, JSON values that are equal if the effects are. They contain nothing that is
+ * derived from a secret, because a digest would let its receiver guess the secret.
  */
 export function protectiveProperties(config: ControllerConfig): ReadonlyMap<string, unknown> {
   const { properties } = config;

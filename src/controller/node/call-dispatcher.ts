@@ -1,4 +1,6 @@
-/** Passes each call of the gateway to its entry of `call-table.ts`, if this controller can serve it. */
+/**
+ * Passes each call of the gateway to its entry of `call-table.ts`, if this controller can serve it.
+ */
 
 import type { OffsetAndEpoch } from "../call-data/offset-and-epoch.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
@@ -34,7 +36,8 @@ export class CallDispatcher {
 
   #onQuorumCall(parts: ControllerParts, request: ApiRequest, send: Reply, nowMs: number): void {
     const { replica, readSource } = parts;
-    // Apply overdue timeouts first: this process may have been suspended, and its role may be out of date.
+    // Apply overdue timeouts first: this process may have been suspended, and its role may be out
+    // of date.
     const isDue = nowMs > this.#lastDeadlineCheckMs && replica.nextDeadlineMs() <= nowMs;
     if (isDue) replica.onDeadline(nowMs);
     this.#lastDeadlineCheckMs = nowMs;

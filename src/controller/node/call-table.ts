@@ -1,6 +1,7 @@
 /**
- * The table of the calls that the gateway makes to a controller. The types of requests and replies, the schema of relayed calls
- * and the dispatch follow from it. The reads of metadata have a table of their own, `requests/gateway-calls/reads/read-table.ts`.
+ * The table of the calls that the gateway makes to a controller. The types of requests and replies,
+ * the schema of relayed calls and the dispatch follow from it. The reads of metadata have a table
+ * of their own, `requests/gateway-calls/reads/read-table.ts`.
  */
 
 import * as v from "valibot";
@@ -72,7 +73,10 @@ export function afterWaiting(request: ApiRequest, waitedMs: number): ApiRequest 
   return "maxWaitMs" in request ? { ...request, maxWaitMs } : request;
 }
 
-/** A request from the gateway of another process. The parser omits unknown fields, and can throw errors other than a ValiError. */
+/**
+ * A request from the gateway of another process. The parser omits unknown fields, and can throw
+ * errors other than a ValiError.
+ */
 export const RELAYED_REQUEST = v.pipe(
   inputOfAny<ApiRequest>("kind", CALLS),
   v.transform((request) => (callEntryOf(request).checkRelayed?.(request) ?? request) as ApiRequest),

@@ -1,4 +1,6 @@
-/** The states in which a node takes no part in Raft, and serves only status, metrics and formatting. */
+/**
+ * The states in which a node takes no part in Raft, and serves only status, metrics and formatting.
+ */
 
 import type { Damage } from "../../base/damage-error.ts";
 import type { Endpoint, Voter } from "../../raft/membership/voter-set.ts";

@@ -1,4 +1,7 @@
-/** Formats a controller: resolves the feature levels of a new cluster and stores its format document. */
+/**
+ * Formats a controller: resolves the feature levels of a new cluster and stores its format
+ * document.
+ */
 
 import { Refusal } from "../../base/refusal.ts";
 import { NO_ELECTION } from "../../raft/storage/election-store.ts";
@@ -26,11 +29,16 @@ type Refused = Extract<ApiFailure, { kind: "refused" }>;
 interface FormatOptions {
   readonly controllerId: number;
   readonly config: ControllerConfig;
-  /** Writes the other stores once the document is accepted. Returns a reason to refuse it, or null. */
+  /**
+   * Writes the other stores once the document is accepted. Returns a reason to refuse it, or null.
+   */
   prepare(): string | null;
 }
 
-/** Formats a controller once. Accepts the same document again without a change; refuses a different one. */
+/**
+ * Formats a controller once. Accepts the same document again without a change; refuses a different
+ * one.
+ */
 export function formatController(
   { formats, elections }: Pick<NodeStores, "formats" | "elections">,
   document: FormatDocument,
@@ -61,13 +69,16 @@ export function formatController(
   }
   const reason = prepare();
   if (reason !== null) return refused(reason);
-  // Every formatted controller has this row, so that its loss is detected. A restore has written its own.
+  // Every formatted controller has this row, so that its loss is detected. A restore has written
+  // its own.
   if (elections.load() === null) elections.save(NO_ELECTION);
   formats.save(document);
   return { kind: "formatted", already: false };
 }
 
-/** Resolves a release and explicit feature levels to the levels of a new cluster, or refuses them. */
+/**
+ * Resolves a release and explicit feature levels to the levels of a new cluster, or refuses them.
+ */
 export function resolveLevels({
   release,
   features,

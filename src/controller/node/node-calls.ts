@@ -1,4 +1,7 @@
-/** The calls of the gateway that must also work before the controller is formatted and while it recovers. */
+/**
+ * The calls of the gateway that must also work before the controller is formatted and while it
+ * recovers.
+ */
 
 import * as v from "valibot";
 import { isUuid } from "../../base/uuid.ts";
@@ -39,7 +42,10 @@ export interface CalledNode {
 
 const level = integer(0, 2 ** 15 - 1);
 
-/** Only the fields of a document that all controllers share, as those of `quorate start` do. The others cannot be relayed. */
+/**
+ * Only the fields of a document that all controllers share, as those of `quorate start` do. The
+ * others cannot be relayed.
+ */
 const FORMAT_DOCUMENT = v.object({
   clusterId: shortText,
   controllers: listOf(

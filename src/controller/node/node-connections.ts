@@ -1,4 +1,7 @@
-/** The Kafka connections of a node: splits their bytes into frames, sends their responses, and closes those that are invalid or exceed a limit. */
+/**
+ * The Kafka connections of a node: splits their bytes into frames, sends their responses, and
+ * closes those that are invalid or exceed a limit.
+ */
 
 import { assert } from "../../base/assert.ts";
 import { attempt, MalformedError } from "../../base/malformed-error.ts";
@@ -31,8 +34,8 @@ import type { NodeEvent } from "./node-event.ts";
 import type { NodeOutbox } from "./node-outbox.ts";
 
 /**
- * A controller probes its connections every few seconds. After a longer silence, TCP can deliver a change that the gateway has
- * since repeated elsewhere, and whose stored response has expired.
+ * A controller probes its connections every few seconds. After a longer silence, TCP can deliver a
+ * change that the gateway has since repeated elsewhere, and whose stored response has expired.
  */
 const MAX_GATEWAY_SILENCE_MS = GATEWAY_RETENTION_MS / 2;
 
@@ -162,7 +165,10 @@ export class NodeConnections {
     this.#outbox.push({ kind: "rank", connectionId: connection.connectionId, rank });
   }
 
-  /** Closes connections that fail to authenticate or are idle, whose token is invalid, or whose responses pile up. */
+  /**
+   * Closes connections that fail to authenticate or are idle, whose token is invalid, or whose
+   * responses pile up.
+   */
   endBatch(nowMs: number): void {
     for (const connection of this.#pipelining) {
       this.#pipelining.delete(connection);
@@ -194,7 +200,10 @@ export class NodeConnections {
       this.#outbox.push({ kind: "check-listeners", ...check });
   }
 
-  /** A bridge is believed if it may act as a broker, and so could request the fencing in a heartbeat. */
+  /**
+   * A bridge is believed if it may act as a broker, and so could request the fencing in a
+   * heartbeat.
+   */
   onListenersChecked(
     event: Extract<NodeEvent, { kind: "listeners-checked" }>,
     nowMs: number,
@@ -210,7 +219,10 @@ export class NodeConnections {
     if (report.state === "closed") parts.leadership.active?.scope.detector.onProof(report.brokerId);
   }
 
-  /** Applies connections.max.idle.ms to the clients of controller listeners. A client that waits for a response is not idle. */
+  /**
+   * Applies connections.max.idle.ms to the clients of controller listeners. A client that waits for
+   * a response is not idle.
+   */
   #closeIdle(nowMs: number): void {
     this.#idleCheckMs = Number.POSITIVE_INFINITY;
     for (const connection of this.#connections.values()) {

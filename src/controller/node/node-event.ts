@@ -1,15 +1,19 @@
 /**
- * The interface between a controller node and its host. The host delivers a batch of events inside one transaction and
- * performs the effects after it, in order. If `handle` throws, the host rolls back the batch and creates the node again from
- * its stores, after a `DamageError` with `NodeOptions.damage`.
+ * The interface between a controller node and its host. The host delivers a batch of events inside
+ * one transaction and performs the effects after it, in order. If `handle` throws, the host rolls
+ * back the batch and creates the node again from its stores, after a `DamageError` with
+ * `NodeOptions.damage`.
  *
- * `nowMs` is the system clock of the host, in ms since 1970. workerd has no clock for elapsed time, so the node measures
- * durations with it too.
- * - It never decreases during the life of a node. When the system clock is set back, `nowMs` stands still and no `tick` or
- *   timeout of a call comes, until the system clock has caught up. If that would take more than a second, the host kills the
- *   process within another second, and creates the node again with the earlier time.
- * - It can jump forward by any amount. The node cannot tell a step of the clock from a pause of its process.
- * - It can differ by any amount from the clocks of other controllers, and from the times that this controller has stored.
+ * `nowMs` is the system clock of the host, in ms since 1970. workerd has no clock for elapsed time,
+ * so the node measures durations with it too.
+ * - It never decreases during the life of a node. When the system clock is set back, `nowMs` stands
+ *   still and no `tick` or timeout of a call comes, until the system clock has caught up. If that
+ *   would take more than a second, the host kills the process within another second, and creates
+ *   the node again with the earlier time.
+ * - It can jump forward by any amount. The node cannot tell a step of the clock from a pause of its
+ *   process.
+ * - It can differ by any amount from the clocks of other controllers, and from the times that this
+ *   controller has stored.
  */
 
 import type { Damage } from "../../base/damage-error.ts";
@@ -45,16 +49,24 @@ export type NodeEvent =
   | ({ kind: "connected"; connectionId: number } & ConnectionSource)
   /** Bytes of a connection, in pieces of any size. The node may keep the array. */
   | { kind: "bytes"; connectionId: number; bytes: Uint8Array }
-  /** The last event of a connection; not sent after a `close` effect. With `limit` the host has closed it. */
+  /**
+   * The last event of a connection; not sent after a `close` effect. With `limit` the host has
+   * closed it.
+   */
   | { kind: "disconnected"; connectionId: number; limit?: LimitName | undefined }
-  /** The result of `check-listeners`. With `connectionId` it is the word of a bridge, which can also come unasked. */
+  /**
+   * The result of `check-listeners`. With `connectionId` it is the word of a bridge, which can also
+   * come unasked.
+   */
   | { kind: "listeners-checked"; report: ListenerReport; connectionId?: number }
   /**
-   * A request of a peer controller: a Kafka request without its length prefix, or a ConfirmLeader request
-   * (`confirm-leader.ts`).
+   * A request of a peer controller: a Kafka request without its length prefix, or a ConfirmLeader
+   * request (`confirm-leader.ts`).
    */
   | { kind: "peer-request"; callId: number; bytes: Uint8Array }
-  /** `version` is that of a Kafka response, if the host has sent the request in an older version. */
+  /**
+   * `version` is that of a Kafka response, if the host has sent the request in an older version.
+   */
   | {
       kind: "peer-response";
       correlationId: number;
@@ -63,20 +75,33 @@ export type NodeEvent =
     }
   /** The call failed or timed out. The peer may have handled it. */
   | { kind: "peer-failure"; correlationId: number; reason: string }
-  /** A peer belongs to a newer generation that has had a leader, and `KnownQuorum.isEmpty` is true. Precedes the responses of that peer. */
+  /**
+   * A peer belongs to a newer generation that has had a leader, and `KnownQuorum.isEmpty` is true.
+   * Precedes the responses of that peer.
+   */
   | { kind: "peer-origin"; origin: RestoreOrigin }
-  /** An attempt to connect has failed for a reason that only an operator can remove. Null when a connection has opened. */
+  /**
+   * An attempt to connect has failed for a reason that only an operator can remove. Null when a
+   * connection has opened.
+   */
   | { kind: "peer-problem"; id: number; problem: PeerProblem | null }
-  /** A connection to this controller has opened. Precedes its responses. Without the event a peer counts as Quorate's. */
+  /**
+   * A connection to this controller has opened. Precedes its responses. Without the event a peer
+   * counts as Quorate's.
+   */
   | { kind: "peer-software"; id: number; software: PeerSoftware }
   | { kind: "api"; callId: number; request: GatewayCall }
-  /** The time of `nextDeadlineMs` has come. With `hasSlept` it is late because of `canSleep`, and precedes the other events. */
+  /**
+   * The time of `nextDeadlineMs` has come. With `hasSlept` it is late because of `canSleep`, and
+   * precedes the other events.
+   */
   | { kind: "tick"; hasSlept?: true }
   /** The host is about to stop: if the controller leads, it hands over to another one. */
   | { kind: "resign" }
   /**
-   * The result of `find-added-controllers`: every other controller that was added to the cluster and not deleted. The host
-   * keeps that list outside of the storage of this one. `wasParked` is true if this node has woken a parked controller.
+   * The result of `find-added-controllers`: every other controller that was added to the cluster
+   * and not deleted. The host keeps that list outside of the storage of this one. `wasParked` is
+   * true if this node has woken a parked controller.
    */
   | { kind: "added-controllers"; ids: readonly number[]; wasParked: boolean };
 
@@ -85,18 +110,30 @@ export type NodeEffect =
   | ConnectionWrite
   /** Closes a connection after all bytes are written. No event of this connection follows. */
   | { kind: "close"; connectionId: number; reason: string }
-  /** The client has authenticated, or has acted as a registered broker or as a voter. `rank` is a higher `ConnectionRank`. */
+  /**
+   * The client has authenticated, or has acted as a registered broker or as a voter. `rank` is a
+   * higher `ConnectionRank`.
+   */
   | { kind: "rank"; connectionId: number; rank: number }
-  /** Connects to the listeners of a broker (`ListenerHistory`). The event `listeners-checked` follows unless that fails. */
+  /**
+   * Connects to the listeners of a broker (`ListenerHistory`). The event `listeners-checked`
+   * follows unless that fails.
+   */
   | ({ kind: "check-listeners" } & ListenerCheck)
   | PeerCall
   | PeerReply
   | RelayedCallEffect
   | QuorumChange
   | { kind: "api-reply"; callId: number; reply: GatewayReply }
-  /** Only from a node that parks, when it starts as the sole voter. The event `added-controllers` follows unless that fails. */
+  /**
+   * Only from a node that parks, when it starts as the sole voter. The event `added-controllers`
+   * follows unless that fails.
+   */
   | { kind: "find-added-controllers" }
-  /** The last effect of a node that parks. The host stores `state`, fails all pending calls, and ends connections and timers. */
+  /**
+   * The last effect of a node that parks. The host stores `state`, fails all pending calls, and
+   * ends connections and timers.
+   */
   | { kind: "parked"; state: ParkedState }
   /** One line of the structured log. Never contains secrets. The host only writes it. */
   | { kind: "log"; event: string; fields: LogFields };
@@ -130,7 +167,10 @@ export interface KnownQuorum {
   readonly endpoints: ReadonlyMap<number, Address>;
   /** The end of the log that has these voters; absent while it is not open. */
   readonly logEnd?: EpochEnd | undefined;
-  /** True for `quorate follow`, which lists no endpoints: it neither relays calls nor prepares for elections. */
+  /**
+   * True for `quorate follow`, which lists no endpoints: it neither relays calls nor prepares for
+   * elections.
+   */
   readonly isFollower?: true | undefined;
 }
 
@@ -140,9 +180,10 @@ export type SendBeforeWrite = (replies: readonly EarlyReply[]) => void;
 /** A controller, without I/O: the host passes events in and performs the returned effects. */
 export interface ControllerNode {
   /**
-   * Handles events in order, inside the host's transaction, and returns the effects to perform after it. Replies that need
-   * not wait for the transaction (`SendOrder` "before-write") are passed to `sendBeforeWrite` before the log is written;
-   * without that function they are among the returned effects.
+   * Handles events in order, inside the host's transaction, and returns the effects to perform
+   * after it. Replies that need not wait for the transaction (`SendOrder` "before-write") are
+   * passed to `sendBeforeWrite` before the log is written; without that function they are among the
+   * returned effects.
    */
   handle(
     events: readonly NodeEvent[],
@@ -154,7 +195,10 @@ export interface ControllerNode {
   pendingCount(): number;
   /** The time of the next `tick`, in ms; Infinity for never. */
   nextDeadlineMs(): number;
-  /** Whether the next `tick` may wait for the next other event, for up to `MAX_SLEEP_MS`. Only a node that parks has this method. */
+  /**
+   * Whether the next `tick` may wait for the next other event, for up to `MAX_SLEEP_MS`. Only a
+   * node that parks has this method.
+   */
   canSleep?(nowMs: number): boolean;
 }
 
@@ -166,12 +210,15 @@ export interface NodeOptions {
   /** 32 other random bytes, for the nonces of SCRAM. Required if a listener has SASL. */
   secretSeed?: Uint8Array | undefined;
   nowMs: number;
-  /** The configuration, by the names of Kafka's server.properties. Missing ones have their defaults. */
+  /**
+   * The configuration, by the names of Kafka's server.properties. Missing ones have their defaults.
+   */
   properties?: Readonly<Record<string, string>>;
   /**
-   * The document of a controller that was formatted alone, which its host keeps outside the database. The node formats an
-   * empty database with it, and knows its identity when the database is lost. A host must set `lostStorage` if the database
-   * of a controller that has run before is missing.
+   * The document of a controller that was formatted alone, which its host keeps outside the
+   * database. The node formats an empty database with it, and knows its identity when the database
+   * is lost. A host must set `lostStorage` if the database of a controller that has run before is
+   * missing.
    */
   document?: FormatDocument | undefined;
   /** The work that one event may do, in units of `WorkBudget`; its default if absent. */
@@ -179,8 +226,9 @@ export interface NodeOptions {
   /** Absent unless the controller shares a limited memory with other controllers. */
   isolateMemory?: IsolateMemory | undefined;
   /**
-   * The bytes of the log or of a snapshot that one response to an observer should have at most. The host lowers the value as its
-   * memory for unsent responses fills, so that brokers that fetch together do not evict each other. No limit if absent.
+   * The bytes of the log or of a snapshot that one response to an observer should have at most. The
+   * host lowers the value as its memory for unsent responses fills, so that brokers that fetch
+   * together do not evict each other. No limit if absent.
    */
   observerPartBytes?: (() => number) | undefined;
   /** The host performs `check-listeners` itself. Otherwise only bridges do. */
@@ -189,16 +237,25 @@ export interface NodeOptions {
   faultCounts?: FaultCounts | undefined;
   /** The damage that has ended the previous node on this database. This one repairs it. */
   damage?: Damage | undefined;
-  /** A full database or disk has ended the previous node. This one deletes the history before it opens. */
+  /**
+   * A full database or disk has ended the previous node. This one deletes the history before it
+   * opens.
+   */
   wasFull?: boolean | undefined;
   /**
-   * Why the host has replaced the database with an empty one. A controller that is not formatted then recovers from the other
-   * voters, and refuses to be formatted.
+   * Why the host has replaced the database with an empty one. A controller that is not formatted
+   * then recovers from the other voters, and refuses to be formatted.
    */
   lostStorage?: string | undefined;
-  /** The host has verified that the database has every vote and record that this voter has acknowledged, so it needs no start wait. */
+  /**
+   * The host has verified that the database has every vote and record that this voter has
+   * acknowledged, so it needs no start wait.
+   */
   isStorageComplete?: boolean | undefined;
-  /** What the host has read from that database. Only valid in the first process after the replacement. */
+  /**
+   * What the host has read from that database. Only valid in the first process after the
+   * replacement.
+   */
   salvaged?: Salvaged | undefined;
 }
 

@@ -52,8 +52,8 @@ export class NodeOutbox {
   }
 
   /**
-   * Removes and returns all effects, with one write for each connection that has responses. The writes come first, because
-   * clients wait for them and a call to another process takes longer.
+   * Removes and returns all effects, with one write for each connection that has responses. The
+   * writes come first, because clients wait for them and a call to another process takes longer.
    */
   take(): NodeEffect[] {
     const writes: NodeEffect[] = [];

@@ -158,7 +158,8 @@ export class NodeStorage {
       return this.#open(attempt);
     }
     if (this.#options.document?.isFollower) {
-      // A follower has promised nothing, so it starts anew. It keeps records that its cluster has lost, and its host stops it.
+      // A follower has promised nothing, so it starts anew. It keeps records that its cluster has
+      // lost, and its host stops it.
       if (part !== "committed-records") this.#database.discard("all");
       return this.#stateOn(this.#formattedStores(), { ...attempt, damage: null, isRestart: true });
     }
@@ -196,7 +197,10 @@ function storedVoters(database: Database): readonly Voter[] {
   return new VoterSet([], log, new Snapshots(snapshots)).voters;
 }
 
-/** The result of `read`, or its DamageError. Opening the stores leaves them consistent at every step. */
+/**
+ * The result of `read`, or its DamageError. Opening the stores leaves them consistent at every
+ * step.
+ */
 function verified<T>(read: () => T): T | DamageError {
   try {
     return read();

@@ -1,4 +1,7 @@
-/** Encodes the requests of a controller to its peers and decodes their responses. Also serves ConfirmLeader requests. */
+/**
+ * Encodes the requests of a controller to its peers and decodes their responses. Also serves
+ * ConfirmLeader requests.
+ */
 
 import { attempt, MalformedError } from "../../base/malformed-error.ts";
 import { APIS, type RequestInit, type ResponseOf } from "../../protocol/apis.ts";
@@ -31,7 +34,10 @@ interface Caller {
   readonly settings: Settings;
 }
 
-/** The format of the response to a call. `replaces` is the request of Raft for which an Apache controller got a substitute. */
+/**
+ * The format of the response to a call. `replaces` is the request of Raft for which an Apache
+ * controller got a substitute.
+ */
 type Expected =
   | {
       readonly api: PeerApi;
@@ -98,8 +104,9 @@ export class PeerCalls {
   }
 
   /**
-   * The response to a ConfirmLeader request. Null if it is malformed, or neither from nor to the leader that it names: it would
-   * count as a sign of life of that leader. A null `senderId` is trusted.
+   * The response to a ConfirmLeader request. Null if it is malformed, or neither from nor to the
+   * leader that it names: it would count as a sign of life of that leader. A null `senderId` is
+   * trusted.
    */
   confirmLeader(
     replica: Replica,

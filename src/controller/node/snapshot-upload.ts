@@ -1,6 +1,7 @@
 /**
- * Receives the snapshot from which an unformatted controller is restored. The snapshot stays unfinished until the transaction
- * that formats the controller, so an interrupted restore leaves an empty controller.
+ * Receives the snapshot from which an unformatted controller is restored. The snapshot stays
+ * unfinished until the transaction that formats the controller, so an interrupted restore leaves an
+ * empty controller.
  */
 
 import { attempt, MalformedError } from "../../base/malformed-error.ts";
@@ -35,7 +36,10 @@ export class SnapshotUpload {
     this.#stores = stores;
   }
 
-  /** Stores a part, except for bytes that it has already. The first part of another snapshot replaces the current upload. */
+  /**
+   * Stores a part, except for bytes that it has already. The first part of another snapshot
+   * replaces the current upload.
+   */
   append(part: SnapshotPart, nowMs: number): Uploaded | ApiFailure {
     if (this.#stores.formats.load() !== null) return refused("The controller is formatted.");
     const key = keyOf(part);
@@ -55,8 +59,9 @@ export class SnapshotUpload {
   }
 
   /**
-   * Ends the upload, in the transaction that stores `document`. With `usesUpload` the log starts at the snapshot; otherwise the
-   * snapshot is deleted. Returns the reason why the controller cannot be formatted, or null.
+   * Ends the upload, in the transaction that stores `document`. With `usesUpload` the log starts at
+   * the snapshot; otherwise the snapshot is deleted. Returns the reason why the controller cannot
+   * be formatted, or null.
    */
   end(document: FormatDocument, usesUpload: boolean): string | null {
     const { restore, accessToken, controllers } = document;

@@ -12,7 +12,10 @@ interface ActivityContext {
   readonly timeMs: number;
 }
 
-/** False for status, metrics, the gateway's own read of the cluster, and requests that lack a valid token. */
+/**
+ * False for status, metrics, the gateway's own read of the cluster, and requests that lack a valid
+ * token.
+ */
 export function isActivity(request: ApiRequest, context: ActivityContext): boolean {
   if (request.kind === "status" || request.kind === "metrics") return false;
   if (!("sender" in request)) return true;

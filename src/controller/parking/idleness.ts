@@ -1,4 +1,7 @@
-/** Decides whether a running controller has nothing left to do, and describes it for the time in which it is parked. */
+/**
+ * Decides whether a running controller has nothing left to do, and describes it for the time in
+ * which it is parked.
+ */
 
 import { PARKED, type ParkedState } from "../call-data/parked.ts";
 import type { ApiRequest } from "../node/call-table.ts";
@@ -46,7 +49,8 @@ export class Idleness {
     const leftMs = this.idleMs(parts) - nowMs;
     if (leftMs > 0) return leftMs;
     if (this.#hasCleanedUp) return hasWork(parts, nowMs) ? BUSY_PAUSE_MS : 0;
-    // The intervals of this work begin at each start, so a cluster that runs only briefly would never do it.
+    // The intervals of this work begin at each start, so a cluster that runs only briefly would
+    // never do it.
     this.#hasCleanedUp = true;
     parts.leadership.active?.expireSoon(nowMs);
     parts.storageTasks.cleanSoon(nowMs);

@@ -1,4 +1,7 @@
-/** A parked controller: it replies to calls that are no activity. It takes no part in Raft, and changes nothing. */
+/**
+ * A parked controller: it replies to calls that are no activity. It takes no part in Raft, and
+ * changes nothing.
+ */
 
 import { DamageError } from "../../base/damage-error.ts";
 import { Snapshots } from "../../raft/storage/snapshots.ts";
@@ -27,12 +30,16 @@ export class ParkedController {
     this.#options = options;
   }
 
-  /** Null if the host has to wake the controller: it deletes the `ParkedState`, and passes the call to a new node. */
+  /**
+   * Null if the host has to wake the controller: it deletes the `ParkedState`, and passes the call
+   * to a new node.
+   */
   reply(request: ApiRequest, nowMs: number): ApiReply | null {
     if (this.#wakes(request, nowMs)) return null;
     const { status } = this.#options.state;
     if (request.kind === "status") return { kind: "status", status };
-    // This controller may have missed a wake, so it only proposes a reply. The gateway uses it once a majority proposes the same.
+    // This controller may have missed a wake, so it only proposes a reply. The gateway uses it once
+    // a majority proposes the same.
     const parked = {
       voterIds: status.voters.map(({ id }) => id),
       reply: this.#proposedReply(request),
@@ -40,7 +47,10 @@ export class ParkedController {
     return { kind: "not-controller", leaderId: -1, epoch: status.epoch, parked };
   }
 
-  /** Apart from `status`, only three calls leave a controller parked: metrics, an invalid token, and the gateway's read of the cluster. */
+  /**
+   * Apart from `status`, only three calls leave a controller parked: metrics, an invalid token, and
+   * the gateway's read of the cluster.
+   */
   #proposedReply(request: ApiRequest): ParkedReply {
     const { status, cluster } = this.#options.state;
     const { epoch, logEndOffset: endOffset } = status;

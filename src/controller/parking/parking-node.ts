@@ -1,6 +1,7 @@
 /**
- * A node that parks: it wraps an ordinary node, and agrees with the other voters to stop when the cluster is idle. The wrapped
- * node does not learn of that. It only gets no further event, as in a crash (docs/internals/parking.md).
+ * A node that parks: it wraps an ordinary node, and agrees with the other voters to stop when the
+ * cluster is idle. The wrapped node does not learn of that. It only gets no further event, as in a
+ * crash (docs/internals/parking.md).
  */
 
 import * as v from "valibot";
@@ -60,7 +61,10 @@ export class ParkingNode implements NodeWithParts {
   #attemptMs = 0;
   /** Set when the wrapped node has got its last event. */
   #stopped: ParkedState | null = null;
-  /** The voters that a stopped leader waits for. They would start an election if its connections ended before. */
+  /**
+   * The voters that a stopped leader waits for. They would start an election if its connections
+   * ended before.
+   */
   #unconfirmed = 0;
   #hasParked = false;
   #hasLookedForOthers = false;
@@ -229,7 +233,10 @@ export class ParkingNode implements NodeWithParts {
     return waitMs;
   }
 
-  /** 0 if this controller is idle, has the role in the epoch of the request, and has exactly its log. */
+  /**
+   * 0 if this controller is idle, has the role in the epoch of the request, and has exactly its
+   * log.
+   */
   #waitMs({ epoch, endOffset }: ParkRequest, role: "leader" | "follower", nowMs: number): number {
     const { parts } = this;
     if (parts === null) return BUSY_PAUSE_MS;

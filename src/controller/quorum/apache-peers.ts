@@ -1,6 +1,6 @@
 /**
- * Which other controllers are those of Apache Kafka (docs/internals/mixed-quorums.md). The last connection to a controller tells
- * that. Without one, its registration in the log does.
+ * Which other controllers are those of Apache Kafka (docs/internals/mixed-quorums.md). The last
+ * connection to a controller tells that. Without one, its registration in the log does.
  */
 
 import type { Voter } from "../../raft/membership/voter-set.ts";

@@ -1,4 +1,7 @@
-/** The elections of the quorum, from the LeaderChange record that each leader writes at the start of its epoch (KIP-595). */
+/**
+ * The elections of the quorum, from the LeaderChange record that each leader writes at the start of
+ * its epoch (KIP-595).
+ */
 
 import { decodeControlRecord } from "../../protocol/control-record.ts";
 import { type Batch, readRecords } from "../../protocol/record-batch.ts";
@@ -7,7 +10,9 @@ import type { Election, Elections } from "../call-data/read-result.ts";
 
 const MAX_ELECTIONS = 10;
 
-/** Incremental: each call reads only the control batches that were committed since the previous one. */
+/**
+ * Incremental: each call reads only the control batches that were committed since the previous one.
+ */
 export class ElectionHistory {
   #startOffset = 0;
   #endOffset = 0;
@@ -15,7 +20,8 @@ export class ElectionHistory {
   #newest: readonly Election[] = [];
 
   /**
-   * The elections below `endOffset`, which must not exceed the high watermark: a truncation would invalidate the history.
+   * The elections below `endOffset`, which must not exceed the high watermark: a truncation would
+   * invalidate the history.
    */
   upTo(endOffset: number, log: Pick<RaftLog, "controlBatches" | "startOffset">): Elections {
     if (log.startOffset !== this.#startOffset) {

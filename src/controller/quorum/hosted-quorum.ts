@@ -1,6 +1,7 @@
 /**
- * A hosted quorum is one whose host creates the controllers: a deployment on Cloudflare, or `quorate start`. Its first voters
- * share one format document, and each later one has its own. They have no listeners, and reach each other by their ids.
+ * A hosted quorum is one whose host creates the controllers: a deployment on Cloudflare, or
+ * `quorate start`. Its first voters share one format document, and each later one has its own. They
+ * have no listeners, and reach each other by their ids.
  */
 
 import type { Uuid } from "../../base/uuid.ts";
@@ -20,8 +21,8 @@ export function bootstrapEndpointsOf(document: FormatDocument): readonly Control
 }
 
 /**
- * The document of a further controller. `source` is that of any other controller of the hosted quorum. Its first access token
- * names the administrator, and the secret that must revoke nothing.
+ * The document of a further controller. `source` is that of any other controller of the hosted
+ * quorum. Its first access token names the administrator, and the secret that must revoke nothing.
  */
 export function joiningDocument(
   source: FormatDocument,
@@ -36,15 +37,18 @@ export function joiningDocument(
   };
 }
 
-/** The id by which the host finds the receiver of a call. The bootstrap servers of a joining controller are known voters. */
+/**
+ * The id by which the host finds the receiver of a call. The bootstrap servers of a joining
+ * controller are known voters.
+ */
 export function receiverId(voterId: number, document: FormatDocument | null | undefined): number {
   if (voterId >= 0 || document?.joining === undefined) return voterId;
   return document.controllers[FIRST_BOOTSTRAP_ID - voterId]?.id ?? voterId;
 }
 
 /**
- * The document that a voter of a hosted quorum has lost, from the document and the voters of another controller. Null if it is
- * none of those voters.
+ * The document that a voter of a hosted quorum has lost, from the document and the voters of
+ * another controller. Null if it is none of those voters.
  */
 export function documentOfVoter(
   controllerId: number,

@@ -1,6 +1,7 @@
 /**
- * The address of the leader in responses. A client speaks the security protocol of one listener, so it needs the address on the
- * listener of its request. Raft itself names the listener on which this controller calls the others.
+ * The address of the leader in responses. A client speaks the security protocol of one listener, so
+ * it needs the address on the listener of its request. Raft itself names the listener on which this
+ * controller calls the others.
  */
 
 import type { ApiName, ResponseInit } from "../../protocol/apis.ts";
@@ -35,7 +36,10 @@ export function leaderEndpointOn(
   return endpointOn(listener, registered);
 }
 
-/** The response with its NodeEndpoints on `listener`. A response without that field is returned unchanged. */
+/**
+ * The response with its NodeEndpoints on `listener`. A response without that field is returned
+ * unchanged.
+ */
 export function responseOnListener(
   parts: EndpointParts,
   listener: string,
@@ -50,7 +54,9 @@ export function responseOnListener(
   return { ...(api === "fetch" ? withoutLeaderId(response) : response), nodeEndpoints: [] };
 }
 
-/** A broker cannot follow a leader without an endpoint. Without the id it asks another controller. */
+/**
+ * A broker cannot follow a leader without an endpoint. Without the id it asks another controller.
+ */
 function withoutLeaderId(response: ResponseInit<"fetch">): ResponseInit<"fetch"> {
   const responses = response.responses?.map((topic) => ({
     ...topic,

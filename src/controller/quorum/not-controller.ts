@@ -1,6 +1,7 @@
 /**
- * What a controller that is not active responds: to Kafka requests an error, to the gateway an `ApiFailure`. The client is
- * looking for the active controller, perhaps because that has stopped responding, so this one checks whether it is alive.
+ * What a controller that is not active responds: to Kafka requests an error, to the gateway an
+ * `ApiFailure`. The client is looking for the active controller, perhaps because that has stopped
+ * responding, so this one checks whether it is alive.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";

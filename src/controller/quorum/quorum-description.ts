@@ -74,7 +74,10 @@ export function quorumReplica(state: ReplicaState): QuorumReplica {
   };
 }
 
-/** The voters and observers as this controller sees them, in the newest version of the DescribeQuorum response. */
+/**
+ * The voters and observers as this controller sees them, in the newest version of the
+ * DescribeQuorum response.
+ */
 export function describeQuorum(
   replica: Pick<LeaderProgress, "describeQuorum">,
   nowMs: number,

@@ -1,4 +1,7 @@
-/** Sends the response to one request: on a Kafka connection, to a peer, inside an Envelope or to the gateway. */
+/**
+ * Sends the response to one request: on a Kafka connection, to a peer, inside an Envelope or to the
+ * gateway.
+ */
 
 import { assert } from "../../base/assert.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
@@ -16,14 +19,15 @@ export interface ResponseSender {
   /** Whether the response to a change waits for the brokers to fetch it (see `propagation.ts`). */
   readonly awaitsBrokers?: boolean;
   /**
-   * Sends the response body (`ResponseInit` of the request's API). Either this or `refuse` is called, once. `asOf` is null
-   * for reads that any controller may answer, and for the responses of Raft. The response waits for the writes of the
-   * current event unless `sendOrder` is "before-write", which only responses to voters honour.
+   * Sends the response body (`ResponseInit` of the request's API). Either this or `refuse` is
+   * called, once. `asOf` is null for reads that any controller may answer, and for the responses of
+   * Raft. The response waits for the writes of the current event unless `sendOrder` is
+   * "before-write", which only responses to voters honour.
    */
   respond(body: object, asOf: AsOf | null, sendOrder?: SendOrder): void;
   /**
-   * Sends an error for the whole request, in the form of its API. `nothingWritten` is true when the request has certainly
-   * changed nothing and never will.
+   * Sends an error for the whole request, in the form of its API. `nothingWritten` is true when the
+   * request has certainly changed nothing and never will.
    */
   refuse(error: number, message: string, nothingWritten?: boolean): void;
 }

@@ -1,6 +1,7 @@
 /**
- * Notices a storm of changes, such as the shutdown or the return of a broker, and decides when the buffered rows are written. A storm
- * changes the same pages several times, so the buffer may fill. At other times it stays small, for a short replay after a crash.
+ * Notices a storm of changes, such as the shutdown or the return of a broker, and decides when the
+ * buffered rows are written. A storm changes the same pages several times, so the buffer may fill.
+ * At other times it stays small, for a short replay after a crash.
  */
 
 import type { MemoryShare } from "../../limits/memory-budget.ts";
@@ -11,7 +12,10 @@ const STORM_RECORDS = 512;
 const STORM_MS = 1000;
 /** The buffered records outside of a storm. */
 const MAX_CALM_RECORDS = 1024;
-/** The limit while partitions are created, moved or deleted. Such records write whole pages, so a longer wait would save few rows. */
+/**
+ * The limit while partitions are created, moved or deleted. Such records write whole pages, so a
+ * longer wait would save few rows.
+ */
 const MAX_ASSIGNING_RECORDS = 4096;
 
 export class ChangeStorm {

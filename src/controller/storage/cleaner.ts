@@ -1,6 +1,7 @@
 /**
- * Bounds the storage of a controller. A periodic check advances the start of the log, as Kafka's KafkaRaftLog does, and the
- * oldest readable offset of the state. What lies before them is then deleted in steps.
+ * Bounds the storage of a controller. A periodic check advances the start of the log, as Kafka's
+ * KafkaRaftLog does, and the oldest readable offset of the state. What lies before them is then
+ * deleted in steps.
  */
 
 import { spaceOf } from "../../base/sql.ts";
@@ -36,7 +37,10 @@ export class Cleaner {
   #scheduledSnapshot: Snapshot | null = null;
   /** Whether a check is needed even if neither that snapshot nor the committed end changes. */
   #needsCheck = true;
-  /** The committed end offset when the check was scheduled. Newer states stay readable for clients that page through them. */
+  /**
+   * The committed end offset when the check was scheduled. Newer states stay readable for clients
+   * that page through them.
+   */
   #scheduledEndOffset = 0;
   #isQueued = false;
   /** No batches are stored before this offset. */
@@ -60,7 +64,10 @@ export class Cleaner {
     );
   }
 
-  /** Whether deletions must not wait: the database has little room, or a rebuild adds history at full speed. */
+  /**
+   * Whether deletions must not wait: the database has little room, or a rebuild adds history at
+   * full speed.
+   */
   get isUrgent(): boolean {
     return this.#historySize.isShortOfRoom || this.#parts.metadata.log.isRebuilding;
   }
@@ -137,7 +144,10 @@ export class Cleaner {
     if (!isLogDone || !isHistoryDone) this.#needsCheck = true;
   }
 
-  /** Moves the start of the log from snapshot to snapshot. False if something has expired but is still needed. */
+  /**
+   * Moves the start of the log from snapshot to snapshot. False if something has expired but is
+   * still needed.
+   */
   #cleanLog(storedEndOffset: number, nowMs: number): boolean {
     const { config, clock, metadata, events, log, snapshots } = this.#parts;
     const { retentionMs } = config;
@@ -160,7 +170,10 @@ export class Cleaner {
     return true;
   }
 
-  /** The time of the start of the log. If a wrong clock has written it, the time of a later snapshot takes its place. */
+  /**
+   * The time of the start of the log. If a wrong clock has written it, the time of a later snapshot
+   * takes its place.
+   */
   #startTimestampMs(oldest: Snapshot | null, nowMs: number): number {
     const { metadata, log, snapshots } = this.#parts;
     const startMs = oldest?.lastTimestampMs ?? metadata.log.batchAt(0)?.timestampMs ?? nowMs;
@@ -174,7 +187,8 @@ export class Cleaner {
     const { config, snapshots } = this.#parts;
     const { cleaningIntervalMs, retentionBytes } = config;
     const ageMs = nowMs - next.createdMs;
-    // Replicas that are only slightly behind get time to fetch the records instead of a whole snapshot.
+    // Replicas that are only slightly behind get time to fetch the records instead of a whole
+    // snapshot.
     if (ageMs >= 0 && ageMs < cleaningIntervalMs) return true;
     const excessBytes = logBytes(this.#parts) + snapshots.sizeBytes - retentionBytes;
     if (excessBytes > MAX_KEPT_BYTES || snapshots.live.length > MAX_SNAPSHOTS) return false;
@@ -183,12 +197,16 @@ export class Cleaner {
     return isRead && Math.abs(ageMs) < MAX_KEPT_MS;
   }
 
-  /** Raises the oldest readable offset and starts to prune. False if something has expired but is still needed. */
+  /**
+   * Raises the oldest readable offset and starts to prune. False if something has expired but is
+   * still needed.
+   */
   #cleanHistory(wanted: number, storedEndOffset: number): boolean {
     const { metadata, state, verification } = this.#parts;
     if (wanted < 0) return true;
     if (this.#pruneFrom !== null || metadata.log.counter.isCounting) return false;
-    // A digest can take an hour, in which the history could fill the database. It gives up, and is repeated later.
+    // A digest can take an hour, in which the history could fill the database. It gives up, and is
+    // repeated later.
     const digestOffset = Math.max(verification.pinnedOffset, this.#historySize.exceededOffset);
     const pinned = Math.min(this.#generator.pinnedOffset, digestOffset);
     const allowed = Math.min(wanted, pinned, storedEndOffset - 1);
@@ -214,7 +232,10 @@ export class Cleaner {
     return Math.max(byRecords, byBytes > state.oldestOffset ? byBytes : -1);
   }
 
-  /** Prunes without a periodic check if there is no room to wait for one, and during a rebuild, which has none. */
+  /**
+   * Prunes without a periodic check if there is no room to wait for one, and during a rebuild,
+   * which has none.
+   */
   #limitHistorySize(): void {
     const { metadata, scheduler, state } = this.#parts;
     const { log } = metadata;
@@ -231,7 +252,10 @@ export class Cleaner {
   }
 }
 
-/** Whether the log and the snapshots are larger than their limit, or than the room that is left in the database. */
+/**
+ * Whether the log and the snapshots are larger than their limit, or than the room that is left in
+ * the database.
+ */
 export function exceedsRetention(
   parts: Pick<StorageParts, "config" | "log" | "snapshots" | "space">,
 ): boolean {

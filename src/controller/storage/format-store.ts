@@ -1,4 +1,7 @@
-/** Stores the format document, which is written once and read at every start. Corresponds to Kafka's meta.properties. */
+/**
+ * Stores the format document, which is written once and read at every start. Corresponds to Kafka's
+ * meta.properties.
+ */
 
 import { assert } from "../../base/assert.ts";
 import { DamageError } from "../../base/damage-error.ts";
@@ -14,19 +17,28 @@ import {
 import type { FormatDocument } from "../call-data/format-document.ts";
 
 export interface FormatStore {
-  /** Null until the controller is formatted. Reads the storage on every call. Throws DamageError. */
+  /**
+   * Null until the controller is formatted. Reads the storage on every call. Throws DamageError.
+   */
   load(): FormatDocument | null;
-  /** Must be called once only, except to add the origin that a controller has learned (`QuorumOrigin`). */
+  /**
+   * Must be called once only, except to add the origin that a controller has learned
+   * (`QuorumOrigin`).
+   */
   save(document: FormatDocument): void;
 }
 
 /**
- * The version of the tables that cannot be rebuilt: format, election, log and snapshots. A change of them that is not compatible
- * in both directions needs a new version. For the state table see `STATE_LAYOUT`.
+ * The version of the tables that cannot be rebuilt: format, election, log and snapshots. A change
+ * of them that is not compatible in both directions needs a new version. For the state table see
+ * `STATE_LAYOUT`.
  */
 export const STORAGE_VERSION = 6;
 
-/** A build with another storage version wrote the database. The message tells the operator how to continue. */
+/**
+ * A build with another storage version wrote the database. The message tells the operator how to
+ * continue.
+ */
 export class UnsupportedStorageError extends Error {}
 
 const TABLE: Table = {
@@ -49,7 +61,10 @@ export class SqlFormatStore implements FormatStore {
   readonly #sql: Sql;
   #isFormatted = false;
 
-  /** Must be created before the other stores, which would take the tables of another build for damaged ones. */
+  /**
+   * Must be created before the other stores, which would take the tables of another build for
+   * damaged ones.
+   */
   constructor(sql: Sql) {
     this.#sql = reportingDamage(sql, "format");
     refuseOtherVersion(this.#sql);
@@ -85,12 +100,16 @@ export class SqlFormatStore implements FormatStore {
   }
 }
 
-/** Throws if a build with another storage version wrote the database. A repair must not discard it as damaged. */
+/**
+ * Throws if a build with another storage version wrote the database. A repair must not discard it
+ * as damaged.
+ */
 function refuseOtherVersion(sql: Sql): void {
   if (sql.all("PRAGMA table_info(format)").length === 0) return;
   const { version, document, checksum } = onlyRow(sql, TABLE) ?? {};
   if (version === undefined || version === STORAGE_VERSION) return;
-  // A flipped bit also changes the version, but fails the checksum. The first versions had no column for it.
+  // A flipped bit also changes the version, but fails the checksum. The first versions had no
+  // column for it.
   if (checksum !== undefined && checksum !== checksumOf([version, document])) return;
   const origin = Number(version) > STORAGE_VERSION ? OF_NEWER_BUILD : "written by an older build";
   throw new UnsupportedStorageError(

@@ -1,6 +1,7 @@
 /**
- * Limits the history in bytes, because a record of a few bytes can add a large version of a row, such as a page of partitions.
- * The limit shrinks with the room in the database, so the history gives way to everything else.
+ * Limits the history in bytes, because a record of a few bytes can add a large version of a row,
+ * such as a page of partitions. The limit shrinks with the room in the database, so the history
+ * gives way to everything else.
  */
 
 import { spaceOf } from "../../base/sql.ts";
@@ -9,14 +10,23 @@ import type { StorageParts } from "./storage-parts.ts";
 export const MAX_HISTORY_BYTES = 2 ** 30;
 /** Pruning reads the whole table, so it waits until this part of the history has expired. */
 export const PRUNED_PART = 1 / 4;
-/** The limit as a part of the free space. In the database, versions take up to three times the size of their keys and values. */
+/**
+ * The limit as a part of the free space. In the database, versions take up to three times the size
+ * of their keys and values.
+ */
 const FREE_PART = 1 / 8;
-/** The log takes room while rows wait in the buffer, so the room is also measured after this many bytes of rows. */
+/**
+ * The log takes room while rows wait in the buffer, so the room is also measured after this many
+ * bytes of rows.
+ */
 const MEASURING_INTERVAL_BYTES = 262_144;
 
 export class HistorySize {
   readonly #parts: StorageParts;
-  /** Committed offsets since the start, each with the bytes of rows written until then. They are a pruned part of the limit apart. */
+  /**
+   * Committed offsets since the start, each with the bytes of rows written until then. They are a
+   * pruned part of the limit apart.
+   */
   readonly #sizes: { readonly offset: number; readonly writtenBytes: number }[] = [];
   #roomBytes = Number.POSITIVE_INFINITY;
   /** The end of the stored state when the room was measured. */
@@ -29,7 +39,9 @@ export class HistorySize {
     this.#parts = parts;
   }
 
-  /** Whether the database has so little room that pruning must not wait for the cleaning interval. */
+  /**
+   * Whether the database has so little room that pruning must not wait for the cleaning interval.
+   */
   get isShortOfRoom(): boolean {
     return this.#roomBytes < MAX_HISTORY_BYTES / 2;
   }
@@ -51,7 +63,8 @@ export class HistorySize {
     const sizes = this.#sizes;
     const addedBytes = writtenBytes - (sizes.at(-1)?.writtenBytes ?? Number.NEGATIVE_INFINITY);
     if (addedBytes < limitBytes * PRUNED_PART || committedEndOffset < 0) return;
-    // Only stored versions can be pruned, and one write of a whole buffer could fill a small database.
+    // Only stored versions can be pruned, and one write of a whole buffer could fill a small
+    // database.
     if (sizes.length > 0) state.requestWrite(committedEndOffset);
     sizes.push({ offset: committedEndOffset - 1, writtenBytes });
     while (sizes[0] !== undefined && writtenBytes - sizes[0].writtenBytes >= limitBytes)

@@ -1,4 +1,7 @@
-/** The persistent state of a controller: five stores, which change together in the transaction of an event. */
+/**
+ * The persistent state of a controller: five stores, which change together in the transaction of an
+ * event.
+ */
 
 import { DamageError } from "../../base/damage-error.ts";
 import { type Measurable, type Sql, spaceOf } from "../../base/sql.ts";
@@ -32,7 +35,10 @@ export interface NodeStores extends Measurable {
   readonly reserve?: SpaceReserve;
 }
 
-/** Creates the stores, and deletes their content for a repair. Creating a store can throw a DamageError. */
+/**
+ * Creates the stores, and deletes their content for a repair. Creating a store can throw a
+ * DamageError.
+ */
 export interface Database {
   formats(): FormatStore;
   elections(): ElectionStore;
@@ -83,7 +89,10 @@ export function sqlSourceStores(sql: Sql): Omit<NodeStores, "state"> {
   return stores;
 }
 
-/** Throws DamageError if one store lacks data that another one depends on. A store alone cannot tell that from being new. */
+/**
+ * Throws DamageError if one store lacks data that another one depends on. A store alone cannot tell
+ * that from being new.
+ */
 function verifyStores({ formats, elections, log, snapshots }: Omit<NodeStores, "state">): void {
   const hasElection = elections.load() !== null;
   const entries = snapshots.entries().filter(({ deletion }) => deletion === null);

@@ -1,4 +1,7 @@
-/** Creates snapshots of the committed state, with the triggers of Kafka's SnapshotGenerator. Each controller has its own. */
+/**
+ * Creates snapshots of the committed state, with the triggers of Kafka's SnapshotGenerator. Each
+ * controller has its own.
+ */
 
 import { present } from "../../base/assert.ts";
 import { WorkCost } from "../../base/work-budget.ts";
@@ -67,7 +70,9 @@ export class SnapshotGenerator {
     this.#requestedEndOffset = Math.max(this.#requestedEndOffset, endOffset);
   }
 
-  /** Notes whether a snapshot may be due. Runs after every event, so it does not access the storage. */
+  /**
+   * Notes whether a snapshot may be due. Runs after every event, so it does not access the storage.
+   */
   settle(nowMs: number): void {
     if (this.hasWork) return;
     const { metadata, log, snapshots } = this.#parts;
@@ -120,7 +125,9 @@ export class SnapshotGenerator {
     else this.#requestedEndOffset = 0;
   }
 
-  /** The reason of a pending request that a snapshot at `endOffset` would satisfy; null without one. */
+  /**
+   * The reason of a pending request that a snapshot at `endOffset` would satisfy; null without one.
+   */
   #awaitedReason(endOffset: number): CreationReason | null {
     const { snapshots, guard } = this.#parts;
     const latest = snapshots.latest?.endOffset ?? 0;
@@ -141,7 +148,8 @@ export class SnapshotGenerator {
     if (log.positionOf(endOffset) - position >= bytesBetween) return "bytes";
     // The age of an origin in the future is unknown. The new snapshot replaces it.
     const ageMs = isInFuture(timestampMs, nowMs) ? Number.MAX_SAFE_INTEGER : nowMs - timestampMs;
-    // Hourly copies of the same state would displace the log, which shares its limit on bytes with them.
+    // Hourly copies of the same state would displace the log, which shares its limit on bytes with
+    // them.
     return ageMs >= intervalMs && idleRuns.hasChangesFrom(snapshot?.endOffset ?? 0)
       ? "interval"
       : null;

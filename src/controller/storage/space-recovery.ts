@@ -1,6 +1,7 @@
 /**
- * Makes room in a full database before the controller opens. An open controller has to store a vote and a record before it
- * cleans anything, so it would fail at every start. Until it opens, it neither votes nor fetches, like one that is down.
+ * Makes room in a full database before the controller opens. An open controller has to store a vote
+ * and a record before it cleans anything, so it would fail at every start. Until it opens, it
+ * neither votes nor fetches, like one that is down.
  */
 
 import { type DatabaseSpace, spaceOf } from "../../base/sql.ts";
@@ -16,7 +17,10 @@ import type { EventLog } from "../engine/reporting/event-log.ts";
 import { exceedsRetention, LOG_BYTES_PER_STEP } from "./cleaner.ts";
 import type { StorageParts } from "./storage-parts.ts";
 
-/** Deleting gigabytes takes minutes, so the controller opens with this much room, and its cleaner deletes the rest. */
+/**
+ * Deleting gigabytes takes minutes, so the controller opens with this much room, and its cleaner
+ * deletes the rest.
+ */
 const MAX_WANTED_BYTES = 2 ** 28;
 
 interface Stores extends Pick<StorageParts, "log" | "reserve" | "space"> {
@@ -56,7 +60,10 @@ export class SpaceRecovery {
     this.#before = spaceOf(stores);
   }
 
-  /** Deletes within the work budget. True once there is room, or nothing is left to delete. Throws DamageError. */
+  /**
+   * Deletes within the work budget. True once there is room, or nothing is left to delete. Throws
+   * DamageError.
+   */
   settle(nowMs: number): boolean {
     const { budget, events } = this.#options;
     this.#steps ??= this.#deleting(nowMs);
@@ -77,7 +84,8 @@ export class SpaceRecovery {
     const { log, state, reserve } = this.#stores;
     reserve?.release();
     const storedEndOffset = state.replayFrom ?? log.endOffset;
-    // The table can have uncommitted versions. If a leader truncates them, the versions before them are needed again.
+    // The table can have uncommitted versions. If a leader truncates them, the versions before them
+    // are needed again.
     const committedEndOffset = Math.max(
       log.committedEndOffset,
       this.#snapshots.latest?.endOffset ?? 0,
@@ -86,7 +94,8 @@ export class SpaceRecovery {
     if (oldestOffset > state.oldestOffset) state.setOldestOffset(oldestOffset);
     yield* this.#deletingGarbage();
     for (let from: RowKey | null = ""; from !== null; yield) from = state.prune(from);
-    // With an empty buffer, this only deletes the rows of an interrupted write or of a replaced state.
+    // With an empty buffer, this only deletes the rows of an interrupted write or of a replaced
+    // state.
     for (; state.isWriteDue === true; yield) state.writeDue?.();
     yield* this.#cleaningLog(storedEndOffset, nowMs);
   }

@@ -1,6 +1,7 @@
 /**
- * A few pages without content, which a full database can give up first. SQLite may split a page while it deletes a row of the
- * state, so without a free page the history could not be deleted. Dropping a table needs none.
+ * A few pages without content, which a full database can give up first. SQLite may split a page
+ * while it deletes a row of the state, so without a free page the history could not be deleted.
+ * Dropping a table needs none.
  */
 
 import type { Sql } from "../../base/sql.ts";

@@ -1,6 +1,6 @@
 /**
- * Runs the background work of every controller, active or not, in short slices between other events: snapshots, cleaning and
- * verification.
+ * Runs the background work of every controller, active or not, in short slices between other
+ * events: snapshots, cleaning and verification.
  */
 
 import type { Snapshots } from "../../raft/storage/snapshots.ts";
@@ -12,17 +12,28 @@ import type { StorageParts } from "./storage-parts.ts";
 
 /** The part of the work budget for one slice: about 5 ms. */
 const SLICE = 1 / 4;
-/** A periodic snapshot pauses after each slice, in proportion to the records that were appended meanwhile. */
+/**
+ * A periodic snapshot pauses after each slice, in proportion to the records that were appended
+ * meanwhile.
+ */
 const PAUSE_MS_PER_RECORD = 1;
 /** Long enough that the snapshot takes about 1 % of the time from a burst of changes. */
 const MAX_PAUSE_MS = 1000;
-/** The limit once the next snapshot is due: under a steady load, the log cannot be cleaned before this one is complete. */
+/**
+ * The limit once the next snapshot is due: under a steady load, the log cannot be cleaned before
+ * this one is complete.
+ */
 const MAX_OVERDUE_PAUSE_MS = 150;
-/** The scrub and the digests take about 5 % of the time of an idle controller, and 2 % under load. */
+/**
+ * The scrub and the digests take about 5 % of the time of an idle controller, and 2 % under load.
+ */
 const MIN_VERIFY_PAUSE_MS = 100;
 /** No longer, because the history of the state cannot be pruned while a digest reads it. */
 const MAX_VERIFY_PAUSE_MS = 250;
-/** Deletions wait for the end of a storm of changes, but no longer than this: a steady load must not fill the database. */
+/**
+ * Deletions wait for the end of a storm of changes, but no longer than this: a steady load must not
+ * fill the database.
+ */
 const MAX_CLEANING_DELAY_MS = 30_000;
 /** If all voters rebuild their state, each hands over the leadership only this often. */
 const HANDOVER_INTERVAL_MS = 120_000;
@@ -166,8 +177,8 @@ export class StorageTasks {
   }
 
   /**
-   * A leader without a state cannot become active, and one with a diverged state makes wrong decisions. Once a majority has
-   * its log, another voter can win the election.
+   * A leader without a state cannot become active, and one with a diverged state makes wrong
+   * decisions. Once a majority has its log, another voter can win the election.
    */
   #handOverWithoutState(nowMs: number): void {
     const { replica, metadata, verification } = this.#parts;

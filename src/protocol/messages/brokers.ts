@@ -1,4 +1,6 @@
-/** The messages about brokers, as Apache Kafka 4.4.0 defines them: https://kafka.apache.org/protocol */
+/**
+ * The messages about brokers, as Apache Kafka 4.4.0 defines them: https://kafka.apache.org/protocol
+ */
 
 import {
   array,

@@ -1,4 +1,7 @@
-/** The messages about configs and features, as Apache Kafka 4.4.0 defines them: https://kafka.apache.org/protocol */
+/**
+ * The messages about configs and features, as Apache Kafka 4.4.0 defines them:
+ * https://kafka.apache.org/protocol
+ */
 
 import { array, bool, float64, int8, int16, int32, schema, string } from "../schema/schema.ts";
 

@@ -1,4 +1,7 @@
-/** The messages about connections, as Apache Kafka 4.4.0 defines them: https://kafka.apache.org/protocol */
+/**
+ * The messages about connections, as Apache Kafka 4.4.0 defines them:
+ * https://kafka.apache.org/protocol
+ */
 
 import { array, bool, bytes, int8, int16, int32, int64, schema, string } from "../schema/schema.ts";
 

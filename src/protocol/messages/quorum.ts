@@ -1,4 +1,7 @@
-/** The messages about the quorum, as Apache Kafka 4.4.0 defines them: https://kafka.apache.org/protocol */
+/**
+ * The messages about the quorum, as Apache Kafka 4.4.0 defines them:
+ * https://kafka.apache.org/protocol
+ */
 
 import {
   array,

@@ -1,4 +1,7 @@
-/** The messages about ACLs, credentials and quotas, as Apache Kafka 4.4.0 defines them: https://kafka.apache.org/protocol */
+/**
+ * The messages about ACLs, credentials and quotas, as Apache Kafka 4.4.0 defines them:
+ * https://kafka.apache.org/protocol
+ */
 
 import { array, bytes, int8, int16, int32, int64, schema, string } from "../schema/schema.ts";
 

@@ -1,4 +1,7 @@
-/** The messages about topics and partitions, as Apache Kafka 4.4.0 defines them: https://kafka.apache.org/protocol */
+/**
+ * The messages about topics and partitions, as Apache Kafka 4.4.0 defines them:
+ * https://kafka.apache.org/protocol
+ */
 
 import { array, bool, int8, int16, int32, int64, schema, string, uuid } from "../schema/schema.ts";
 

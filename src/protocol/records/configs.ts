@@ -1,4 +1,7 @@
-/** The records about configs and features. Those with a record type are as Apache Kafka 4.4.0 defines them. */
+/**
+ * The records about configs and features. Those with a record type are as Apache Kafka 4.4.0
+ * defines them.
+ */
 
 import { array, bool, float64, int8, int16, schema, string } from "../schema/schema.ts";
 

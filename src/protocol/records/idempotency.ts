@@ -2,14 +2,19 @@
 
 import { bytes, int16, int32, int64, schema, string } from "../schema/schema.ts";
 
-/** Removes expired responses of idempotent changes. An extension record (see `extension-record.ts`). */
+/**
+ * Removes expired responses of idempotent changes. An extension record (see `extension-record.ts`).
+ */
 export const forgetAnswersRecord = schema("ForgetAnswersRecord", "0", "0+", {
   /** Removes the responses that expire at or before this time, in order of their expiry. */
   throughTimestamp: int64("0+"),
   maxAnswers: int32("0+"),
 });
 
-/** The stored response to a change with an idempotency key. An extension record (see `extension-record.ts`). */
+/**
+ * The stored response to a change with an idempotency key. An extension record (see
+ * `extension-record.ts`).
+ */
 export const rememberedAnswerRecord = schema("RememberedAnswerRecord", "0-1", "0+", {
   /** The principal that sent the change. Idempotency keys are separate for each principal. */
   principal: string("0+"),

@@ -1,4 +1,7 @@
-/** The extension record that a restore or a recovery adds to its first snapshot. It never appears in the log. */
+/**
+ * The extension record that a restore or a recovery adds to its first snapshot. It never appears in
+ * the log.
+ */
 
 import { int32, int64, schema } from "../schema/schema.ts";
 

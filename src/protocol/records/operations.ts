@@ -2,7 +2,10 @@
 
 import { array, bool, float64, int32, schema, string, uuid } from "../schema/schema.ts";
 
-/** Replaces the state of the operation that moves replicas. An extension record; `OperationState` explains its fields. */
+/**
+ * Replaces the state of the operation that moves replicas. An extension record; `OperationState`
+ * explains its fields.
+ */
 export const operationRecord = schema("OperationRecord", "0", "0+", {
   operationId: uuid("0+"),
   requestId: uuid("0+"),
@@ -57,7 +60,10 @@ export const operationRecord = schema("OperationRecord", "0", "0+", {
   awaitsTargets: bool("0+", { tag: 4 }),
 });
 
-/** Stores one page of the assignments that an operator has listed; without targets it deletes the page. An extension record. */
+/**
+ * Stores one page of the assignments that an operator has listed; without targets it deletes the
+ * page. An extension record.
+ */
 export const operationTargetsRecord = schema("OperationTargetsRecord", "0", "0+", {
   page: int32("0+"),
   targets: array("0+", {

@@ -18,12 +18,17 @@ export const topicPolicyRecord = schema("TopicPolicyRecord", "0", "0+", {
   namePrefixes: array("0+", "string"),
 });
 
-/** The policy need not exist: the snapshots of Apache's controllers omit it, and their log can still remove it. */
+/**
+ * The policy need not exist: the snapshots of Apache's controllers omit it, and their log can still
+ * remove it.
+ */
 export const removeTopicPolicyRecord = schema("RemoveTopicPolicyRecord", "0", "0+", {
   name: string("0+"),
 });
 
-/** Exempts a topic from deletion protection until a time, in ms since 1970. 0 removes the exemption. */
+/**
+ * Exempts a topic from deletion protection until a time, in ms since 1970. 0 removes the exemption.
+ */
 export const topicExemptionRecord = schema("TopicExemptionRecord", "0", "0+", {
   topicId: uuid("0+"),
   expirationMs: float64("0+"),

@@ -1,4 +1,7 @@
-/** The records about ACLs, credentials and quotas. Those with a record type are as Apache Kafka 4.4.0 defines them. */
+/**
+ * The records about ACLs, credentials and quotas. Those with a record type are as Apache Kafka
+ * 4.4.0 defines them.
+ */
 
 import { array, bytes, int8, int32, int64, schema, string, uuid } from "../schema/schema.ts";
 
@@ -14,7 +17,10 @@ export const accessControlEntryRecord = schema("AccessControlEntryRecord", "0", 
   permissionType: int8("0+"),
 });
 
-/** Creates or replaces an access token of the HTTP API. An extension record (see `extension-record.ts`). */
+/**
+ * Creates or replaces an access token of the HTTP API. An extension record (see
+ * `extension-record.ts`).
+ */
 export const accessTokenRecord = schema("AccessTokenRecord", "0", "0+", {
   tokenId: string("0+"),
   /** The principal of the token, for example "User:alice". */

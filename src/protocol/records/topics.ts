@@ -1,4 +1,7 @@
-/** The records about topics and partitions. Those with a record type are as Apache Kafka 4.4.0 defines them. */
+/**
+ * The records about topics and partitions. Those with a record type are as Apache Kafka 4.4.0
+ * defines them.
+ */
 
 import { array, type Decoded, int8, int32, schema, string, uuid } from "../schema/schema.ts";
 

@@ -1,6 +1,7 @@
 /**
- * Parses JAAS. The property `sasl.jaas.config` (KIP-85) has one login module: `<class> <control flag> <name>=<value> ...;`.
- * A file has entries of the form `<name> { <login module> ... };`.
+ * Parses JAAS. The property `sasl.jaas.config` (KIP-85) has one login module:
+ * `<class> <control flag> <name>=<value> ...;`. A file has entries of the form
+ * `<name> { <login module> ... };`.
  */
 
 export const PLAIN_MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule";
@@ -21,7 +22,10 @@ type Sign = "=" | ";" | "{" | "}";
 
 const CONTROL_FLAGS = ["required", "requisite", "sufficient", "optional"];
 
-/** As Kafka configures java.io.StreamTokenizer: a single slash begins a comment too, and a line break ends a quoted text. */
+/**
+ * As Kafka configures java.io.StreamTokenizer: a single slash begins a comment too, and a line
+ * break ends a quoted text.
+ */
 const TOKEN =
   /[\0- ]+|\/\*[\s\S]*?(?:\*\/|$)|\/.*|(?<sign>[=;{}])|(?<quote>["'])(?<quoted>(?:\\[\s\S]|(?!\k<quote>)[^\\\r\n])*)\k<quote>?|(?<word>[^\0- =;{}"'/]+)/g;
 const ESCAPE = /\\([0-3][0-7]{2}|[0-7]{1,2}|[\s\S])/g;
@@ -35,7 +39,10 @@ const ESCAPED: Readonly<Record<string, string>> = {
   v: "\v",
 };
 
-/** Throws a RangeError that names `property`. Its message has no part of the text, which contains passwords. */
+/**
+ * Throws a RangeError that names `property`. Its message has no part of the text, which contains
+ * passwords.
+ */
 export function parseJaasConfig(text: string, property: string): JaasConfig {
   const tokens = tokensOf(text);
   const config = takeModule(tokens, property);
@@ -43,7 +50,10 @@ export function parseJaasConfig(text: string, property: string): JaasConfig {
   return config;
 }
 
-/** The login modules by the name of their entry. Throws a RangeError that names `source`, and contains no password. */
+/**
+ * The login modules by the name of their entry. Throws a RangeError that names `source`, and
+ * contains no password.
+ */
 export function parseJaasFile(
   text: string,
   source: string,
@@ -75,7 +85,10 @@ export function loginModuleOf(mechanism: string): string {
   return mechanism === "PLAIN" ? PLAIN_MODULE : SCRAM_MODULE;
 }
 
-/** Both modules only pass on `username` and `password`, so Kafka logs in with either of them for PLAIN and SCRAM. */
+/**
+ * Both modules only pass on `username` and `password`, so Kafka logs in with either of them for
+ * PLAIN and SCRAM.
+ */
 export function isPasswordModule({ loginModule }: JaasConfig): boolean {
   return loginModule === PLAIN_MODULE || loginModule === SCRAM_MODULE;
 }

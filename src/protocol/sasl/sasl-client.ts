@@ -1,4 +1,7 @@
-/** The client side of PLAIN and SCRAM, without I/O. The caller carries its messages in SaslAuthenticate requests. */
+/**
+ * The client side of PLAIN and SCRAM, without I/O. The caller carries its messages in
+ * SaslAuthenticate requests.
+ */
 
 import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { MalformedError } from "../../base/malformed-error.ts";
@@ -32,7 +35,10 @@ export interface SaslLogin {
 
 /** What SCRAM needs from the host. */
 export interface ScramCrypto {
-  /** Unpredictable, new for each exchange, and printable ASCII without a comma: for example `randomUUID()`. */
+  /**
+   * Unpredictable, new for each exchange, and printable ASCII without a comma: for example
+   * `randomUUID()`.
+   */
   readonly nonce: string;
   /** `pbkdf2Sync` of `node:crypto`. */
   pbkdf2(
@@ -45,8 +51,9 @@ export interface ScramCrypto {
 }
 
 /**
- * Yields the `authBytes` of each request; `next` takes those of its response. The client is authenticated when the generator
- * is done. Throws MalformedError if a response is invalid, or if the server fails to prove that it has the credential.
+ * Yields the `authBytes` of each request; `next` takes those of its response. The client is
+ * authenticated when the generator is done. Throws MalformedError if a response is invalid, or if
+ * the server fails to prove that it has the credential.
  */
 export type SaslExchange = Generator<Uint8Array, void, Uint8Array>;
 

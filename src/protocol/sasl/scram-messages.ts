@@ -1,6 +1,7 @@
 /**
- * The four messages of SCRAM (RFC 5802, section 7), as texts. As in Kafka there is no channel binding, and names and passwords
- * are not normalized. Parsers throw MalformedError, whose message has no part of the input.
+ * The four messages of SCRAM (RFC 5802, section 7), as texts. As in Kafka there is no channel
+ * binding, and names and passwords are not normalized. Parsers throw MalformedError, whose message
+ * has no part of the input.
  */
 
 import { decodeBase64, encodeBase64 } from "../../base/base64.ts";
@@ -19,7 +20,9 @@ const SERVER_FINAL = new RegExp(`^v=([^,]+)${EXTENSIONS}$`);
 
 /** The header of a client without channel binding and without an authorization id. */
 export const GS2_HEADER = "n,,";
-/** The extension by which a client says that its user name is the id of a delegation token (KIP-48). */
+/**
+ * The extension by which a client says that its user name is the id of a delegation token (KIP-48).
+ */
 const TOKEN_AUTH = "tokenauth=true";
 
 interface ClientFirst {

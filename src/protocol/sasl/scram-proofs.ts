@@ -8,13 +8,19 @@ import { isSameHash } from "../../base/same-hash.ts";
 /** Kafka's range for both mechanisms. */
 export const MIN_ITERATIONS = 4096;
 export const MAX_ITERATIONS = 16_384;
-/** Every client that names the user gets its salt, before any authentication. Kafka has no limit, and draws about 26 bytes. */
+/**
+ * Every client that names the user gets its salt, before any authentication. Kafka has no limit,
+ * and draws about 26 bytes.
+ */
 export const MAX_SALT_BYTES = 512;
 
 const CLIENT_KEY = encodeUtf8("Client Key");
 const SERVER_KEY = encodeUtf8("Server Key");
 
-/** What a server stores for a password. The keys verify a client, but do not suffice to authenticate as one. */
+/**
+ * What a server stores for a password. The keys verify a client, but do not suffice to authenticate
+ * as one.
+ */
 export interface ScramKeys {
   readonly storedKey: Uint8Array;
   readonly serverKey: Uint8Array;
@@ -27,7 +33,10 @@ export function keysOf(hash: CHash, saltedPassword: Uint8Array): ScramKeys {
   };
 }
 
-/** What both sides sign: the client's first message without its header, the server's, and the client's last without its proof. */
+/**
+ * What both sides sign: the client's first message without its header, the server's, and the
+ * client's last without its proof.
+ */
 export function authMessageOf(...messages: [string, string, string]): Uint8Array {
   return encodeUtf8(messages.join(","));
 }

@@ -1,6 +1,7 @@
 /**
- * The notation for the schemas of Kafka messages and records. The codec, the JSON form and the TypeScript types are derived
- * from a schema. Version ranges are written as in Kafka: "0+", "3-7", "2".
+ * The notation for the schemas of Kafka messages and records. The codec, the JSON form and the
+ * TypeScript types are derived from a schema. Version ranges are written as in Kafka: "0+", "3-7",
+ * "2".
  */
 
 import type { Uuid } from "../../base/uuid.ts";
@@ -20,7 +21,10 @@ export type ScalarType =
   | "bytes"
   | "records";
 
-/** The definition of a field. `Out` is the type of decoded values, `In` the type that encoding accepts. */
+/**
+ * The definition of a field. `Out` is the type of decoded values, `In` the type that encoding
+ * accepts.
+ */
 export interface Field<Out = unknown, In = never> {
   readonly type: ScalarType | "struct" | "array";
   readonly versions: Versions;
@@ -28,7 +32,10 @@ export interface Field<Out = unknown, In = never> {
   readonly tag: number | null;
   readonly taggedVersions: Versions | null;
   readonly default: unknown;
-  /** Encoding drops the value in versions without this field. Without this flag it throws AssertionError. */
+  /**
+   * Encoding drops the value in versions without this field. Without this flag it throws
+   * AssertionError.
+   */
   readonly ignorable: boolean;
   /** The string has a two-byte length in flexible versions too (RequestHeader.ClientId). */
   readonly neverFlexible: boolean;
@@ -154,7 +161,10 @@ export function array<const E extends ScalarType | Fields, const O extends Optio
   return field("array", versions, options ?? {}, [], { element }) as never;
 }
 
-/** Declares a message: its valid versions, its flexible versions (KIP-482), and its fields in wire order. */
+/**
+ * Declares a message: its valid versions, its flexible versions (KIP-482), and its fields in wire
+ * order.
+ */
 export function schema<const F extends Fields>(
   name: string,
   versions: Versions,

@@ -1,6 +1,6 @@
 /**
- * The codecs of single values (numbers, strings, byte strings) and of their lengths. Strings have at most 32767 bytes in
- * every version, because Kafka rejects longer ones.
+ * The codecs of single values (numbers, strings, byte strings) and of their lengths. Strings have
+ * at most 32767 bytes in every version, because Kafka rejects longer ones.
  */
 
 import { AssertionError, assert } from "../../base/assert.ts";
@@ -20,9 +20,14 @@ export interface Codec {
 
 /** Encodes the long arrays in a value in steps, and caches their bytes. */
 export interface Ahead {
-  /** Whether the value has such an array. Most have none, and this check allocates no generators. */
+  /**
+   * Whether the value has such an array. Most have none, and this check allocates no generators.
+   */
   isNeeded(value: unknown): boolean;
-  /** Returns the number of cached bytes. Throws MessageTooLargeError if they would exceed `maxBytes`. */
+  /**
+   * Returns the number of cached bytes. Throws MessageTooLargeError if they would exceed
+   * `maxBytes`.
+   */
   steps(value: unknown, maxBytes: number): Steps<number>;
 }
 
@@ -31,7 +36,10 @@ interface Place {
   /** The path for error messages, such as `FetchRequest.topics`. */
   readonly path: string;
   readonly nullable: boolean;
-  /** Lengths are uvarint(length + 1), with 0 for null (KIP-482). Otherwise they are int16 or int32, with -1 for null. */
+  /**
+   * Lengths are uvarint(length + 1), with 0 for null (KIP-482). Otherwise they are int16 or int32,
+   * with -1 for null.
+   */
   readonly compact: boolean;
 }
 

@@ -1,4 +1,7 @@
-/** Where a replica reaches the others: the voters, the bootstrap servers, and a leader that is not among the known voters. */
+/**
+ * Where a replica reaches the others: the voters, the bootstrap servers, and a leader that is not
+ * among the known voters.
+ */
 
 import { type Endpoint, endpointOn, type Voter } from "./voter-set.ts";
 
@@ -20,7 +23,10 @@ export function hasSameEndpoints(
   );
 }
 
-/** The node id of a bootstrap server is unknown. As in Kafka, the servers get the ids from this one downwards. */
+/**
+ * The node id of a bootstrap server is unknown. As in Kafka, the servers get the ids from this one
+ * downwards.
+ */
 export const FIRST_BOOTSTRAP_ID = -2;
 const MAX_BOOTSTRAP_SERVERS = 64;
 
@@ -50,12 +56,18 @@ export class PeerEndpoints {
     }
   }
 
-  /** Notes the address at which the leader has responded. In this epoch it takes precedence over the announced one. */
+  /**
+   * Notes the address at which the leader has responded. In this epoch it takes precedence over the
+   * announced one.
+   */
   onLeaderReached(id: number, endpoint: Endpoint, epoch: number): void {
     this.#reached = { id, endpoint, epoch };
   }
 
-  /** Forgets that address, because another controller has responded at it: it has several IP addresses, or is a load balancer. */
+  /**
+   * Forgets that address, because another controller has responded at it: it has several IP
+   * addresses, or is a load balancer.
+   */
   onLeaderMissed(): void {
     this.#reached = null;
   }
@@ -75,7 +87,9 @@ export class PeerEndpoints {
       this.#leader = { id, endpoints, epoch };
   }
 
-  /** Notes the NodeEndpoints of a response, which name the leader on the listener of the request. */
+  /**
+   * Notes the NodeEndpoints of a response, which name the leader on the listener of the request.
+   */
   onNodeEndpoints(nodes: readonly (Address & { readonly nodeId: number })[], epoch: number): void {
     for (const { nodeId, host, port } of nodes) {
       this.onLeader(nodeId, [{ name: this.#listenerName, host, port }], epoch);
@@ -83,8 +97,9 @@ export class PeerEndpoints {
   }
 
   /**
-   * The endpoint of a voter, of the leader or of a bootstrap server; null if it is unknown. An address that the leader
-   * of `epoch` has announced takes precedence over the voter set, which is outdated if this replica is behind.
+   * The endpoint of a voter, of the leader or of a bootstrap server; null if it is unknown. An
+   * address that the leader of `epoch` has announced takes precedence over the voter set, which is
+   * outdated if this replica is behind.
    */
   find(id: number, voters: readonly Voter[], epoch = -1): Endpoint | null {
     const name = this.#listenerName;

@@ -1,6 +1,7 @@
 /**
- * The voters: from the newest KRaftVoters record of the log, committed or not, else from the latest snapshot, else the
- * bootstrap voters. Those are the initial voters of a dynamic quorum, the voters of a static quorum, or none.
+ * The voters: from the newest KRaftVoters record of the log, committed or not, else from the latest
+ * snapshot, else the bootstrap voters. Those are the initial voters of a dynamic quorum, the voters
+ * of a static quorum, or none.
  */
 
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
@@ -22,7 +23,10 @@ export interface Voter {
   readonly endpoints: readonly Endpoint[];
 }
 
-/** The identity of a replica. After the loss of its disk, a replica has a new directory id and counts as a different one. */
+/**
+ * The identity of a replica. After the loss of its disk, a replica has a new directory id and
+ * counts as a different one.
+ */
 export interface ReplicaKey {
   readonly id: number;
   readonly directoryId: Uuid;
@@ -64,7 +68,10 @@ export class VoterSet {
     return this.#voters;
   }
 
-  /** Base offset of the batch with the KRaftVoters record; 0 for a snapshot, -1 for the bootstrap voters. */
+  /**
+   * Base offset of the batch with the KRaftVoters record; 0 for a snapshot, -1 for the bootstrap
+   * voters.
+   */
   get sourceOffset(): number {
     return this.#sourceOffset;
   }
@@ -74,7 +81,10 @@ export class VoterSet {
     return this.#sourceOffset >= 0;
   }
 
-  /** The finalized kraft.version: 0 for a static quorum, whose voters are never in the log, and while no voters are known. */
+  /**
+   * The finalized kraft.version: 0 for a static quorum, whose voters are never in the log, and
+   * while no voters are known.
+   */
   get kraftVersion(): number {
     return this.#voters.some(({ directoryId }) => directoryId !== ZERO_UUID) ? 1 : 0;
   }
@@ -93,7 +103,10 @@ export class VoterSet {
     return this.#removed.some((voter) => isReplicaOf(voter, replica));
   }
 
-  /** The key under which the leader tracks a replica: without the directory id for a voter of a static quorum. */
+  /**
+   * The key under which the leader tracks a replica: without the directory id for a voter of a
+   * static quorum.
+   */
   keyOf(replica: ReplicaKey): ReplicaKey {
     const isStatic = this.byId(replica.id)?.directoryId === ZERO_UUID;
     return isStatic ? { id: replica.id, directoryId: ZERO_UUID } : replica;
@@ -125,7 +138,10 @@ export class VoterSet {
   }
 }
 
-/** The control batches between `endOffset` and the latest snapshot, newest first, and then the first batch of that snapshot. */
+/**
+ * The control batches between `endOffset` and the latest snapshot, newest first, and then the first
+ * batch of that snapshot.
+ */
 export function* controlBatchesBefore(
   endOffset: number,
   log: RaftLog,
@@ -140,7 +156,10 @@ export function* controlBatchesBefore(
   if (header !== undefined) yield header;
 }
 
-/** The last voter set in a control batch, or null. Throws MalformedError for invalid control records. */
+/**
+ * The last voter set in a control batch, or null. Throws MalformedError for invalid control
+ * records.
+ */
 export function votersIn(batch: Batch): readonly Voter[] | null {
   let voters: readonly Voter[] | null = null;
   for (const record of readRecords(batch)) {

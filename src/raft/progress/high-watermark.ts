@@ -1,4 +1,7 @@
-/** Majority arithmetic: the high watermark is the largest offset that a majority of the voters has reached (KIP-595). */
+/**
+ * Majority arithmetic: the high watermark is the largest offset that a majority of the voters has
+ * reached (KIP-595).
+ */
 
 /** The smallest majority of `voterCount` voters. */
 export function majorityOf(voterCount: number): number {
@@ -9,7 +12,8 @@ export function majorityOf(voterCount: number): number {
 export function reachedByMajority(values: readonly number[]): number {
   const majority = majorityOf(values.length);
   let reached: number | null = null;
-  // Counting is faster than sorting: there are few voters, and this runs several times for every change.
+  // Counting is faster than sorting: there are few voters, and this runs several times for every
+  // change.
   for (const value of values) {
     if (reached !== null && value <= reached) continue;
     if (countFrom(value, values) >= majority) reached = value;

@@ -1,4 +1,7 @@
-/** The leader's view of the replicas that fetch from it, voters and observers, by id and directory id. */
+/**
+ * The leader's view of the replicas that fetch from it, voters and observers, by id and directory
+ * id.
+ */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Uuid } from "../../base/uuid.ts";
@@ -28,19 +31,24 @@ export interface ReplicaProgress extends ReplicaKey {
   respondedMs: number | null;
   lastCaughtUpMs: number;
   /**
-   * Time of the last fetch that had reached the high watermark of the previous response. This shows that a replica
-   * keeps up even under load, when an observer never reaches the end of the log, because it gets only committed
-   * records.
+   * Time of the last fetch that had reached the high watermark of the previous response. This shows
+   * that a replica keeps up even under load, when an observer never reaches the end of the log,
+   * because it gets only committed records.
    */
   hadCommittedMs: number;
   /** End of the leader's log at the last fetch. */
   leaderEndOffset: number;
-  /** The last high watermark sent to the replica. Needed for versions whose requests do not contain it. */
+  /**
+   * The last high watermark sent to the replica. Needed for versions whose requests do not contain
+   * it.
+   */
   highWatermarkSent: number;
   readonly confirmations: Confirmations;
   /** An observer has got one response that contains the leader's endpoints. */
   hasLeaderEndpoints: boolean;
-  /** An observer waits for a snapshot with at least this end offset; null while it does not wait. */
+  /**
+   * An observer waits for a snapshot with at least this end offset; null while it does not wait.
+   */
   wantedSnapshotOffset: number | null;
 }
 
@@ -66,7 +74,10 @@ export class LeaderProgress {
     return this.#replicas.get(id) ?? [];
   }
 
-  /** The progress of a replica. New entries are stored for every voter, and for observers up to `MAX_OBSERVERS`. */
+  /**
+   * The progress of a replica. New entries are stored for every voter, and for observers up to
+   * `MAX_OBSERVERS`.
+   */
   getOrCreate(key: ReplicaKey, isVoter: boolean): ReplicaProgress {
     const known = this.get(key);
     if (known !== undefined) return known;
@@ -99,7 +110,10 @@ export class LeaderProgress {
     return fresh;
   }
 
-  /** Continues the progress of a static voter under its directory id. A confirmation in flight no longer counts. */
+  /**
+   * Continues the progress of a static voter under its directory id. A confirmation in flight no
+   * longer counts.
+   */
   rekey(key: ReplicaKey, directoryId: Uuid): void {
     const previous = this.get(key);
     if (previous === undefined) return;
@@ -115,7 +129,10 @@ export class LeaderProgress {
     return [...this.#replicas.values()].flat().filter((progress) => !isVoter(progress));
   }
 
-  /** The lowest end offset of the observers that have fetched since `sinceMs`; Infinity when there are none. */
+  /**
+   * The lowest end offset of the observers that have fetched since `sinceMs`; Infinity when there
+   * are none.
+   */
   lowestObserverOffset(voters: readonly Voter[], sinceMs: number): number {
     let lowest = Number.POSITIVE_INFINITY;
     for (const { lastFetchMs, endOffset } of this.observers(voters)) {
@@ -132,8 +149,8 @@ export class LeaderProgress {
   }
 
   /**
-   * The largest `value` that a majority of the voters has reached. `own` is the leader's value, which counts if it is a
-   * voter.
+   * The largest `value` that a majority of the voters has reached. `own` is the leader's value,
+   * which counts if it is a voter.
    */
   reachedByMajority(
     voters: readonly Voter[],
@@ -165,7 +182,8 @@ export class LeaderProgress {
 }
 
 /**
- * Records a fetch at `fetchOffset` from a replica whose log is a prefix of the leader's, which ends at `leaderEndOffset`.
+ * Records a fetch at `fetchOffset` from a replica whose log is a prefix of the leader's, which ends
+ * at `leaderEndOffset`.
  */
 export function updateProgress(
   progress: ReplicaProgress,

@@ -1,11 +1,13 @@
 /**
- * Decides when the leader withholds metadata from a broker, to protect the broker's data. A broker deletes the
- * partitions that its metadata does not mention, and exits when it is told to truncate committed records. There are two
- * dangerous cases:
- * - The broker is ahead (`isAhead`). For example, the quorum was restored from yesterday's backup, and the broker has a
- *   topic from this morning. With the quorum's metadata it would delete that topic.
- * - The broker has lost its metadata but not its partitions (`needsNewerSnapshot`). It takes the first response for the
- *   present state, so an old snapshot would make it delete the partitions that were assigned later.
+ * Decides when the leader withholds metadata from a broker, to protect the broker's data. A broker
+ * deletes the partitions that its metadata does not mention, and exits when it is told to truncate
+ * committed records. There are two dangerous cases:
+ * - The broker is ahead (`isAhead`). For example, the quorum was restored from yesterday's backup,
+ *   and the broker has a topic from this morning. With the quorum's metadata it would delete that
+ *   topic.
+ * - The broker has lost its metadata but not its partitions (`needsNewerSnapshot`). It takes the
+ *   first response for the present state, so an old snapshot would make it delete the partitions
+ *   that were assigned later.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -14,7 +16,9 @@ import type { EpochEnd, RaftLog } from "../storage/raft-log.ts";
 import type { ReplicaProgress } from "./leader-progress.ts";
 import type { PendingFetch } from "./parked-fetches.ts";
 
-/** A broker with metadata that the quorum lacks, for example after the restore of an older backup. */
+/**
+ * A broker with metadata that the quorum lacks, for example after the restore of an older backup.
+ */
 export interface BrokerAhead {
   readonly brokerId: number;
   /** End (exclusive) of the broker's metadata log. */
@@ -28,13 +32,22 @@ interface GuardOptions {
   readonly allowsTruncation: boolean;
   /** End (exclusive) of the newest batch that may have assigned a replica to a broker. */
   readonly assignmentEndOffset: () => number;
-  /** The offsets that restores have skipped; null until the snapshot at the start of the log is loaded. */
+  /**
+   * The offsets that restores have skipped; null until the snapshot at the start of the log is
+   * loaded.
+   */
   readonly logGaps: () => readonly LogGap[] | null;
-  /** For a cluster that was imported without a gap: the end of its source, and the epoch in which the log continues. */
+  /**
+   * For a cluster that was imported without a gap: the end of its source, and the epoch in which
+   * the log continues.
+   */
   readonly restore?:
     | { readonly snapshotId: EpochEnd; readonly epoch: number; readonly isComplete?: true }
     | undefined;
-  /** Whether an Apache controller may have led lately. It sends brokers records before they are committed. */
+  /**
+   * Whether an Apache controller may have led lately. It sends brokers records before they are
+   * committed.
+   */
   readonly hadApacheLeader?: () => boolean;
   /** The size of a log that starts at offset 0. */
   readonly logBytes: () => number;
@@ -48,16 +61,17 @@ interface Report {
 }
 
 /**
- * Marks a fetch as coming from a Quorate controller. For the metadata log, Kafka sends a ReplicaEpoch of -1 and ignores
- * the field.
+ * Marks a fetch as coming from a Quorate controller. For the metadata log, Kafka sends a
+ * ReplicaEpoch of -1 and ignores the field.
  */
 export const CONTROLLER_REPLICA_EPOCH = 0n;
 /** A broker that has not fetched for this time is no longer reported. */
 const REPORT_MS = 10_000;
 const MAX_REPORTED = 1000;
 /**
- * The number of records that a broker may have beyond the end of an imported log, and still count as uncommitted. A
- * leader without a majority resigns within seconds, so more records mean that the old quorum has run again.
+ * The number of records that a broker may have beyond the end of an imported log, and still count
+ * as uncommitted. A leader without a majority resigns within seconds, so more records mean that the
+ * old quorum has run again.
  */
 const MAX_UNCOMMITTED_TAIL = 100;
 
@@ -80,7 +94,10 @@ export class ObserverGuard {
     return Array.from(this.#ahead.values(), ({ broker }) => broker);
   }
 
-  /** Removes old reports. Runs once per value of `nowMs`, because one event can handle thousands of fetches. */
+  /**
+   * Removes old reports. Runs once per value of `nowMs`, because one event can handle thousands of
+   * fetches.
+   */
   #expire(nowMs: number): void {
     if (nowMs === this.#expiredAtMs) return;
     this.#expiredAtMs = nowMs;
@@ -90,9 +107,9 @@ export class ObserverGuard {
   }
 
   /**
-   * Whether a broker has committed records that this log lacks. Quorate sends brokers only committed records, so any
-   * extra record counts as committed, unless the broker's high watermark (KIP-1166) proves otherwise. Also true while
-   * the leader cannot tell yet.
+   * Whether a broker has committed records that this log lacks. Quorate sends brokers only
+   * committed records, so any extra record counts as committed, unless the broker's high watermark
+   * (KIP-1166) proves otherwise. Also true while the leader cannot tell yet.
    */
   isAhead(fetch: PendingFetch, log: RaftLog, nowMs: number): boolean {
     const { fetchOffset, lastFetchedEpoch, highWatermark } = fetch;
@@ -102,7 +119,8 @@ export class ObserverGuard {
     const sourceEnd =
       sourceEndBefore(gaps, { endOffset: fetchOffset, epoch: lastFetchedEpoch }) ??
       this.#sourceEnd(lastFetchedEpoch);
-    // A removed voter can have uncommitted records. It checks itself that it truncates no committed ones.
+    // A removed voter can have uncommitted records. It checks itself that it truncates no committed
+    // ones.
     if (fetch.isController && sourceEnd === null) return false;
     const hasProof = highWatermark !== null && highWatermark >= 0;
     if (!hasProof && sourceEnd === null && this.#options.hadApacheLeader?.() === true) return false;
@@ -113,8 +131,9 @@ export class ObserverGuard {
       highWatermark !== null && highWatermark >= 0
         ? highWatermark <= shared.endOffset
         : this.#isTailOfSource(fetch);
-    // A broker that was found to be ahead stays so. A quorum that was restored from a file copy uses its epochs again,
-    // so its log can grow past the broker with other records, and would then look like a continuation.
+    // A broker that was found to be ahead stays so. A quorum that was restored from a file copy
+    // uses its epochs again, so its log can grow past the broker with other records, and would then
+    // look like a continuation.
     const known = this.#ahead.get(fetch.replica.id);
     // The epoch must match too: any broker can fetch in the name of another one.
     const isKnown =
@@ -127,15 +146,18 @@ export class ObserverGuard {
     return true;
   }
 
-  /** Whether the log of a broker ends with records of Apache's last leaders that the import has found to be uncommitted. */
+  /**
+   * Whether the log of a broker ends with records of Apache's last leaders that the import has
+   * found to be uncommitted.
+   */
   #isTailOfSource({ fetchOffset, lastFetchedEpoch }: PendingFetch): boolean {
     const end = this.#options.restore?.isComplete ? this.#sourceEnd(lastFetchedEpoch) : null;
     return end !== null && fetchOffset <= end.endOffset + MAX_UNCOMMITTED_TAIL;
   }
 
   /**
-   * For an epoch that an import has cut short or skipped, the end of the imported log; null for other epochs. The log
-   * itself forgets these epochs when it is cleaned.
+   * For an epoch that an import has cut short or skipped, the end of the imported log; null for
+   * other epochs. The log itself forgets these epochs when it is cleaned.
    */
   #sourceEnd(epoch: number): EpochEnd | null {
     const { restore } = this.#options;
@@ -151,7 +173,10 @@ export class ObserverGuard {
     if (replica.id >= 0) this.#add({ broker, lastFetchMs: nowMs, divergedEpoch });
   }
 
-  /** Lists a broker on HTTP whose watch is from a lost history. Returns false if it is to get the quorum's metadata all the same. */
+  /**
+   * Lists a broker on HTTP whose watch is from a lost history. Returns false if it is to get the
+   * quorum's metadata all the same.
+   */
   withholdWatch(brokerId: number, endOffset: number, nowMs: number): boolean {
     if (this.#options.allowsTruncation) return false;
     // A watch in the name of a stock broker must not erase what its fetches have shown.
@@ -170,7 +195,10 @@ export class ObserverGuard {
     this.#ahead.set(brokerId, report);
   }
 
-  /** Whether a broker without metadata has to wait for a snapshot that contains all replica assignments so far. */
+  /**
+   * Whether a broker without metadata has to wait for a snapshot that contains all replica
+   * assignments so far.
+   */
   needsNewerSnapshot(progress: ReplicaProgress, latestEndOffset: number): boolean {
     progress.wantedSnapshotOffset ??= Math.max(this.#options.assignmentEndOffset(), 1);
     this.#ahead.delete(progress.id);

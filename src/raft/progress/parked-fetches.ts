@@ -1,4 +1,7 @@
-/** Fetches that wait for new records, a higher high watermark, a change of the quorum, or their deadline. */
+/**
+ * Fetches that wait for new records, a higher high watermark, a change of the quorum, or their
+ * deadline.
+ */
 
 import type { ReplicaKey } from "../membership/voter-set.ts";
 
@@ -47,7 +50,10 @@ export class ParkedFetches {
     return this.#byToken.size;
   }
 
-  /** Parks a fetch. Returns the evicted fetch if there are too many; the caller has to respond to it. */
+  /**
+   * Parks a fetch. Returns the evicted fetch if there are too many; the caller has to respond to
+   * it.
+   */
   park(fetch: PendingFetch, conditions: FetchConditions): PendingFetch | null {
     if (this.#byToken.size === 0) this.#conditions = conditions;
     this.#byToken.set(fetch.token, fetch);
@@ -58,7 +64,10 @@ export class ParkedFetches {
     return oldest;
   }
 
-  /** Removes and returns all fetches if the conditions have changed, else those whose deadline has passed. */
+  /**
+   * Removes and returns all fetches if the conditions have changed, else those whose deadline has
+   * passed.
+   */
   takeAffected(conditions: FetchConditions, nowMs: number): PendingFetch[] {
     const isChanged = !isSame(conditions, this.#conditions);
     if (this.#byToken.size === 0 || (!isChanged && nowMs < this.#nextDeadlineMs)) return [];

@@ -1,4 +1,7 @@
-/** Numbers the read barriers of a replica (see `read-barrier.ts`). The ids continue from one epoch to the next. */
+/**
+ * Numbers the read barriers of a replica (see `read-barrier.ts`). The ids continue from one epoch
+ * to the next.
+ */
 
 export class ReadBarrierIds {
   #newest = 0;
@@ -25,7 +28,10 @@ export class ReadBarrierIds {
     return this.#requested > this.#completed;
   }
 
-  /** Returns a barrier that no voter was asked to confirm yet. Reads share it until voters are asked. */
+  /**
+   * Returns a barrier that no voter was asked to confirm yet. Reads share it until voters are
+   * asked.
+   */
   next(): number {
     if (this.#requested === this.#newest || !this.isPending) this.#newest += 1;
     return this.#newest;

@@ -1,4 +1,7 @@
-/** The table that contains the batches of the log. A read verifies the columns of a row, and that it is the requested row. */
+/**
+ * The table that contains the batches of the log. A read verifies the columns of a row, and that it
+ * is the requested row.
+ */
 
 import { DamageError } from "../../base/damage-error.ts";
 import { RowOverflow } from "../../base/row-overflow.ts";
@@ -41,8 +44,8 @@ export class BatchTable {
   }
 
   insert(row: LogRow): void {
-    // OR REPLACE, because a row with a damaged key may occupy this key. A read of its real offset still finds it
-    // missing.
+    // OR REPLACE, because a row with a damaged key may occupy this key. A read of its real offset
+    // still finds it missing.
     this.#sql.exec(
       "INSERT OR REPLACE INTO raft_batch VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
       row.baseOffset,
@@ -56,15 +59,18 @@ export class BatchTable {
     );
   }
 
-  /** Null if the table is empty. The query compares no key, so a damaged key cannot misdirect it. */
+  /**
+   * Null if the table is empty. The query compares no key, so a damaged key cannot misdirect it.
+   */
   last(): LogRow | null {
     const [row] = this.#sql.all("SELECT * FROM raft_batch ORDER BY base_offset DESC LIMIT 1");
     return row === undefined ? null : this.#decode(row);
   }
 
   /**
-   * Throws if the log really continues at `endOffset`. A bit of the last key that flips from 1 to 0 sorts that row
-   * among the earlier ones, and the log would seem to end before it. This looks for the row under each such key.
+   * Throws if the log really continues at `endOffset`. A bit of the last key that flips from 1 to 0
+   * sorts that row among the earlier ones, and the log would seem to end before it. This looks for
+   * the row under each such key.
    */
   verifyEnd(endOffset: number): void {
     const digits = [...endOffset.toString(2)].reverse();
@@ -90,7 +96,10 @@ export class BatchTable {
     return row;
   }
 
-  /** The rows that contain the offsets `[offset, endOffset)` of the log. `wantedBytes` limits how much one query reads. */
+  /**
+   * The rows that contain the offsets `[offset, endOffset)` of the log. `wantedBytes` limits how
+   * much one query reads.
+   */
   *range(offset: number, endOffset: number, wantedBytes: number): Generator<LogRow> {
     if (offset >= endOffset) return;
     const first = this.at(offset);
@@ -109,7 +118,10 @@ export class BatchTable {
     }
   }
 
-  /** The key of the first row in `[offset, endOffset)` that has other bytes than `rest` after `headerBytes`. Verifies nothing. */
+  /**
+   * The key of the first row in `[offset, endOffset)` that has other bytes than `rest` after
+   * `headerBytes`. Verifies nothing.
+   */
   firstOther(offset: number, endOffset: number, headerBytes: number, rest: Uint8Array): number {
     const [row] = this.#sql.all(
       `SELECT base_offset FROM raft_batch WHERE base_offset >= ? AND base_offset < ?
@@ -129,8 +141,9 @@ export class BatchTable {
   }
 
   /**
-   * Deletes the first rows, about `maxBytes`, but not the one at `keptOffset` or later ones. Returns their size in bytes.
-   * Only the order of their keys is verified, because nothing reads these rows.
+   * Deletes the first rows, about `maxBytes`, but not the one at `keptOffset` or later ones.
+   * Returns their size in bytes. Only the order of their keys is verified, because nothing reads
+   * these rows.
    */
   deleteBefore(keptOffset: number, maxBytes: number): number {
     const rows = this.#sizes(Number.MIN_SAFE_INTEGER, maxBytes);
@@ -142,7 +155,8 @@ export class BatchTable {
     const lastKey = Number(rows.at(-1)?.base_offset);
     this.#sql.exec("DELETE FROM raft_batch WHERE base_offset <= ?", lastKey);
     this.#overflow.delete({ key: 0, offset: 0 }, lastKey);
-    // SQLite does not find a row whose key is out of order, and the cleaner would delete it forever.
+    // SQLite does not find a row whose key is out of order, and the cleaner would delete it
+    // forever.
     const [left] = this.#sql.all("SELECT base_offset FROM raft_batch ORDER BY base_offset LIMIT 1");
     if (left !== undefined && rows.some((row) => row.base_offset === left.base_offset))
       throw rowDamage(Number(left.base_offset), "is out of order");
@@ -165,7 +179,9 @@ export class BatchTable {
     );
   }
 
-  /** The offsets and sizes of the rows from `from` on that fit in `maxBytes`, but of at least one. */
+  /**
+   * The offsets and sizes of the rows from `from` on that fit in `maxBytes`, but of at least one.
+   */
   #sizes(from: number, maxBytes: number): Row[] {
     const rows = this.#sql.all(
       `SELECT base_offset, length(bytes) AS size FROM raft_batch

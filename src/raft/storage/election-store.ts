@@ -15,9 +15,10 @@ export interface ElectionState {
   readonly votedId: number;
   readonly votedDirectoryId: Uuid;
   /**
-   * Set when this voter has discarded a damaged log: the end of a log that has every record it may have acknowledged.
-   * Until its new log reaches the floor, the voter votes as if its log ended there. Otherwise its empty log would let
-   * it elect a candidate that lacks committed records. Null if there is no floor.
+   * Set when this voter has discarded a damaged log: the end of a log that has every record it may
+   * have acknowledged. Until its new log reaches the floor, the voter votes as if its log ended
+   * there. Otherwise its empty log would let it elect a candidate that lacks committed records.
+   * Null if there is no floor.
    */
   readonly floor: EpochEnd | null;
 }
@@ -30,12 +31,16 @@ export const NO_ELECTION: ElectionState = {
   floor: null,
 };
 
-/** Every `save` is durable before the replica's messages leave, because the host's output gate waits for the write. */
+/**
+ * Every `save` is durable before the replica's messages leave, because the host's output gate waits
+ * for the write.
+ */
 export interface ElectionStore {
   /** Reads the storage on every call. Throws DamageError. */
   load(): ElectionState | null;
   /**
-   * The stored epoch, 0 when there is none. Cheaper than `load`; a different epoch shows that another instance has written.
+   * The stored epoch, 0 when there is none. Cheaper than `load`; a different epoch shows that
+   * another instance has written.
    */
   leaderEpoch(): number;
   save(state: ElectionState): void;

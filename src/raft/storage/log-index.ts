@@ -1,6 +1,7 @@
 /**
- * The start of the log, the start of each epoch, and the offsets of the control batches. They change only with an election or
- * a cleaning, so they stay in memory, and one checksum in `raft_start` covers them all. It also reveals missing rows.
+ * The start of the log, the start of each epoch, and the offsets of the control batches. They
+ * change only with an election or a cleaning, so they stay in memory, and one checksum in
+ * `raft_start` covers them all. It also reveals missing rows.
  */
 
 import { DamageError } from "../../base/damage-error.ts";
@@ -21,8 +22,8 @@ const START: Table = {
 };
 
 /**
- * How many epochs of deleted batches are kept. They reveal a broker whose log has diverged before the start of this
- * one.
+ * How many epochs of deleted batches are kept. They reveal a broker whose log has diverged before
+ * the start of this one.
  */
 const MAX_CLEANED_EPOCHS = 1000;
 
@@ -31,7 +32,10 @@ export interface EpochStart {
   readonly startOffset: number;
 }
 
-/** The content of the index. Both lists ascend. Their checksums are chains, so an append does not read the lists. */
+/**
+ * The content of the index. Both lists ascend. Their checksums are chains, so an append does not
+ * read the lists.
+ */
 class Entries {
   readonly startOffset: number;
   readonly epochs: EpochStart[] = [];
@@ -121,7 +125,10 @@ export class LogIndex {
       throw rowDamage(baseOffset, "contradicts the index of control batches");
   }
 
-  /** Reads the tables again, after `flush`. Throws DamageError if they differ from the index in memory. */
+  /**
+   * Reads the tables again, after `flush`. Throws DamageError if they differ from the index in
+   * memory.
+   */
   verifyStored(): void {
     const { entries, checksum } = this.#read();
     if (checksum !== entries.checksum || checksum !== this.#entries.checksum)
@@ -143,8 +150,8 @@ export class LogIndex {
 
   flush(): void {
     if (!this.#hasChanged) return;
-    // OR REPLACE, because a row with a damaged key may occupy this key. The checksum still reveals that its real key is
-    // missing.
+    // OR REPLACE, because a row with a damaged key may occupy this key. The checksum still reveals
+    // that its real key is missing.
     for (const { epoch, startOffset } of this.#unwrittenEpochs)
       this.#sql.exec("INSERT OR REPLACE INTO raft_epoch VALUES (?, ?)", epoch, startOffset);
     const { startOffset, checksum } = this.#entries;
@@ -213,7 +220,9 @@ function checksumDamage(): DamageError {
   return new DamageError("log", "the index of the log fails its checksum");
 }
 
-/** The number of leading items that satisfy `test`, by binary search. No later item may satisfy it. */
+/**
+ * The number of leading items that satisfy `test`, by binary search. No later item may satisfy it.
+ */
 function countWhile<T>(items: readonly T[], test: (item: T) => boolean): number {
   let low = 0;
   let high = items.length;

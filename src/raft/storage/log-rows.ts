@@ -21,7 +21,10 @@ export interface LogRow extends BatchGroup {
   readonly committedEndOffset: number;
 }
 
-/** Groups batches into rows: batches of one epoch share a row. A control batch has its own row, which an index finds. */
+/**
+ * Groups batches into rows: batches of one epoch share a row. A control batch has its own row,
+ * which an index finds.
+ */
 export function rowsOf(batches: readonly Batch[]): BatchGroup[] {
   const rows: Batch[][] = [];
   let row: Batch[] = [];
@@ -63,7 +66,10 @@ export function rowChecksum(row: LogRow): number {
   ]);
 }
 
-/** Verifies the columns of a row by their checksum; `batchesIn` verifies its bytes. Throws DamageError. */
+/**
+ * Verifies the columns of a row by their checksum; `batchesIn` verifies its bytes. Throws
+ * DamageError.
+ */
 export function decodeRow(columns: Row): LogRow {
   const { bytes, control, checksum } = columns;
   const integer = (name: string): number => {
@@ -88,8 +94,9 @@ export function decodeRow(columns: Row): LogRow {
 }
 
 /**
- * The batches of a row. Throws DamageError if they are damaged: a follower would reject them and fetch them again forever
- * (KAFKA-14104). Kafka's checksum does not cover the offset, length and epoch of a batch, so they are compared with the row.
+ * The batches of a row. Throws DamageError if they are damaged: a follower would reject them and
+ * fetch them again forever (KAFKA-14104). Kafka's checksum does not cover the offset, length and
+ * epoch of a batch, so they are compared with the row.
  */
 export function batchesIn(row: LogRow): readonly Batch[] {
   const batches = attempt(() => [...readBatches(row.bytes)]);

@@ -1,4 +1,7 @@
-/** Caches the newest batches of a log, up to its end, because followers and brokers usually fetch these. */
+/**
+ * Caches the newest batches of a log, up to its end, because followers and brokers usually fetch
+ * these.
+ */
 
 import { type MeasuredCache, reportGrowth } from "../../base/cache-memory.ts";
 import type { Batch } from "../../protocol/record-batch.ts";
@@ -46,7 +49,10 @@ export class LogTail implements MeasuredCache {
     this.#bytes = 0;
   }
 
-  /** Like `RaftLog.read`, but null if `fromOffset` is before the tail. `fromOffset` must be before the end of the log. */
+  /**
+   * Like `RaftLog.read`, but null if `fromOffset` is before the tail. `fromOffset` must be before
+   * the end of the log.
+   */
   read(fromOffset: number, maxBytes: number, endOffset: number): Uint8Array[] | null {
     const oldest = this.#batches[this.#first];
     if (oldest === undefined || fromOffset < oldest.baseOffset) return null;

@@ -1,6 +1,7 @@
 /**
- * Reads and verifies the batches of a snapshot. Kafka's checksum covers neither the position of a batch nor its offset, length
- * and epoch. Each batch is therefore compared with an adjacent one: batches follow each other without a gap, in one epoch.
+ * Reads and verifies the batches of a snapshot. Kafka's checksum covers neither the position of a
+ * batch nor its offset, length and epoch. Each batch is therefore compared with an adjacent one:
+ * batches follow each other without a gap, in one epoch.
  */
 
 import { DamageError } from "../../base/damage-error.ts";
@@ -10,7 +11,10 @@ import type { Snapshot, SnapshotStore, StoredBatch } from "./snapshot-store.ts";
 
 type PlacedBatch = Batch & StoredBatch;
 
-/** The batches from the one that contains `position` to the end, read one at a time. Throws DamageError. */
+/**
+ * The batches from the one that contains `position` to the end, read one at a time. Throws
+ * DamageError.
+ */
 export function* batchesFrom(
   store: SnapshotStore,
   snapshot: Snapshot,

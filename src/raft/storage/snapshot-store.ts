@@ -1,4 +1,7 @@
-/** The storage of snapshots (KIP-630): one entry for each snapshot, and its record batches by position. */
+/**
+ * The storage of snapshots (KIP-630): one entry for each snapshot, and its record batches by
+ * position.
+ */
 
 import { DamageError } from "../../base/damage-error.ts";
 import { MAX_ROW_BYTES, RowOverflow } from "../../base/row-overflow.ts";
@@ -6,7 +9,10 @@ import { reportingDamage, type Sql } from "../../base/sql.ts";
 import { checksumOf, openTable, parseObject, type Table } from "../../base/verified-table.ts";
 import type { EpochEnd } from "./raft-log.ts";
 
-/** The first offset that a snapshot does not contain, and the epoch of the last record that it contains. */
+/**
+ * The first offset that a snapshot does not contain, and the epoch of the last record that it
+ * contains.
+ */
 export type SnapshotId = EpochEnd;
 
 /** Why a controller has a snapshot. docs/operating/snapshots.md describes each reason. */
@@ -27,7 +33,10 @@ export interface Snapshot extends SnapshotId {
   /** Identifies the batches of the snapshot. Never reused while the store has any of them. */
   readonly key: number;
   readonly sizeBytes: number;
-  /** The time of the last batch of the log that the snapshot contains. Retention by time refers to it. */
+  /**
+   * The time of the last batch of the log that the snapshot contains. Retention by time refers to
+   * it.
+   */
   readonly lastTimestampMs: number;
   readonly createdMs: number;
   readonly reason: CreationReason;
@@ -40,7 +49,10 @@ export interface StoredBatch {
   readonly bytes: Uint8Array;
 }
 
-/** A store verifies its entries and throws DamageError. `Snapshots` verifies the batches and their positions. */
+/**
+ * A store verifies its entries and throws DamageError. `Snapshots` verifies the batches and their
+ * positions.
+ */
 export interface SnapshotStore {
   entries(): Snapshot[];
   /** Adds an entry, or replaces the one with the same key. */
@@ -115,7 +127,8 @@ export class SqlSnapshotStore implements SnapshotStore {
   }
 
   batchAt(key: number, position: number): StoredBatch | null {
-    // A plain query takes key and position from the index, and would not notice that its entry points to another row.
+    // A plain query takes key and position from the index, and would not notice that its entry
+    // points to another row.
     const [row] = this.#sql.all(
       `SELECT key, position, bytes FROM raft_snapshot_batch WHERE rowid = (
          SELECT rowid FROM raft_snapshot_batch WHERE key = ? AND position <= ? ORDER BY position DESC LIMIT 1)`,
@@ -140,7 +153,8 @@ export class SqlSnapshotStore implements SnapshotStore {
       key,
       position,
     );
-    // SQLite does not find a row whose key is out of order, and the cleaner would delete it forever.
+    // SQLite does not find a row whose key is out of order, and the cleaner would delete it
+    // forever.
     if (deleted.length === 0) throw invalidBatchRow();
     if (row.size === MAX_ROW_BYTES) this.#overflow.delete({ key, offset: position });
     return Number(row.size);

@@ -22,7 +22,9 @@ export class SnapshotWriter {
   readonly #destination: Destination;
   /** The beginning of a batch whose end has not arrived. */
   #partial: Uint8Array = new Uint8Array(0);
-  /** The bytes of the complete batches that were appended. A divided batch takes more in the store. */
+  /**
+   * The bytes of the complete batches that were appended. A divided batch takes more in the store.
+   */
   #takenBytes = 0;
   #storedBytes = 0;
   #nextOffset = 0;
@@ -40,7 +42,10 @@ export class SnapshotWriter {
     return this.#takenBytes + this.#partial.length;
   }
 
-  /** Appends any part of the snapshot. Throws MalformedError for a damaged, oversized or misplaced batch. */
+  /**
+   * Appends any part of the snapshot. Throws MalformedError for a damaged, oversized or misplaced
+   * batch.
+   */
   append(bytes: Uint8Array): void {
     assert(this.#isOpen, "Cannot append to a snapshot that is finished or aborted");
     const joined = this.#partial.length === 0 ? bytes : concatBytes([this.#partial, bytes]);
@@ -96,8 +101,8 @@ export class SnapshotWriter {
 }
 
 /**
- * Splits a large batch of an Apache snapshot until each part fits in a row or has one record. That is allowed because,
- * unlike in the log, the batch boundaries of a snapshot have no meaning.
+ * Splits a large batch of an Apache snapshot until each part fits in a row or has one record. That
+ * is allowed because, unlike in the log, the batch boundaries of a snapshot have no meaning.
  */
 function divided(batch: Batch, records = readRecords(batch)): Uint8Array[] {
   const bytes = encodeBatch({ ...batch, records });

@@ -1,6 +1,7 @@
 /**
- * The snapshots of a replica. The entry of a snapshot is written after its last batch, so after a crash it is either complete
- * or absent. Batches without a live entry are garbage, which `deleteGarbage` removes piece by piece.
+ * The snapshots of a replica. The entry of a snapshot is written after its last batch, so after a
+ * crash it is either complete or absent. Batches without a live entry are garbage, which
+ * `deleteGarbage` removes piece by piece.
  */
 
 import { assert } from "../../base/assert.ts";
@@ -98,8 +99,8 @@ export class Snapshots {
   }
 
   /**
-   * At most `maxBytes` from `position` on. Throws DamageError rather than return damaged bytes, because a broker would
-   * store them and then fail at every start.
+   * At most `maxBytes` from `position` on. Throws DamageError rather than return damaged bytes,
+   * because a broker would store them and then fail at every start.
    */
   read(snapshot: Snapshot, position: number, maxBytes: number): Uint8Array {
     const parts: Uint8Array[] = [];
@@ -119,8 +120,9 @@ export class Snapshots {
   }
 
   /**
-   * Verifies about `SCRUB_BYTES` from a position on, which counts the bytes of all live snapshots. Returns the position at which
-   * to continue, or null at the end. A pass begins with 0; any position is allowed. Throws DamageError.
+   * Verifies about `SCRUB_BYTES` from a position on, which counts the bytes of all live snapshots.
+   * Returns the position at which to continue, or null at the end. A pass begins with 0; any
+   * position is allowed. Throws DamageError.
    */
   scrub(from: number): number | null {
     if (from === 0) this.#verifyEntries();

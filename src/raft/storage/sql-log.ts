@@ -1,7 +1,7 @@
 /**
- * The log in SQL: a table of batches, several per row, and an index of it. Batches are buffered and written at the end of the
- * transaction, because writing a row costs as much as writing some kilobytes. Every read from the tables is verified, and
- * throws DamageError.
+ * The log in SQL: a table of batches, several per row, and an index of it. Batches are buffered and
+ * written at the end of the transaction, because writing a row costs as much as writing some
+ * kilobytes. Every read from the tables is verified, and throws DamageError.
  */
 
 import { assert } from "../../base/assert.ts";
@@ -28,7 +28,10 @@ const MAX_UNWRITTEN_BYTES = 1_000_000;
 /** Reading a row costs about as much as verifying this many bytes. */
 const ROW_COST_BYTES = 1000;
 
-/** Drops the log and the snapshots without reading them. Stores that are created afterwards are empty. */
+/**
+ * Drops the log and the snapshots without reading them. Stores that are created afterwards are
+ * empty.
+ */
 export function discardLog(sql: Sql): void {
   const tables = [
     "batch",
@@ -90,7 +93,8 @@ export class SqlLog implements StoredLog {
   append(batch: Batch): void {
     assertAppendable(this, batch);
     this.#index.append(batch);
-    // A view keeps its whole buffer in memory. Small buffers consist mostly of batches, so only large ones are copied.
+    // A view keeps its whole buffer in memory. Small buffers consist mostly of batches, so only
+    // large ones are copied.
     const isHeavy = batch.bytes.buffer.byteLength > Math.max(batch.bytes.length, MAX_KEPT_BYTES);
     const own = isHeavy ? { ...batch, bytes: batch.bytes.slice() } : batch;
     this.#tail.append(own);
@@ -143,7 +147,8 @@ export class SqlLog implements StoredLog {
     const record = bytes.subarray(BATCH_OVERHEAD_BYTES);
     const end = this.#table.firstOther(from, endOffset, BATCH_OVERHEAD_BYTES, record);
     if (end <= from || end > endOffset) return from;
-    // The query does not notice a missing row. The verified positions show whether one of another size is in between.
+    // The query does not notice a missing row. The verified positions show whether one of another
+    // size is in between.
     const size = this.#rowAt(end - 1).endPosition - row.endPosition;
     return size === (end - from) * bytes.length ? end : from;
   }
@@ -250,8 +255,8 @@ export class SqlLog implements StoredLog {
   }
 
   /**
-   * Completes a truncation or a reset. It verifies that the table really ends at `endOffset`, because a damaged key can
-   * make a DELETE remove the wrong rows.
+   * Completes a truncation or a reset. It verifies that the table really ends at `endOffset`,
+   * because a damaged key can make a DELETE remove the wrong rows.
    */
   #endAt(endOffset: number): void {
     this.#tail.clear();

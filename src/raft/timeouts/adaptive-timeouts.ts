@@ -1,14 +1,17 @@
 /**
- * Adapts how long the voters tolerate a silent leader. A short timeout gives a fast failover, but deposes healthy
- * leaders on a slow network or disk. Two mechanisms, both borrowed from TCP, choose the value:
+ * Adapts how long the voters tolerate a silent leader. A short timeout gives a fast failover, but
+ * deposes healthy leaders on a slow network or disk. Two mechanisms, both borrowed from TCP, choose
+ * the value:
  *
- * Measurement shortens it. A follower estimates the usual response time as in RFC 6298, and suspects its leader when a
- * check takes much longer, at the latest after the configured fetch timeout. The round trip of the network is estimated
- * separately, because it varies much less than the delays of a busy machine.
+ * Measurement shortens it. A follower estimates the usual response time as in RFC 6298, and
+ * suspects its leader when a check takes much longer, at the latest after the configured fetch
+ * timeout. The round trip of the network is estimated separately, because it varies much less than
+ * the delays of a busy machine.
  *
- * Backoff lengthens it. Suppose that the disks need 3 s for a write, so that every leader misses the fetch timeout of
- * 2 s. Each expiry adds a step. The first step turns the early suspicion off, which leaves Kafka's behaviour. Each
- * further step doubles the timeouts, until a leader can commit. A series of timely fetches removes all steps.
+ * Backoff lengthens it. Suppose that the disks need 3 s for a write, so that every leader misses
+ * the fetch timeout of 2 s. Each expiry adds a step. The first step turns the early suspicion off,
+ * which leaves Kafka's behaviour. Each further step doubles the timeouts, until a leader can
+ * commit. A series of timely fetches removes all steps.
  */
 
 import type { RaftTiming } from "./timing.ts";
@@ -17,7 +20,10 @@ import type { RaftTiming } from "./timing.ts";
 const MAX_TIMEOUT_MS = 60_000;
 /** Number of deviations above the mean that still count as usual. */
 const USUAL_DEVIATIONS = 4;
-/** Delays have a long tail on a busy machine: pauses are up to several times longer than the usual delay. */
+/**
+ * Delays have a long tail on a busy machine: pauses are up to several times longer than the usual
+ * delay.
+ */
 const TAIL_FACTOR = 4;
 /** Longer than a round trip between continents. The rest of a response time counts as a delay. */
 const MAX_ROUND_TRIP_MS = 300;
@@ -54,7 +60,10 @@ export class AdaptiveTimeouts {
     return this.#lengthen(this.#timing.requestTimeoutMs);
   }
 
-  /** The timeout of a follower's requests. It gives up the leader when one fails, so they last until the fetch timeout. */
+  /**
+   * The timeout of a follower's requests. It gives up the leader when one fails, so they last until
+   * the fetch timeout.
+   */
   get followerRequestTimeoutMs(): number {
     return Math.max(this.requestTimeoutMs, this.fetchTimeoutMs);
   }
@@ -64,7 +73,10 @@ export class AdaptiveTimeouts {
     return this.fetchTimeoutMs * 1.5;
   }
 
-  /** The shortest recent time in which another voter has responded, in whole milliseconds. 0 until it is measured. */
+  /**
+   * The shortest recent time in which another voter has responded, in whole milliseconds. 0 until
+   * it is measured.
+   */
   get roundTripMs(): number {
     return Math.floor(this.#roundTripMs);
   }
@@ -85,7 +97,8 @@ export class AdaptiveTimeouts {
   /** The leader has responded to a fetch, `intervalMs` after its previous response. */
   onFetchResponse(intervalMs: number): void {
     this.#interval.add(intervalMs);
-    // A response before fetchMaxWaitMs was triggered by records at an unknown time, so its delay is unknown.
+    // A response before fetchMaxWaitMs was triggered by records at an unknown time, so its delay is
+    // unknown.
     const delayMs = intervalMs - this.#timing.fetchMaxWaitMs;
     if (delayMs >= 0) this.onLeaderResponse(delayMs);
   }
@@ -96,21 +109,26 @@ export class AdaptiveTimeouts {
     this.#delay.add(responseMs - this.roundTripMs);
   }
 
-  /** Another voter has reacted to a message after this time. The estimate falls at once, and rises slowly. */
+  /**
+   * Another voter has reacted to a message after this time. The estimate falls at once, and rises
+   * slowly.
+   */
   onRoundTrip(elapsedMs: number): void {
     const sampleMs = Math.min(elapsedMs, MAX_ROUND_TRIP_MS);
     this.#roundTripMs = Math.min(sampleMs, this.#roundTripMs + (sampleMs - this.#roundTripMs) / 8);
   }
 
-  /** A timer of this replica, or a message of a leader that it had given up, was late by this time. */
+  /**
+   * A timer of this replica, or a message of a leader that it had given up, was late by this time.
+   */
   onDelay(delayMs: number): void {
     this.#delay.add(delayMs);
   }
 
   /**
-   * Adds a step of backoff, because a follower has given up its leader, or a leader its followers. A follower that is
-   * cut off returns to the same leader after each lost pre-vote, so calls with the same `silentSinceMs` count only
-   * once.
+   * Adds a step of backoff, because a follower has given up its leader, or a leader its followers.
+   * A follower that is cut off returns to the same leader after each lost pre-vote, so calls with
+   * the same `silentSinceMs` count only once.
    */
   onExpiry(silentSinceMs: number): void {
     if (silentSinceMs === this.#silentSinceMs) return;
@@ -134,7 +152,9 @@ export class AdaptiveTimeouts {
   }
 }
 
-/** The exponentially weighted mean and mean deviation of a duration, with the weights of RFC 6298. */
+/**
+ * The exponentially weighted mean and mean deviation of a duration, with the weights of RFC 6298.
+ */
 class Average {
   #mean: number;
   #deviation = 0;
@@ -144,7 +164,8 @@ class Average {
   }
 
   /**
-   * Rounded to whole milliseconds, like the clock. A deadline between two ticks of the clock would never become due.
+   * Rounded to whole milliseconds, like the clock. A deadline between two ticks of the clock would
+   * never become due.
    */
   get usualMaximum(): number {
     return Math.ceil(this.#mean + USUAL_DEVIATIONS * this.#deviation);

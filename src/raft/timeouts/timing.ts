@@ -8,32 +8,48 @@ export interface RaftTiming {
   readonly fetchTimeoutMs: number;
   readonly requestTimeoutMs: number;
   readonly retryBackoffMs: number;
-  /** The limit of the doubled pause between elections, and the longest pause after a leader has resigned. */
+  /**
+   * The limit of the doubled pause between elections, and the longest pause after a leader has
+   * resigned.
+   */
   readonly electionBackoffMaxMs: number;
   /** How long the leader parks a fetch. */
   readonly fetchMaxWaitMs: number;
   readonly fetchMaxBytes: number;
-  /** controller.quorum.fetch.snapshot.max.bytes: the part of a snapshot that a follower requests at once. */
+  /**
+   * controller.quorum.fetch.snapshot.max.bytes: the part of a snapshot that a follower requests at
+   * once.
+   */
   readonly fetchSnapshotMaxBytes: number;
   /** The shortest silence after which a follower checks whether the leader is alive. */
   readonly minLeaderCheckMs: number;
   /** How long the leader may take to answer that it is alive, in addition to the usual delays. */
   readonly leaderCheckTimeoutMs: number;
-  /** How long a voter's fetch stays parked when only the high watermark has changed. `awaitTurn` can extend it. */
+  /**
+   * How long a voter's fetch stays parked when only the high watermark has changed. `awaitTurn` can
+   * extend it.
+   */
   readonly highWatermarkLingerMs: number;
-  /** How long the leader waits for the first voters to confirm a read barrier before it asks all others. */
+  /**
+   * How long the leader waits for the first voters to confirm a read barrier before it asks all
+   * others.
+   */
   readonly readBarrierLingerMs: number;
   /**
-   * How long the leader collects records for a voter that the commit does not need. It is short, because that voter is
-   * needed after all if another one has failed.
+   * How long the leader collects records for a voter that the commit does not need. It is short,
+   * because that voter is needed after all if another one has failed.
    */
   readonly recordsLingerMs: number;
   /**
-   * A voter whose fetch failed sends its first pre-vote after a random part of this time, so that elections rarely collide.
-   * It can be short, because one of two prospective voters defers to the other.
+   * A voter whose fetch failed sends its first pre-vote after a random part of this time, so that
+   * elections rarely collide. It can be short, because one of two prospective voters defers to the
+   * other.
    */
   readonly electionJitterMs: number;
-  /** The pause after the first lost round is drawn from [this, 2.5 x this]. It doubles up to electionBackoffMaxMs. */
+  /**
+   * The pause after the first lost round is drawn from [this, 2.5 x this]. It doubles up to
+   * electionBackoffMaxMs.
+   */
   readonly electionBackoffMs: number;
   /** How long a response without a leader is delayed, because brokers retry without a pause. */
   readonly unknownLeaderWaitMs: number;
@@ -61,12 +77,16 @@ export const DEFAULT_TIMING: RaftTiming = {
   observerExpiryMs: 300_000,
 };
 
-/** Later elections do not get more time, so that the quorum recovers soon when its voters respond again. */
+/**
+ * Later elections do not get more time, so that the quorum recovers soon when its voters respond
+ * again.
+ */
 const MAX_ELECTION_DOUBLINGS = 2;
 
 /**
- * An election timeout, drawn from [t, 2t). `t` is electionTimeoutMs, doubled for each election without a result since the
- * last leader: if the voters need long to store their votes, a fixed timeout would end every election.
+ * An election timeout, drawn from [t, 2t). `t` is electionTimeoutMs, doubled for each election
+ * without a result since the last leader: if the voters need long to store their votes, a fixed
+ * timeout would end every election.
  */
 export function drawElectionTimeoutMs(
   timing: RaftTiming,

@@ -24,7 +24,10 @@ const RESOURCE_TYPES = Object.values<number>(ResourceType).filter(
   (type) => type > ResourceType.ANY,
 );
 
-/** A null field matches every value; the pattern type MATCH matches every pattern that covers the resource name. */
+/**
+ * A null field matches every value; the pattern type MATCH matches every pattern that covers the
+ * resource name.
+ */
 export interface AclFilter {
   readonly resourceType: number;
   readonly resourceName: string | null;
@@ -72,7 +75,9 @@ function isUnknown(table: Readonly<Record<string, number>>, value: number): bool
   return nameOf(table, value) === "UNKNOWN";
 }
 
-/** The ACLs that match the filter. A filter with a resource name reads only the ACLs of that name. */
+/**
+ * The ACLs that match the filter. A filter with a resource name reads only the ACLs of that name.
+ */
 export function* aclsMatching(view: MetadataView, filter: AclFilter): Steps<AclState[]> {
   const found: AclState[] = [];
   for (const acl of aclCandidates(view, scopesOf(view, filter))) {
@@ -107,7 +112,10 @@ function covers(acl: AclState, resourceName: string): boolean {
   return resourceName.startsWith(acl.resourceName);
 }
 
-/** The patterns that a filter matches, at least those with ACLs; null for a filter without a resource name. */
+/**
+ * The patterns that a filter matches, at least those with ACLs; null for a filter without a
+ * resource name.
+ */
 export function patternsOf(view: MetadataView, filter: AclFilter): AclPattern[] | null {
   const { resourceName, patternType: wanted } = filter;
   if (resourceName === null) return null;
@@ -119,7 +127,8 @@ export function patternsOf(view: MetadataView, filter: AclFilter): AclPattern[] 
       return patternTypes.map((patternType) => ({ resourceType, patternType, resourceName }));
     }
     const found = coveringPatterns(view, resourceType, resourceName).map(({ pattern }) => pattern);
-    // The wildcard pattern does not cover names that begin with an asterisk, but a MATCH filter includes it.
+    // The wildcard pattern does not cover names that begin with an asterisk, but a MATCH filter
+    // includes it.
     const isMissing = resourceName.startsWith(WILDCARD) && resourceName !== WILDCARD;
     if (isMissing) found.push({ resourceType, patternType: LITERAL, resourceName: WILDCARD });
     return found;
@@ -132,7 +141,10 @@ export function scopesOf(view: MetadataView, filter: AclFilter): AclScope[] | nu
   return patternsOf(view, filter)?.map((pattern) => ({ ...pattern, principal })) ?? null;
 }
 
-/** The ACLs of these scopes, or all without scopes: each once, in the order of `MetadataView.acls`. Null is a place to pause. */
+/**
+ * The ACLs of these scopes, or all without scopes: each once, in the order of `MetadataView.acls`.
+ * Null is a place to pause.
+ */
 export function* aclCandidates(
   view: MetadataView,
   scopes: readonly AclScope[] | null,

@@ -1,7 +1,7 @@
 /**
- * Finds the ACLs whose patterns cover a resource name without reading all ACLs: those of the literal name, of the wildcard, and
- * of the prefixes of the name. Of a pattern with many ACLs it reads only those of the requester. Results are cached until an ACL
- * changes.
+ * Finds the ACLs whose patterns cover a resource name without reading all ACLs: those of the
+ * literal name, of the wildcard, and of the prefixes of the name. Of a pattern with many ACLs it
+ * reads only those of the requester. Results are cached until an ACL changes.
  */
 
 import { BoundedCache, entrySize } from "../../base/bounded-cache.ts";
@@ -9,7 +9,10 @@ import { PatternType, WILDCARD, WILDCARD_PRINCIPAL } from "../../protocol/acl-vo
 import type { AclPattern, AclState, MetadataView, ViewCache } from "../model/metadata-view.ts";
 import type { PrincipalAndHost } from "./authorizer.ts";
 
-/** The ACLs of a pattern, or of the prefixed patterns below a prefix, are read together when there are at most this many. */
+/**
+ * The ACLs of a pattern, or of the prefixed patterns below a prefix, are read together when there
+ * are at most this many.
+ */
 const MAX_READ_AHEAD = 16;
 /** Of the nested prefixes of one name, only this many are read ahead. */
 const MAX_READ_AHEAD_PATTERNS = 4;
@@ -27,7 +30,10 @@ export interface PatternAcls {
   readonly acls: readonly AclState[] | null;
 }
 
-/** The prefixed patterns whose names begin with a prefix; null when they have too many ACLs to read ahead. */
+/**
+ * The prefixed patterns whose names begin with a prefix; null when they have too many ACLs to read
+ * ahead.
+ */
 type Subtree = readonly PatternAcls[] | null;
 
 const PATTERNS: ViewCache<BoundedCache<string, PatternAcls>> = {
@@ -38,13 +44,19 @@ const SUBTREES: ViewCache<BoundedCache<string, Subtree>> = {
   group: "acls",
   create: () => new BoundedCache(MAX_CACHED, BYTES_PER_ENTRY),
 };
-/** The ACLs of a pattern and principal for any host or a CIDR block. Each new address of a client needs them. */
+/**
+ * The ACLs of a pattern and principal for any host or a CIDR block. Each new address of a client
+ * needs them.
+ */
 const BLOCKS: ViewCache<BoundedCache<string, readonly AclState[]>> = {
   group: "acls",
   create: () => new BoundedCache(MAX_CACHED_BLOCKS, BYTES_PER_ACL),
 };
 
-/** The patterns that cover the name and have ACLs: longer names first, a literal before a prefix, the wildcard last. */
+/**
+ * The patterns that cover the name and have ACLs: longer names first, a literal before a prefix,
+ * the wildcard last.
+ */
 export function coveringPatterns(
   view: MetadataView,
   resourceType: number,
@@ -52,7 +64,8 @@ export function coveringPatterns(
 ): readonly PatternAcls[] {
   const literal = { resourceType, patternType: PatternType.LITERAL, resourceName };
   const found = [aclsOn(view, literal), ...prefixesOf(view, resourceType, resourceName).reverse()];
-  // An Apache controller treats the wildcard as an ordinary prefix of names that begin with an asterisk.
+  // An Apache controller treats the wildcard as an ordinary prefix of names that begin with an
+  // asterisk.
   if (!resourceName.startsWith(WILDCARD)) {
     found.push(aclsOn(view, { ...literal, resourceName: WILDCARD }));
   }
@@ -86,7 +99,8 @@ function prefixesOf(view: MetadataView, resourceType: number, name: string): Pat
   const found: PatternAcls[] = [];
   let nextSubtreeLength = 0;
   for (const prefix of beginningsOf(name)) {
-    // Only when the length has doubled, or the same ACLs and deleted rows would be read again for each character.
+    // Only when the length has doubled, or the same ACLs and deleted rows would be read again for
+    // each character.
     const isDue = prefix.length >= nextSubtreeLength;
     const subtree = isDue ? subtreeOf(view, resourceType, prefix) : null;
     if (isDue) nextSubtreeLength = 2 * prefix.length;

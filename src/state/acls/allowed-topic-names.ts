@@ -1,6 +1,6 @@
 /**
- * The ranges of topic names on which the ACLs allow an operation. A list reads only these ranges, so its duration does not
- * reveal which other topics exist.
+ * The ranges of topic names on which the ACLs allow an operation. A list reads only these ranges,
+ * so its duration does not reveal which other topics exist.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -38,7 +38,10 @@ export function* allowedTopicNames(
   return ranges;
 }
 
-/** The names at which a relevant pattern begins or ends. All names from one of them to the next have the same permissions. */
+/**
+ * The names at which a relevant pattern begins or ends. All names from one of them to the next have
+ * the same permissions.
+ */
 function* boundariesOf(
   view: MetadataView,
   { allowEveryoneIfNoAclFound }: AuthorizerSettings,

@@ -18,7 +18,10 @@ export function cidrRefusal(pattern: string): Refusal | null {
   return cidr instanceof Refusal ? cidr : null;
 }
 
-/** True when the pattern is a CIDR range that contains the host. `host` is printed as java.net.InetAddress prints it. */
+/**
+ * True when the pattern is a CIDR range that contains the host. `host` is printed as
+ * java.net.InetAddress prints it.
+ */
 export function isInCidr(host: string, pattern: string): boolean {
   if (!pattern.includes("/")) return false;
   const cidr = parseCidr(pattern);

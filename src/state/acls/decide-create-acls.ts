@@ -37,8 +37,9 @@ interface CreateAclsContext {
 }
 
 /**
- * Error codes for one ACL: INVALID_REQUEST, UNSUPPORTED_VERSION. For all of them: SECURITY_DISABLED, UNKNOWN_SERVER_ERROR
- * when one is a filter. For all valid ones: POLICY_VIOLATION.
+ * Error codes for one ACL: INVALID_REQUEST, UNSUPPORTED_VERSION. For all of them:
+ * SECURITY_DISABLED, UNKNOWN_SERVER_ERROR when one is a filter. For all valid ones:
+ * POLICY_VIOLATION.
  */
 export function* decideCreateAcls(
   { creations }: RequestOf<"createAcls">,
@@ -126,7 +127,10 @@ function invalid(message: string): Refusal {
   return new Refusal(ErrorCode.INVALID_REQUEST, message);
 }
 
-/** The existing ACLs and those that the request has added. Of a pattern, it reads the ACLs of the same principal and host, once. */
+/**
+ * The existing ACLs and those that the request has added. Of a pattern, it reads the ACLs of the
+ * same principal and host, once.
+ */
 class KnownAcls {
   readonly #view: MetadataView;
   readonly #keys = new CompoundKeys();

@@ -26,10 +26,15 @@ interface Search {
   readonly matches: AclState[];
 }
 
-/** Each scope costs a scan, and all are sorted in one step. Beyond this number, one pass over all ACLs replaces them. */
+/**
+ * Each scope costs a scan, and all are sorted in one step. Beyond this number, one pass over all
+ * ACLs replaces them.
+ */
 const MAX_SCOPES = 20_000;
 
-/** Error codes for one filter: INVALID_REQUEST. For all of them: INVALID_REQUEST, SECURITY_DISABLED. */
+/**
+ * Error codes for one filter: INVALID_REQUEST. For all of them: INVALID_REQUEST, SECURITY_DISABLED.
+ */
 export function* decideDeleteAcls(
   { filters }: RequestOf<"deleteAcls">,
   view: MetadataView,
@@ -68,7 +73,10 @@ function filterProblem(filter: AclFilter): string | null {
   return hasUnknownEntry(filter) ? "Unknown entryFilter." : null;
 }
 
-/** Indexes the valid filters. `scopes` contain all their matches; null when all ACLs have to be read. */
+/**
+ * Indexes the valid filters. `scopes` contain all their matches; null when all ACLs have to be
+ * read.
+ */
 function* indexOf(
   view: MetadataView,
   searches: readonly Search[],
@@ -88,7 +96,10 @@ function* indexOf(
   return { index, scopes };
 }
 
-/** Collects the matches of the filters, and reads no ACL twice. Returns false as soon as there are too many. */
+/**
+ * Collects the matches of the filters, and reads no ACL twice. Returns false as soon as there are
+ * too many.
+ */
 function* search(view: MetadataView, searches: readonly Search[]): Steps<boolean> {
   const { index, scopes } = yield* indexOf(view, searches);
   let matched = 0;
@@ -105,7 +116,10 @@ function* search(view: MetadataView, searches: readonly Search[]): Steps<boolean
   return true;
 }
 
-/** The ACLs to remove, filter by filter; null when they are too many. As in Kafka, even a repeated match exceeds a full request. */
+/**
+ * The ACLs to remove, filter by filter; null when they are too many. As in Kafka, even a repeated
+ * match exceeds a full request.
+ */
 function* distinctMatches(searches: readonly Search[]): Steps<AclState[] | null> {
   const removed = new Set<AclState>();
   for (const { matches } of searches) {

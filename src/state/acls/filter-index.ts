@@ -1,4 +1,7 @@
-/** Finds the filters that match an ACL without comparing it with each of them: a tree with one level for each field. */
+/**
+ * Finds the filters that match an ACL without comparing it with each of them: a tree with one level
+ * for each field.
+ */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
 import {
@@ -22,7 +25,10 @@ interface Branch<T> {
 export class FilterIndex<T> {
   readonly #root: Branch<T> = {};
 
-  /** Adds a filter. One with a resource name is added once for each `pattern` that it matches (see `patternsOf`). */
+  /**
+   * Adds a filter. One with a resource name is added once for each `pattern` that it matches (see
+   * `patternsOf`).
+   */
   add(filter: AclFilter, pattern: AclPattern | null, value: T): void {
     const { resourceType, patternType } = pattern ?? filter;
     const isAnyPattern = patternType === PatternType.ANY || patternType === PatternType.MATCH;
@@ -46,7 +52,10 @@ export class FilterIndex<T> {
     branch.values.push(value);
   }
 
-  /** The values of the filters that match. Visits at most two children of each branch, however many filters there are. */
+  /**
+   * The values of the filters that match. Visits at most two children of each branch, however many
+   * filters there are.
+   */
   matching(acl: AclState): T[] {
     const { resourceName, principal, host, resourceType, patternType } = acl;
     const fields = [resourceName, principal, host, resourceType, patternType];

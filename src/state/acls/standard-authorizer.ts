@@ -1,7 +1,7 @@
 /**
- * Authorizes operations by ACLs, as Apache's StandardAuthorizer does (KIP-801). Super users are allowed everything. A
- * matching DENY wins over a matching ALLOW. Without a match the operation is denied; allow.everyone.if.no.acl.found
- * applies only to resources that no ACL covers.
+ * Authorizes operations by ACLs, as Apache's StandardAuthorizer does (KIP-801). Super users are
+ * allowed everything. A matching DENY wins over a matching ALLOW. Without a match the operation is
+ * denied; allow.everyone.if.no.acl.found applies only to resources that no ACL covers.
  */
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
@@ -76,7 +76,10 @@ export function decidingRule(
   return allowing === null ? DENIED_BY_DEFAULT : { kind: "acl", acl: allowing };
 }
 
-/** Results are cached by pattern: the wildcard pattern, for example, covers every topic of a request. */
+/**
+ * Results are cached by pattern: the wildcard pattern, for example, covers every topic of a
+ * request.
+ */
 const DECIDING_ACLS = new WeakMap<PatternAcls, BoundedCache<string, AclState | null>>();
 const MAX_CACHED = 64;
 
@@ -119,7 +122,10 @@ function compareTexts(a: string, b: string): number {
   return a < b ? -1 : 1;
 }
 
-/** True when the ACL applies to the principal, host and operation. The caller has matched its resource. */
+/**
+ * True when the ACL applies to the principal, host and operation. The caller has matched its
+ * resource.
+ */
 function matches(acl: AclState, { principal, host }: PrincipalAndHost, operation: number): boolean {
   if (acl.principal !== principal && acl.principal !== WILDCARD_PRINCIPAL) return false;
   if (acl.host !== WILDCARD && acl.host !== host && !isInCidr(host, acl.host)) return false;

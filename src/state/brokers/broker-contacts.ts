@@ -1,6 +1,6 @@
 /**
- * What the active controller observes of the connections of brokers, for the failure detector. A stock broker sends its heartbeats
- * on one connection and fetches the metadata log on another.
+ * What the active controller observes of the connections of brokers, for the failure detector. A
+ * stock broker sends its heartbeats on one connection and fetches the metadata log on another.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -16,8 +16,8 @@ interface Contact {
   fetches: ContactConnection | null;
   lastFetchMs: number | null;
   /**
-   * The broker has sent a heartbeat since the first fetch on this connection. Until then the fetches may be those of its next
-   * process, which fetches before it can register.
+   * The broker has sent a heartbeat since the first fetch on this connection. Until then the
+   * fetches may be those of its next process, which fetches before it can register.
    */
   areFetchesConfirmed: boolean;
 }
@@ -42,7 +42,9 @@ export class BrokerContacts {
     contact.lastFetchMs = nowMs;
   }
 
-  /** Returns the id of the broker if this was the last of its two connections, and otherwise null. */
+  /**
+   * Returns the id of the broker if this was the last of its two connections, and otherwise null.
+   */
   onEnded(connection: ContactConnection): number | null {
     const brokerId = this.#brokerIds.get(connection.connectionId) ?? -1;
     this.#brokerIds.delete(connection.connectionId);

@@ -1,7 +1,7 @@
 /**
- * The removals of brokers and log directories from their partitions that take several events. In memory only: a new active
- * controller begins them again when the broker's session expires or its next request arrives, and finds the partitions that
- * are done already changed.
+ * The removals of brokers and log directories from their partitions that take several events. In
+ * memory only: a new active controller begins them again when the broker's session expires or its
+ * next request arrives, and finds the partitions that are done already changed.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -52,7 +52,9 @@ const REASONS: Readonly<Record<Exclude<Purpose, "fence">, string>> = {
   "lose-dirs": "log-dirs-failed",
 };
 
-/** The cause of each batch of a removal. The record about the broker itself is in only one of them. */
+/**
+ * The cause of each batch of a removal. The record about the broker itself is in only one of them.
+ */
 export function departureCause(
   brokerId: number,
   { purpose, cause = "requested", hasSpared }: Pick<Departure, "purpose" | "cause" | "hasSpared">,
@@ -72,7 +74,9 @@ const NONE: readonly Departure[] = [];
 export class BrokerDepartures implements Departures {
   /** In the order in which they continue. */
   #departures: Departure[] = [];
-  /** Indexes, because decisions ask for each replica. A directory has the number of its removals. */
+  /**
+   * Indexes, because decisions ask for each replica. A directory has the number of its removals.
+   */
   readonly #byBroker = new SeededMap<number, readonly Departure[]>();
   readonly #directories = new Map<Uuid, number>();
 

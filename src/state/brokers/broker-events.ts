@@ -1,4 +1,7 @@
-/** The fencings and unfencings that the active controller has decided, with their effect on partitions, for its log. */
+/**
+ * The fencings and unfencings that the active controller has decided, with their effect on
+ * partitions, for its log.
+ */
 
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { type BrokerState, NO_LEADER } from "../model/metadata-view.ts";
@@ -28,7 +31,9 @@ export class BrokerEvents {
     }
   }
 
-  /** `sinceContactMs` is the time since the last heartbeat; -1 if this controller has received none. */
+  /**
+   * `sinceContactMs` is the time since the last heartbeat; -1 if this controller has received none.
+   */
   onFenced({ brokerId, epoch }: BrokerState, cause: FencingCause, sinceContactMs: number): void {
     const changes = this.#changes.get(brokerId) ?? NO_CHANGES;
     this.#events.push({

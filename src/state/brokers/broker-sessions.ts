@@ -1,6 +1,7 @@
 /**
- * The state of brokers that the active controller keeps in memory only: the time of the last heartbeat, the metadata
- * offset, the progress of a controlled shutdown. A new active controller grants a full session to every unfenced broker.
+ * The state of brokers that the active controller keeps in memory only: the time of the last
+ * heartbeat, the metadata offset, the progress of a controlled shutdown. A new active controller
+ * grants a full session to every unfenced broker.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -21,11 +22,17 @@ interface Session {
   isGone: boolean;
   /** Stays true after such a heartbeat. */
   wasGone?: true;
-  /** The offset of the last record that the broker has applied, from its heartbeats; -1 before the first one. */
+  /**
+   * The offset of the last record that the broker has applied, from its heartbeats; -1 before the
+   * first one.
+   */
   metadataOffset: number;
   /** The broker has requested a controlled shutdown and has not registered again since. */
   isShuttingDown: boolean;
-  /** The offset that the active brokers must have applied before the broker may shut down; null until it is known. */
+  /**
+   * The offset that the active brokers must have applied before the broker may shut down; null
+   * until it is known.
+   */
   controlledShutdownOffset: number | null;
 }
 
@@ -54,11 +61,17 @@ export class BrokerSessions {
   readonly departures = new BrokerDepartures();
   /** The leaderless partitions that still need an election, because a broker has become active. */
   readonly leaderless = new LeaderlessSearch();
-  /** The partitions that need an election because their last survivor may have been on a broker that is now unregistered. */
+  /**
+   * The partitions that need an election because their last survivor may have been on a broker that
+   * is now unregistered.
+   */
   readonly awaitingSurvivor = new LeaderlessSearch("awaiting-survivor");
   readonly events = new BrokerEvents();
   readonly stalls = new MetadataStalls();
-  /** When a broker has last returned from a mass fencing; null once the preferred leaders are no longer awaited. */
+  /**
+   * When a broker has last returned from a mass fencing; null once the preferred leaders are no
+   * longer awaited.
+   */
   massReturnMs: number | null = null;
 
   /** `timeoutMs` is Kafka's broker.session.timeout.ms. */
@@ -66,7 +79,10 @@ export class BrokerSessions {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Gives each unfenced broker a full session from now, and keeps the shutdown state of its current epoch. */
+  /**
+   * Gives each unfenced broker a full session from now, and keeps the shutdown state of its current
+   * epoch.
+   */
   activate(brokers: readonly BrokerState[], nowMs: number): void {
     for (const broker of brokers) {
       const { brokerId, epoch, fenced } = broker;
@@ -84,7 +100,10 @@ export class BrokerSessions {
     );
   }
 
-  /** True when the next event continues the elections for leaderless partitions. Removals of brokers come before them. */
+  /**
+   * True when the next event continues the elections for leaderless partitions. Removals of brokers
+   * come before them.
+   */
   get isElecting(): boolean {
     return !this.leaderless.isComplete && !this.departures.hasWork;
   }
@@ -111,7 +130,10 @@ export class BrokerSessions {
     }
   }
 
-  /** Renews the session of the broker. A new epoch is a new incarnation and discards the state of the previous one. */
+  /**
+   * Renews the session of the broker. A new epoch is a new incarnation and discards the state of
+   * the previous one.
+   */
   renew(brokerId: number, epoch: number, nowMs: number): void {
     const session = this.#session(brokerId, epoch, nowMs);
     session.lastContactMs = Math.max(session.lastContactMs, nowMs);
@@ -127,7 +149,10 @@ export class BrokerSessions {
     session.lastHeartbeatMs = nowMs;
   }
 
-  /** The process of this incarnation has ended, so its session no longer keeps the next one from registering. */
+  /**
+   * The process of this incarnation has ended, so its session no longer keeps the next one from
+   * registering.
+   */
   onGone({ brokerId, epoch }: BrokerState): void {
     const session = this.#sessions.get(brokerId);
     if (session?.epoch !== epoch) return;
@@ -145,7 +170,10 @@ export class BrokerSessions {
     return session?.epoch === epoch && session.isGone;
   }
 
-  /** True when this incarnation is in a controlled shutdown. Without a session the registration decides. */
+  /**
+   * True when this incarnation is in a controlled shutdown. Without a session the registration
+   * decides.
+   */
   isShuttingDown({ brokerId, epoch, fenced, inControlledShutdown }: BrokerState): boolean {
     const session = this.#sessions.get(brokerId);
     return session?.epoch === epoch ? session.isShuttingDown : inControlledShutdown && !fenced;
@@ -173,21 +201,27 @@ export class BrokerSessions {
   }
 
   /**
-   * Time since the session was last renewed, by a heartbeat or because this controller has become active; null without a
-   * session.
+   * Time since the session was last renewed, by a heartbeat or because this controller has become
+   * active; null without a session.
    */
   sinceContactMs({ brokerId, epoch }: BrokerState, nowMs: number): number | null {
     const session = this.#sessions.get(brokerId);
     return session?.epoch === epoch ? nowMs - session.lastContactMs : null;
   }
 
-  /** An upper bound for the age of the last heartbeat. One to the previous active controller can be a whole session older than the election. */
+  /**
+   * An upper bound for the age of the last heartbeat. One to the previous active controller can be
+   * a whole session older than the election.
+   */
   maxHeartbeatAgeMs(broker: BrokerState, nowMs: number): number {
     const hasReported = (this.#sessions.get(broker.brokerId)?.metadataOffset ?? -1) >= 0;
     return (this.sinceContactMs(broker, nowMs) ?? 0) + (hasReported ? 0 : this.#timeoutMs);
   }
 
-  /** True after two thirds of the session without a heartbeat, or if the process has ended. The broker may not be fenced yet. */
+  /**
+   * True after two thirds of the session without a heartbeat, or if the process has ended. The
+   * broker may not be fenced yet.
+   */
   isOverdue(broker: BrokerState, nowMs: number): boolean {
     if (this.isGone(broker)) return true;
     return (this.sinceContactMs(broker, nowMs) ?? 0) > (this.#timeoutMs * 2) / 3;
@@ -203,7 +237,10 @@ export class BrokerSessions {
     this.#session(brokerId, epoch, nowMs).isShuttingDown = true;
   }
 
-  /** All leaderships of the broker have moved to others. The active brokers must apply the log up to `offset`. */
+  /**
+   * All leaderships of the broker have moved to others. The active brokers must apply the log up to
+   * `offset`.
+   */
   onLeadershipsMoved({ brokerId, epoch }: BrokerState, offset: number, nowMs: number): void {
     const session = this.#session(brokerId, epoch, nowMs);
     session.isShuttingDown = true;
@@ -211,8 +248,8 @@ export class BrokerSessions {
   }
 
   /**
-   * The offset that the active brokers must apply before the broker may shut down; null until all of its leaderships have
-   * moved to others.
+   * The offset that the active brokers must apply before the broker may shut down; null until all
+   * of its leaderships have moved to others.
    */
   controlledShutdownOffset({ brokerId, epoch }: BrokerState): number | null {
     const session = this.#sessions.get(brokerId);
@@ -296,7 +333,8 @@ export class BrokerSessions {
       case "fencing-cancelled":
         this.events.resetCounts(change.departure.brokerId);
         this.departures.remove(change.departure);
-        // No unfencing follows, but the partitions that only this broker can lead have lost their leader already.
+        // No unfencing follows, but the partitions that only this broker can lead have lost their
+        // leader already.
         this.leaderless.restart(FIRST_PARTITION);
         break;
     }
@@ -308,7 +346,10 @@ export class BrokerSessions {
     return session?.epoch === epoch ? session.lastContactMs : Number.NEGATIVE_INFINITY;
   }
 
-  /** Unlike `lastContactMs`, an election or a pause does not change it. -Infinity without a heartbeat. */
+  /**
+   * Unlike `lastContactMs`, an election or a pause does not change it. -Infinity without a
+   * heartbeat.
+   */
   lastHeartbeatMs({ brokerId, epoch }: BrokerState): number {
     const session = this.#sessions.get(brokerId);
     const atMs = session?.epoch === epoch ? session.lastHeartbeatMs : undefined;

@@ -39,7 +39,10 @@ interface Begun {
   readonly isComplete: boolean;
 }
 
-/** Begins to remove a broker from its partitions. What does not fit into the budget follows in later events. */
+/**
+ * Begins to remove a broker from its partitions. What does not fit into the budget follows in later
+ * events.
+ */
 export function beginDeparture(
   view: MetadataView,
   { brokerId, epoch }: Pick<BrokerState, "brokerId" | "epoch">,
@@ -60,8 +63,9 @@ export function beginDeparture(
 }
 
 /**
- * Begins to fence a broker whose process is gone; null if it is being removed already. If a partition has no other leader, the
- * broker leaves only its other partitions, and is fenced at the end of its session.
+ * Begins to fence a broker whose process is gone; null if it is being removed already. If a
+ * partition has no other leader, the broker leaves only its other partitions, and is fenced at the
+ * end of its session.
  */
 export function decideFenceGoneBroker(
   view: MetadataView,
@@ -79,7 +83,10 @@ export function decideFenceGoneBroker(
   });
 }
 
-/** Fences the broker with the oldest expired session; null when there is none. `causeOf` returns null for a broker that is held. */
+/**
+ * Fences the broker with the oldest expired session; null when there is none. `causeOf` returns
+ * null for a broker that is held.
+ */
 export function decideFenceStaleBroker(
   view: MetadataView,
   context: DepartureContext,
@@ -135,14 +142,16 @@ function decideDepartureStep(
   const { brokerId, epoch, removal, next: position } = departure;
   const broker = view.broker(brokerId);
   const isRegistered = broker?.epoch === epoch;
-  // A new incarnation waits for the removal of the previous one, even if that one has been unregistered.
+  // A new incarnation waits for the removal of the previous one, even if that one has been
+  // unregistered.
   const isCurrent = isRegistered || (broker === null && departure.purpose === "register");
   if (!isCurrent || position === null) {
     return { records: [], sessionChanges, atomic: false, response: null };
   }
   const { records, next, hasSpared } = removalStep(view, brokerId, removal, { position, budget });
   const continued = { ...departure, next, ...(hasSpared && { hasSpared }) };
-  // The next incarnation ends a `register` departure with its registration. Adding it last gives the others their turn.
+  // The next incarnation ends a `register` departure with its registration. Adding it last gives
+  // the others their turn.
   if (next !== null || departure.purpose === "register") {
     sessionChanges.push({ kind: "departure-added", departure: continued });
   }
@@ -171,7 +180,10 @@ export function losingDirs(broker: BrokerState, failed: readonly Uuid[]): NewRec
   return registrationChange(broker, "logDirs", logDirs);
 }
 
-/** The record that changes one field of a registration. As in Kafka, it has the oldest version with that field. */
+/**
+ * The record that changes one field of a registration. As in Kafka, it has the oldest version with
+ * that field.
+ */
 export function registrationChange<F extends keyof typeof FIRST_VERSION_WITH>(
   { brokerId, epoch }: BrokerState,
   field: F,

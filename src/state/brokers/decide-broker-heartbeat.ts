@@ -44,10 +44,10 @@ interface Transition {
 }
 
 /**
- * Decides the renewal of the broker's session, its next control state, and the changes of its offline (KIP-858) and
- * cordoned log directories. A broker with very many partitions keeps its state until it is removed from them, which
- * `decideNextDeparture` continues. Error code: STALE_BROKER_EPOCH when this incarnation is not registered, or is being
- * replaced by the next one.
+ * Decides the renewal of the broker's session, its next control state, and the changes of its
+ * offline (KIP-858) and cordoned log directories. A broker with very many partitions keeps its
+ * state until it is removed from them, which `decideNextDeparture` continues. Error code:
+ * STALE_BROKER_EPOCH when this incarnation is not registered, or is being replaced by the next one.
  */
 export function decideBrokerHeartbeat(
   request: Request,
@@ -59,7 +59,8 @@ export function decideBrokerHeartbeat(
   if (broker === null || BigInt(broker.epoch) !== request.brokerEpoch) {
     return refusal({ errorCode: ErrorCode.STALE_BROKER_EPOCH });
   }
-  // A new incarnation is waiting to register; it is accepted once this one is removed from its partitions.
+  // A new incarnation is waiting to register; it is accepted once this one is removed from its
+  // partitions.
   if (sessions.departures.find(request.brokerId, "register") !== null) {
     return refusal({ errorCode: ErrorCode.STALE_BROKER_EPOCH });
   }
@@ -92,7 +93,10 @@ export function decideBrokerHeartbeat(
   };
 }
 
-/** True when a heartbeat writes no record, and changes nothing but the time and the metadata offset of its own session. */
+/**
+ * True when a heartbeat writes no record, and changes nothing but the time and the metadata offset
+ * of its own session.
+ */
 export function isRoutineHeartbeat(
   request: Request,
   view: MetadataView,
@@ -161,7 +165,8 @@ function unfence(
   view: MetadataView,
   { sessions, sessionChanges, budget, nowMs }: Draft,
 ): Transition {
-  // When many brokers return, each would spend a whole event on the same first partitions, while the other heartbeats wait.
+  // When many brokers return, each would spend a whole event on the same first partitions, while
+  // the other heartbeats wait.
   const { records, next } = sessions.isElecting
     ? { records: [], next: FIRST_PARTITION }
     : leaderlessStep(view, broker.brokerId, { from: FIRST_PARTITION, budget });
@@ -171,7 +176,10 @@ function unfence(
   return { next: "unfenced", records: [unfencing, ...records] };
 }
 
-/** Removes the broker from its partitions and fences it. It stays unfenced until the removal is complete. */
+/**
+ * Removes the broker from its partitions and fences it. It stays unfenced until the removal is
+ * complete.
+ */
 function fence(
   next: ControlState,
   broker: BrokerState,
@@ -203,7 +211,10 @@ function moveLeaderships(broker: BrokerState, view: MetadataView, draft: Draft):
   };
 }
 
-/** The broker may shut down when it leads no partition and all active brokers have applied the changes of leadership. */
+/**
+ * The broker may shut down when it leads no partition and all active brokers have applied the
+ * changes of leadership.
+ */
 function continueShutdown(broker: BrokerState, view: MetadataView, draft: Draft): Transition {
   const { sessions, nextOffset, nowMs } = draft;
   const waiting = { next: "controlled-shutdown", records: [] } as const;
@@ -212,7 +223,8 @@ function continueShutdown(broker: BrokerState, view: MetadataView, draft: Draft)
   if (offset === null) {
     const moved = moveLeaderships(broker, view, draft);
     if (moved.records.length > 0 || !moved.movesLastLeaderships) return moved;
-    // A controller that became active after the leaderships were moved waits for the current end of the log.
+    // A controller that became active after the leaderships were moved waits for the current end of
+    // the log.
     offset = nextOffset - 1;
     draft.sessionChanges.push({ kind: "leaderships-moved", broker, offset, nowMs });
   }

@@ -1,4 +1,7 @@
-/** BrokerRegistration (KIP-631, KIP-866): registers a new incarnation of a broker, or updates the current one. */
+/**
+ * BrokerRegistration (KIP-631, KIP-866): registers a new incarnation of a broker, or updates the
+ * current one.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { SeededSet } from "../../base/seeded-keys.ts";
@@ -29,12 +32,14 @@ export interface BrokerRegistrationContext extends DepartureContext {
 }
 
 /**
- * Returns the broker's epoch. Error codes, in this order: INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION (a negative id, too large, or too many brokers),
- * DUPLICATE_BROKER_REGISTRATION (another incarnation has a valid session, and is not known to be gone), BROKER_ID_NOT_REGISTERED (a broker on
- * ZooKeeper), INVALID_REGISTRATION, UNSUPPORTED_VERSION (a finalized level that the broker does not support).
+ * Returns the broker's epoch. Error codes, in this order: INCONSISTENT_CLUSTER_ID,
+ * INVALID_REGISTRATION (a negative id, too large, or too many brokers),
+ * DUPLICATE_BROKER_REGISTRATION (another incarnation has a valid session, and is not known to be
+ * gone), BROKER_ID_NOT_REGISTERED (a broker on ZooKeeper), INVALID_REGISTRATION,
+ * UNSUPPORTED_VERSION (a finalized level that the broker does not support).
  *
- * A previous incarnation with very many partitions is removed from them in several steps first. Until that is done the
- * response is DUPLICATE_BROKER_REGISTRATION, and the broker retries.
+ * A previous incarnation with very many partitions is removed from them in several steps first.
+ * Until that is done the response is DUPLICATE_BROKER_REGISTRATION, and the broker retries.
  */
 export function decideBrokerRegistration(
   request: Request,
@@ -90,7 +95,8 @@ function removePrevious(
     if (isComplete) draft.sessionChanges.push({ kind: "departure-removed", departure });
     return { records: [], isComplete };
   }
-  // A departure of another epoch is left over from an unregistered incarnation, and would block all heartbeats.
+  // A departure of another epoch is left over from an unregistered incarnation, and would block all
+  // heartbeats.
   if (departure !== null) draft.sessionChanges.push({ kind: "departure-removed", departure });
   const hasElr = view.featureLevel(ELR_FEATURE) > 0;
   // Without eligible leader replicas (KIP-966) a fenced broker has left all ISRs that it can leave.
@@ -142,7 +148,10 @@ function isReserved(directory: Uuid): boolean {
   return bytes.subarray(0, 15).every((byte) => byte === 0) && (bytes[15] ?? 0) < 100;
 }
 
-/** The broker must support every finalized level. A feature that it does not list it supports at level 0 only, or as `ANY_FEATURE` says. */
+/**
+ * The broker must support every finalized level. A feature that it does not list it supports at
+ * level 0 only, or as `ANY_FEATURE` says.
+ */
 function featureError({ features }: Request, view: MetadataView): number {
   const finalized = new Map([...view.features(), ["kraft.version", kraftVersionOf(view)]]);
   for (const { name, minSupportedVersion, maxSupportedVersion } of features) {

@@ -1,4 +1,7 @@
-/** ControllerRegistration (KIP-919): stores the endpoints and the supported features of a controller. */
+/**
+ * ControllerRegistration (KIP-919): stores the endpoints and the supported features of a
+ * controller.
+ */
 
 import { ErrorCode, errorText } from "../../base/error-code.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -15,8 +18,9 @@ type Listener = Request["listeners"][number];
 const SECURITY_PROTOCOLS: readonly number[] = [0, 1, 2, 3];
 
 /**
- * Accepts any controller id, that of a voter or not. Error codes: UNSUPPORTED_VERSION below metadata.version 15,
- * UNKNOWN_SERVER_ERROR for an unknown security protocol, INVALID_REGISTRATION for one that is too large, or one too many.
+ * Accepts any controller id, that of a voter or not. Error codes: UNSUPPORTED_VERSION below
+ * metadata.version 15, UNKNOWN_SERVER_ERROR for an unknown security protocol, INVALID_REGISTRATION
+ * for one that is too large, or one too many.
  */
 export function decideControllerRegistration(
   request: Request,

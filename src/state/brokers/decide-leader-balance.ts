@@ -1,6 +1,6 @@
 /**
- * Periodic leader elections of the active controller, in steps that respect the work budget of an event. Indexes lead to the
- * candidates, so partitions that wait for a dead broker cost nothing.
+ * Periodic leader elections of the active controller, in steps that respect the work budget of an
+ * event. Indexes lead to the candidates, so partitions that wait for a dead broker cost nothing.
  */
 
 import { Refusal } from "../../base/refusal.ts";
@@ -25,7 +25,10 @@ const MAX_ELECTIONS = 1000;
 /** The group of all leaderless partitions. No topic has this name. */
 const ALL_TOPICS = "";
 
-/** Where a pass continues: at a partition within a group of candidates, which is a broker id or a topic name. */
+/**
+ * Where a pass continues: at a partition within a group of candidates, which is a broker id or a
+ * topic name.
+ */
 export interface BalanceCursor<G> {
   readonly group: G;
   readonly from: PartitionPosition;
@@ -52,8 +55,9 @@ interface Candidates<G> {
 }
 
 /**
- * Elects the preferred leader where it is in sync, active and not in maintenance. Partitions without a leader get any eligible one.
- * `brokerIds` restricts the pass to the partitions that these brokers can get.
+ * Elects the preferred leader where it is in sync, active and not in maintenance. Partitions
+ * without a leader get any eligible one. `brokerIds` restricts the pass to the partitions that
+ * these brokers can get.
  */
 export function balanceLeaders(
   view: MetadataView,
@@ -70,7 +74,10 @@ export function balanceLeaders(
   });
 }
 
-/** True when several brokers, and at least half of all, are fenced without a controlled shutdown, and partitions have lost their preferred leaders. */
+/**
+ * True when several brokers, and at least half of all, are fenced without a controlled shutdown,
+ * and partitions have lost their preferred leaders.
+ */
 export function isAfterMassFencing(view: MetadataView): boolean {
   const brokers = view.brokers();
   const fencedCount = brokers.filter((one) => one.fenced && !one.inControlledShutdown).length;
@@ -83,7 +90,10 @@ export function mayBeImbalanced(view: MetadataView): boolean {
   return firstResult !== undefined;
 }
 
-/** Elects any active replica for leaderless partitions of topics with unclean.leader.election.enable. */
+/**
+ * Elects any active replica for leaderless partitions of topics with
+ * unclean.leader.election.enable.
+ */
 export function electUncleanLeaders(
   view: MetadataView,
   limits: BalanceLimits<string>,
@@ -109,7 +119,10 @@ function activeBrokerIds(view: MetadataView): number[] {
   return view.brokers().flatMap(({ brokerId }) => (isActive(view, brokerId) ? brokerId : []));
 }
 
-/** A step has records of one group only: a partition can be in several groups, and must be elected once. */
+/**
+ * A step has records of one group only: a partition can be in several groups, and must be elected
+ * once.
+ */
 function electionStep<G>(
   { cursor, budget, maxElections = MAX_ELECTIONS }: BalanceLimits<G>,
   { groups, search, elect }: Candidates<G>,

@@ -1,6 +1,7 @@
 /**
- * Enables and disables the maintenance of a broker. The check and the reservation are one decision, so two clients cannot both
- * rely on the replicas that the other one is about to stop. `maintenance-progress.ts` moves the leaderships.
+ * Enables and disables the maintenance of a broker. The check and the reservation are one decision,
+ * so two clients cannot both rely on the replicas that the other one is about to stop.
+ * `maintenance-progress.ts` moves the leaderships.
  */
 
 import * as v from "valibot";
@@ -56,8 +57,9 @@ interface MaintenanceContext extends BrokerFindings {
 export const RESTART_ADVICE = `Run ${COMMANDS.awaitSafeStop} before each restart instead, from one script at a time. The controlled shutdown of the broker moves its leaderships.`;
 
 /**
- * Responds with the broker after the change. Error codes: BROKER_ID_NOT_REGISTERED, OPERATION_NOT_ATTEMPTED (the check has failed, or
- * another holder has the broker), POLICY_VIOLATION (a mixed quorum).
+ * Responds with the broker after the change. Error codes: BROKER_ID_NOT_REGISTERED,
+ * OPERATION_NOT_ATTEMPTED (the check has failed, or another holder has the broker),
+ * POLICY_VIOLATION (a mixed quorum).
  */
 export function* decideMaintenance(
   change: MaintenanceChange,
@@ -72,7 +74,8 @@ export function* decideMaintenance(
   }
   const { brokerId, maintenance } = broker;
   if (maintenance !== undefined && change.holder !== null && change.holder !== maintenance.holder) {
-    // After a lost response, the next holder may have reserved the broker before the request is repeated.
+    // After a lost response, the next holder may have reserved the broker before the request is
+    // repeated.
     if (change.what === "disable") return responseOnly(broker);
     const message = `Broker ${brokerId} is in maintenance for "${maintenance.holder}". Wait for its end. If that client has failed, start the broker and run ${COMMANDS.endMaintenance(brokerId)}.`;
     return responseOnly(new Refusal(ErrorCode.OPERATION_NOT_ATTEMPTED, message));

@@ -16,8 +16,8 @@ import {
 } from "./session-change.ts";
 
 /**
- * Decides in parts: the caller applies each yielded part before `currentView` is called again. Error code:
- * BROKER_ID_NOT_REGISTERED.
+ * Decides in parts: the caller applies each yielded part before `currentView` is called again.
+ * Error code: BROKER_ID_NOT_REGISTERED.
  */
 export function* decideUnregisterBroker(
   { brokerId }: RequestOf<"unregisterBroker">,
@@ -55,7 +55,10 @@ export function* decideUnregisterBroker(
   }
 }
 
-/** A new broker may reuse the id of a decommissioned one. A decommission in progress releases its ids when it ends. */
+/**
+ * A new broker may reuse the id of a decommissioned one. A decommission in progress releases its
+ * ids when it ends.
+ */
 function releaseRecords(view: MetadataView, brokerId: number): NewRecord[] {
   const operation = view.operation();
   if (!operation?.leavingBrokerIds.includes(brokerId)) return [];

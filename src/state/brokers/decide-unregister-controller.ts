@@ -7,8 +7,9 @@ import { type Decision, responseOnly } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 
 /**
- * Error codes, in this order: INVALID_REQUEST (the active controller or another voter), UNSUPPORTED_VERSION (below metadata.version
- * 33, where older brokers could not read the record), CONTROLLER_ID_NOT_REGISTERED.
+ * Error codes, in this order: INVALID_REQUEST (the active controller or another voter),
+ * UNSUPPORTED_VERSION (below metadata.version 33, where older brokers could not read the record),
+ * CONTROLLER_ID_NOT_REGISTERED.
  */
 export function decideUnregisterController(
   { controllerId }: RequestOf<"unregisterController">,

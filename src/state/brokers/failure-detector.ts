@@ -1,6 +1,7 @@
 /**
- * Decides when a broker counts as failed: now, on proof that its process has ended; at the end of its session, as in
- * Kafka; or later, because all brokers have fallen silent together. docs/operating/broker-failures.md explains the rules.
+ * Decides when a broker counts as failed: now, on proof that its process has ended; at the end of
+ * its session, as in Kafka; or later, because all brokers have fallen silent together.
+ * docs/operating/broker-failures.md explains the rules.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -32,9 +33,15 @@ interface Suspicion {
   hasAskedOthers?: true;
 }
 
-/** The first pause between two checks of a suspect, and the interval at which the other brokers are awaited. */
+/**
+ * The first pause between two checks of a suspect, and the interval at which the other brokers are
+ * awaited.
+ */
 const POLL_MS = 20;
-/** More suspects are not checked, because they prevent each other's fencing. After an election all brokers are suspects. */
+/**
+ * More suspects are not checked, because they prevent each other's fencing. After an election all
+ * brokers are suspects.
+ */
 const MAX_CHECKED_SUSPECTS = 4;
 /** Three times the wait of the fetch of a stock broker. */
 const MAX_FETCH_GAP_MS = 1500;
@@ -53,14 +60,20 @@ export class FailureDetector {
   readonly #listeners: ListenerChecks;
   /** By broker id. */
   readonly #suspicions = new SeededMap<number, Suspicion>();
-  /** Set when the waiting fetches of brokers should be answered, so that their next ones show that they run. */
+  /**
+   * Set when the waiting fetches of brokers should be answered, so that their next ones show that
+   * they run.
+   */
   needsFetches = false;
   #lastEarlyFencingMs = NEVER;
   /** The last time at which all unfenced brokers were silent. */
   #allSilentMs = NEVER;
   /** The last time at which a registration has ended a hold. */
   #releasedMs = NEVER;
-  /** The end of the last sleep. A silence that is found then may be a stall of this process, with heartbeats waiting to be read. */
+  /**
+   * The end of the last sleep. A silence that is found then may be a stall of this process, with
+   * heartbeats waiting to be read.
+   */
   wokenMs = NEVER;
 
   constructor(config: DetectorConfig, sessions: BrokerSessions, listeners: ListenerChecks) {
@@ -69,7 +82,10 @@ export class FailureDetector {
     this.#listeners = listeners;
   }
 
-  /** To be called when the last connection of a broker has ended, or with `wasConnected` false for each broker after an election. */
+  /**
+   * To be called when the last connection of a broker has ended, or with `wasConnected` false for
+   * each broker after an election.
+   */
   suspect({ brokerId, epoch }: BrokerState, wasConnected: boolean, nowMs: number): void {
     if (this.#config.brokerDisconnectGraceMs === 0) return;
     this.#suspicions.set(brokerId, { epoch, sinceMs: nowMs, wasConnected, dueMs: nowMs });
@@ -88,7 +104,9 @@ export class FailureDetector {
     return deadlineMs;
   }
 
-  /** Examines the suspects that are due. Returns an unfenced broker whose process is gone, or null. */
+  /**
+   * Examines the suspects that are due. Returns an unfenced broker whose process is gone, or null.
+   */
   takeGoneBroker(view: MetadataView, nowMs: number): BrokerState | null {
     for (const [brokerId, suspicion] of [...this.#suspicions]) {
       const broker = view.broker(brokerId);
@@ -108,7 +126,10 @@ export class FailureDetector {
     return null;
   }
 
-  /** Whether a crash of the broker could be proven; null if it is fenced or has no Kafka connection, and without early fencing. */
+  /**
+   * Whether a crash of the broker could be proven; null if it is fenced or has no Kafka connection,
+   * and without early fencing.
+   */
   canCheck(broker: BrokerState): boolean | null {
     const isOff = this.#config.brokerDisconnectGraceMs === 0 || broker.fenced;
     if (isOff || this.contacts.heartbeatsOf(broker.brokerId) === null) return null;
@@ -124,8 +145,9 @@ export class FailureDetector {
   }
 
   /**
-   * Whether the next check can wait for a message of a broker. That needs brokers that all fetch steadily. If some of them fail,
-   * the others keep the checks going. If all fail together, the hold outlasts the sleep, so no fencing is late.
+   * Whether the next check can wait for a message of a broker. That needs brokers that all fetch
+   * steadily. If some of them fail, the others keep the checks going. If all fail together, the
+   * hold outlasts the sleep, so no fencing is late.
    */
   canSleep(view: MetadataView, nowMs: number): boolean {
     if (this.#config.brokerSilenceHoldMs < MAX_SLEEP_MS || this.#suspicions.size > 0) return false;
@@ -136,7 +158,10 @@ export class FailureDetector {
     return unfenced.length > 0 && unfenced.length <= MAX_SLEEP_BROKERS && unfenced.every(isHealthy);
   }
 
-  /** Begins or continues a hold if no unfenced broker was heard for half a session. To be called before each check of the sessions. */
+  /**
+   * Begins or continues a hold if no unfenced broker was heard for half a session. To be called
+   * before each check of the sessions.
+   */
   observeSilence(view: MetadataView, nowMs: number): void {
     if (this.#config.brokerSilenceHoldMs === 0) return;
     const sinceMs = nowMs - this.#config.brokerSessionTimeoutMs / 2;
@@ -151,7 +176,8 @@ export class FailureDetector {
     const { brokerSilenceHoldMs, brokerSessionTimeoutMs } = this.#config;
     const contactMs = this.#sessions.lastContactMs(broker);
     const expiryMs = contactMs + brokerSessionTimeoutMs;
-    // A link that returns can deliver an old heartbeat, while the broker backs off for a whole session before the next one.
+    // A link that returns can deliver an old heartbeat, while the broker backs off for a whole
+    // session before the next one.
     const isAwaited = this.#isSilentWithAll(broker) || this.#isFetching(broker, nowMs);
     if (broker.fenced || !isAwaited || contactMs <= this.#releasedMs) return false;
     const endMs = Math.min(expiryMs + brokerSilenceHoldMs, this.#allSilentMs + RETURN_WAIT_MS);
@@ -164,7 +190,10 @@ export class FailureDetector {
     return this.#isSilentWithAll(broker) ? "hold-ended" : "session-expired";
   }
 
-  /** True from the start of a hold, or from its next check after a sleep, until the first of its brokers returns, or the last one is fenced. */
+  /**
+   * True from the start of a hold, or from its next check after a sleep, until the first of its
+   * brokers returns, or the last one is fenced.
+   */
   isAllSilent(view: MetadataView): boolean {
     if (this.#allSilentMs <= this.wokenMs) return false;
     const unfenced = unfencedBrokers(view).filter((broker) => !this.#sessions.isGone(broker));
@@ -205,14 +234,16 @@ export class FailureDetector {
     if (broker.fenced) return null;
     if (this.#sessions.wasGone(broker)) return "flapping";
     if (this.#hasFencedLately(nowMs)) return "several-brokers";
-    // Kafka fences in the order of the failures. Another order could leave the last ISR to a broker that has failed earlier.
+    // Kafka fences in the order of the failures. Another order could leave the last ISR to a broker
+    // that has failed earlier.
     const isHeard = (other: BrokerState): boolean =>
       !this.#suspicions.has(other.brokerId) &&
       (this.#sessions.lastHeartbeatMs(other) > sinceMs ||
         this.contacts.hasFetchedSince(other.brokerId, sinceMs));
     const others = unfencedBrokers(view).filter(({ brokerId }) => brokerId !== broker.brokerId);
     if (!others.every(isHeard)) return "several-brokers";
-    // A firewall or a shared proxy can refuse all brokers for a moment, and one of them is the last to reconnect.
+    // A firewall or a shared proxy can refuse all brokers for a moment, and one of them is the last
+    // to reconnect.
     return this.#listeners.isStale(broker, nowMs) ? "no-proof" : null;
   }
 
@@ -236,7 +267,8 @@ export class FailureDetector {
       suspicion.hasAskedOthers = true;
     } else if (this.#listeners.host === null) suspicion.dueMs = endMs;
     else {
-      // The system closes the sockets of a process one after the other, so the first check can come too early.
+      // The system closes the sockets of a process one after the other, so the first check can come
+      // too early.
       suspicion.dueMs = Math.min(nowMs + Math.max(nowMs - sinceMs, POLL_MS), endMs);
       if (this.#suspicions.size <= MAX_CHECKED_SUSPECTS) this.#listeners.requestProof(view, broker);
     }

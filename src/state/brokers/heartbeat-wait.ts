@@ -1,17 +1,25 @@
-/** Why a broker stays fenced or in a controlled shutdown. Kafka's response to a heartbeat does not say that. */
+/**
+ * Why a broker stays fenced or in a controlled shutdown. Kafka's response to a heartbeat does not
+ * say that.
+ */
 
 import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
 import type { ReadonlyBrokerSessions } from "./broker-sessions.ts";
 
 export type HeartbeatWait =
-  /** These brokers have not reported `offset` in a heartbeat. A fenced broker waits only for itself. */
+  /**
+   * These brokers have not reported `offset` in a heartbeat. A fenced broker waits only for itself.
+   */
   | { readonly reason: "metadata"; readonly offset: number; readonly brokerIds: readonly number[] }
   /** The controller is still removing the broker from its partitions. */
   | { readonly reason: "partitions" }
   /** Nothing else is missing. */
   | { readonly reason: "heartbeat" };
 
-/** The condition that `decideBrokerHeartbeat` has not found fulfilled. `metadataOffset` is that of the last heartbeat. */
+/**
+ * The condition that `decideBrokerHeartbeat` has not found fulfilled. `metadataOffset` is that of
+ * the last heartbeat.
+ */
 export function heartbeatWait(
   view: MetadataView,
   sessions: ReadonlyBrokerSessions,

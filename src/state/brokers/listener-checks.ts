@@ -1,6 +1,7 @@
 /**
- * Requests checks of the listeners of brokers, and keeps their results. Every controller has one, whether it is active or not: after
- * a failover it is too late to learn that the listeners of a crashed broker used to accept connections from this machine.
+ * Requests checks of the listeners of brokers, and keeps their results. Every controller has one,
+ * whether it is active or not: after a failover it is too late to learn that the listeners of a
+ * crashed broker used to accept connections from this machine.
  */
 
 import { once } from "../../base/once.ts";
@@ -29,7 +30,10 @@ interface Entry {
   bridgeId: number | null;
   isOpen: boolean;
   closedMs: number;
-  /** When the proof must be repeated. Absent for that of a bridge, which cannot be asked without a connection of the broker. */
+  /**
+   * When the proof must be repeated. Absent for that of a bridge, which cannot be asked without a
+   * connection of the broker.
+   */
   staleMs?: number | undefined;
   dueMs: number;
   pauseMs: number;
@@ -38,7 +42,10 @@ interface Entry {
 /** Whether several brokers have registered an address. */
 type IsShared = (endpoint: Endpoint) => boolean;
 
-/** Also the first pause after a failed check: a stock broker opens its listeners only after it is unfenced. */
+/**
+ * Also the first pause after a failed check: a stock broker opens its listeners only after it is
+ * unfenced.
+ */
 const SCAN_MS = 500;
 /** Twice the default grace period, so that one check usually suffices. */
 const FRESH_MS = 100;
@@ -60,7 +67,10 @@ export class ListenerChecks {
     this.host = host;
   }
 
-  /** Requests the routine checks that are due. It needs no deadline, because a controller with brokers has events all the time. */
+  /**
+   * Requests the routine checks that are due. It needs no deadline, because a controller with
+   * brokers has events all the time.
+   */
   scan(viewOf: () => MetadataView, bridgeOf: (id: number) => number | null, nowMs: number): void {
     if (nowMs < this.#scanMs) return;
     this.#scanMs = nowMs + SCAN_MS;
@@ -132,7 +142,10 @@ export class ListenerChecks {
     return this.#entryOf(broker).closedMs;
   }
 
-  /** True if the host has made the last proof so long ago that the listeners may accept connections again. */
+  /**
+   * True if the host has made the last proof so long ago that the listeners may accept connections
+   * again.
+   */
   isStale(broker: BrokerState, nowMs: number): boolean {
     return nowMs > (this.#entryOf(broker).staleMs ?? nowMs);
   }

@@ -1,6 +1,7 @@
 /**
- * What TCP connections from one machine show about the process of a broker. A refusal alone proves nothing: a firewall can cause
- * it, and so can an address that means something else on that machine. The host of a controller or a bridge makes the connections.
+ * What TCP connections from one machine show about the process of a broker. A refusal alone proves
+ * nothing: a firewall can cause it, and so can an address that means something else on that
+ * machine. The host of a controller or a bridge makes the connections.
  */
 
 export interface ListenerRequest {
@@ -26,7 +27,10 @@ export type ConnectOutcome = "accepted" | "refused" | "failed";
 
 /** The interval of routine checks. */
 export const ROUTINE_MS = 30_000;
-/** For how long a broker without connections is checked. Longer than two heartbeat intervals of a stock broker. */
+/**
+ * For how long a broker without connections is checked. Longer than two heartbeat intervals of a
+ * stock broker.
+ */
 export const SUSPICION_MS = 5000;
 
 /** The checks of one incarnation from one machine. */

@@ -1,6 +1,7 @@
 /**
- * Takes each maintenance from one state to the next, in steps that respect the work budget. The state is in the log. The progress
- * within a state is in memory, and a new active controller begins that state again.
+ * Takes each maintenance from one state to the next, in steps that respect the work budget. The
+ * state is in the log. The progress within a state is in memory, and a new active controller begins
+ * that state again.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -35,7 +36,10 @@ interface Pass {
   awaitedOffset: number | null;
 }
 
-/** The records of a step, possibly none; or that the state waits for brokers; or that it is complete. */
+/**
+ * The records of a step, possibly none; or that the state waits for brokers; or that it is
+ * complete.
+ */
 type Step = readonly NewRecord[] | "waiting" | "complete";
 
 const NEXT_STATES = { draining: "drained", recovering: "returning", returning: "ended" } as const;
@@ -55,7 +59,10 @@ export class MaintenanceProgress {
     this.#budget = budget;
   }
 
-  /** Returns the records of the next step, possibly none. After "waiting" only a heartbeat or a change of an ISR allows progress. */
+  /**
+   * Returns the records of the next step, possibly none. After "waiting" only a heartbeat or a
+   * change of an ISR allows progress.
+   */
   step(view: MetadataView): readonly NewRecord[] | "waiting" | "idle" {
     const passes = view
       .brokers()
@@ -95,7 +102,10 @@ export class MaintenanceProgress {
     }
   }
 
-  /** One pass suffices: every later change of a partition, such as a larger ISR, also replaces a leader in maintenance. */
+  /**
+   * One pass suffices: every later change of a partition, such as a larger ISR, also replaces a
+   * leader in maintenance.
+   */
   #drain(view: MetadataView, pass: Pass): Step {
     if (pass.from === null) return this.#awaitHeartbeats(view, pass, view.brokers());
     const { brokerId } = pass.broker;
@@ -126,7 +136,8 @@ export class MaintenanceProgress {
 
   #awaitIsrs(view: MetadataView, pass: Pass): Step {
     const { broker } = pass;
-    // A killed process stays in its ISRs until it is fenced, so they prove nothing without a new heartbeat.
+    // A killed process stays in its ISRs until it is fenced, so they prove nothing without a new
+    // heartbeat.
     const isRunning = this.#awaitHeartbeats(view, pass, [broker]) === "complete";
     if (!isRunning || !isActive(view, broker.brokerId)) return "waiting";
     let isFirst = true;
@@ -154,7 +165,10 @@ export class MaintenanceProgress {
     return records;
   }
 
-  /** Other brokers in maintenance have kept the partitions that only the returning broker could take. */
+  /**
+   * Other brokers in maintenance have kept the partitions that only the returning broker could
+   * take.
+   */
   #relieveOthers(view: MetadataView, pass: Pass): Step {
     const { broker, reliefFrom } = pass;
     const otherIds = maintenanceIds(view);
@@ -164,7 +178,9 @@ export class MaintenanceProgress {
     return records;
   }
 
-  /** Complete when the active ones of the brokers have applied the log as it was at the first call. */
+  /**
+   * Complete when the active ones of the brokers have applied the log as it was at the first call.
+   */
   #awaitHeartbeats(view: MetadataView, pass: Pass, brokers: readonly BrokerState[]): Step {
     pass.awaitedOffset ??= view.offset;
     return this.#sessions.lowestActiveOffset(brokers) >= pass.awaitedOffset
@@ -173,7 +189,9 @@ export class MaintenanceProgress {
   }
 }
 
-/** False in a partition without a leader, and for a replica that a reassignment is still copying. */
+/**
+ * False in a partition without a leader, and for a replica that a reassignment is still copying.
+ */
 function isCatchingUp(
   { leader, replicas, isr, addingReplicas }: PartitionState,
   brokerId: number,

@@ -1,6 +1,6 @@
 /**
- * Finds the brokers that send heartbeats, but no longer apply metadata. Such a broker can be elected without learning of it.
- * Only heartbeats advance the measurement, so it needs no timer.
+ * Finds the brokers that send heartbeats, but no longer apply metadata. Such a broker can be
+ * elected without learning of it. Only heartbeats advance the measurement, so it needs no timer.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -8,7 +8,10 @@ import type { BrokerState } from "../model/metadata-view.ts";
 
 /** Twice the time after which a watch passes the changes that do not concern its broker. */
 const STUCK_MS = 30_000;
-/** A longer time between two heartbeats may be a pause, an outage or a step of the clock, in which the broker could not fetch. */
+/**
+ * A longer time between two heartbeats may be a pause, an outage or a step of the clock, in which
+ * the broker could not fetch.
+ */
 const MAX_COUNTED_INTERVAL_MS = 5000;
 
 /** Consecutive heartbeats with one offset, each of which was behind the committed log. */

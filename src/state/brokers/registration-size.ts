@@ -1,12 +1,16 @@
 /**
- * Limits the size of the registration of a broker or controller, which Kafka does not. A registration is one row, and each later
- * change of a broker, such as its fencing, rewrites that row.
+ * Limits the size of the registration of a broker or controller, which Kafka does not. A
+ * registration is one row, and each later change of a broker, such as its fencing, rewrites that
+ * row.
  */
 
 import type { MetadataView } from "../model/metadata-view.ts";
 import { exceedsSize } from "../model/text-size.ts";
 
-/** Enough for 100 listeners with long host names. Log directories have a limit of their own, `MAX_LOG_DIRS`. */
+/**
+ * Enough for 100 listeners with long host names. Log directories have a limit of their own,
+ * `MAX_LOG_DIRS`.
+ */
 const MAX_REGISTRATION_BYTES = 32 * 1024;
 const LOG_DIRS_PER_UNIT = 128;
 
@@ -23,7 +27,10 @@ export function isRegistrationTooLarge({ listeners, features, rack }: Registrati
   return exceedsSize([listeners, features, rack], MAX_REGISTRATION_BYTES);
 }
 
-/** The work of comparing the log directories of a registration with those of all brokers, in units of the work budget. */
+/**
+ * The work of comparing the log directories of a registration with those of all brokers, in units
+ * of the work budget.
+ */
 export function comparisonUnits(view: MetadataView): number {
   const count = view.brokers().reduce((sum, { logDirs }) => sum + logDirs.length, 0);
   return Math.floor(count / LOG_DIRS_PER_UNIT);

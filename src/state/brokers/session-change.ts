@@ -1,4 +1,7 @@
-/** The changes of broker sessions that a decision returns with its records. `BrokerSessions.apply` makes them. */
+/**
+ * The changes of broker sessions that a decision returns with its records. `BrokerSessions.apply`
+ * makes them.
+ */
 
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
@@ -44,7 +47,10 @@ export type SessionChange =
       readonly departure: Departure;
     };
 
-/** Records to append, and the changes of the sessions to apply before the next decision, in this order. */
+/**
+ * Records to append, and the changes of the sessions to apply before the next decision, in this
+ * order.
+ */
 export interface BrokerChanges {
   readonly records: readonly NewRecord[];
   readonly sessionChanges: readonly SessionChange[];

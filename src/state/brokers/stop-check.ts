@@ -1,4 +1,7 @@
-/** The rule of `ok-to-stop` and of maintenance: what happens to a partition if some brokers stop now. */
+/**
+ * The rule of `ok-to-stop` and of maintenance: what happens to a partition if some brokers stop
+ * now.
+ */
 
 import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
 import {
@@ -24,7 +27,10 @@ export interface AbsentBroker {
 
 export interface StopRisk {
   readonly effect: "offline" | "under-min-isr";
-  /** True if the effect would be the same with all other replicas in sync, so that waiting does not help. */
+  /**
+   * True if the effect would be the same with all other replicas in sync, so that waiting does not
+   * help.
+   */
   readonly isUnavoidable: boolean;
   /** The members of the ISR that would continue to run. */
   readonly remainingIsr: readonly number[];
@@ -91,7 +97,10 @@ const UNINFORMED_CAUSES = {
 };
 
 export class StopCheck {
-  /** Why the other replicas of the partitions with an avoidable risk do not count, with the remedies. */
+  /**
+   * Why the other replicas of the partitions with an avoidable risk do not count, with the
+   * remedies.
+   */
   readonly reasons = new Set<string>();
   readonly counts: RiskCounts = { offline: 0, "under-min-isr": 0, unavoidable: 0 };
   readonly #view: MetadataView;
@@ -116,8 +125,9 @@ export class StopCheck {
   }
 
   /**
-   * Returns the risk for a partition, and adds it to `counts`. A reassignment can complete between the check and the stop, and
-   * replace a running replica with a stopping one. So the partition must also be safe in that state.
+   * Returns the risk for a partition, and adds it to `counts`. A reassignment can complete between
+   * the check and the stop, and replace a running replica with a stopping one. So the partition
+   * must also be safe in that state.
    */
   examine(at: PartitionAt): StopRisk | null {
     const now = this.#riskOf(at);
@@ -174,7 +184,8 @@ export class StopCheck {
   /** The ELR does not count: its members acknowledge no writes. */
   #riskOf(at: PartitionAt): StopRisk | null {
     const { isr, replicas } = at.partition;
-    // Enough other replicas do not help: a broker that is ahead or stuck can be elected without learning of it, and cannot shrink an ISR.
+    // Enough other replicas do not help: a broker that is ahead or stuck can be elected without
+    // learning of it, and cannot shrink an ISR.
     const hasUninformed = replicas.some((id) => this.#uninformed.has(id));
     if (!hasUninformed && !this.#isAffected(at)) return null;
     const minIsr = this.#minIsr.of(at);

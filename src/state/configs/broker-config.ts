@@ -1,6 +1,6 @@
 /**
- * The configs of brokers and controllers: their types, which of them are dynamic (KIP-226), and the defaults of those
- * that a controller uses. Brokers validate the values themselves.
+ * The configs of brokers and controllers: their types, which of them are dynamic (KIP-226), and the
+ * defaults of those that a controller uses. Brokers validate the values themselves.
  */
 
 import { Refusal } from "../../base/refusal.ts";
@@ -131,7 +131,10 @@ export function brokerListDefault(name: string): string | null {
   return TYPES.get(name) === "LIST" ? (LIST_DEFAULTS.get(name) ?? "") : null;
 }
 
-/** The dynamic configs of one broker, or those of all brokers, that a node applies; it ignores the others. */
+/**
+ * The dynamic configs of one broker, or those of all brokers, that a node applies; it ignores the
+ * others.
+ */
 export function appliedDynamicConfigs(
   configs: ReadonlyMap<string, string>,
   { perBroker }: { readonly perBroker: boolean },
@@ -141,7 +144,10 @@ export function appliedDynamicConfigs(
   );
 }
 
-/** Why a node ignores a dynamic config of one broker, or of all brokers; null if it applies it. Never quotes a secret. */
+/**
+ * Why a node ignores a dynamic config of one broker, or of all brokers; null if it applies it.
+ * Never quotes a secret.
+ */
 export function whyIgnored(
   name: string,
   value: string,
@@ -178,8 +184,8 @@ function staticAdvice(name: string): string {
 }
 
 /**
- * Checks the types of the properties that are read only when a request needs them, where an invalid value would count as the
- * default. Returns an error message, or null.
+ * Checks the types of the properties that are read only when a request needs them, where an invalid
+ * value would count as the default. Returns an error message, or null.
  */
 export function typeProblem(properties: ReadonlyMap<string, string>): string | null {
   for (const [name, text] of properties) {

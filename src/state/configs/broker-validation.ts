@@ -1,6 +1,7 @@
 /**
- * Which dynamic configs only a broker can validate. A broker checks them against its file, its stores and its running threads. If one
- * check fails, it drops all the other dynamic configs too (KAFKA-20890), among them its retention and `min.insync.replicas`.
+ * Which dynamic configs only a broker can validate. A broker checks them against its file, its
+ * stores and its running threads. If one check fails, it drops all the other dynamic configs too
+ * (KAFKA-20890), among them its retention and `min.insync.replicas`.
  */
 
 import { brokerConfigType, isDynamicBrokerConfig, listenerConfig } from "./broker-config.ts";
@@ -32,7 +33,10 @@ export function needsBrokerValidation(name: string): boolean {
   return !VALIDATED_BY_CONTROLLER.has(name);
 }
 
-/** Why a broker rejects, or may reject, a value of the right type; null if no reason is known. Never quotes a secret. */
+/**
+ * Why a broker rejects, or may reject, a value of the right type; null if no reason is known. Never
+ * quotes a secret.
+ */
 export function rejectionRisk(name: string, value: string): string | null {
   if (needsBrokerValidation(name))
     return `Only a broker can validate ${name}, and a value that it rejects disables its other dynamic configs too. Set it with \`kafka-configs.sh --bootstrap-server <broker>\`.`;

@@ -28,7 +28,10 @@ const SELECTORS: ReadonlySet<string> = new Set([
   "client_source_port",
 ]);
 
-/** Validates the configs of a subscription. Error codes: INVALID_REQUEST, INVALID_CONFIG, POLICY_VIOLATION. */
+/**
+ * Validates the configs of a subscription. Error codes: INVALID_REQUEST, INVALID_CONFIG,
+ * POLICY_VIOLATION.
+ */
 export function clientMetricsRefusal(
   name: string,
   configs: ReadonlyMap<string, string>,

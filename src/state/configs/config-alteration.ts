@@ -30,12 +30,15 @@ interface ConfigAlteration extends ConfigResourceName {
 }
 
 interface AlterationContext {
-  /** True when a broker has forwarded the request, after validating the configs that concern itself. */
+  /**
+   * True when a broker has forwarded the request, after validating the configs that concern itself.
+   */
   readonly forwarded: boolean;
 }
 
 /**
- * The configs that are set on a resource, without those that Kafka does not define for topics, client metrics and groups.
+ * The configs that are set on a resource, without those that Kafka does not define for topics,
+ * client metrics and groups.
  */
 export function knownConfigs(
   view: MetadataView,
@@ -62,8 +65,8 @@ function knownNames(view: MetadataView, type: number): ReadonlySet<string> | nul
 }
 
 /**
- * Validates the changes of one resource. Error codes: INVALID_CONFIG, INVALID_REQUEST, INVALID_TOPIC_EXCEPTION,
- * UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED, POLICY_VIOLATION.
+ * Validates the changes of one resource. Error codes: INVALID_CONFIG, INVALID_REQUEST,
+ * INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED, POLICY_VIOLATION.
  */
 export function alterationRefusal(
   view: MetadataView,
@@ -110,7 +113,8 @@ function changeProblem(
     if (view.metadataVersion() < MetadataVersion.CORDONED_LOG_DIRS) {
       return "The cordoned.log.dirs configuration value cannot be set because it requires metadata.version >= 4.3-IV0";
     }
-    // Only the broker knows its directories. Without it the controller can only remove directories from the list.
+    // Only the broker knows its directories. Without it the controller can only remove directories
+    // from the list.
     if (!forwarded && !isSubset(value, before.get(CORDONED))) {
       return "When updating cordoned.log.dirs via controllers,  the new value must be a subset of the current configuration value.";
     }
@@ -158,7 +162,10 @@ function resourceRefusal(
   }
 }
 
-/** Imported configs with longer names can be changed and deleted. Kafka writes a record even to delete a broker's unknown config. */
+/**
+ * Imported configs with longer names can be changed and deleted. Kafka writes a record even to
+ * delete a broker's unknown config.
+ */
 function longNameRefusal(
   { resourceType, resourceName, changes }: ConfigAlteration,
   before: ReadonlyMap<string, string>,
@@ -169,7 +176,10 @@ function longNameRefusal(
   return isLong ? new Refusal(ErrorCode.POLICY_VIOLATION, NAME_TOO_LONG) : null;
 }
 
-/** A broker accepts configs of any name, and all of them are read in one step. Kafka defines about 350. */
+/**
+ * A broker accepts configs of any name, and all of them are read in one step. Kafka defines
+ * about 350.
+ */
 const MAX_BROKER_CONFIGS = 1000;
 
 function growthRefusal(

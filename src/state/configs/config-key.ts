@@ -1,4 +1,6 @@
-/** Definitions of configs, and the parsing and validation of their values, as in Kafka's ConfigDef. */
+/**
+ * Definitions of configs, and the parsing and validation of their values, as in Kafka's ConfigDef.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -23,9 +25,14 @@ export interface ConfigKey {
   readonly distinct?: boolean;
   /** Checks limits that are neither a range nor a choice. Returns an error message or null. */
   readonly check?: (name: string, value: ConfigValue) => string | null;
-  /** True for configs that Kafka defines for its own tests. They are shown only where they are set. */
+  /**
+   * True for configs that Kafka defines for its own tests. They are shown only where they are set.
+   */
   readonly internal?: boolean;
-  /** The metadata.version of the release that added the config; absent when all supported releases have it. */
+  /**
+   * The metadata.version of the release that added the config; absent when all supported releases
+   * have it.
+   */
   readonly since?: number;
 }
 
@@ -59,7 +66,10 @@ export function javaList(items: readonly string[]): string {
   return `[${items.join(", ")}]`;
 }
 
-/** Parses every config that has a text or a default, in the order of `keys`. Error code: INVALID_CONFIG. */
+/**
+ * Parses every config that has a text or a default, in the order of `keys`. Error code:
+ * INVALID_CONFIG.
+ */
 export function parseConfigs(
   keys: readonly ConfigKey[],
   texts: ReadonlyMap<string, string>,

@@ -24,12 +24,16 @@ export function configRecord(
   name: string,
   text: string | null,
 ): ConfigRecord {
-  // Brokers report " true" as true, but controllers elect as if it were false. A trimmed record means the same to all of them.
+  // Brokers report " true" as true, but controllers elect as if it were false. A trimmed record
+  // means the same to all of them.
   const value = text !== null && name === UNCLEAN_ELECTION_CONFIG ? trimJava(text) : text;
   return { type: "config", version: 0, data: { resourceType, resourceName, name, value } };
 }
 
-/** The ELR depends on min.insync.replicas (KIP-966), so a change clears it: for one topic, or for all topics. */
+/**
+ * The ELR depends on min.insync.replicas (KIP-966), so a change clears it: for one topic, or for
+ * all topics.
+ */
 export function clearElrRecords(view: MetadataView, configs: readonly ConfigRecord[]): NewRecord[] {
   if (view.featureLevel(ELR_FEATURE) === 0) return [];
   return configs

@@ -1,4 +1,7 @@
-/** Checks the resources of a request before its configs: their types, duplicates, and the permissions of the caller. */
+/**
+ * Checks the resources of a request before its configs: their types, duplicates, and the
+ * permissions of the caller.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -47,8 +50,8 @@ export function alterConfigsResult(
 }
 
 /**
- * Splits the resources into accepted and refused ones. Error codes: UNSUPPORTED_VERSION, INVALID_REQUEST, TOPIC_, GROUP_
- * and CLUSTER_AUTHORIZATION_FAILED.
+ * Splits the resources into accepted and refused ones. Error codes: UNSUPPORTED_VERSION,
+ * INVALID_REQUEST, TOPIC_, GROUP_ and CLUSTER_AUTHORIZATION_FAILED.
  */
 export function* sortResources<R extends RequestedResource>(
   resources: readonly R[],
@@ -83,8 +86,8 @@ export function* sortResources<R extends RequestedResource>(
 }
 
 /**
- * The ACL resource that a request for the configs of a resource is authorized on, and the refusal when the permission is
- * missing.
+ * The ACL resource that a request for the configs of a resource is authorized on, and the refusal
+ * when the permission is missing.
  */
 export function requiredPermission({ resourceType, resourceName }: RequestedResource) {
   switch (resourceType) {
@@ -126,7 +129,8 @@ interface LoggerChange {
 }
 
 /**
- * Validates changes of loggers. All of them fail, because a controller has no loggers; null when there are no changes.
+ * Validates changes of loggers. All of them fail, because a controller has no loggers; null when
+ * there are no changes.
  */
 export function loggerRefusal(
   { resourceName, configs }: RequestedResource & { readonly configs: readonly LoggerChange[] },

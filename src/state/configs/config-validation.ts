@@ -21,15 +21,18 @@ const MAX_BYTES_PER_CHARACTER = 3;
 export const VALUE_TOO_LONG = `The configuration value cannot be added because it exceeds the maximum value size of ${MAX_STRING_BYTES} bytes.`;
 
 /**
- * True when the value does not fit into a record. Appending to a list can make it too long, even if the request and the
- * current value are not.
+ * True when the value does not fit into a record. Appending to a list can make it too long, even if
+ * the request and the current value are not.
  */
 export function isTooLong(value: string): boolean {
   if (value.length * MAX_BYTES_PER_CHARACTER <= MAX_STRING_BYTES) return false;
   return value.length > MAX_STRING_BYTES || encodeUtf8(value).length > MAX_STRING_BYTES;
 }
 
-/** Validating a resource checks all configs that Kafka defines, and parses lists and patterns in the given values. */
+/**
+ * Validating a resource checks all configs that Kafka defines, and parses lists and patterns in the
+ * given values.
+ */
 const STEPS_PER_RESOURCE = 4;
 const CHARACTERS_PER_STEP = 32;
 
@@ -46,7 +49,10 @@ export function validationSteps(
 /** `STEPS_PER_RESOURCE` covers shorter values. */
 const MIN_COUNTED_LENGTH = 256;
 
-/** The work for the values that a resource has already. Each alteration parses them again, also one without changes. */
+/**
+ * The work for the values that a resource has already. Each alteration parses them again, also one
+ * without changes.
+ */
 export function storedValueSteps(stored: ReadonlyMap<string, string>): number {
   let characters = 0;
   for (const { length } of stored.values()) if (length >= MIN_COUNTED_LENGTH) characters += length;
@@ -61,7 +67,10 @@ export function newTopicConfigRefusal(view: MetadataView, configs: Texts): Refus
 
 /** For the names and values of one resource: enough for 16 key stores of the greatest length. */
 const MAX_CHARACTERS = 512 * 1024;
-/** Each change of a partition reads the configs of its topic. Enough for two lists of throttled replicas of the greatest length. */
+/**
+ * Each change of a partition reads the configs of its topic. Enough for two lists of throttled
+ * replicas of the greatest length.
+ */
 const MAX_TOPIC_CHARACTERS = 72 * 1024;
 
 /** Refuses configs that grow beyond the limit for one resource. Error code: POLICY_VIOLATION. */
@@ -86,8 +95,8 @@ const AS_RETENTION = -2n;
 const UNLIMITED = -1n;
 
 /**
- * Validates the configs of a topic; `before` has its present ones. Error code: INVALID_CONFIG. Limits between two configs
- * also apply to the defaults that the properties of the controller set.
+ * Validates the configs of a topic; `before` has its present ones. Error code: INVALID_CONFIG.
+ * Limits between two configs also apply to the defaults that the properties of the controller set.
  */
 export function topicConfigRefusal(
   view: MetadataView,

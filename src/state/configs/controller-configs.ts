@@ -1,6 +1,7 @@
 /**
- * The dynamic configs of a controller (KIP-919). Quorate applies the defaults of topics and groups. Apache also reconfigures its
- * listeners, threads and metrics, for which Quorate reads only its properties.
+ * The dynamic configs of a controller (KIP-919). Quorate applies the defaults of topics and groups.
+ * Apache also reconfigures its listeners, threads and metrics, for which Quorate reads only its
+ * properties.
  */
 
 import { isOfApache } from "../features/metadata-version.ts";
@@ -16,7 +17,10 @@ const noReporters = (): string => "Read the metrics of the controller from /metr
 
 type Alternatives = ReadonlyMap<string, (key: string) => string>;
 
-/** What Apache 4.3 applies to a controller (`DynamicBrokerConfig.addReconfigurables`, `SocketServer`), with the alternative. */
+/**
+ * What Apache 4.3 applies to a controller (`DynamicBrokerConfig.addReconfigurables`,
+ * `SocketServer`), with the alternative.
+ */
 const OF_NODE: Alternatives = new Map([
   ["max.connections", asProperty],
   ["max.connections.per.ip", asProperty],
@@ -30,7 +34,10 @@ const OF_NODE: Alternatives = new Map([
   ["metrics.jmx.exclude", noReporters],
 ]);
 
-/** The same with the prefix of a controller listener. The stores are `SslConfigs.RECONFIGURABLE_CONFIGS`. */
+/**
+ * The same with the prefix of a controller listener. The stores are
+ * `SslConfigs.RECONFIGURABLE_CONFIGS`.
+ */
 const OF_LISTENER: Alternatives = new Map([
   ["max.connections", asProperty],
   ["max.connection.creation.rate", asProperty],
@@ -48,8 +55,8 @@ const OF_LISTENER: Alternatives = new Map([
 ]);
 
 /**
- * Why `name` cannot be set for one node; null if it can. A broker with the same id applies the config, and so does an Apache
- * controller of a mixed quorum.
+ * Why `name` cannot be set for one node; null if it can. A broker with the same id applies the
+ * config, and so does an Apache controller of a mixed quorum.
  */
 export function controllerConfigProblem(
   view: MetadataView,

@@ -1,4 +1,7 @@
-/** AlterConfigs (KIP-133): replaces all configs of a resource; configs that the request omits are deleted. */
+/**
+ * AlterConfigs (KIP-133): replaces all configs of a resource; configs that the request omits are
+ * deleted.
+ */
 
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
@@ -50,7 +53,8 @@ function plan(
   const changes: ConfigChange[] = [];
   for (const [name, value] of requested.entries()) {
     const unchanged = value === (current.get(name) ?? null);
-    // A config record makes brokers reload their key and trust stores, even if the value is unchanged (KAFKA-14136).
+    // A config record makes brokers reload their key and trust stores, even if the value is
+    // unchanged (KAFKA-14136).
     if (unchanged && resource.resourceType !== ConfigResource.BROKER) continue;
     changes.push({ name, value });
   }

@@ -1,6 +1,6 @@
 /**
- * The common part of AlterConfigs and IncrementalAlterConfigs. Each resource is accepted or refused as a whole; the
- * records of all accepted resources are one batch if they fit.
+ * The common part of AlterConfigs and IncrementalAlterConfigs. Each resource is accepted or refused
+ * as a whole; the records of all accepted resources are one batch if they fit.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
@@ -79,7 +79,8 @@ export function* decideAlterations<
       groups.push({ recordCount: changes.length });
       characters += changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
     }
-    // APPEND copies the stored value, so the size of the request does not bound the memory of its records.
+    // APPEND copies the stored value, so the size of the request does not bound the memory of its
+    // records.
     if (characters > SIZE.changeBytes) return TOO_LARGE;
     responses.push(alterConfigsResult(resource, refusal));
     yield* countSteps(storedValueSteps(view.configs(resource.resourceType, resource.resourceName)));
@@ -89,7 +90,8 @@ export function* decideAlterations<
   if (records.length > MAX_RECORDS_PER_USER_OP) return TOO_LARGE;
   return {
     records: validateOnly ? [] : records,
-    // An ELR must not outlive a change of min.insync.replicas, and Kafka writes the records that clear it last.
+    // An ELR must not outlive a change of min.insync.replicas, and Kafka writes the records that
+    // clear it last.
     groups: clearedElrs.length === 0 ? groups : [{ recordCount: records.length }],
     responses,
   };

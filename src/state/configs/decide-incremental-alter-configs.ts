@@ -1,4 +1,7 @@
-/** IncrementalAlterConfigs (KIP-339): sets and deletes single configs, and appends to and subtracts from lists. */
+/**
+ * IncrementalAlterConfigs (KIP-339): sets and deletes single configs, and appends to and subtracts
+ * from lists.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -31,9 +34,10 @@ type Request = RequestOf<"incrementalAlterConfigs">;
 type RequestedConfig = Request["resources"][number]["configs"][number];
 
 /**
- * Error codes for one resource: UNSUPPORTED_VERSION, INVALID_REQUEST, INVALID_CONFIG, INVALID_TOPIC_EXCEPTION,
- * UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED, CLUSTER_, TOPIC_ and GROUP_AUTHORIZATION_FAILED. For all
- * resources: POLICY_VIOLATION, UNKNOWN_SERVER_ERROR for an unknown operation.
+ * Error codes for one resource: UNSUPPORTED_VERSION, INVALID_REQUEST, INVALID_CONFIG,
+ * INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED, CLUSTER_, TOPIC_
+ * and GROUP_AUTHORIZATION_FAILED. For all resources: POLICY_VIOLATION, UNKNOWN_SERVER_ERROR for an
+ * unknown operation.
  */
 export function* decideIncrementalAlterConfigs(
   request: Request,
@@ -73,7 +77,8 @@ function plan(
   // Of duplicate names the last operation wins.
   const requested = new HashedMap<RequestedConfig>();
   for (const config of configs) requested.set(config.name, config);
-  // With the configs that a release has removed: older brokers still use them, until a record deletes them.
+  // With the configs that a release has removed: older brokers still use them, until a record
+  // deletes them.
   const configured = view.configs(resource.resourceType, resource.resourceName);
   const changes: ConfigChange[] = [];
   for (const { name, configOperation, value } of requested.values()) {
@@ -86,7 +91,8 @@ function plan(
       if (list instanceof Refusal) return list;
       changed = list;
     }
-    // A config record makes brokers reload their key and trust stores, even if the value is unchanged (KAFKA-14136).
+    // A config record makes brokers reload their key and trust stores, even if the value is
+    // unchanged (KAFKA-14136).
     if (changed === current && resource.resourceType !== ConfigResource.BROKER) continue;
     changes.push({ name, value: changed });
   }
@@ -144,8 +150,8 @@ const TOPIC_LISTS: ReadonlyMap<string, string> = new Map(
 );
 
 /**
- * The default of a LIST config; null for other configs, and for resources whose lists Kafka does not change
- * incrementally.
+ * The default of a LIST config; null for other configs, and for resources whose lists Kafka does
+ * not change incrementally.
  */
 function listDefault(type: number, name: string): string | null {
   if (type === ConfigResource.TOPIC) return TOPIC_LISTS.get(name) ?? null;

@@ -1,4 +1,6 @@
-/** Describes the configs of this node, of other brokers, and the cluster-wide defaults of brokers. */
+/**
+ * Describes the configs of this node, of other brokers, and the cluster-wide defaults of brokers.
+ */
 
 import { hashOrder, stringHashCode } from "../java/hash-order.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
@@ -33,7 +35,10 @@ export function describeSharedBrokerConfigs(view: MetadataView): DescribedConfig
   });
 }
 
-/** The dynamic configs that apply to a broker, by name. The properties of other brokers are not known here. */
+/**
+ * The dynamic configs that apply to a broker, by name. The properties of other brokers are not
+ * known here.
+ */
 export function describeDynamicBrokerConfigs(
   view: MetadataView,
   brokerId: number,
@@ -47,8 +52,8 @@ export function describeDynamicBrokerConfigs(
 }
 
 /**
- * The properties and the dynamic configs of this node, by name. An Apache controller returns every config of a broker;
- * this one returns those that a controller uses and those that are set.
+ * The properties and the dynamic configs of this node, by name. An Apache controller returns every
+ * config of a broker; this one returns those that a controller uses and those that are set.
  */
 export function describeNodeConfigs(view: MetadataView): DescribedConfig[] {
   const { nodeId } = view.node;
@@ -102,7 +107,8 @@ function plain(name: string, text: string | null): string | null {
 
 /** Configs with the same meaning in other units, the finest unit first. */
 function synonymsOf(name: string): readonly string[] {
-  // Kafka uses the interval of the scheduler as the default of log.flush.interval.ms, but not the other way round.
+  // Kafka uses the interval of the scheduler as the default of log.flush.interval.ms, but not the
+  // other way round.
   if (name === "log.flush.scheduler.interval.ms") return [name];
   for (const { synonyms } of TOPIC_CONFIGS) {
     if (synonyms.some((synonym) => synonym.name === name)) return synonyms.map((each) => each.name);

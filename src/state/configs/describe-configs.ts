@@ -1,4 +1,7 @@
-/** DescribeConfigs (KIP-133, KIP-226): returns the effective configs of resources, their sources and synonyms. */
+/**
+ * DescribeConfigs (KIP-133, KIP-226): returns the effective configs of resources, their sources and
+ * synonyms.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -39,9 +42,10 @@ const MALFORMED =
 const TOO_LARGE = new Refusal(ErrorCode.POLICY_VIOLATION, RESPONSE_TOO_LARGE);
 
 /**
- * Describes the configs as this controller sees them. Error codes for one resource: INVALID_REQUEST, POLICY_VIOLATION,
- * INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, CLUSTER_, TOPIC_ and GROUP_AUTHORIZATION_FAILED. An unknown
- * resource type makes all of them INVALID_REQUEST. Documentation is always null.
+ * Describes the configs as this controller sees them. Error codes for one resource:
+ * INVALID_REQUEST, POLICY_VIOLATION, INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, CLUSTER_,
+ * TOPIC_ and GROUP_AUTHORIZATION_FAILED. An unknown resource type makes all of them
+ * INVALID_REQUEST. Documentation is always null.
  */
 export function* describeConfigs(
   { resources, includeSynonyms }: Request,
@@ -78,7 +82,10 @@ export function* describeConfigs(
   return { results: [...results, ...denied] };
 }
 
-/** Counts the work for one resource. Each stored value is parsed in full, also if the request does not select it. */
+/**
+ * Counts the work for one resource. Each stored value is parsed in full, also if the request does
+ * not select it.
+ */
 function describingSteps(
   view: MetadataView,
   { resourceType, resourceName }: RequestedResource,

@@ -44,7 +44,10 @@ export function typeNumber(type: BrokerConfigType | null): number {
   return type === null ? 0 : TYPE_NUMBERS[type];
 }
 
-/** Describes a config that is neither sensitive nor read-only. The source is that of its first synonym. */
+/**
+ * Describes a config that is neither sensitive nor read-only. The source is that of its first
+ * synonym.
+ */
 export function describeConfig(
   { name, type }: { readonly name: string; readonly type: ConfigType },
   value: string | null,
@@ -62,7 +65,10 @@ export function describeConfig(
   };
 }
 
-/** Describes a config of a topic or a group: its own value if it is set, else the default of the node. */
+/**
+ * Describes a config of a topic or a group: its own value if it is set, else the default of the
+ * node.
+ */
 export function describeOwnConfig(
   config: ConfigKey,
   own: { readonly text: string | undefined; readonly source: number },
@@ -85,7 +91,10 @@ function ownText(key: ConfigKey, text: string): string {
   return (key.internal ?? false) ? text : (plainText(key, text) ?? text);
 }
 
-/** The normalized form of a value; a list of choices without duplicates. Invalid values stay as they are. */
+/**
+ * The normalized form of a value; a list of choices without duplicates. Invalid values stay as they
+ * are.
+ */
 export function plainText(
   { type, oneOf, distinct = oneOf !== undefined }: Pick<ConfigKey, "type" | "oneOf" | "distinct">,
   text: string | null,
@@ -127,8 +136,9 @@ export function nodeLayers(view: MetadataView, node: NodeConfig = view.node): No
 }
 
 /**
- * The values of brokers' configs by precedence, and at the same precedence in the order of `names`. The result begins with
- * the first value of the config `first` itself, and is empty when only its synonyms are set.
+ * The values of brokers' configs by precedence, and at the same precedence in the order of `names`.
+ * The result begins with the first value of the config `first` itself, and is empty when only its
+ * synonyms are set.
  */
 export function nodeSynonyms(
   { own, shared, properties }: NodeLayers,

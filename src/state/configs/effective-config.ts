@@ -1,6 +1,6 @@
 /**
- * Resolves the effective value of a topic config: the value of the topic, else of the brokers' configs that apply to this
- * controller, else Kafka's default (KIP-226).
+ * Resolves the effective value of a topic config: the value of the topic, else of the brokers'
+ * configs that apply to this controller, else Kafka's default (KIP-226).
  */
 
 import { present } from "../../base/assert.ts";
@@ -53,8 +53,8 @@ interface Defaults {
 }
 
 /**
- * The configs of topics without overrides, by the properties of the controller. Most topics are created without
- * overrides.
+ * The configs of topics without overrides, by the properties of the controller. Most topics are
+ * created without overrides.
  */
 const DEFAULTS = new WeakMap<ReadonlyMap<string, string>, Defaults>();
 

@@ -1,5 +1,6 @@
 /**
- * The configs of groups (KIP-848, KIP-932, KIP-1071), and the limits that the properties of the controller set for them.
+ * The configs of groups (KIP-848, KIP-932, KIP-1071), and the limits that the properties of the
+ * controller set for them.
  */
 
 import { Refusal } from "../../base/refusal.ts";

@@ -1,4 +1,6 @@
-/** The configs of topics: types, defaults, limits, and the brokers' configs that set their defaults. */
+/**
+ * The configs of topics: types, defaults, limits, and the brokers' configs that set their defaults.
+ */
 
 import { parseInteger, trimJava } from "../java/java-text.ts";
 import {

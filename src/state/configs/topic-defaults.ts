@@ -1,4 +1,6 @@
-/** Validates the properties of a controller that set topic defaults, before the controller starts. */
+/**
+ * Validates the properties of a controller that set topic defaults, before the controller starts.
+ */
 
 import { Refusal } from "../../base/refusal.ts";
 import { trimJava } from "../java/java-text.ts";

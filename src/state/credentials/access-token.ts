@@ -1,11 +1,14 @@
-/** Access tokens of the HTTP API: their expiration, the check of their secrets, and their records. */
+/**
+ * Access tokens of the HTTP API: their expiration, the check of their secrets, and their records.
+ */
 
 import { isSameHash } from "../../base/same-hash.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { AccessTokenState } from "../model/metadata-view.ts";
 
 /**
- * No known secret has this SHA-256. It is compared when there is no token, so that the time of the check reveals nothing.
+ * No known secret has this SHA-256. It is compared when there is no token, so that the time of the
+ * check reveals nothing.
  */
 const DUMMY_HASH = new Uint8Array(32);
 
@@ -22,8 +25,8 @@ export function isPreviousSecretValid(token: AccessTokenState, nowMs: number): b
 }
 
 /**
- * True when `secretHash` is the SHA-256 of a valid secret of the token. Takes constant time, whether the token exists or
- * not and however many bytes match.
+ * True when `secretHash` is the SHA-256 of a valid secret of the token. Takes constant time,
+ * whether the token exists or not and however many bytes match.
  */
 export function isValidTokenSecret(
   token: AccessTokenState | null,
@@ -36,7 +39,10 @@ export function isValidTokenSecret(
   return isCurrent || (isPrevious && isPreviousSecretValid(token, nowMs));
 }
 
-/** True when `secretHash` belongs to the secret that the last rotation has replaced. Takes constant time. */
+/**
+ * True when `secretHash` belongs to the secret that the last rotation has replaced. Takes constant
+ * time.
+ */
 export function isReplacedSecret(token: AccessTokenState | null, secretHash: Uint8Array): boolean {
   const previous = token?.previousSecretHash ?? null;
   return isSameHash(previous ?? DUMMY_HASH, secretHash) && previous !== null;

@@ -58,7 +58,10 @@ export function decideCreateAccessToken(
   });
 }
 
-/** Error codes: INVALID_REQUEST, RESOURCE_NOT_FOUND. A rotation to the current secret changes nothing. */
+/**
+ * Error codes: INVALID_REQUEST, RESOURCE_NOT_FOUND. A rotation to the current secret changes
+ * nothing.
+ */
 export function decideRotateAccessToken(
   { tokenId, secretHash, overlapMs }: TokenRotation,
   view: MetadataView,

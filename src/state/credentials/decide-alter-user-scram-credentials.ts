@@ -36,8 +36,9 @@ const UNSUPPORTED = new Refusal(
 type UserCheck = (user: string) => Refusal | null;
 
 /**
- * Error codes for one user: DUPLICATE_RESOURCE, UNSUPPORTED_VERSION, UNACCEPTABLE_CREDENTIAL, UNSUPPORTED_SASL_MECHANISM,
- * RESOURCE_NOT_FOUND, UNKNOWN_SERVER_ERROR for an empty salted password.
+ * Error codes for one user: DUPLICATE_RESOURCE, UNSUPPORTED_VERSION, UNACCEPTABLE_CREDENTIAL,
+ * UNSUPPORTED_SASL_MECHANISM, RESOURCE_NOT_FOUND, UNKNOWN_SERVER_ERROR for an empty salted
+ * password.
  */
 export function* decideAlterUserScramCredentials(
   request: Request,

@@ -1,4 +1,7 @@
-/** CreateDelegationToken (KIP-48, KIP-373, KIP-900): creates a token that authenticates its owner until it expires. */
+/**
+ * CreateDelegationToken (KIP-48, KIP-373, KIP-900): creates a token that authenticates its owner
+ * until it expires.
+ */
 
 import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { ErrorCode } from "../../base/error-code.ts";
@@ -32,22 +35,29 @@ export interface CreateTokenContext extends TokenContext {
   readonly maxLifetimeMs: bigint;
   /** How long a token is valid without being renewed. */
   readonly expiryTimeMs: bigint;
-  /** The limit on tokens, including expired ones that are not removed yet. One owner may have a quarter of them. */
+  /**
+   * The limit on tokens, including expired ones that are not removed yet. One owner may have a
+   * quarter of them.
+   */
   readonly maxTokens: number;
   /** The limit on the names of all renewers of the token, in UTF-8. */
   readonly maxRenewersBytes: number;
   authorize(action: AuthorizedAction): boolean;
 }
 
-/** One owner may have this fraction of all tokens, because creating a token for oneself needs no permission. */
+/**
+ * One owner may have this fraction of all tokens, because creating a token for oneself needs no
+ * permission.
+ */
 const SHARES = 4;
 /** An empty name has no length, but is a string in the record and an entry in each description. */
 const MAX_RENEWERS = 100;
 
 /**
  * Error codes: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTHORIZATION_FAILED,
- * DELEGATION_TOKEN_AUTH_DISABLED, UNSUPPORTED_VERSION, INVALID_PRINCIPAL_TYPE, POLICY_VIOLATION at the limit on tokens or
- * on renewers and for a principal that is too long, and UNKNOWN_SERVER_ERROR for an owner without a type.
+ * DELEGATION_TOKEN_AUTH_DISABLED, UNSUPPORTED_VERSION, INVALID_PRINCIPAL_TYPE, POLICY_VIOLATION at
+ * the limit on tokens or on renewers and for a principal that is too long, and UNKNOWN_SERVER_ERROR
+ * for an owner without a type.
  */
 export function decideCreateDelegationToken(
   request: Request,
@@ -59,7 +69,8 @@ export function decideCreateDelegationToken(
   const anonymous = { owner: ANONYMOUS, requester: ANONYMOUS, version };
   if (owner === null) return responseOnly(refused(ErrorCode.UNKNOWN_SERVER_ERROR, anonymous));
   const renewers = request.renewers.map(({ principalName }) => `User:${principalName}`);
-  // A request has a string for the type and one for the name, the record has one for both. A refusal could not repeat them either.
+  // A request has a string for the type and one for the name, the record has one for both. A
+  // refusal could not repeat them either.
   if ([owner, principal, ...renewers].some((one) => encodeUtf8(one).length > MAX_STRING_BYTES)) {
     return responseOnly(refused(ErrorCode.POLICY_VIOLATION, anonymous));
   }
@@ -117,7 +128,10 @@ function hasRoom(
   );
 }
 
-/** The owner that the request names, else the requester; null when the request has a name without a type. */
+/**
+ * The owner that the request names, else the requester; null when the request has a name without a
+ * type.
+ */
 function ownerOf(
   { ownerPrincipalType, ownerPrincipalName }: Request,
   principal: string,
@@ -162,7 +176,10 @@ function partiesOf({ owner, requester, version }: Parties): Response {
   };
 }
 
-/** A response of the authorization, before the controller handles the request: its timestamps are -1. */
+/**
+ * A response of the authorization, before the controller handles the request: its timestamps are
+ * -1.
+ */
 function refused(errorCode: number, parties: Parties): Response {
   return {
     ...partiesOf(parties),

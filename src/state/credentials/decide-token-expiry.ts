@@ -32,8 +32,9 @@ const NOT_ALLOWED = {
 };
 
 /**
- * Error codes: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTH_DISABLED, UNSUPPORTED_VERSION,
- * DELEGATION_TOKEN_NOT_FOUND, DELEGATION_TOKEN_EXPIRED, DELEGATION_TOKEN_OWNER_MISMATCH.
+ * Error codes: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTH_DISABLED,
+ * UNSUPPORTED_VERSION, DELEGATION_TOKEN_NOT_FOUND, DELEGATION_TOKEN_EXPIRED,
+ * DELEGATION_TOKEN_OWNER_MISMATCH.
  */
 export function decideRenewDelegationToken(
   { hmac, renewPeriodMs }: RequestOf<"renewDelegationToken">,
@@ -51,7 +52,10 @@ export function decideRenewDelegationToken(
   return withExpiry(token, nowMs, grantedPeriodMs(renewPeriodMs, expiryTimeMs));
 }
 
-/** A negative period removes the token at once, even an expired one. Error codes: those of RenewDelegationToken. */
+/**
+ * A negative period removes the token at once, even an expired one. Error codes: those of
+ * RenewDelegationToken.
+ */
 export function decideExpireDelegationToken(
   { hmac, expiryTimePeriodMs }: RequestOf<"expireDelegationToken">,
   view: MetadataView,

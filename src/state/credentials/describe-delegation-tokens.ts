@@ -1,4 +1,7 @@
-/** DescribeDelegationToken (KIP-48, KIP-373): returns the tokens that a principal may describe, with their HMACs. */
+/**
+ * DescribeDelegationToken (KIP-48, KIP-373): returns the tokens that a principal may describe, with
+ * their HMACs.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Steps } from "../../base/steps.ts";
@@ -24,8 +27,8 @@ export interface DescribeTokensContext extends Omit<TokenContext, "nowMs"> {
 }
 
 /**
- * Returns the tokens of all owners when `owners` is null. Error codes: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
- * DELEGATION_TOKEN_AUTH_DISABLED.
+ * Returns the tokens of all owners when `owners` is null. Error codes:
+ * DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTH_DISABLED.
  */
 export function* describeDelegationTokens(
   { owners }: RequestOf<"describeDelegationToken">,
@@ -53,8 +56,8 @@ export function* describeDelegationTokens(
 }
 
 /**
- * True when a principal may see a token and its HMAC: as owner, as renewer, or with a permission for the token or its
- * owner.
+ * True when a principal may see a token and its HMAC: as owner, as renewer, or with a permission
+ * for the token or its owner.
  */
 function mayDescribeToken(
   token: DelegationTokenState,

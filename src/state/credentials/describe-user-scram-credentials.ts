@@ -1,4 +1,7 @@
-/** DescribeUserScramCredentials (KIP-554): returns the SCRAM mechanisms of users, in the form of a broker's response. */
+/**
+ * DescribeUserScramCredentials (KIP-554): returns the SCRAM mechanisms of users, in the form of a
+ * broker's response.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -11,7 +14,10 @@ import type { MetadataView, ScramCredentialState } from "../model/metadata-view.
 type Response = ResponseInit<"describeUserScramCredentials">;
 type Result = NonNullable<Response["results"]>[number];
 
-/** Returns all users when the request names none. Error codes for one user: RESOURCE_NOT_FOUND, DUPLICATE_RESOURCE. */
+/**
+ * Returns all users when the request names none. Error codes for one user: RESOURCE_NOT_FOUND,
+ * DUPLICATE_RESOURCE.
+ */
 export function* describeUserScramCredentials(
   { users }: RequestOf<"describeUserScramCredentials">,
   view: MetadataView,

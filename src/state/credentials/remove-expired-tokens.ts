@@ -13,7 +13,10 @@ export interface ExpiryStep extends TaskStep {
   readonly afterId?: string;
 }
 
-/** Returns the records that remove the expired ones among the first tokens; null when there is nothing to do or to continue. */
+/**
+ * Returns the records that remove the expired ones among the first tokens; null when there is
+ * nothing to do or to continue.
+ */
 export function removeExpiredTokens<T extends { readonly tokenId: string }>(
   tokens: Iterable<T | string>,
   isExpired: (token: T) => boolean,

@@ -1,4 +1,7 @@
-/** The keys that a server stores for a SCRAM password (RFC 5802), by the mechanism numbers of UserScramCredentialRecord. */
+/**
+ * The keys that a server stores for a SCRAM password (RFC 5802), by the mechanism numbers of
+ * UserScramCredentialRecord.
+ */
 
 import { SCRAM_ALGORITHMS } from "../../protocol/sasl/mechanisms.ts";
 import { keysOf, type ScramKeys } from "../../protocol/sasl/scram-proofs.ts";
@@ -9,7 +12,9 @@ export function isMechanism(mechanism: number): boolean {
   return HASHES.has(mechanism);
 }
 
-/** Null when the mechanism is unknown, or the salted password is empty and therefore no valid key. */
+/**
+ * Null when the mechanism is unknown, or the salted password is empty and therefore no valid key.
+ */
 export function scramKeys(mechanism: number, saltedPassword: Uint8Array): ScramKeys | null {
   const hash = HASHES.get(mechanism);
   return hash === undefined || saltedPassword.length === 0 ? null : keysOf(hash, saltedPassword);

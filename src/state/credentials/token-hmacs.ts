@@ -13,13 +13,19 @@ const STEPS_PER_HMAC = 5;
 /** Another object after each change of a token. */
 const TOKENS: ViewCache<object> = { group: "delegation-tokens", create: () => ({}) };
 
-/** An HMAC depends only on the token id and the secret key, so it is cached for as long as the token exists. */
+/**
+ * An HMAC depends only on the token id and the secret key, so it is cached for as long as the token
+ * exists.
+ */
 export class TokenHmacs {
   readonly #secretKey: Uint8Array;
   /** Token ids by HMAC in hexadecimal. */
   #ids = new Map<string, string>();
   #hmacs = new Map<string, Uint8Array>();
-  /** The value of `TOKENS` when all tokens were read; until it changes, reading them again would find nothing new. */
+  /**
+   * The value of `TOKENS` when all tokens were read; until it changes, reading them again would
+   * find nothing new.
+   */
   #loaded: object | null = null;
 
   /** `secretKey` is delegation.token.secret.key, the same on every controller and broker. */
@@ -40,7 +46,10 @@ export class TokenHmacs {
     return id === undefined ? null : view.delegationToken(id);
   }
 
-  /** The long part of `find`, in steps: for an unknown HMAC, computes missing ones and removes those of deleted tokens. */
+  /**
+   * The long part of `find`, in steps: for an unknown HMAC, computes missing ones and removes those
+   * of deleted tokens.
+   */
   *loadingFor(presented: Uint8Array, view: MetadataView): Steps<void> {
     if (presented.length !== HMAC_BYTES || this.#ids.has(bytesToHex(presented))) return;
     if (this.#loaded === view.cached(TOKENS)) return;

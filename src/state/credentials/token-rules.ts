@@ -1,4 +1,7 @@
-/** Rules that all requests for delegation tokens share: whether tokens are supported, and which principals can renew or expire one. */
+/**
+ * Rules that all requests for delegation tokens share: whether tokens are supported, and which
+ * principals can renew or expire one.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -10,7 +13,10 @@ import type { TokenHmacs } from "./token-hmacs.ts";
 export interface TokenContext {
   /** For example "User:alice". */
   readonly principal: string;
-  /** False on connections without encryption, and for callers that have authenticated with a delegation token. */
+  /**
+   * False on connections without encryption, and for callers that have authenticated with a
+   * delegation token.
+   */
   readonly mayRequestTokens: boolean;
   /** Null when delegation tokens are disabled. */
   readonly hmacs: TokenHmacs | null;
@@ -44,7 +50,10 @@ export function isExpired(
   return maxTimestampMs < nowMs || expirationTimestampMs < nowMs;
 }
 
-/** The end of a period that begins now, or `limitMs` if that is earlier. Like Kafka's, the sum stops at 2^63 - 1. */
+/**
+ * The end of a period that begins now, or `limitMs` if that is earlier. Like Kafka's, the sum stops
+ * at 2^63 - 1.
+ */
 export function endOfPeriod(nowMs: number, periodMs: bigint, limitMs = 2n ** 63n - 1n): bigint {
   const endMs = BigInt(nowMs) + periodMs;
   return endMs < limitMs ? endMs : limitMs;

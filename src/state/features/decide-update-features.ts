@@ -1,6 +1,6 @@
 /**
- * UpdateFeatures (KIP-584, KIP-778, KIP-1022): changes finalized feature levels. All updates of a request are applied, or
- * none.
+ * UpdateFeatures (KIP-584, KIP-778, KIP-1022): changes finalized feature levels. All updates of a
+ * request are applied, or none.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
@@ -59,8 +59,8 @@ const NEEDS_TYPE =
 const MIN_INSYNC_REPLICAS = "min.insync.replicas";
 
 /**
- * Error code: INVALID_UPDATE_VERSION for the whole request; the message names the first invalid update. An update to the
- * current level is written as well.
+ * Error code: INVALID_UPDATE_VERSION for the whole request; the message names the first invalid
+ * update. An update to the current level is written as well.
  */
 export function* decideUpdateFeatures(
   request: RequestOf<"updateFeatures">,
@@ -120,7 +120,10 @@ function currentLevel(feature: string, view: MetadataView): number {
   return feature === KRAFT_FEATURE ? kraftVersionOf(view) : view.featureLevel(feature);
 }
 
-/** Names a node that does not support the level: this controller first, then brokers, then other controllers and unknown voters. */
+/**
+ * Names a node that does not support the level: this controller first, then brokers, then other
+ * controllers and unknown voters.
+ */
 function unsupportedBy(
   feature: string,
   level: number,
@@ -139,7 +142,8 @@ function unsupportedBy(
   }
   for (const other of timelineOrder(view.controllers(), (one) => one.controllerId)) {
     if (other.controllerId === controllerId) continue;
-    // A combined node has become a broker. Below 4.4-IV2 nothing can remove the registration of its controller.
+    // A combined node has become a broker. Below 4.4-IV2 nothing can remove the registration of its
+    // controller.
     if (!voterIds.includes(other.controllerId) && view.broker(other.controllerId) !== null)
       continue;
     const problem = supportProblem(
@@ -192,7 +196,8 @@ function problemWithDependencies({ feature, level }: Update, { levels }: Proposa
 
 function recordsOf({ feature, level, upgradeType }: Update): NewRecord[] {
   if (feature === KRAFT_FEATURE) {
-    // The kraft.version is a control record, which Raft writes. A no-op record gives the request an offset.
+    // The kraft.version is a control record, which Raft writes. A no-op record gives the request an
+    // offset.
     const isUpgrade = upgradeType === UpgradeType.UPGRADE;
     return isUpgrade ? [{ type: "noOp", version: 0, data: {} }] : [];
   }
@@ -200,8 +205,9 @@ function recordsOf({ feature, level, upgradeType }: Update): NewRecord[] {
 }
 
 /**
- * With eligible leader replicas min.insync.replicas is cluster-wide and must be in the log (KIP-966). Removes the values
- * of single brokers, and sets the value of this controller where the cluster has none.
+ * With eligible leader replicas min.insync.replicas is cluster-wide and must be in the log
+ * (KIP-966). Removes the values of single brokers, and sets the value of this controller where the
+ * cluster has none.
  */
 function* clusterMinimumRecords(view: MetadataView, minInsyncReplicas: string): Steps<NewRecord[]> {
   const set: { readonly resourceName: string }[] = [];

@@ -1,16 +1,22 @@
-/** The features of a cluster (KIP-584, KIP-1022): supported levels, default levels, and dependencies. */
+/**
+ * The features of a cluster (KIP-584, KIP-1022): supported levels, default levels, and
+ * dependencies.
+ */
 
 import type { FeatureRange, MetadataView } from "../model/metadata-view.ts";
 import { METADATA_FEATURE, MetadataVersion } from "./metadata-version.ts";
 
 export const ELR_FEATURE = "eligible.leader.replicas.version";
 export const KRAFT_FEATURE = "kraft.version";
-/** In a registration, the name of the range for all features that it does not list. Brokers on HTTP use it; Kafka ignores it. */
+/**
+ * In a registration, the name of the range for all features that it does not list. Brokers on HTTP
+ * use it; Kafka ignores it.
+ */
 export const ANY_FEATURE = "*";
 
 /**
- * The highest kraft.version: voters are in the log (KIP-853). A static quorum has level 0. The level is a control record and
- * not part of the metadata state.
+ * The highest kraft.version: voters are in the log (KIP-853). A static quorum has level 0. The
+ * level is a control record and not part of the metadata state.
  */
 export const KRAFT_VERSION = 1;
 
@@ -20,7 +26,10 @@ export function kraftVersionOf({ node }: Pick<MetadataView, "node">): number {
 }
 
 interface Feature extends FeatureRange {
-  /** The default level of new clusters, by the metadata.version from which it applies; the last match wins. */
+  /**
+   * The default level of new clusters, by the metadata.version from which it applies; the last
+   * match wins.
+   */
   readonly defaults: readonly (readonly [metadataVersion: number, level: number])[];
   /** The metadata.version that levels above 0 require; 0 when they have no requirement. */
   readonly needsMetadataVersion: number;
@@ -47,7 +56,9 @@ function feature(
   return { name, minVersion: 0, maxVersion, defaults, needsMetadataVersion };
 }
 
-/** The features that this controller supports, as in ApiVersions and in its registration; by name. */
+/**
+ * The features that this controller supports, as in ApiVersions and in its registration; by name.
+ */
 export const SUPPORTED_FEATURES: readonly FeatureRange[] = [
   ...FEATURES.map(({ name, minVersion, maxVersion }) => ({ name, minVersion, maxVersion })),
   { name: KRAFT_FEATURE, minVersion: 0, maxVersion: KRAFT_VERSION },

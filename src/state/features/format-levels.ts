@@ -30,8 +30,8 @@ interface FormatLevels {
 }
 
 /**
- * The bootstrap records of a cluster, as one metadata transaction (KIP-778, KIP-868). `minInsyncReplicas` comes from the
- * properties of the controller.
+ * The bootstrap records of a cluster, as one metadata transaction (KIP-778, KIP-868).
+ * `minInsyncReplicas` comes from the properties of the controller.
  */
 export function bootstrapRecords(
   { metadataVersion, features }: FormatLevels,
@@ -52,7 +52,8 @@ export function bootstrapRecords(
     ),
   ];
   if ((features.get(ELR_FEATURE) ?? 0) > 0) {
-    // With eligible leader replicas min.insync.replicas is cluster-wide and must be in the log (KIP-966).
+    // With eligible leader replicas min.insync.replicas is cluster-wide and must be in the log
+    // (KIP-966).
     records.push({
       type: "config",
       version: 0,
@@ -70,11 +71,15 @@ export function bootstrapRecords(
 
 /** The release and the feature levels that the operator requests. */
 interface FormatRequest {
-  /** A release ("4.0"), the name of a level ("4.0-IV3") or its number ("25"); null for the default. */
+  /**
+   * A release ("4.0"), the name of a level ("4.0-IV3") or its number ("25"); null for the default.
+   */
   readonly release?: string | null;
   /** Feature levels that replace the defaults of the release. */
   readonly features?: Readonly<Record<string, number>>;
-  /** The only level that `features` may give for kraft.version: 0 for a static quorum. 1 by default. */
+  /**
+   * The only level that `features` may give for kraft.version: 0 for a static quorum. 1 by default.
+   */
   readonly kraftVersion?: number;
 }
 
@@ -87,8 +92,8 @@ interface ResolvedFormat {
 }
 
 /**
- * Resolves the feature levels of a new cluster; features that the request omits get the default of the release (KIP-1022).
- * Error code: INVALID_REQUEST.
+ * Resolves the feature levels of a new cluster; features that the request omits get the default of
+ * the release (KIP-1022). Error code: INVALID_REQUEST.
  */
 export function resolveFormat({
   release,

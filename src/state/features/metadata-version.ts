@@ -1,6 +1,6 @@
 /**
- * Levels of metadata.version (KIP-584, KIP-778): their names, whether they changed the record formats, and the version of
- * each record that a level writes.
+ * Levels of metadata.version (KIP-584, KIP-778): their names, whether they changed the record
+ * formats, and the version of each record that a level writes.
  */
 
 import { present } from "../../base/assert.ts";
@@ -66,7 +66,10 @@ export function isLevel(level: number): boolean {
   return LEVELS[level - FIRST_LEVEL] !== undefined;
 }
 
-/** The level of a release ("4.0": its newest level), a name ("4.0-IV3") or a number ("25"); null when it is unknown. */
+/**
+ * The level of a release ("4.0": its newest level), a name ("4.0-IV3") or a number ("25"); null
+ * when it is unknown.
+ */
 export function levelOf(release: string): number | null {
   // Kafka ignores the patch version of "4.0.1".
   const minor = release.split(".").slice(0, 2).join(".");
@@ -88,7 +91,8 @@ type Versions = readonly (readonly [level: number, version: number])[];
 
 const SINCE_ALWAYS: Versions = [[FIRST_LEVEL, 0]];
 /**
- * Records of old releases only: fencing is part of BrokerRegistrationChangeRecord now, and ZooKeeper is not supported.
+ * Records of old releases only: fencing is part of BrokerRegistrationChangeRecord now, and
+ * ZooKeeper is not supported.
  */
 const NEVER: Versions = [];
 const PARTITION: Versions = [
@@ -148,7 +152,10 @@ const RECORD_VERSIONS: { readonly [N in RecordName]: Versions } = {
   zkMigrationState: NEVER,
 };
 
-/** The newest version of a record at a metadata.version; null when that level does not write the record. */
+/**
+ * The newest version of a record at a metadata.version; null when that level does not write the
+ * record.
+ */
 export function recordVersion(type: RecordName, metadataVersion: number): number | null {
   return RECORD_VERSIONS[type].findLast(([level]) => level <= metadataVersion)?.[1] ?? null;
 }
@@ -165,7 +172,10 @@ export function partitionChangeRecordVersion(metadataVersion: number): number {
   return recordVersion("partitionChange", metadataVersion) ?? 0;
 }
 
-/** Whether the registration of a controller is that of Apache Kafka, all of whose releases support older levels than Quorate does. */
+/**
+ * Whether the registration of a controller is that of Apache Kafka, all of whose releases support
+ * older levels than Quorate does.
+ */
 export function isOfApache(controller: {
   readonly features: readonly { readonly name: string; readonly minVersion: number }[];
 }): boolean {

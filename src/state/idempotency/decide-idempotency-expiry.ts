@@ -11,7 +11,9 @@ const MAX_REMOVED = 1000;
 const MAX_REDATED = 100;
 const MAX_REDATED_BYTES = 262_144;
 
-/** One step of the removal, or null when no key has expired; `again` is true when there may be more. */
+/**
+ * One step of the removal, or null when no key has expired; `again` is true when there may be more.
+ */
 export function decideRemoveExpiredIdempotencyKeys(
   view: MetadataView,
   nowMs: number,
@@ -29,8 +31,8 @@ interface ExpiryLimit {
 }
 
 /**
- * A clock that was ahead has stored responses that would count against the limits for too long. One step stores some of them
- * again with the expiration `latestMs`; null when there are none.
+ * A clock that was ahead has stored responses that would count against the limits for too long. One
+ * step stores some of them again with the expiration `latestMs`; null when there are none.
  */
 export function decideLimitIdempotencyExpiry(
   view: MetadataView,

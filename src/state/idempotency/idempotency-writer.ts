@@ -1,6 +1,6 @@
 /**
- * Applies the records of idempotency keys: stored responses by principal and key, an index by expiration, and the number
- * and size of the responses in total and by principal.
+ * Applies the records of idempotency keys: stored responses by principal and key, an index by
+ * expiration, and the number and size of the responses in total and by principal.
  */
 
 import { assert, present } from "../../base/assert.ts";

@@ -1,6 +1,6 @@
 /**
- * The iteration orders of Java's and Kafka's hash tables. An Apache controller writes records and response entries in
- * these orders, and so does this one.
+ * The iteration orders of Java's and Kafka's hash tables. An Apache controller writes records and
+ * response entries in these orders, and so does this one.
  */
 
 import { mapSteps, type Steps } from "../../base/steps.ts";
@@ -17,8 +17,9 @@ const MULTIPLIER_HIGH = 0x9e3779b9;
 const MULTIPLIER_LOW = 0x7f4a7c15;
 
 /**
- * Distinct members in the iteration order of a java.util.HashMap or HashSet into which they were inserted one by one: by
- * bucket, and within a bucket by insertion. `initialCapacity` is the argument of the Java constructor.
+ * Distinct members in the iteration order of a java.util.HashMap or HashSet into which they were
+ * inserted one by one: by bucket, and within a bucket by insertion. `initialCapacity` is the
+ * argument of the Java constructor.
  */
 export function hashOrder<T>(
   members: Iterable<T>,
@@ -45,9 +46,9 @@ export function tableCapacity(members: number, initialCapacity = DEFAULT_CAPACIT
 }
 
 /**
- * Distinct members in the iteration order of Kafka's timeline hash tables, whose slots are the high bits of a
- * multiplicative hash. Members of the same slot are sorted by the rest of the hash; in Kafka their order depends on the
- * history of the table.
+ * Distinct members in the iteration order of Kafka's timeline hash tables, whose slots are the high
+ * bits of a multiplicative hash. Members of the same slot are sorted by the rest of the hash; in
+ * Kafka their order depends on the history of the table.
  */
 export function timelineOrder<T>(members: Iterable<T>, hashCodeOf: (member: T) => number): T[] {
   return [...members]
@@ -78,8 +79,9 @@ export function* timelineOrderInSteps<T>(
 }
 
 /**
- * Some of the `count` partitions of a topic, in the order of the timeline table into which all were inserted
- * one by one, after one of them has changed: by slot, and within a slot the last one first.
+ * Some of the `count` partitions of a topic, in the order of the timeline table into which all were
+ * inserted one by one, after one of them has changed: by slot, and within a slot the last one
+ * first.
  */
 export function partitionOrder(count: number, indexes: Iterable<number>): number[] {
   const bits = slotBitsOf(count);
@@ -104,7 +106,10 @@ function slotBitsOf(count: number): number {
   return bits;
 }
 
-/** The 64-bit product as a fraction from 0 to 1. Its high 53 bits suffice for the order, and need no bigint. */
+/**
+ * The 64-bit product as a fraction from 0 to 1. Its high 53 bits suffice for the order, and need no
+ * bigint.
+ */
 function multiplicativeHash(hashCode: number): number {
   const high = Math.imul(hashCode, MULTIPLIER_HIGH) + (hashCode * MULTIPLIER_LOW) / 2 ** 32;
   const turns = high / 2 ** 32;

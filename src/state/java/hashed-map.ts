@@ -1,6 +1,6 @@
 /**
- * A map with the iteration order of a java.util.HashMap. An Apache controller collects the entries of requests in such
- * maps and writes records and response entries in their order.
+ * A map with the iteration order of a java.util.HashMap. An Apache controller collects the entries
+ * of requests in such maps and writes records and response entries in their order.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -11,7 +11,10 @@ interface Entry<V> {
   value: V;
 }
 
-/** Keys are compared as text. A key whose Java hash code is not that of its text can be added with its hash code. */
+/**
+ * Keys are compared as text. A key whose Java hash code is not that of its text can be added with
+ * its hash code.
+ */
 export class HashedMap<V> {
   readonly #entries = new SeededMap<string, Entry<V>>();
   #capacity: number;

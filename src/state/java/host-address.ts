@@ -3,8 +3,8 @@
 import { parseIpv6 } from "../../base/ip-address.ts";
 
 /**
- * True for IPv4 addresses, including those with fewer than four parts, for IPv6 addresses, with or without brackets, and
- * for localhost.
+ * True for IPv4 addresses, including those with fewer than four parts, for IPv6 addresses, with or
+ * without brackets, and for localhost.
  */
 export function isHostAddress(host: string): boolean {
   if (host.toLowerCase() === "localhost") return true;

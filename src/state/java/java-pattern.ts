@@ -25,7 +25,8 @@ export function isJavaPattern(pattern: string): boolean {
 
 /** In Java an unescaped '{' outside of a class always begins a quantifier. */
 function hasBareBrace(pattern: string): boolean {
-  // An unterminated class extends to the end. Otherwise each of many brackets would scan the rest of the pattern.
+  // An unterminated class extends to the end. Otherwise each of many brackets would scan the rest
+  // of the pattern.
   const outside = pattern.replace(/\\./g, "e").replace(/\[[^\]]*(?:\]|$)/g, "c");
   return /\{/.test(outside.replace(/[^*+?{(|]\{\d+(?:,\d*)?\}/g, "q"));
 }

@@ -1,11 +1,17 @@
-/** The file format of java.util.Properties. Kafka reads and writes such files in ISO 8859-1 ("latin1" in Node). */
+/**
+ * The file format of java.util.Properties. Kafka reads and writes such files in ISO 8859-1
+ * ("latin1" in Node).
+ */
 
 const ESCAPED: Readonly<Record<string, string>> = { t: "\t", n: "\n", r: "\r", f: "\f" };
 const LEADING_BLANKS = /^[ \t\f]+/;
 /** The key ends at the first blank, `=` or `:` that is not escaped. */
 const ENTRY = /^((?:\\.|[^\\=: \t\f])*)[ \t\f]*[=:]?[ \t\f]*(.*)$/s;
 
-/** Properties.load: the last value of a key counts. Throws a RangeError for a malformed Unicode escape. */
+/**
+ * Properties.load: the last value of a key counts. Throws a RangeError for a malformed Unicode
+ * escape.
+ */
 export function parseProperties(text: string): Map<string, string> {
   const properties = new Map<string, string>();
   for (const line of logicalLines(text)) {

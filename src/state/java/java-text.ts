@@ -17,7 +17,10 @@ export function splitJava(text: string, separator: string): string[] {
   return pieces;
 }
 
-/** The items of a comma-separated list, without the whitespace around commas; none for an empty text. */
+/**
+ * The items of a comma-separated list, without the whitespace around commas; none for an empty
+ * text.
+ */
 export function listItems(text: string): string[] {
   const trimmed = trimJava(text);
   return trimmed === "" ? [] : splitAtCommas(trimmed);
@@ -47,7 +50,10 @@ const INTEGER_LIMITS = {
   SHORT: { min: -(2n ** 15n), max: 2n ** 15n - 1n },
 } as const;
 
-/** Integer.parseInt, Long.parseLong and Short.parseShort; null when the text is invalid or out of range. */
+/**
+ * Integer.parseInt, Long.parseLong and Short.parseShort; null when the text is invalid or out of
+ * range.
+ */
 export function parseInteger(text: string, type: keyof typeof INTEGER_LIMITS): bigint | null {
   if (!/^[+-]?\d+$/.test(text)) return null;
   const value = BigInt(text.startsWith("+") ? text.slice(1) : text);

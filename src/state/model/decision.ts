@@ -1,4 +1,7 @@
-/** The result of a request: records for the log, and the response that is sent once they are committed. */
+/**
+ * The result of a request: records for the log, and the response that is sent once they are
+ * committed.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Refusal } from "../../base/refusal.ts";
@@ -7,11 +10,15 @@ import type { NewRecord } from "../../protocol/metadata-record.ts";
 
 export interface Decision<Response> {
   readonly records: readonly NewRecord[];
-  /** True when the records must become visible together; otherwise they may be split into several batches. */
+  /**
+   * True when the records must become visible together; otherwise they may be split into several
+   * batches.
+   */
   readonly atomic: boolean;
   /**
-   * For an atomic decision on independent resources: its records by resource, in order. If the decision is too large for one
-   * batch, it is divided between these groups instead of being refused.
+   * For an atomic decision on independent resources: its records by resource, in order. If the
+   * decision is too large for one batch, it is divided between these groups instead of being
+   * refused.
    */
   readonly groups?: readonly RecordGroup[] | undefined;
   readonly response: Response;
@@ -21,10 +28,15 @@ export interface Decision<Response> {
   readonly keepsClusterAcls?: boolean;
 }
 
-/** Consecutive records of a decision that must become visible together, such as those of one topic. */
+/**
+ * Consecutive records of a decision that must become visible together, such as those of one topic.
+ */
 export interface RecordGroup {
   readonly recordCount: number;
-  /** The cost of applying the records, where their size does not bound it. See `topics/topic-weight.ts`. */
+  /**
+   * The cost of applying the records, where their size does not bound it. See
+   * `topics/topic-weight.ts`.
+   */
   readonly weight?: number;
 }
 
@@ -54,7 +66,10 @@ export function errorFields(refusal: Refusal | null): {
   return { errorCode, errorMessage: message === null ? null : clipMessage(message) };
 }
 
-/** Longer than any message that quotes no client input. A string in a response has at most 32,767 bytes. */
+/**
+ * Longer than any message that quotes no client input. A string in a response has at most 32,767
+ * bytes.
+ */
 const MAX_MESSAGE_LENGTH = 1000;
 
 /** Truncates a message that quotes client input, so that it fits into a response. */

@@ -1,6 +1,7 @@
 /**
- * Limits the names in new ACLs, configs, credentials and quotas, which Kafka does not. They are part of the keys of rows, and the steps that
- * read, write and prune the table are sized by the number of rows.
+ * Limits the names in new ACLs, configs, credentials and quotas, which Kafka does not. They are
+ * part of the keys of rows, and the steps that read, write and prune the table are sized by the
+ * number of rows.
  */
 
 import { encodeUtf8 } from "../../base/byte-writer.ts";
@@ -14,7 +15,10 @@ export function isLongName(name: string): boolean {
   return encodeUtf8(name).length > MAX_NAME_BYTES;
 }
 
-/** True when the record stores a name above the limit. Imported entries with such names can still be deleted. */
+/**
+ * True when the record stores a name above the limit. Imported entries with such names can still be
+ * deleted.
+ */
 export function hasLongName(record: NewRecord): boolean {
   return namesOf(record).some((name) => isLongName(name ?? ""));
 }

@@ -1,4 +1,7 @@
-/** The stored state of the operation that moves replicas (docs/internals/operations.md). It stays until the next one starts. */
+/**
+ * The stored state of the operation that moves replicas (docs/internals/operations.md). It stays
+ * until the next one starts.
+ */
 
 import type { Uuid } from "../../base/uuid.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -22,7 +25,10 @@ export interface ActiveMove extends OfPartition {
   readonly startedMs: number;
 }
 
-/** What the operation has added to `leader.` or `follower.replication.throttled.replicas` of a topic. */
+/**
+ * What the operation has added to `leader.` or `follower.replication.throttled.replicas` of a
+ * topic.
+ */
 export interface ThrottledTopic {
   readonly topicId: Uuid;
   readonly isLeader: boolean;
@@ -48,7 +54,10 @@ export interface Blocker extends OfPartition {
 
 export interface OperationState {
   readonly operationId: Uuid;
-  /** Of the request that has set the goal. It differs from `operationId` after the extension of a decommission. */
+  /**
+   * Of the request that has set the goal. It differs from `operationId` after the extension of a
+   * decommission.
+   */
   readonly requestId: Uuid;
   readonly kind: "decommission" | "rebalance" | "repair" | "replication-factor" | "assignments";
   /** For the history, for example "the decommission of broker 3". */
@@ -64,7 +73,10 @@ export interface OperationState {
   readonly toBrokerIds: readonly number[];
   /** A move with another risk does not start, also if a later plan has it. */
   readonly acceptedRisks: readonly string[];
-  /** The number of pages with the targets that the operator has listed. Without any, the controller plans the moves. */
+  /**
+   * The number of pages with the targets that the operator has listed. Without any, the controller
+   * plans the moves.
+   */
   readonly targetPages: number;
   /** Whether a further request has to complete that list. */
   readonly awaitsTargets: boolean;
@@ -79,9 +91,15 @@ export interface OperationState {
   /** For each broker and direction; 0 for no throttle. */
   readonly rateBytesPerSecond: number;
   readonly maxMovesPerBroker: number;
-  /** The brokers that could get replicas at the start. Later plans use the same, also while one of them restarts. */
+  /**
+   * The brokers that could get replicas at the start. Later plans use the same, also while one of
+   * them restarts.
+   */
   readonly destinationIds: readonly number[];
-  /** The brokers of this and of earlier decommissions, until they are unregistered or recommissioned. */
+  /**
+   * The brokers of this and of earlier decommissions, until they are unregistered or
+   * recommissioned.
+   */
   readonly leavingBrokerIds: readonly number[];
   readonly finishedMoves: number;
   /** The planned moves whose last step has not started; -1 before the first plan. */

@@ -1,6 +1,6 @@
 /**
- * Marks of partitions. The index by mark finds the few partitions that need an action, such as an election, without
- * reading all of them.
+ * Marks of partitions. The index by mark finds the few partitions that need an action, such as an
+ * election, without reading all of them.
  */
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
@@ -33,7 +33,10 @@ function addMarks(marks: PartitionMark[], partition: PartitionState): void {
   }
 }
 
-/** As in the broker metric UnderReplicatedPartitions: offline partitions and replicas that are being added do not count. */
+/**
+ * As in the broker metric UnderReplicatedPartitions: offline partitions and replicas that are being
+ * added do not count.
+ */
 export function isUnderReplicated({
   leader,
   replicas,
@@ -78,7 +81,10 @@ export function marksOf(partitions: readonly (PartitionState | null)[]): Partiti
   return marks.length > 1 ? [...new Set(marks)] : marks;
 }
 
-/** True when the index of the broker contains the partition: the broker is a replica, or a former replica in the ELR. */
+/**
+ * True when the index of the broker contains the partition: the broker is a replica, or a former
+ * replica in the ELR.
+ */
 export function isIndexedBy(brokerId: number, { replicas, elr }: PartitionState): boolean {
   return replicas.includes(brokerId) || elr.includes(brokerId);
 }

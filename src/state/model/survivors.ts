@@ -1,6 +1,7 @@
 /**
- * Which replicas of a partition still have their data, and which of them probably has the most. A survivor is a replica that is not
- * emptied. The controller sees no log ends, so the ranking uses the order in which the replicas left the ISR.
+ * Which replicas of a partition still have their data, and which of them probably has the most. A
+ * survivor is a replica that is not emptied. The controller sees no log ends, so the ranking uses
+ * the order in which the replicas left the ISR.
  */
 
 import { NO_LEADER, type NodeConfig, type PartitionState } from "./metadata-view.ts";
@@ -16,12 +17,18 @@ export function isEmptied({ history }: PartitionState, brokerId: number): boolea
   return history?.some((one) => one.brokerId === brokerId && one.isEmptied) ?? false;
 }
 
-/** The partition epoch at which the replica left the ISR; 0 if it is in the ISR, never was, or the history is unknown. */
+/**
+ * The partition epoch at which the replica left the ISR; 0 if it is in the ISR, never was, or the
+ * history is unknown.
+ */
 export function leftIsrEpoch({ history }: PartitionState, brokerId: number): number {
   return history?.find((one) => one.brokerId === brokerId)?.leftIsrEpoch ?? 0;
 }
 
-/** Higher for a replica that is probably more complete. A replica that a reassignment is adding may still be empty. */
+/**
+ * Higher for a replica that is probably more complete. A replica that a reassignment is adding may
+ * still be empty.
+ */
 function rankOf(partition: PartitionState, brokerId: number): number {
   if (isEmptied(partition, brokerId)) return -2;
   if (partition.isr.includes(brokerId)) return partition.partitionEpoch + 1;
@@ -35,7 +42,10 @@ export function ranked(partition: PartitionState, replicas = partition.replicas)
   return replicas.toSorted((a, b) => rankOf(partition, b) - rankOf(partition, a));
 }
 
-/** The replicas that can lead without an unclean election: the ISR, else the ELR, else the last known leader (KIP-966). */
+/**
+ * The replicas that can lead without an unclean election: the ISR, else the ELR, else the last
+ * known leader (KIP-966).
+ */
 export function eligibleReplicas({
   replicas,
   isr,
@@ -47,8 +57,9 @@ export function eligibleReplicas({
 }
 
 /**
- * True when the partition is offline, an eligible replica is emptied, and another replica is not. An index stores this, so it
- * cannot depend on which brokers are registered. It includes every partition that the veto keeps offline.
+ * True when the partition is offline, an eligible replica is emptied, and another replica is not.
+ * An index stores this, so it cannot depend on which brokers are registered. It includes every
+ * partition that the veto keeps offline.
  */
 export function awaitsSurvivor(partition: PartitionState): boolean {
   if (partition.leader !== NO_LEADER || partition.history === undefined) return false;

@@ -1,4 +1,7 @@
-/** Measures texts whose length clients choose, so that pages and the work budget count their size and not only their number. */
+/**
+ * Measures texts whose length clients choose, so that pages and the work budget count their size
+ * and not only their number.
+ */
 
 import { countSteps, type Steps } from "../../base/steps.ts";
 
@@ -21,7 +24,10 @@ export function excessSize(item: unknown): number {
   return Math.max(textSize(item) - ORDINARY_ITEM_SIZE, 0);
 }
 
-/** Counts the work for an item with long texts, and returns its `excessSize`. An ordinary item takes no step. */
+/**
+ * Counts the work for an item with long texts, and returns its `excessSize`. An ordinary item takes
+ * no step.
+ */
 export function* measuring(item: unknown): Steps<number> {
   const size = excessSize(item);
   yield* countSteps(Math.floor(size / SIZE_PER_STEP));

@@ -40,17 +40,26 @@ function topicNameProblem(name: string): string | null {
   return `'${name}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'`;
 }
 
-/** The topic's name in metrics, where '.' and '_' are the same. Topics whose forms are equal collide. */
+/**
+ * The topic's name in metrics, where '.' and '_' are the same. Topics whose forms are equal
+ * collide.
+ */
 export function collisionForm(name: string): string {
   return name.replaceAll(".", "_");
 }
 
-/** False when no other name has the same form, so that the topic needs no entry in the index of forms. */
+/**
+ * False when no other name has the same form, so that the topic needs no entry in the index of
+ * forms.
+ */
 export function canCollide(name: string): boolean {
   return name.includes(".") || name.includes("_");
 }
 
-/** A requested name for a message that a response repeats for each partition. No valid name is shortened. */
+/**
+ * A requested name for a message that a response repeats for each partition. No valid name is
+ * shortened.
+ */
 export function quotedTopicName(name: string): string {
   return name.length <= MAX_LENGTH + "...".length ? name : `${name.slice(0, MAX_LENGTH)}...`;
 }

@@ -1,4 +1,7 @@
-/** Topic policies as they are stored, and the checks that decisions ask of them (docs/operating/policies.md). */
+/**
+ * Topic policies as they are stored, and the checks that decisions ask of them
+ * (docs/operating/policies.md).
+ */
 
 import type { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
@@ -6,7 +9,10 @@ import type { Uuid } from "../../base/uuid.ts";
 
 export const PATTERN_TYPES = ["LITERAL", "PREFIXED"] as const;
 export const POLICY_ACTIONS = ["block", "warn"] as const;
-/** The names of the bounds that are not on configs. The last two are totals over the selected topics. */
+/**
+ * The names of the bounds that are not on configs. The last two are totals over the selected
+ * topics.
+ */
 export const SIZE_BOUNDS: readonly string[] = [
   "partitions",
   "replication_factor",
@@ -36,7 +42,9 @@ export interface TopicPolicy {
   readonly namePrefixes: readonly string[];
 }
 
-/** Lifts the deletion protection of one topic. It does not apply to a later topic of the same name. */
+/**
+ * Lifts the deletion protection of one topic. It does not apply to a later topic of the same name.
+ */
 export interface TopicExemption {
   readonly topicId: Uuid;
   /** In the time of the quorum. */
@@ -62,7 +70,10 @@ export interface ChangedConfig {
   readonly value: string | null;
 }
 
-/** Applies the policies to the changes of one request, in their order. A decision gets none if the cluster has no policy. */
+/**
+ * Applies the policies to the changes of one request, in their order. A decision gets none if the
+ * cluster has no policy.
+ */
 export interface PolicyGuard {
   checkingCreation(name: string, shape: TopicShape, configs: ReadonlyMap<string, string>): Check;
   checkingPartitions(name: string, before: number, after: number): Check;
@@ -72,6 +83,9 @@ export interface PolicyGuard {
   checkingDiscard(name: string, topicId: Uuid, problem: string): Check;
   /** For valid changes of any resource. Later checks assume that the accepted ones are made. */
   checkingConfigs(resource: ChangedResource, changes: readonly ChangedConfig[]): Check;
-  /** To be called for each accepted change of the number of partitions, which is 0 for a topic that does not exist. */
+  /**
+   * To be called for each accepted change of the number of partitions, which is 0 for a topic that
+   * does not exist.
+   */
   onResized(name: string, before: number, after: number): void;
 }

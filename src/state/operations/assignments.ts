@@ -1,4 +1,6 @@
-/** The moves of an operation as a list of assignments: its validation, its records and its moves. */
+/**
+ * The moves of an operation as a list of assignments: its validation, its records and its moves.
+ */
 
 import { present } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
@@ -29,9 +31,10 @@ export const MAX_LISTED_MOVES = 200_000;
 const MAX_PAGES = 2000;
 
 /**
- * Validates assignments, and resolves their topics. If they are the plan of another goal, they can be none, and topics that were deleted
- * since are skipped. Error codes: INVALID_REQUEST, UNKNOWN_TOPIC_ID (no topic has the name),
- * UNKNOWN_TOPIC_OR_PARTITION (the topic lacks the partition), INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR.
+ * Validates assignments, and resolves their topics. If they are the plan of another goal, they can
+ * be none, and topics that were deleted since are skipped. Error codes: INVALID_REQUEST,
+ * UNKNOWN_TOPIC_ID (no topic has the name), UNKNOWN_TOPIC_OR_PARTITION (the topic lacks the
+ * partition), INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR.
  */
 export function* checkingAssignments(
   assignments: readonly Assignment[],
@@ -108,7 +111,10 @@ export function pageCount(targets: readonly Target[]): number {
   return Math.max(Math.ceil(targets.length / TARGETS_PER_PAGE), 1);
 }
 
-/** One record for each of the pages from `first` to before `end`. A page beyond the targets is deleted. */
+/**
+ * One record for each of the pages from `first` to before `end`. A page beyond the targets is
+ * deleted.
+ */
 export function targetRecords(all: readonly Target[], first: number, end: number): NewRecord[] {
   return Array.from({ length: end - first }, (_, index) => {
     const targets = all.slice(index * TARGETS_PER_PAGE, (index + 1) * TARGETS_PER_PAGE);
@@ -116,7 +122,10 @@ export function targetRecords(all: readonly Target[], first: number, end: number
   });
 }
 
-/** The moves to those stored targets that are not reached yet. If a partition is in several parts of the list, the first one counts. */
+/**
+ * The moves to those stored targets that are not reached yet. If a partition is in several parts of
+ * the list, the first one counts.
+ */
 export function* findingAssignedMoves(
   view: MetadataView,
   { kind, targetPages }: OperationState,
@@ -146,7 +155,10 @@ export function* findingAssignedMoves(
 class MoveList {
   readonly #topicIds: Uuid[] = [];
   readonly #starts = new Column(Uint32Array);
-  /** For each move: the position of its topic, its partition, the length of `from`, and the brokers of `from` and `to`. */
+  /**
+   * For each move: the position of its topic, its partition, the length of `from`, and the brokers
+   * of `from` and `to`.
+   */
   readonly #values = new Column(Uint32Array);
 
   get moveCount(): number {

@@ -1,4 +1,7 @@
-/** The requests of an operator: start, pause, resume and cancel an operation, change its rate, and recommission brokers. */
+/**
+ * The requests of an operator: start, pause, resume and cancel an operation, change its rate, and
+ * recommission brokers.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -39,11 +42,19 @@ interface Start {
   readonly what: "start";
   /** Chosen by the caller, so that a repeated request starts nothing. */
   readonly operationId: Uuid;
-  /** A decommission during another one replaces its goal, so it must be the result of `extendedGoal`. */
+  /**
+   * A decommission during another one replaces its goal, so it must be the result of
+   * `extendedGoal`.
+   */
   readonly goal: OperationGoal;
-  /** The only moves with which the operation may reach its goal. Without them the controller plans. */
+  /**
+   * The only moves with which the operation may reach its goal. Without them the controller plans.
+   */
   readonly assignments?: readonly Assignment[] | undefined;
-  /** Whether a further request with the same id continues the list of assignments. No move starts before the last one. */
+  /**
+   * Whether a further request with the same id continues the list of assignments. No move starts
+   * before the last one.
+   */
   readonly hasMore?: boolean | undefined;
   readonly accept?: readonly RiskName[] | undefined;
   /** For each broker and direction; 0 for no throttle. */
@@ -83,9 +94,10 @@ const NONE_DECOMMISSIONED = new Refusal(
 const NOT_BLOCKED = { blockedCount: 0, blockers: [] } as const;
 
 /**
- * Changes only the stored operation; the executor moves the replicas. Each change can be repeated. Error codes: INVALID_REQUEST,
- * REASSIGNMENT_IN_PROGRESS, NO_REASSIGNMENT_IN_PROGRESS, POLICY_VIOLATION (mixed quorum, a policy, or a risk that is not accepted),
- * and those for an impossible goal.
+ * Changes only the stored operation; the executor moves the replicas. Each change can be repeated.
+ * Error codes: INVALID_REQUEST, REASSIGNMENT_IN_PROGRESS, NO_REASSIGNMENT_IN_PROGRESS,
+ * POLICY_VIOLATION (mixed quorum, a policy, or a risk that is not accepted), and those for an
+ * impossible goal.
  */
 export function* decideOperationChange(
   change: OperationChange,
@@ -149,7 +161,10 @@ function* decideStart(
   return yield* decideTargets(start, operation, extended?.targetPages ?? 0, view, context);
 }
 
-/** Stores the operation, and appends the assignments of the request to its list. The pages of a replaced list end at `oldPages`. */
+/**
+ * Stores the operation, and appends the assignments of the request to its list. The pages of a
+ * replaced list end at `oldPages`.
+ */
 function* decideTargets(
   { goal, assignments, hasMore = false, accept = [] }: Start,
   before: OperationState,
@@ -181,7 +196,8 @@ function* decideTargets(
 }
 
 function busy({ kind, state, description }: OperationState): Refusal {
-  // The description of a change of the factor has the topic, which the caller may not be allowed to see.
+  // The description of a change of the factor has the topic, which the caller may not be allowed to
+  // see.
   const name = kind === "replication-factor" ? "a change of a replication factor" : description;
   const cancel = `or cancel it with ${COMMANDS.cancelOperation}.`;
   const remedy =

@@ -1,4 +1,7 @@
-/** One batch of the executor: ends finished moves, starts selected ones, adapts the throttles and stores the progress. */
+/**
+ * One batch of the executor: ends finished moves, starts selected ones, adapts the throttles and
+ * stores the progress.
+ */
 
 import type { Steps } from "../../base/steps.ts";
 import { encodeRecord, type NewRecord } from "../../protocol/metadata-record.ts";
@@ -118,7 +121,8 @@ function follow(progress: Progress, move: ActiveMove): void {
     };
     change(progress, partition, original, "online");
   } else {
-    // An unclean election of the only new replica leaves its reassignment pending, and no change of the ISR follows.
+    // An unclean election of the only new replica leaves its reassignment pending, and no change of
+    // the ISR follows.
     if (isSameList(move.to, [partition.leader]))
       change(progress, partition, { topicId, partitionIndex }, "online");
     moves.push(move);
@@ -136,8 +140,9 @@ function isUnwanted(
 }
 
 /**
- * Reverting a move deletes the new replica. That is unsafe if an unclean election has chosen it, and also while the partition has
- * no leader: if the old replicas are lost, the incomplete copy is the only one.
+ * Reverting a move deletes the new replica. That is unsafe if an unclean election has chosen it,
+ * and also while the partition has no leader: if the old replicas are lost, the incomplete copy is
+ * the only one.
  */
 export function canRevert(partition: PartitionState): boolean {
   const { leader, addingReplicas, isr, elr, lastKnownElr } = partition;

@@ -1,4 +1,7 @@
-/** A decommission that starts during another one extends it. Options that the new request omits keep their values. */
+/**
+ * A decommission that starts during another one extends it. Options that the new request omits keep
+ * their values.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -14,7 +17,10 @@ interface Limits {
   readonly maxMovesPerBroker?: number | undefined;
 }
 
-/** The goal of both requests, for the plan and for the start. Returns `goal` itself if it extends nothing. Error code: INVALID_REQUEST. */
+/**
+ * The goal of both requests, for the plan and for the start. Returns `goal` itself if it extends
+ * nothing. Error code: INVALID_REQUEST.
+ */
 export function extendedGoal(
   last: OperationState | null,
   goal: Decommission,
@@ -40,7 +46,10 @@ function topicsKey({ topics = [], excludeTopics = [] }: Scope): string {
   return JSON.stringify([topics.toSorted(), excludeTopics.toSorted()]);
 }
 
-/** What the operation keeps. Its goal, its destinations and its accepted risks are those of the new request. */
+/**
+ * What the operation keeps. Its goal, its destinations and its accepted risks are those of the new
+ * request.
+ */
 export function inheritedState(last: OperationState, limits: Limits): Partial<OperationState> {
   const { operationId, startedMs, state, pauseReason, epoch } = last;
   const { finishedMoves, moves, throttledTopics, throttledBrokers } = last;

@@ -1,4 +1,7 @@
-/** Applies policies to the goal of an operation. Its moves are not checked: they add replicas before they remove others. */
+/**
+ * Applies policies to the goal of an operation. Its moves are not checked: they add replicas before
+ * they remove others.
+ */
 
 import type { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
@@ -8,7 +11,10 @@ import type { PolicyGuard } from "../model/topic-policy.ts";
 import { finalReplicas } from "../planning/rack-spread.ts";
 import type { Assignment } from "./operation.ts";
 
-/** For an operation, and the valid assignments that a request appends to its list. Error code: POLICY_VIOLATION. */
+/**
+ * For an operation, and the valid assignments that a request appends to its list. Error code:
+ * POLICY_VIOLATION.
+ */
 export function* checkingGoalFactors(
   operation: OperationState,
   list: readonly Assignment[],
@@ -30,7 +36,8 @@ function* targetFactors(
   list: readonly Assignment[],
   view: MetadataView,
 ) {
-  // A list does not replace this check: the executor also lowers the factor of partitions that the list lacks.
+  // A list does not replace this check: the executor also lowers the factor of partitions that the
+  // list lacks.
   if (kind === "replication-factor" && targetPages === 0) {
     const topic = view.topicById(topicId)?.name ?? "";
     for (const { partition } of view.partitions(topicId))

@@ -1,4 +1,7 @@
-/** Which moves may start, and which ones first: no risk that the operator has not accepted, and the most endangered partitions first. */
+/**
+ * Which moves may start, and which ones first: no risk that the operator has not accepted, and the
+ * most endangered partitions first.
+ */
 
 import type { MetadataView, PartitionAt } from "../model/metadata-view.ts";
 import type { OperationState } from "../model/operation-state.ts";
@@ -19,8 +22,8 @@ export function dangerOf(
 }
 
 /**
- * Returns `nextStep` with a further check of the risks. The start of the operation has checked them, but configs and brokers can
- * change, and a later plan can have other moves.
+ * Returns `nextStep` with a further check of the risks. The start of the operation has checked
+ * them, but configs and brokers can change, and a later plan can have other moves.
  */
 export function acceptedSteps(
   view: MetadataView,

@@ -1,4 +1,7 @@
-/** The planned moves of an operation that have not started. They exist only in the memory of the active controller. */
+/**
+ * The planned moves of an operation that have not started. They exist only in the memory of the
+ * active controller.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -18,7 +21,10 @@ import { acceptedSteps, DANGERS, dangerOf } from "./move-order.ts";
 import { CopySlots, foreignReason, partitionKey, progressOf, without } from "./move-steps.ts";
 
 const MAX_LISTED_BLOCKERS = 20;
-/** Also bounds the steps of one batch that need no slot, because they only reorder or remove replicas. */
+/**
+ * Also bounds the steps of one batch that need no slot, because they only reorder or remove
+ * replicas.
+ */
 const MAX_SELECTED = 100;
 /** While clients create and delete topics, no plan of a rebalance may ever be empty. */
 const MAX_REBALANCE_PLANS = 3;
@@ -67,7 +73,10 @@ export class MoveQueue {
     this.#size -= 1;
   }
 
-  /** Finds the moves that can start in `view`. Plans again if nothing moves and the present plan offers no move. */
+  /**
+   * Finds the moves that can start in `view`. Plans again if nothing moves and the present plan
+   * offers no move.
+   */
   *selecting(view: MetadataView, operation: OperationState): Steps<Selection> {
     if (this.#plan !== null) {
       const selection = yield* this.#searching(view, operation, this.#plan);
@@ -117,7 +126,8 @@ export class MoveQueue {
     const stepOf = acceptedSteps(view, operation);
     const groups = yield* this.#groupingByDanger(view, operation, plan);
     for (const indexes of groups) {
-      // A more urgent move that lacks a slot must reach `take`, so that the slot is reserved for it.
+      // A more urgent move that lacks a slot must reach `take`, so that the slot is reserved for
+      // it.
       const isLast = indexes === groups.at(-1);
       const isExcluded = (move: Move) =>
         (isLast && lacksSlot(move, slots)) || copying.has(partitionKey(move));
@@ -140,7 +150,10 @@ export class MoveQueue {
     }
   }
 
-  /** The indexes of the waiting moves for each of the `DANGERS` that occurs, in the form of `#indexes`. */
+  /**
+   * The indexes of the waiting moves for each of the `DANGERS` that occurs, in the form of
+   * `#indexes`.
+   */
   *#groupingByDanger(
     view: MetadataView,
     { kind }: OperationState,
@@ -187,7 +200,8 @@ function* planning(view: MetadataView, operation: OperationState): Steps<Planned
   const { moveCount, moveAt } = yield* findingAssignedMoves(view, operation);
   const isListed = operation.targetPages > 0;
   const isDeleted = kind === "replication-factor" && view.topicById(topicId) === null;
-  // Only a rebalance may end short of its goal. A decommission that ended would call its brokers empty.
+  // Only a rebalance may end short of its goal. A decommission that ended would call its brokers
+  // empty.
   if (moveCount > 0 || kind === "assignments" || (isListed && kind === "rebalance") || isDeleted)
     return { moveCount, moveAt, blocked: [], blockedCount: 0 };
   const { topics, excludeTopics, toBrokerIds, acceptedRisks } = operation;
@@ -230,14 +244,20 @@ function* countingCopies(
   return { slots, copying };
 }
 
-/** Saves the read of the partition for most waiting moves. It assumes that the preferred replica leads. */
+/**
+ * Saves the read of the partition for most waiting moves. It assumes that the preferred replica
+ * leads.
+ */
 function lacksSlot({ from, to }: Move, slots: CopySlots): boolean {
   const added = without(to, from);
   if (added.length === 0) return false;
   return !slots.canSend(from[0] ?? -1) || !added.some((id) => slots.canReceive(id));
 }
 
-/** Balancing must not compete with the replicas that have to catch up before producers can write again. */
+/**
+ * Balancing must not compete with the replicas that have to catch up before producers can write
+ * again.
+ */
 function* blockingOnMinIsr(view: MetadataView, selection: Selection): Steps<void> {
   for (const at of view.searchMarked("under-replicated")) {
     yield;
@@ -253,7 +273,10 @@ function* blockingOnMinIsr(view: MetadataView, selection: Selection): Steps<void
   }
 }
 
-/** A plan counts the reassignments of other clients as finished, but a broker is empty only after them. */
+/**
+ * A plan counts the reassignments of other clients as finished, but a broker is empty only after
+ * them.
+ */
 function* blockingOnRemovals(
   view: MetadataView,
   { brokerIds }: OperationState,

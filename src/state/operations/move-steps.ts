@@ -1,4 +1,7 @@
-/** Divides a planned move into steps that add at most one replica, and decides whether the next step can start. */
+/**
+ * Divides a planned move into steps that add at most one replica, and decides whether the next step
+ * can start.
+ */
 
 import {
   type MetadataView,
@@ -65,8 +68,9 @@ function isOnTheWay(replicas: readonly number[], { from, to }: Move): boolean {
 }
 
 /**
- * The new replica replaces at most one other, so the step never shrinks the ISR. It replaces one that is out of sync if possible, and
- * otherwise one in the rack with the most replicas, because a pause or a cancellation keeps the result of the step.
+ * The new replica replaces at most one other, so the step never shrinks the ISR. It replaces one
+ * that is out of sync if possible, and otherwise one in the rack with the most replicas, because a
+ * pause or a cancellation keeps the result of the step.
  */
 function withReplica(
   view: MetadataView,
@@ -181,8 +185,8 @@ export class CopySlots {
   }
 
   /**
-   * Keeps the free slots of the steps that wait. A step needs a slot on two brokers at once, and would wait to the end if less
-   * urgent steps took each slot as it becomes free.
+   * Keeps the free slots of the steps that wait. A step needs a slot on two brokers at once, and
+   * would wait to the end if less urgent steps took each slot as it becomes free.
    */
   reserveAwaited(): void {
     for (const id of this.#awaited.sources) this.#sent.set(id, this.#maxPerBroker);

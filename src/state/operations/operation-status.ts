@@ -1,4 +1,7 @@
-/** Describes the operation for operators: its progress, its active moves, and what keeps it from ending. */
+/**
+ * Describes the operation for operators: its progress, its active moves, and what keeps it from
+ * ending.
+ */
 
 import type { MetadataView, PartitionState } from "../model/metadata-view.ts";
 import { NO_LEADER } from "../model/metadata-view.ts";
@@ -9,10 +12,16 @@ import { leaderlessReason, offlineReason } from "../partitions/obstacles.ts";
 import { canRevert } from "./decide-operation-progress.ts";
 import { progressOf, withoutDestination } from "./move-steps.ts";
 
-/** The controller sees no offsets of replicas, so it cannot tell a large copy from one that never catches up. */
+/**
+ * The controller sees no offsets of replicas, so it cannot tell a large copy from one that never
+ * catches up.
+ */
 const SLOW_MOVE_MINUTES = 10;
 
-/** A broker keeps an incomplete copy until it has learned of the cancellation, and with a full disk it does not get that far. */
+/**
+ * A broker keeps an incomplete copy until it has learned of the cancellation, and with a full disk
+ * it does not get that far.
+ */
 const FULL_DISK =
   "If the copy has filled the disk, wait until the operation is cancelled, delete the folder <topic>-<partition> from the log directory of that broker, and then restart it.";
 
@@ -49,7 +58,10 @@ type Stored =
   | "leavingBrokerIds";
 
 export interface OperationStatus extends Pick<OperationState, Stored> {
-  /** Both are null unless the operation changes a replication factor; the topic also after its deletion. */
+  /**
+   * Both are null unless the operation changes a replication factor; the topic also after its
+   * deletion.
+   */
   readonly topic: string | null;
   readonly replicationFactor: number | null;
   /** Whether the scope leaves out topics. A decommission then does not empty its brokers. */
@@ -136,7 +148,10 @@ function stallReasonOf(
   return `Producers with acks=all are refused until broker ${id} has caught up, because the partition had fewer replicas than min.insync.replicas. Lower that config to ${from.length}, or raise the rate with ${COMMANDS.changeRate}.`;
 }
 
-/** The leader counts what it sends to followers in sync against its throttle, although it does not delay them (KIP-73). */
+/**
+ * The leader counts what it sends to followers in sync against its throttle, although it does not
+ * delay them (KIP-73).
+ */
 function slowReasonOf(
   { leader, replicas, addingReplicas }: PartitionState,
   view: MetadataView,

@@ -25,7 +25,9 @@ export function operationCause({ description, principal }: OperationState): Batc
   return { reason: "operation", operation: description, principal };
 }
 
-/** The cause of ISR changes that complete reassignments, if the operation has started all of these. */
+/**
+ * The cause of ISR changes that complete reassignments, if the operation has started all of these.
+ */
 export function completionCause(
   view: MetadataView,
   records: readonly NewRecord[],

@@ -1,4 +1,7 @@
-/** Sets the replication throttles (KIP-73) for the active moves of an operation, and restores the configs afterwards. */
+/**
+ * Sets the replication throttles (KIP-73) for the active moves of an operation, and restores the
+ * configs afterwards.
+ */
 
 import type { Steps } from "../../base/steps.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -15,8 +18,8 @@ import { without } from "./move-steps.ts";
 /** The longest value of a ConfigRecord. */
 const MAX_LIST_LENGTH = 32_767;
 /**
- * The owners of topics can fill their lists, and the lists of 50 moves would then exceed a batch. Further lists change in the next
- * round of the executor.
+ * The owners of topics can fill their lists, and the lists of 50 moves would then exceed a batch.
+ * Further lists change in the next round of the executor.
  */
 const MAX_BATCH_LIST_LENGTH = 16 * MAX_LIST_LENGTH;
 
@@ -26,11 +29,15 @@ interface Throttles {
   readonly throttledBrokers: ThrottledBroker[];
 }
 
-/** The records that make the configs fit `operation.moves`, and what the operation has to undo after them. */
+/**
+ * The records that make the configs fit `operation.moves`, and what the operation has to undo after
+ * them.
+ */
 export function* decideThrottles(view: MetadataView, operation: OperationState): Steps<Throttles> {
   const throttles: Throttles = { records: [], throttledTopics: [], throttledBrokers: [] };
   const moves = operation.rateBytesPerSecond > 0 ? operation.moves : [];
-  // Each change makes a broker reload its configuration, so a rate stays as long as any move is active.
+  // Each change makes a broker reload its configuration, so a rate stays as long as any move is
+  // active.
   const rate = moves.length > 0 ? String(operation.rateBytesPerSecond) : null;
   let writtenLength = 0;
   for (const isLeader of [true, false]) {
@@ -58,8 +65,8 @@ export function* decideThrottles(view: MetadataView, operation: OperationState):
 }
 
 /**
- * Replaces the operation's own entries in a list of throttled replicas, and keeps those of other clients. Returns the length of the
- * list that it writes.
+ * Replaces the operation's own entries in a list of throttled replicas, and keeps those of other
+ * clients. Returns the length of the list that it writes.
  */
 function setEntries(
   view: MetadataView,
@@ -87,8 +94,9 @@ function setEntries(
 }
 
 /**
- * Sets a rate, or with null restores the previous one. A rate that another client has set meanwhile stays until the rate of the
- * operation changes, and is the one to restore. A deleted rate is set again.
+ * Sets a rate, or with null restores the previous one. A rate that another client has set meanwhile
+ * stays until the rate of the operation changes, and is the one to restore. A deleted rate is set
+ * again.
  */
 function setRate(
   view: MetadataView,

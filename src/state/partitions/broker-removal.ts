@@ -1,6 +1,7 @@
 /**
- * Removes a broker from its partitions, in steps. The records are those of an Apache controller, which makes all changes in
- * one event. The cost depends on the partitions of the broker, not of the cluster.
+ * Removes a broker from its partitions, in steps. The records are those of an Apache controller,
+ * which makes all changes in one event. The cost depends on the partitions of the broker, not of
+ * the cluster.
  */
 
 import type { Uuid } from "../../base/uuid.ts";
@@ -20,7 +21,8 @@ import { partitionStep } from "./partition-steps.ts";
 import { TopicRuleCache } from "./topic-rules.ts";
 
 /**
- * - `inactive`: the broker is fenced or shuts down. It leaves the ISRs, and other leaders are elected.
+ * - `inactive`: the broker is fenced or shuts down. It leaves the ISRs, and other leaders are
+ *   elected.
  * - `replaceable`: the same, except for the partitions that no other member of the ISR can lead.
  * - `unregistered`: like `inactive`. It stays in ELRs, because it has not lost its data.
  * - `unclean-shutdown`: the broker may have lost records, so it leaves the ELRs as well (KIP-966).
@@ -97,13 +99,16 @@ function passesOf(
   const isInIsr = ({ isr }: PartitionState): boolean => isr.includes(brokerId);
   const isInElr = ({ elr }: PartitionState): boolean => elr.includes(brokerId);
   if (removal.kind === "inactive" || removal.kind === "replaceable") return [isInIsr];
-  // The second pass is needed unless no partition has an ELR. A long search yields the position that it has reached before
-  // it finds a partition; the pass then runs as well, so that this check stays short.
+  // The second pass is needed unless no partition has an ELR. A long search yields the position
+  // that it has reached before it finds a partition; the pass then runs as well, so that this check
+  // stays short.
   const [firstResult] = view.searchMarked("elr");
   return firstResult === undefined ? [isInIsr] : [isInIsr, isInElr];
 }
 
-/** True when the broker leads a partition. Also true when the budget is spent before that is known. */
+/**
+ * True when the broker leads a partition. Also true when the budget is spent before that is known.
+ */
 export function mayLeadPartitions(
   view: MetadataView,
   brokerId: number,
@@ -116,8 +121,8 @@ export function mayLeadPartitions(
 }
 
 /**
- * Removes the broker from the ISRs of partitions whose replica it has just assigned to a failed directory. Each partition
- * occurs once.
+ * Removes the broker from the ISRs of partitions whose replica it has just assigned to a failed
+ * directory. Each partition occurs once.
  */
 export function recordsForLostReplicas(
   view: MetadataView,

@@ -1,4 +1,7 @@
-/** Divides the work of a ClearElrRecord for all topics (KIP-966), which every controller has to apply as one batch. */
+/**
+ * Divides the work of a ClearElrRecord for all topics (KIP-966), which every controller has to
+ * apply as one batch.
+ */
 
 import { present } from "../../base/assert.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -10,9 +13,9 @@ const TOPICS_PER_PART = 100;
 const PARTITIONS_PER_PART = 5000;
 
 /**
- * If the decision clears the ELRs of all topics, yields records that clear them topic by topic, except for a last part. Returns
- * the decision. The parts come first, because an ELR that outlives a change of min.insync.replicas is unsafe, and an empty one
- * is not.
+ * If the decision clears the ELRs of all topics, yields records that clear them topic by topic,
+ * except for a last part. Returns the decision. The parts come first, because an ELR that outlives
+ * a change of min.insync.replicas is unsafe, and an empty one is not.
  */
 export function* clearingElrsFirst<T>(
   view: MetadataView,

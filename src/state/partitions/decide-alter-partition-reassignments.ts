@@ -1,4 +1,6 @@
-/** AlterPartitionReassignments (KIP-455, KIP-860): starts and cancels reassignments of partitions. */
+/**
+ * AlterPartitionReassignments (KIP-455, KIP-860): starts and cancels reassignments of partitions.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -26,9 +28,10 @@ type RequestedPartition = Request["topics"][number]["partitions"][number];
 type Response = NonNullable<ResponseInit<"alterPartitionReassignments">["responses"]>[number];
 
 /**
- * Error codes for one partition: UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR (with
- * `allowReplicationFactorChange` false), NO_REASSIGNMENT_IN_PROGRESS, POLICY_VIOLATION, and UNKNOWN_SERVER_ERROR after
- * 10,000 changes. The accepted changes are atomic.
+ * Error codes for one partition: UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT,
+ * INVALID_REPLICATION_FACTOR (with `allowReplicationFactorChange` false),
+ * NO_REASSIGNMENT_IN_PROGRESS, POLICY_VIOLATION, and UNKNOWN_SERVER_ERROR after 10,000 changes. The
+ * accepted changes are atomic.
  */
 export function* decideAlterPartitionReassignments(
   request: Request,
@@ -112,8 +115,9 @@ function alter(
 }
 
 /**
- * A partition that occurs twice in a request is changed twice from its state before the request. If the directories of
- * the first record do not match the replicas of the second one, the second record has to contain the directories as well.
+ * A partition that occurs twice in a request is changed twice from its state before the request. If
+ * the directories of the first record do not match the replicas of the second one, the second
+ * record has to contain the directories as well.
  */
 function withDirectories(
   { directoryCounts }: Alteration,

@@ -14,12 +14,13 @@ import { partitionChange } from "./partition-change.ts";
 import { TopicRuleCache } from "./topic-rules.ts";
 
 /**
- * Error codes: UNSUPPORTED_VERSION, STALE_BROKER_EPOCH for the whole request. For a partition: UNKNOWN_TOPIC_ID,
- * UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER (the broker has no replica).
+ * Error codes: UNSUPPORTED_VERSION, STALE_BROKER_EPOCH for the whole request. For a partition:
+ * UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER (the broker has no replica).
  *
- * An assignment to a directory that the broker has never registered changes nothing. It comes from another process with
- * the same node id: its registration is refused, but it reads the epoch of the registered broker from the log. The
- * response is NONE, because a broker repeats a failed assignment every 100 ms.
+ * An assignment to a directory that the broker has never registered changes nothing. It comes from
+ * another process with the same node id: its registration is refused, but it reads the epoch of the
+ * registered broker from the log. The response is NONE, because a broker repeats a failed
+ * assignment every 100 ms.
  */
 export function decideAssignReplicasToDirs(
   request: RequestOf<"assignReplicasToDirs">,
@@ -87,8 +88,8 @@ function assign(assignment: Assignment, dir: Uuid, topicId: Uuid, partitionIndex
   );
   if (record !== null) assignment.records.push(record);
   if (!isOnline) {
-    // The next record is based on the partition after this one, which may have cleared the ELR or completed a
-    // reassignment.
+    // The next record is based on the partition after this one, which may have cleared the ELR or
+    // completed a reassignment.
     const after =
       record === null ? partition : partitionAfter(partition, record.data, (id) => view.broker(id));
     assignment.lost.set(`${topicId}-${partitionIndex}`, {

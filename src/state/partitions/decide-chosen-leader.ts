@@ -39,7 +39,10 @@ type ChosenPartition = v.InferOutput<typeof CHOSEN_PARTITION>;
 
 export const LEADER_CHOICE = v.object({
   leaderId: int32,
-  /** Allows a leader that has no replica, or may have fewer messages than a replica on another registered broker. */
+  /**
+   * Allows a leader that has no replica, or may have fewer messages than a replica on another
+   * registered broker.
+   */
   acceptsDataLoss: v.boolean(),
   partitions: v.pipe(
     listOf(CHOSEN_PARTITION),
@@ -55,8 +58,9 @@ type Result = Omit<ChosenPartition, "logSizes"> & ReturnType<typeof errorFields>
 
 /**
  * Error codes for a partition: UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED (it has a leader),
- * ELIGIBLE_LEADERS_NOT_AVAILABLE (the broker or its directory is offline), POLICY_VIOLATION (the choice discards
- * messages, and that is not accepted or the topic is protected), INVALID_REPLICA_ASSIGNMENT.
+ * ELIGIBLE_LEADERS_NOT_AVAILABLE (the broker or its directory is offline), POLICY_VIOLATION (the
+ * choice discards messages, and that is not accepted or the topic is protected),
+ * INVALID_REPLICA_ASSIGNMENT.
  */
 export function* decideChosenLeader(
   { leaderId, acceptsDataLoss, partitions }: LeaderChoice,
@@ -134,7 +138,8 @@ function targetOf(
     const message = `Broker ${leaderId} has no replica. Elect broker ${survivor}, which is active and has one.`;
     return new Refusal(ErrorCode.POLICY_VIOLATION, message);
   }
-  // The leader replaces the least complete replica. A reassignment ends, because there is nothing left to copy.
+  // The leader replaces the least complete replica. A reassignment ends, because there is nothing
+  // left to copy.
   const wanted = replicas.filter((id) => !removingReplicas.includes(id));
   const replaced = ranked(partition, wanted).at(-1);
   return (

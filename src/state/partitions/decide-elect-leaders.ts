@@ -1,4 +1,6 @@
-/** ElectLeaders (KIP-460): elects preferred leaders, or any active replica in an unclean election. */
+/**
+ * ElectLeaders (KIP-460): elects preferred leaders, or any active replica in an unclean election.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -38,9 +40,9 @@ interface ElectLeadersContext {
 }
 
 /**
- * Error codes for the whole request: INVALID_REQUEST, POLICY_VIOLATION (more than 10,000 elections). For a partition:
- * UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED (omitted when the request is for all partitions),
- * PREFERRED_LEADER_NOT_AVAILABLE, ELIGIBLE_LEADERS_NOT_AVAILABLE.
+ * Error codes for the whole request: INVALID_REQUEST, POLICY_VIOLATION (more than 10,000
+ * elections). For a partition: UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED (omitted when the
+ * request is for all partitions), PREFERRED_LEADER_NOT_AVAILABLE, ELIGIBLE_LEADERS_NOT_AVAILABLE.
  */
 export function* decideElectLeaders(
   request: Request,
@@ -97,8 +99,8 @@ export class Elections {
   }
 
   /**
-   * Returns the record that elects a leader. Error codes: ELECTION_NOT_NEEDED, PREFERRED_LEADER_NOT_AVAILABLE,
-   * ELIGIBLE_LEADERS_NOT_AVAILABLE.
+   * Returns the record that elects a leader. Error codes: ELECTION_NOT_NEEDED,
+   * PREFERRED_LEADER_NOT_AVAILABLE, ELIGIBLE_LEADERS_NOT_AVAILABLE.
    */
   elect({ topicId, partitionIndex, partition }: PartitionAt): NewRecord | Refusal {
     if (!this.#isNeeded(partition)) return NOT_NEEDED;

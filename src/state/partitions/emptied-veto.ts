@@ -1,9 +1,11 @@
 /**
- * Quorate's one addition to Kafka's election that concerns messages. Followers truncate their logs to that of the leader,
- * so a leader that has lost its disk would erase the surviving replicas. The veto keeps such a replica from leading.
+ * Quorate's one addition to Kafka's election that concerns messages. Followers truncate their logs
+ * to that of the leader, so a leader that has lost its disk would erase the surviving replicas. The
+ * veto keeps such a replica from leading.
  *
- * A new directory id does not prove that the data is gone. The veto therefore never makes another replica eligible: it can
- * leave a partition offline, but only an operator or the config of the topic accepts a loss.
+ * A new directory id does not prove that the data is gone. The veto therefore never makes another
+ * replica eligible: it can leave a partition offline, but only an operator or the config of the
+ * topic accepts a loss.
  */
 
 import { NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
@@ -37,7 +39,8 @@ export const NO_VETO: Veto = { replicas: [], substitutes: [] };
  * The rules, for the state after the change:
  * - A replica that its leader reports in sync is not emptied.
  * - An emptied replica does not lead while a registered broker has a survivor.
- * - Where an unclean election is allowed, availability comes first, so only a survivor that can lead now counts.
+ * - Where an unclean election is allowed, availability comes first, so only a survivor that can
+ *   lead now counts.
  */
 export function vetoOf(before: PartitionState, change: PendingChange, brokerOf: BrokerOf): Veto {
   const { replicas, isr, directories, reportedInSync, allowsUnclean, isAcceptable } = change;
@@ -63,7 +66,10 @@ export function vetoOf(before: PartitionState, change: PendingChange, brokerOf: 
   };
 }
 
-/** The replicas that are vetoed while the partition does not change and no unclean election is allowed. */
+/**
+ * The replicas that are vetoed while the partition does not change and no unclean election is
+ * allowed.
+ */
 export function standingVeto(partition: PartitionState, brokerOf: BrokerOf): readonly number[] {
   const noChange = {
     ...partition,

@@ -11,12 +11,15 @@ import {
 } from "../model/metadata-view.ts";
 
 /**
- * `preferred` elects the first replica if it is eligible; `online` keeps an eligible leader; `unclean` accepts any active
- * replica if none is eligible.
+ * `preferred` elects the first replica if it is eligible; `online` keeps an eligible leader;
+ * `unclean` accepts any active replica if none is eligible.
  */
 export type ElectionMode = "preferred" | "online" | "unclean";
 
-/** Reserved directory ids (KIP-858): not assigned yet, lost, and not reported yet since the migration from ZooKeeper. */
+/**
+ * Reserved directory ids (KIP-858): not assigned yet, lost, and not reported yet since the
+ * migration from ZooKeeper.
+ */
 export const UNASSIGNED_DIR: Uuid = "AAAAAAAAAAAAAAAAAAAAAQ";
 export const LOST_DIR: Uuid = "AAAAAAAAAAAAAAAAAAAAAg";
 export const MIGRATING_DIR: Uuid = "AAAAAAAAAAAAAAAAAAAAAA";
@@ -26,8 +29,9 @@ export interface Veto {
   /** These replicas leave the ISR, and are not elected. */
   readonly replicas: readonly number[];
   /**
-   * The candidates of an unclean election in place of a vetoed replica that could lead now, with the probably most complete
-   * one first. Empty if there is no such replica, or if no unclean election is allowed.
+   * The candidates of an unclean election in place of a vetoed replica that could lead now, with
+   * the probably most complete one first. Empty if there is no such replica, or if no unclean
+   * election is allowed.
    */
   readonly substitutes: readonly number[];
 }
@@ -54,7 +58,10 @@ interface Elected {
   readonly unclean: boolean;
 }
 
-/** Kafka's election among the replicas that are not vetoed: an eligible one, else the last known leader, else any. */
+/**
+ * Kafka's election among the replicas that are not vetoed: an eligible one, else the last known
+ * leader, else any.
+ */
 export function electLeader(election: Election): Elected {
   const { mode, replicas, isAcceptable, veto } = election;
   // The previous leader and the members of the ELR can be replicas that this change removes.
@@ -82,14 +89,19 @@ function eligibleLeader(election: Election, canLead: CanLead): number | undefine
   return candidates.find(isFirstChoice) ?? candidates.find(isValid);
 }
 
-/** KIP-966: when the ISR and the ELR are both empty, the previous leader is elected on its return. */
+/**
+ * KIP-966: when the ISR and the ELR are both empty, the previous leader is elected on its return.
+ */
 function lastKnownLeader(election: Election, canLead: CanLead): number | undefined {
   const { elrEnabled, isr, elr, lastKnownElr } = election;
   const applies = elrEnabled && isr.length === 0 && elr.length === 0 && lastKnownElr.length === 1;
   return applies ? lastKnownElr.find(canLead) : undefined;
 }
 
-/** True when the broker is registered, unfenced, not in a controlled shutdown, and not being removed from its partitions. */
+/**
+ * True when the broker is registered, unfenced, not in a controlled shutdown, and not being removed
+ * from its partitions.
+ */
 export function isActive(view: MetadataView, brokerId: number): boolean {
   const broker = view.broker(brokerId);
   if (broker === null || broker.fenced || broker.inControlledShutdown) return false;
@@ -111,7 +123,10 @@ export function maintenanceIds(view: MetadataView): readonly number[] {
   return cached.ids;
 }
 
-/** True when the broker has a replica of the partition in a directory that is not known to be offline (KIP-858). */
+/**
+ * True when the broker has a replica of the partition in a directory that is not known to be
+ * offline (KIP-858).
+ */
 export function isDirectoryOnline(
   view: MetadataView,
   partition: PartitionState,
@@ -124,7 +139,9 @@ export function isDirectoryOnline(
   return view.node.departures?.()?.isDirectoryDeparting(directory) !== true;
 }
 
-/** The work budget does not count the search, which is repeated for each replica of each partition. */
+/**
+ * The work budget does not count the search, which is repeated for each replica of each partition.
+ */
 const MAX_SEARCHED_DIRS = 16;
 const DIRECTORY_SETS = new WeakMap<readonly Uuid[], ReadonlySet<Uuid>>();
 

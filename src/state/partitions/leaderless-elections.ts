@@ -1,4 +1,7 @@
-/** Elects leaders for leaderless partitions in steps, after a broker has become active or was unregistered. */
+/**
+ * Elects leaders for leaderless partitions in steps, after a broker has become active or was
+ * unregistered.
+ */
 
 import type { WorkBudget } from "../../base/work-budget.ts";
 import type { MetadataView, PartitionPosition } from "../model/metadata-view.ts";
@@ -19,8 +22,8 @@ const NO_BROKER = -1;
 const NOTHING: PartitionStep = { records: [], next: null };
 
 /**
- * Elects leaders among all active brokers. `brokerId`, if not null, is about to be unfenced and counts as active. Without
- * active brokers there is nothing to elect, so no partition is read.
+ * Elects leaders among all active brokers. `brokerId`, if not null, is about to be unfenced and
+ * counts as active. Without active brokers there is nothing to elect, so no partition is read.
  */
 export function leaderlessStep(
   view: MetadataView,
@@ -38,12 +41,14 @@ export function leaderlessStep(
 }
 
 /**
- * The leaderless partitions that are still to be looked at. When another broker becomes active, all of them are to be looked
- * at again. The search continues where it is and begins anew at its end, so that it reaches every partition even if brokers
- * keep arriving.
+ * The leaderless partitions that are still to be looked at. When another broker becomes active, all
+ * of them are to be looked at again. The search continues where it is and begins anew at its end,
+ * so that it reaches every partition even if brokers keep arriving.
  */
 export class LeaderlessSearch {
-  /** The partitions from `from` to `until`; null for the last partition. In the order of the search. */
+  /**
+   * The partitions from `from` to `until`; null for the last partition. In the order of the search.
+   */
   #ranges: { readonly from: PartitionPosition; readonly until: PartitionPosition | null }[] = [];
   readonly #mark: LeaderlessMark;
 
@@ -55,7 +60,10 @@ export class LeaderlessSearch {
     return this.#ranges.length === 0;
   }
 
-  /** Looks at all partitions again, except for those before `from`, which were just looked at. Null for none. */
+  /**
+   * Looks at all partitions again, except for those before `from`, which were just looked at. Null
+   * for none.
+   */
   restart(from: PartitionPosition | null): void {
     const [current] = this.#ranges;
     if (from === null) this.#ranges = [];

@@ -11,7 +11,10 @@ type Response = ResponseInit<"listPartitionReassignments">;
 type Topic = NonNullable<Response["topics"]>[number];
 type Partition = NonNullable<Topic["partitions"]>[number];
 
-/** Returns all reassignments when `topics` is null. Partitions that are unknown or not being reassigned are omitted. */
+/**
+ * Returns all reassignments when `topics` is null. Partitions that are unknown or not being
+ * reassigned are omitted.
+ */
 export function* listPartitionReassignments(
   { topics }: RequestOf<"listPartitionReassignments">,
   view: MetadataView,

@@ -1,4 +1,7 @@
-/** Compares the ISRs of partitions with min.insync.replicas, below which brokers refuse producers with acks=all. */
+/**
+ * Compares the ISRs of partitions with min.insync.replicas, below which brokers refuse producers
+ * with acks=all.
+ */
 
 import type { Uuid } from "../../base/uuid.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
@@ -36,7 +39,10 @@ export class MinIsr {
     this.#view = view;
   }
 
-  /** The value that the leader applies: the config, but at most the number of replicas, including those that are being added. */
+  /**
+   * The value that the leader applies: the config, but at most the number of replicas, including
+   * those that are being added.
+   */
   of({ topicId, partition }: Pick<PartitionAt, "topicId" | "partition">): number {
     return Math.min(this.configured(topicId), partition.replicas.length);
   }
@@ -57,8 +63,9 @@ export class MinIsr {
 }
 
 /**
- * The partitions that can have a `MinIsrState`, in the form of `searchMarked`. These states have no index, because a change of one
- * config would have to rewrite it. A replica that is being added can raise the minimum, so reassignments are searched too.
+ * The partitions that can have a `MinIsrState`, in the form of `searchMarked`. These states have no
+ * index, because a change of one config would have to rewrite it. A replica that is being added can
+ * raise the minimum, so reassignments are searched too.
  */
 export function* searchIncompleteIsrs(
   view: MetadataView,

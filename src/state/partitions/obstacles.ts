@@ -1,6 +1,7 @@
 /**
- * Says why a broker or a replica is skipped or awaited, and what an operator can do about it. Plans, operations and the stop check
- * share these sentences. They name no topic, because the reader may lack the permission to describe it.
+ * Says why a broker or a replica is skipped or awaited, and what an operator can do about it.
+ * Plans, operations and the stop check share these sentences. They name no topic, because the
+ * reader may lack the permission to describe it.
  */
 
 import { listedWithoutCount } from "../../base/name-list.ts";

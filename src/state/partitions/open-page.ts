@@ -1,4 +1,7 @@
-/** A page that a batch changes. Only the changed partitions are decoded, unless an assignment or the topic changes. */
+/**
+ * A page that a batch changes. Only the changed partitions are decoded, unless an assignment or the
+ * topic changes.
+ */
 
 import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
@@ -33,7 +36,10 @@ export class OpenPage implements PageAt {
     return this.#changed.get(position) ?? this.stored?.partition(position) ?? null;
   }
 
-  /** `before` is the result of `get`. An assignment counts as unchanged only if `after` has the same arrays. */
+  /**
+   * `before` is the result of `get`. An assignment counts as unchanged only if `after` has the same
+   * arrays.
+   */
   set(position: number, before: PartitionState | null, after: PartitionState): void {
     if (before !== null && !this.#changed.has(position)) this.#replaced.push(before);
     this.#changed.set(position, after);

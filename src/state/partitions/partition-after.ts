@@ -1,6 +1,6 @@
 /**
- * Applies a PartitionChangeRecord to a partition: during replay, and in decisions that need the state after their own
- * record.
+ * Applies a PartitionChangeRecord to a partition: during replay, and in decisions that need the
+ * state after their own record.
  */
 
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
@@ -10,8 +10,8 @@ import type { PartitionChange } from "./partition-change.ts";
 import { type BrokerOf, historyAfter } from "./replica-history.ts";
 
 /**
- * Omitted fields stay unchanged. The partition epoch always increases, the leader epoch when the record has a leader. Without
- * `brokerOf`, no replica becomes emptied.
+ * Omitted fields stay unchanged. The partition epoch always increases, the leader epoch when the
+ * record has a leader. Without `brokerOf`, no replica becomes emptied.
  */
 export function partitionAfter(
   partition: PartitionState,
@@ -41,8 +41,8 @@ export function partitionAfter(
 }
 
 /**
- * Records before metadata.version 17 have no directories: those of all replicas are MIGRATING until the brokers report
- * them.
+ * Records before metadata.version 17 have no directories: those of all replicas are MIGRATING until
+ * the brokers report them.
  */
 export function directoriesOf(
   replicas: readonly number[],

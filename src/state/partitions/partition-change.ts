@@ -1,6 +1,7 @@
 /**
- * Builds the PartitionChangeRecord that leads from the state of a partition to a target: completes a reassignment, moves
- * replicas between ISR and ELR, elects a leader, and contains only the differences.
+ * Builds the PartitionChangeRecord that leads from the state of a partition to a target: completes
+ * a reassignment, moves replicas between ISR and ELR, elects a leader, and contains only the
+ * differences.
  */
 
 import type { Uuid } from "../../base/uuid.ts";
@@ -105,8 +106,9 @@ function vetoFor(partition: PartitionState, target: PartitionTarget, rules: Chan
 }
 
 /**
- * A vetoed replica leaves the ISR, so no reassignment completes on it and deletes the survivors. A chosen leader is in sync
- * at once: if it is the only new replica, no later change of the ISR would complete the reassignment.
+ * A vetoed replica leaves the ISR, so no reassignment completes on it and deletes the survivors. A
+ * chosen leader is in sync at once: if it is the only new replica, no later change of the ISR would
+ * complete the reassignment.
  */
 function wantedIsr(
   partition: PartitionState,
@@ -146,8 +148,8 @@ function withTarget(
 }
 
 /**
- * A reassignment is complete when all adding replicas are in sync. If it removes more replicas than it adds, all
- * remaining ones must be in sync (KIP-455).
+ * A reassignment is complete when all adding replicas are in sync. If it removes more replicas than
+ * it adds, all remaining ones must be in sync (KIP-455).
  */
 export function completeReassignment<T extends Desired>(desired: T): T {
   const { replicas, removingReplicas, addingReplicas } = desired;
@@ -163,8 +165,8 @@ export function completeReassignment<T extends Desired>(desired: T): T {
 }
 
 /**
- * While the ISR is smaller than min.insync.replicas, the ELR keeps the replicas that were in sync, including those that a
- * reassignment has just removed.
+ * While the ISR is smaller than min.insync.replicas, the ELR keeps the replicas that were in sync,
+ * including those that a reassignment has just removed.
  */
 function targetElr(
   partition: PartitionState,

@@ -1,4 +1,6 @@
-/** Reassignment of partitions (KIP-455): the replica lists of a new and of a cancelled reassignment. */
+/**
+ * Reassignment of partitions (KIP-455): the replica lists of a new and of a cancelled reassignment.
+ */
 
 import type { PartitionState } from "../model/metadata-view.ts";
 import type { PartitionTarget } from "./partition-change.ts";
@@ -13,8 +15,9 @@ export function isReassigning({ addingReplicas, removingReplicas }: PartitionSta
 }
 
 /**
- * The target of a reassignment to `wanted`, also while another one is in progress: the new replicas first, then those to
- * remove. An empty list of adding or removing replicas is omitted, which keeps that of the previous reassignment.
+ * The target of a reassignment to `wanted`, also while another one is in progress: the new replicas
+ * first, then those to remove. An empty list of adding or removing replicas is omitted, which keeps
+ * that of the previous reassignment.
  */
 export function reassignmentTo(
   { replicas }: PartitionState,
@@ -31,13 +34,15 @@ export function reassignmentTo(
 
 interface Revert {
   readonly target: ReplicaTarget;
-  /** True when none of the original replicas is in sync, so that one of them is elected uncleanly. */
+  /**
+   * True when none of the original replicas is in sync, so that one of them is elected uncleanly.
+   */
   readonly unclean: boolean;
 }
 
 /**
- * The target of a cancellation: the replicas before the reassignment; null when none would remain. If none of them is in
- * sync, the first one that is not emptied becomes the ISR.
+ * The target of a cancellation: the replicas before the reassignment; null when none would remain.
+ * If none of them is in sync, the first one that is not emptied becomes the ISR.
  */
 export function reassignmentRevert(
   { replicas, isr, addingReplicas }: PartitionState,

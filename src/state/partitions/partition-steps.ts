@@ -23,7 +23,10 @@ export class RecordsByTopic {
     else this.#topics.push({ topicId, records: [record] });
   }
 
-  /** All records in Kafka's order of topics; the records of a topic in the order in which they were added. */
+  /**
+   * All records in Kafka's order of topics; the records of a topic in the order in which they were
+   * added.
+   */
   inOrder(): NewRecord[] {
     const ordered: NewRecord[] = [];
     for (const { records } of timelineOrder(this.#topics, ({ topicId }) => uuidHashCode(topicId))) {
@@ -95,8 +98,9 @@ export function isBefore(a: PartitionPosition, b: PartitionPosition): boolean {
 }
 
 /**
- * Includes every partition with a replica on one of the brokers, each once; null stands for all brokers. Yields null where the
- * caller can pause. `from` is a partition that the same search has found at the same offset.
+ * Includes every partition with a replica on one of the brokers, each once; null stands for all
+ * brokers. Yields null where the caller can pause. `from` is a partition that the same search has
+ * found at the same offset.
  */
 export function* searchPartitions(
   view: MetadataView,

@@ -1,6 +1,6 @@
 /**
- * Places replicas on brokers: spreads them over the racks, spreads the leaders over the brokers, and prefers unfenced
- * brokers that are not in maintenance. Keeps no state between calls.
+ * Places replicas on brokers: spreads them over the racks, spreads the leaders over the brokers,
+ * and prefers unfenced brokers that are not in maintenance. Keeps no state between calls.
  */
 
 import { AssertionError, present } from "../../base/assert.ts";
@@ -29,11 +29,17 @@ const STEPS_PER_BROKER = 1 / 32;
 /** Each placement asks this of every broker, which can have a thousand directories. */
 const HAS_UNCORDONED = new WeakMap<BrokerState, boolean>();
 
-/** Kafka has no limit. Each change of a partition inspects all its replicas, and its record can repeat them. */
+/**
+ * Kafka has no limit. Each change of a partition inspects all its replicas, and its record can
+ * repeat them.
+ */
 export const MAX_REPLICATION_FACTOR = 64;
 export const TOO_MANY_REPLICAS = `A partition can have ${MAX_REPLICATION_FACTOR} replicas, and twice as many during a reassignment.`;
 
-/** Counts the work of `placeReplicas`, which inspects every broker, however few partitions it places. */
+/**
+ * Counts the work of `placeReplicas`, which inspects every broker, however few partitions it
+ * places.
+ */
 export function placementSteps(view: MetadataView, placedReplicas: number): Steps<void> {
   const items = placedReplicas + view.brokers().length;
   return countSteps(Math.floor(items * STEPS_PER_BROKER));
@@ -85,7 +91,10 @@ function refused(message: string): Refusal {
   return new Refusal(ErrorCode.INVALID_REPLICATION_FACTOR, message);
 }
 
-/** A broker that is being removed from its partitions cannot lead new ones, although it is not fenced yet. */
+/**
+ * A broker that is being removed from its partitions cannot lead new ones, although it is not
+ * fenced yet.
+ */
 function isDeparting({ node }: MetadataView, { brokerId }: BrokerState): boolean {
   return node.departures?.()?.isBrokerDeparting(brokerId) === true;
 }
@@ -120,7 +129,9 @@ function idsOf(members: readonly BrokerState[], kind: keyof Rack): number[] {
   return ids;
 }
 
-/** Iterates over brokers in a cycle. Each partition starts one broker after the previous partition. */
+/**
+ * Iterates over brokers in a cycle. Each partition starts one broker after the previous partition.
+ */
 class BrokerCycle {
   readonly #ids: number[];
   readonly #prng: Prng;
@@ -148,7 +159,10 @@ class BrokerCycle {
     return this.#ids[at] ?? null;
   }
 
-  /** Only after a whole round, so that a long cycle of fenced brokers does not cost its length for every few partitions. */
+  /**
+   * Only after a whole round, so that a long cycle of fenced brokers does not cost its length for
+   * every few partitions.
+   */
   shuffle(): void {
     if (this.#sinceShuffle < this.#ids.length) return;
     this.#sinceShuffle = 0;
@@ -173,7 +187,8 @@ class Racks {
 
   constructor(brokers: readonly BrokerState[], unfencedBrokers: number, prng: Prng) {
     const byName = new Map<string, BrokerState[]>();
-    // Brokers without a rack share one, which sorts first. As in Kafka, it is not the rack with the empty name.
+    // Brokers without a rack share one, which sorts first. As in Kafka, it is not the rack with the
+    // empty name.
     for (const broker of brokers) {
       const name = broker.rack === null ? "" : `/${broker.rack}`;
       const members = byName.get(name);
@@ -212,7 +227,10 @@ class Racks {
     return replicas;
   }
 
-  /** Adds at most one replica of each rack. During a maintenance, the racks without an available broker come last. */
+  /**
+   * Adds at most one replica of each rack. During a maintenance, the racks without an available
+   * broker come last.
+   */
   #placeRound(replicas: number[], replicationFactor: number, skippedRack: number): void {
     const last: number[] = [];
     for (let step = 0; step < this.#racks.length && replicas.length < replicationFactor; step++) {

@@ -1,4 +1,7 @@
-/** The replicas of new partitions: validation of requested assignments, initial ISR, directories and record. */
+/**
+ * The replicas of new partitions: validation of requested assignments, initial ISR, directories and
+ * record.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -10,8 +13,9 @@ import { isActive, MIGRATING_DIR, UNASSIGNED_DIR } from "./leader-election.ts";
 import { hasUncordonedDirs, MAX_REPLICATION_FACTOR, TOO_MANY_REPLICAS } from "./placement.ts";
 
 /**
- * Validates the replicas that a request assigns to a partition. Error code: INVALID_REPLICA_ASSIGNMENT. `expectedSize` is
- * the replication factor of the previous partitions, null for the first. The replicas in `kept` may stay on a leaving broker.
+ * Validates the replicas that a request assigns to a partition. Error code:
+ * INVALID_REPLICA_ASSIGNMENT. `expectedSize` is the replication factor of the previous partitions,
+ * null for the first. The replicas in `kept` may stay on a leaving broker.
  */
 export function assignmentRefusal(
   view: MetadataView,
@@ -63,7 +67,8 @@ export function initialIsr(view: MetadataView, replicas: readonly number[]): num
 }
 
 /**
- * The directory of a new replica: the only one of its broker, else unassigned, because the broker chooses it (KIP-858).
+ * The directory of a new replica: the only one of its broker, else unassigned, because the broker
+ * chooses it (KIP-858).
  */
 export function defaultDirectory(view: MetadataView, brokerId: number): Uuid {
   const broker = view.broker(brokerId);

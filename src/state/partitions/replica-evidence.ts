@@ -1,6 +1,7 @@
 /**
- * Compares the replicas of an offline partition for an operator's election. The controller and `quorate election unclean` share
- * this rule, so that the command proposes no leader that the controller refuses.
+ * Compares the replicas of an offline partition for an operator's election. The controller and
+ * `quorate election unclean` share this rule, so that the command proposes no leader that the
+ * controller refuses.
  */
 
 import type { PartitionState } from "../model/metadata-view.ts";
@@ -16,8 +17,9 @@ export interface ReplicaEvidence {
 }
 
 /**
- * Highest for the members of the ISR and the ELR, which have all committed messages. Otherwise higher for a replica that was in
- * the ISR later. `leftIsrEpoch` is 0 if the replica never was, or that is unknown.
+ * Highest for the members of the ISR and the ELR, which have all committed messages. Otherwise
+ * higher for a replica that was in the ISR later. `leftIsrEpoch` is 0 if the replica never was, or
+ * that is unknown.
  */
 export function syncOrderOf(
   { isr, elr, addingReplicas }: Pick<PartitionState, "isr" | "elr" | "addingReplicas">,
@@ -28,7 +30,10 @@ export function syncOrderOf(
   return leftIsrEpoch || (addingReplicas.includes(brokerId) ? -1 : 0);
 }
 
-/** The replicas that may have messages which the broker `leaderId` lacks, and would discard them if it led. */
+/**
+ * The replicas that may have messages which the broker `leaderId` lacks, and would discard them if
+ * it led.
+ */
 export function truncatedBy<Replica extends ReplicaEvidence>(
   leaderId: number,
   replicas: readonly Replica[],

@@ -1,6 +1,7 @@
 /**
- * Derives the history of replicas from Kafka's records. Each controller does so during replay, so the log needs no further record,
- * and the history also grows while an Apache controller leads. Snapshots keep it (`snapshots/record-details.ts`).
+ * Derives the history of replicas from Kafka's records. Each controller does so during replay, so
+ * the log needs no further record, and the history also grows while an Apache controller leads.
+ * Snapshots keep it (`snapshots/record-details.ts`).
  */
 
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
@@ -12,7 +13,10 @@ type Entry = Omit<ReplicaHistory, "brokerId">;
 
 const NOTHING: Entry = { leftIsrEpoch: 0, dataDirectory: ZERO_UUID, isEmptied: false };
 
-/** The history after a change from `before` to `after`. `brokerOf` returns the registrations at that change. */
+/**
+ * The history after a change from `before` to `after`. `brokerOf` returns the registrations at that
+ * change.
+ */
 export function historyAfter(
   before: PartitionState,
   after: PartitionState,
@@ -48,7 +52,10 @@ function afterAssignment(entry: Entry, from: Uuid, to: Uuid, broker: BrokerState
   return isMove ? intact : { ...entry, dataDirectory, isEmptied: true };
 }
 
-/** A replica on a new disk can catch up before its broker has reported the directory. That report must not count as a loss. */
+/**
+ * A replica on a new disk can catch up before its broker has reported the directory. That report
+ * must not count as a loss.
+ */
 function afterJoining(directory: Uuid, broker: BrokerState | null): Entry {
   const isOnNewDisk =
     broker !== null &&

@@ -1,4 +1,7 @@
-/** Describes for operators which replicas have lost their disks, and which ones an offline partition can get as its leader. */
+/**
+ * Describes for operators which replicas have lost their disks, and which ones an offline partition
+ * can get as its leader.
+ */
 
 import { type MetadataView, NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
 import {
@@ -14,7 +17,8 @@ import { isActive, isDirectoryOf, LOST_DIR } from "./leader-election.ts";
 /**
  * - `failed`: the broker has reported the directory of the replica as offline.
  * - `missing`: the broker has registered without that directory.
- * - `emptied`: the broker has then created the replica in another directory, and it has not been in sync since.
+ * - `emptied`: the broker has then created the replica in another directory, and it has not been in
+ *   sync since.
  */
 export const DISK_PROBLEMS = ["failed", "missing", "emptied"] as const;
 export type DiskProblem = (typeof DISK_PROBLEMS)[number];
@@ -35,13 +39,19 @@ export function diskProblemOf(
 export interface Candidate {
   readonly brokerId: number;
   readonly isActive: boolean;
-  /** The partition gets this leader without an operator, once the broker and the directory are available. */
+  /**
+   * The partition gets this leader without an operator, once the broker and the directory are
+   * available.
+   */
   readonly isAwaited: boolean;
   /** See `leftIsrEpoch`. */
   readonly leftIsrEpoch: number;
 }
 
-/** The replicas of a partition without a leader, the probably most complete one first; undefined if it has a leader. */
+/**
+ * The replicas of a partition without a leader, the probably most complete one first; undefined if
+ * it has a leader.
+ */
 export function leaderCandidates(
   view: MetadataView,
   partition: PartitionState,

@@ -19,7 +19,10 @@ interface TopicRules {
   readonly veto: VetoRules | undefined;
 }
 
-/** Caches the default rules and those of the last topic, for a decision that passes over partitions topic by topic. */
+/**
+ * Caches the default rules and those of the last topic, for a decision that passes over partitions
+ * topic by topic.
+ */
 export class TopicRuleCache {
   readonly #view: MetadataView;
   readonly #elrEnabled: boolean;
@@ -42,8 +45,8 @@ export class TopicRuleCache {
   }
 
   /**
-   * The rules of an election. The broker `assumedInactive` counts as inactive and `assumedActive` as active, whatever their
-   * registrations say.
+   * The rules of an election. The broker `assumedInactive` counts as inactive and `assumedActive`
+   * as active, whatever their registrations say.
    */
   changeRules(
     topicId: Uuid,

@@ -1,6 +1,7 @@
 /**
- * Refuses invalid and impossible goals, and finds the risks of the others. It reads only the partitions that the goal has to change,
- * and costs much less than a plan, so the start of an operation does not hold up other changes for long.
+ * Refuses invalid and impossible goals, and finds the risks of the others. It reads only the
+ * partitions that the goal has to change, and costs much less than a plan, so the start of an
+ * operation does not hold up other changes for long.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
@@ -26,7 +27,10 @@ import { finalReplicas, isClosedToReplicas } from "./rack-spread.ts";
 import { Role } from "./replica-table.ts";
 import { RiskCheck } from "./risks.ts";
 
-/** A refusal because of one partition. Its message lacks the topic, which the caller may not be allowed to see. */
+/**
+ * A refusal because of one partition. Its message lacks the topic, which the caller may not be
+ * allowed to see.
+ */
 export class PartitionRefusal extends Refusal {
   readonly at: PartitionPosition & { readonly topic: string };
 
@@ -36,7 +40,10 @@ export class PartitionRefusal extends Refusal {
   }
 }
 
-/** Adds the partition to the message of a refusal, if it has one whose topic the caller may describe. */
+/**
+ * Adds the partition to the message of a refusal, if it has one whose topic the caller may
+ * describe.
+ */
 export function namingPartition(
   refusal: Refusal,
   mayDescribe: (topic: string) => boolean,
@@ -46,21 +53,26 @@ export function namingPartition(
   return new Refusal(errorCode, `Cannot move ${at.topic}/${at.partitionIndex}. ${message}`);
 }
 
-/** Error codes: INVALID_REQUEST, BROKER_ID_NOT_REGISTERED, UNKNOWN_TOPIC_ID, INVALID_REPLICATION_FACTOR (also for too few brokers). */
+/**
+ * Error codes: INVALID_REQUEST, BROKER_ID_NOT_REGISTERED, UNKNOWN_TOPIC_ID,
+ * INVALID_REPLICATION_FACTOR (also for too few brokers).
+ */
 export function* checkGoal(
   view: MetadataView,
   goal: Goal,
   options: PlanOptions = {},
 ): Steps<Risk[] | Refusal> {
   const rules = new GoalRules(view, goal, options);
-  // An unregistered broker disappears from the metadata when the operation has moved its last replica.
+  // An unregistered broker disappears from the metadata when the operation has moved its last
+  // replica.
   const isRunning = options.destinationIds !== undefined;
   const refusal =
     (isRunning ? null : yield* checkBrokers(view, rules)) ??
     (goal.kind === "replication-factor" ? factorRefusal(view, goal) : null);
   if (refusal !== null) return refusal;
   if (goal.kind !== "rebalance") return yield* checkPartitions(view, rules);
-  // A rebalance skips the partitions that it would interrupt, and each of its moves keeps or improves the spread over the racks.
+  // A rebalance skips the partitions that it would interrupt, and each of its moves keeps or
+  // improves the spread over the racks.
   if (rules.receiverIds.length > 0) return mixedRacks(rules);
   const reasons = unusedBrokerReasons(view, rules) || "Start the brokers first.";
   return new Refusal(ErrorCode.INVALID_REQUEST, `No broker can take replicas. ${reasons}`);
@@ -123,7 +135,10 @@ function factorRefusal(
   return null;
 }
 
-/** The racks come first in every plan, so the racks of a partition do not depend on the search, which chooses among their brokers. */
+/**
+ * The racks come first in every plan, so the racks of a partition do not depend on the search,
+ * which chooses among their brokers.
+ */
 function* checkPartitions(view: MetadataView, rules: GoalRules): Steps<Risk[] | Refusal> {
   const check = new RiskCheck(view, rules.leavingIds);
   const effort = new Effort();

@@ -23,7 +23,8 @@ export function replicaDistribution({
       const free = select(before, (_, i) => table.role(partition, i) === Role.MAY_LEAVE);
       // A lower replication factor copies nothing.
       if (size < before.length) return { size, fixed, free, candidates: free };
-      // A broker that has restarted without its failed directory is a destination, but cannot replace its own replica.
+      // A broker that has restarted without its failed directory is a destination, but cannot
+      // replace its own replica.
       const isOwnCandidate =
         fixed.length + free.length < before.length &&
         before.some(
@@ -43,7 +44,10 @@ export function replicaDistribution({
   };
 }
 
-/** Requires the final replicas. A preferred leader can change only if the goal allows its replica to leave. */
+/**
+ * Requires the final replicas. A preferred leader can change only if the goal allows its replica to
+ * leave.
+ */
 export function leaderDistribution(layout: Layout): Distribution {
   const { table, racks, destinations, leaders } = layout;
   const chosenBy = (partition: number): number[] => {

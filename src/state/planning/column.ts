@@ -1,4 +1,7 @@
-/** A list of unsigned integers in typed arrays. It grows in chunks, so it never needs memory for a copy of itself. */
+/**
+ * A list of unsigned integers in typed arrays. It grows in chunks, so it never needs memory for a
+ * copy of itself.
+ */
 
 import { present } from "../../base/assert.ts";
 

@@ -1,7 +1,8 @@
 /**
- * The problem that the planner solves twice, for replicas and then for preferred leaders: each partition chooses some brokers. In order
- * of priority, a solution spreads each partition over racks, evens out each topic, evens out the totals, and has few new choices.
- * Brokers, racks and partitions are numbered from 0.
+ * The problem that the planner solves twice, for replicas and then for preferred leaders: each
+ * partition chooses some brokers. In order of priority, a solution spreads each partition over
+ * racks, evens out each topic, evens out the totals, and has few new choices. Brokers, racks and
+ * partitions are numbered from 0.
  */
 
 /** What one partition may choose. */

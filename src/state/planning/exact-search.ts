@@ -1,6 +1,7 @@
 /**
- * Turns the result of the local search into the optimum, which can need chains of moves. Each choice is a unit of flow along
- * partition -> rack of the partition -> broker of the topic -> broker -> sink. A cost that rises with the flow evens out each layer.
+ * Turns the result of the local search into the optimum, which can need chains of moves. Each
+ * choice is a unit of flow along partition -> rack of the partition -> broker of the topic ->
+ * broker -> sink. A cost that rises with the flow evens out each layer.
  */
 
 import { Prng } from "../../base/prng.ts";
@@ -27,8 +28,9 @@ interface Piece {
 const Weight = { RACK: 2 ** 44, TOPIC: 2 ** 28, TOTAL: 2 ** 8, COPY: 1 } as const;
 
 /**
- * Finds the optimum if the problem fits into one network. A larger problem is improved in random groups of topics, and a very large one
- * not at all. Other groups could find further moves, so they only improve a plan that has moves anyway. Returns whether it has searched.
+ * Finds the optimum if the problem fits into one network. A larger problem is improved in random
+ * groups of topics, and a very large one not at all. Other groups could find further moves, so they
+ * only improve a plan that has moves anyway. Returns whether it has searched.
  */
 export function* searchExactly(
   problem: Distribution,
@@ -51,7 +53,10 @@ export function* searchExactly(
   return true;
 }
 
-/** The pieces of a divided topic each begin a group, because a network must have a single layer for each topic. */
+/**
+ * The pieces of a divided topic each begin a group, because a network must have a single layer for
+ * each topic.
+ */
 function grouped(pieces: readonly Piece[]): Piece[][] {
   const groups: Piece[][] = [];
   let room = 0;

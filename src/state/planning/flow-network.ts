@@ -1,6 +1,6 @@
 /**
- * A flow with convex costs, which becomes a minimum-cost flow by cancelling cycles of negative cost (Klein, 1967). Such a cycle
- * appears among the parent edges of the Bellman-Ford algorithm.
+ * A flow with convex costs, which becomes a minimum-cost flow by cancelling cycles of negative cost
+ * (Klein, 1967). Such a cycle appears among the parent edges of the Bellman-Ford algorithm.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -18,7 +18,9 @@ export interface FlowEdge {
   readonly from: FlowNode;
   readonly to: FlowNode;
   flow: number;
-  /** One more unit costs `cost + slope * flow`. An edge without a slope carries at most one unit. */
+  /**
+   * One more unit costs `cost + slope * flow`. An edge without a slope carries at most one unit.
+   */
   readonly cost: number;
   readonly slope: number;
 }
@@ -39,7 +41,10 @@ export class FlowNetwork {
     return edge;
   }
 
-  /** Keeps the difference between inflow and outflow at each node. A step inspects the whole network. */
+  /**
+   * Keeps the difference between inflow and outflow at each node. A step inspects the whole
+   * network.
+   */
   *minimizeCost(effort: Effort): Steps<void> {
     while (this.#relax()) {
       this.#cancelCycles();

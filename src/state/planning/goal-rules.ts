@@ -1,4 +1,7 @@
-/** What a goal allows: the brokers that can get replicas, and the replicas of a partition that stay or leave. */
+/**
+ * What a goal allows: the brokers that can get replicas, and the replicas of a partition that stay
+ * or leave.
+ */
 
 import { SeededSet } from "../../base/seeded-keys.ts";
 import {
@@ -23,7 +26,10 @@ export function countsAsInSync({ isr, addingReplicas }: PartitionState, brokerId
   return isr.includes(brokerId) || addingReplicas.includes(brokerId);
 }
 
-/** Whether the goal replaces replicas that are offline. Other goals can wait for the end of a maintenance. */
+/**
+ * Whether the goal replaces replicas that are offline. Other goals can wait for the end of a
+ * maintenance.
+ */
 function isUrgent(view: MetadataView, goal: Goal): boolean {
   if (goal.kind !== "decommission") return goal.kind === "repair";
   return goal.brokerIds.some((id) => {
@@ -97,10 +103,14 @@ export class GoalRules {
     });
   }
 
-  /** Whether the goal is to replace a replica. A repair keeps an emptied replica, which its broker is copying again. */
+  /**
+   * Whether the goal is to replace a replica. A repair keeps an emptied replica, which its broker
+   * is copying again.
+   */
   mustLeave(partition: PartitionState, brokerId: number): boolean {
     if (this.goal.kind !== "repair") return this.leavingIds.has(brokerId);
-    // `checkGoal` finds the replicas to repair by their ISRs, and the search relies on that check for enough brokers.
+    // `checkGoal` finds the replicas to repair by their ISRs, and the search relies on that check
+    // for enough brokers.
     const isComplete = !isUnderReplicated(partition) && !isReassigning(partition);
     if (isComplete && partition.leader !== NO_LEADER) return false;
     const problem = diskProblemOf(this.#view, partition, brokerId);

@@ -1,4 +1,7 @@
-/** Reads the brokers and replicas of a cluster into the compact form of the planner, and marks what a goal may change. */
+/**
+ * Reads the brokers and replicas of a cluster into the compact form of the planner, and marks what
+ * a goal may change.
+ */
 
 import { present } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
@@ -36,7 +39,10 @@ export class Layout {
   readonly brokerIds: number[] = [];
   readonly racks: number[] = [];
   readonly destinations: readonly number[];
-  /** The destinations that may get new replicas. It is the same array unless the scope names brokers. */
+  /**
+   * The destinations that may get new replicas. It is the same array unless the scope names
+   * brokers.
+   */
   readonly receivers: readonly number[];
   /** These also count the topics outside the goal, which are not in the table. */
   readonly replicas = { before: new Counts(), after: new Counts() };

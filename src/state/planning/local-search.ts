@@ -1,6 +1,7 @@
 /**
- * Solves a `Distribution` by single moves. Each move strictly improves the solution, so the search ends, and a search from its result
- * finds no move. The order of the moves keeps their cost low: a broker should not give away what it later has to get back.
+ * Solves a `Distribution` by single moves. Each move strictly improves the solution, so the search
+ * ends, and a search from its result finds no move. The order of the moves keeps their cost low: a
+ * broker should not give away what it later has to get back.
  */
 
 import { present } from "../../base/assert.ts";
@@ -19,8 +20,9 @@ const NO_COPIES: CopyRule = { canGive: () => false, canTake: () => false };
 const ALL_COPIES: CopyRule = { canGive: () => true, canTake: () => true };
 
 /**
- * A move that only saves a copy passes a surplus to another broker, which can allow the next such move. Without a limit, a large
- * plan takes dozens of passes over all partitions for a few moves each.
+ * A move that only saves a copy passes a surplus to another broker, which can allow the next such
+ * move. Without a limit, a large plan takes dozens of passes over all partitions for a few moves
+ * each.
  */
 const MAX_SAVING_PASSES = 2;
 
@@ -140,7 +142,8 @@ export class LocalSearch {
         else partitions.push(partition);
       }
     });
-    // Otherwise all brokers would give away the same partitions, and new brokers would replicate only each other.
+    // Otherwise all brokers would give away the same partitions, and new brokers would replicate
+    // only each other.
     for (const partitions of offers.values()) {
       this.#prng.shuffle(partitions);
       this.#effort.add(partitions.length * Cost.EDGE);
@@ -149,7 +152,10 @@ export class LocalSearch {
     return offers;
   }
 
-  /** Admits more donors in each pass. Unequal racks end at different levels, so the mean of the cluster is not enough. */
+  /**
+   * Admits more donors in each pass. Unequal racks end at different levels, so the mean of the
+   * cluster is not enough.
+   */
   *#levelTotals(): Steps<void> {
     const { totals, destinations } = this.#problem;
     this.#rackTotals.clear();
@@ -210,7 +216,10 @@ export class LocalSearch {
     return this.#moves > moves;
   }
 
-  /** Replaces a broker with the best candidate if that serves the purpose, and returns whether it did. */
+  /**
+   * Replaces a broker with the best candidate if that serves the purpose, and returns whether it
+   * did.
+   */
   #tryMove(
     partition: number,
     { candidates, free }: Choice,
@@ -229,7 +238,10 @@ export class LocalSearch {
     return isBetter;
   }
 
-  /** Positive if the move improves the first priority that it affects. A count improves if it is at least 2 higher at the source. */
+  /**
+   * Positive if the move improves the first priority that it affects. A count improves if it is at
+   * least 2 higher at the source.
+   */
   #gain(from: number, to: number, free: readonly number[], purpose: Purpose): number {
     const { totals } = this.#problem;
     const ofRacks = this.#inRack.of(this.#rackOf(from)) - this.#inRack.of(this.#rackOf(to));

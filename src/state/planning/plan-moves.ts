@@ -1,4 +1,7 @@
-/** The planner: computes the moves that reach a goal. docs/internals/planning.md describes the method. */
+/**
+ * The planner: computes the moves that reach a goal. docs/internals/planning.md describes the
+ * method.
+ */
 
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
@@ -14,8 +17,9 @@ import type { Goal, Plan, PlanOptions } from "./plan.ts";
 import { summarize } from "./plan-summary.ts";
 
 /**
- * Equal arguments give equal plans. The view must remain readable until the last step, which is seconds later in a large cluster.
- * Error codes: those of `checkGoal`, and POLICY_VIOLATION beyond `SIZE.planBytes`.
+ * Equal arguments give equal plans. The view must remain readable until the last step, which is
+ * seconds later in a large cluster. Error codes: those of `checkGoal`, and POLICY_VIOLATION beyond
+ * `SIZE.planBytes`.
  */
 export function* planMoves(
   view: MetadataView,

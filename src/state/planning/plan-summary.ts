@@ -1,4 +1,7 @@
-/** Compares the replicas before and after the search: the moves, their copies with a lower bound, and the warnings. */
+/**
+ * Compares the replicas before and after the search: the moves, their copies with a lower bound,
+ * and the warnings.
+ */
 
 import type { Steps } from "../../base/steps.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
@@ -96,7 +99,10 @@ function* addTopic(
   yield;
 }
 
-/** The fewest additions that turn some counts into any permutation of others: the largest becomes the largest, and so on. */
+/**
+ * The fewest additions that turn some counts into any permutation of others: the largest becomes
+ * the largest, and so on.
+ */
 function growth(before: Counts, after: Counts): number {
   const former = before.descending();
   return after

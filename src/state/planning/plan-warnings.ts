@@ -1,4 +1,7 @@
-/** What an operator should know before executing a plan. The sentences name no topics, which the reader may not be allowed to see. */
+/**
+ * What an operator should know before executing a plan. The sentences name no topics, which the
+ * reader may not be allowed to see.
+ */
 
 import { SeededSet } from "../../base/seeded-keys.ts";
 import type { MetadataView } from "../model/metadata-view.ts";

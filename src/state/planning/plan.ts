@@ -14,11 +14,15 @@ export interface Scope {
 export type Goal = Scope & Purpose;
 
 type Purpose =
-  /** Moves all replicas off the brokers, which may be fenced or unregistered. Other replicas stay. */
+  /**
+   * Moves all replicas off the brokers, which may be fenced or unregistered. Other replicas stay.
+   */
   | { readonly kind: "decommission"; readonly brokerIds: readonly number[] }
   /** Repairs rack violations, and evens out replicas and preferred leaders. */
   | { readonly kind: "rebalance" }
-  /** Replaces the replicas in log directories that have failed or are missing. Other replicas stay. */
+  /**
+   * Replaces the replicas in log directories that have failed or are missing. Other replicas stay.
+   */
   | { readonly kind: "repair" }
   /** Adds or removes replicas of one topic. Other replicas stay. */
   | {
@@ -29,8 +33,9 @@ type Purpose =
 
 export interface PlanOptions {
   /**
-   * The `destinationIds` of an earlier plan for the same goal. Those that are still registered remain the destinations, so that
-   * the restart of a broker does not change the result of an operation.
+   * The `destinationIds` of an earlier plan for the same goal. Those that are still registered
+   * remain the destinations, so that the restart of a broker does not change the result of an
+   * operation.
    */
   readonly destinationIds?: readonly number[];
 }
@@ -99,7 +104,9 @@ export interface Plan {
   readonly destinationIds: readonly number[];
   /** The replicas that the moves add to partitions. */
   readonly copies: number;
-  /** No plan reaches the goal with equally even counts and fewer copies. The optimum can be higher. */
+  /**
+   * No plan reaches the goal with equally even counts and fewer copies. The optimum can be higher.
+   */
   readonly copiesLowerBound: number;
   /** Numbers of partitions, see `rack-spread.ts`. */
   readonly rackViolationsBefore: number;
@@ -107,12 +114,16 @@ export interface Plan {
   readonly blockedCount: number;
   /** The first `MAX_LISTED_PARTITIONS`. */
   readonly blocked: readonly BlockedPartition[];
-  /** The partitions that a rebalance leaves alone, because a copy would make them refuse producers. */
+  /**
+   * The partitions that a rebalance leaves alone, because a copy would make them refuse producers.
+   */
   readonly skippedCount: number;
   /** The first `MAX_LISTED_PARTITIONS`. */
   readonly skipped: readonly NamedPartition[];
   readonly risks: readonly Risk[];
-  /** Sentences for the operator. The first says that the plan knows neither sizes nor free space. */
+  /**
+   * Sentences for the operator. The first says that the plan knows neither sizes nor free space.
+   */
   readonly warnings: readonly string[];
   /** The memory that the moves occupy. */
   readonly memoryBytes: number;

@@ -1,4 +1,6 @@
-/** Which brokers can get new replicas, and the rule for the spread of a partition over their racks. */
+/**
+ * Which brokers can get new replicas, and the rule for the spread of a partition over their racks.
+ */
 
 import { SeededSet } from "../../base/seeded-keys.ts";
 import {
@@ -9,7 +11,10 @@ import {
 } from "../model/metadata-view.ts";
 import { hasUncordonedDirs } from "../partitions/placement.ts";
 
-/** Whether an operator has decided that a broker gets no replicas, by a decommission or by cordoning its log directories. */
+/**
+ * Whether an operator has decided that a broker gets no replicas, by a decommission or by cordoning
+ * its log directories.
+ */
 export function isClosedToReplicas(view: MetadataView, broker: BrokerState): boolean {
   return view.leavingBrokerIds().includes(broker.brokerId) || !hasUncordonedDirs(broker);
 }
@@ -26,8 +31,9 @@ export function finalReplicas({ replicas, removingReplicas }: PartitionState): r
 }
 
 /**
- * Judges the racks of replicas against all brokers that can get replicas sooner or later, so the restart or the maintenance of a
- * broker changes no result. Brokers without a rack share one, as in the placement of new partitions. Unregistered brokers are in no rack.
+ * Judges the racks of replicas against all brokers that can get replicas sooner or later, so the
+ * restart or the maintenance of a broker changes no result. Brokers without a rack share one, as in
+ * the placement of new partitions. Unregistered brokers are in no rack.
  */
 export class RackRule {
   readonly #racksById = new Map<number, string | null>();
@@ -46,7 +52,10 @@ export class RackRule {
     }
   }
 
-  /** Whether one rack has at least two replicas more than another rack, in which a further broker could take one. */
+  /**
+   * Whether one rack has at least two replicas more than another rack, in which a further broker
+   * could take one.
+   */
   isViolation(replicas: readonly number[]): boolean {
     const racks = this.#racksOf(replicas);
     const most = mostInOne(racks);
@@ -58,7 +67,10 @@ export class RackRule {
     return false;
   }
 
-  /** Whether a change needlessly loses a rack, or adds to the fullest rack. Additional replicas may do the latter without a violation. */
+  /**
+   * Whether a change needlessly loses a rack, or adds to the fullest rack. Additional replicas may
+   * do the latter without a violation.
+   */
   isWorse(from: readonly number[], to: readonly number[]): boolean {
     const before = this.#racksOf(from);
     const after = this.#racksOf(to);
@@ -67,7 +79,10 @@ export class RackRule {
     return after.length <= before.length || this.isViolation(to);
   }
 
-  /** Adds candidates in the racks with the fewest replicas, as a plan does. The result is shorter than `size` without enough candidates. */
+  /**
+   * Adds candidates in the racks with the fewest replicas, as a plan does. The result is shorter
+   * than `size` without enough candidates.
+   */
   spread(kept: readonly number[], candidates: readonly number[], size: number): number[] {
     const chosen = [...kept];
     while (chosen.length < size) {

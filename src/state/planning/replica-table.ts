@@ -1,4 +1,7 @@
-/** The replicas of partitions before and after a plan: 7 bytes for each partition, 5 for each replica and 20 for each topic. */
+/**
+ * The replicas of partitions before and after a plan: 7 bytes for each partition, 5 for each
+ * replica and 20 for each topic.
+ */
 
 import { type Uuid, uuidFromBytes, uuidToBytes } from "../../base/uuid.ts";
 import { Column } from "./column.ts";
@@ -22,7 +25,10 @@ export class ReplicaTable {
   readonly sizes = new Column(Uint8Array);
   /** By partition: the preferred leader after the plan. */
   readonly leaders = new Column(Uint16Array);
-  /** The slot after the last one of each partition. A partition has slots for the larger of its two replication factors. */
+  /**
+   * The slot after the last one of each partition. A partition has slots for the larger of its two
+   * replication factors.
+   */
   readonly #slotEnds = new Column(Uint32Array);
 
   readonly #before = new Column(Uint16Array);

@@ -34,7 +34,10 @@ export class RiskCheck {
     this.racks = new RackRule(view, leavingIds);
   }
 
-  /** Brokers cap min.insync.replicas at the number of replicas, and count a replica that is still being copied. */
+  /**
+   * Brokers cap min.insync.replicas at the number of replicas, and count a replica that is still
+   * being copied.
+   */
   risksOf({ topicId, from, to }: Move): MoveRisk[] {
     const risks: MoveRisk[] = [];
     const isCopying = to.some((id) => !from.includes(id));
@@ -71,7 +74,10 @@ export function unacceptedReason(risk: RiskName, message?: string): string {
   return `${explanation} To accept this risk, cancel the operation and start it again with ${OPTIONS.acceptRisks(risk)}.`;
 }
 
-/** POLICY_VIOLATION unless all risks are accepted. Names only the topics that the caller may describe. */
+/**
+ * POLICY_VIOLATION unless all risks are accepted. Names only the topics that the caller may
+ * describe.
+ */
 export function riskRefusal(
   risks: readonly Risk[],
   accepted: readonly RiskName[],

@@ -1,10 +1,16 @@
-/** Compares values with the bounds of a policy. A problem is the part of a sentence that names the value and the bound. */
+/**
+ * Compares values with the bounds of a policy. A problem is the part of a sentence that names the
+ * value and the bound.
+ */
 
 import type { PolicyBound, TopicPolicy } from "../model/topic-policy.ts";
 
 const RETENTION = /^(local\.)?retention\./;
 
-/** The value of a number for comparisons: a negative retention is unlimited, and so is the highest one. */
+/**
+ * The value of a number for comparisons: a negative retention is unlimited, and so is the highest
+ * one.
+ */
 export function magnitude(name: string, text: string): number {
   const value = Number(text);
   return (value < 0 || value >= 2 ** 63) && RETENTION.test(name) ? Infinity : value;
@@ -33,8 +39,8 @@ export function valueText(name: string, text: string): string {
 }
 
 /**
- * Null if the value is within the bound, or no further outside than before, so that an old topic can be repaired in steps.
- * `before` is null for a new topic.
+ * Null if the value is within the bound, or no further outside than before, so that an old topic
+ * can be repaired in steps. `before` is null for a new topic.
  */
 export function boundProblem(
   bound: PolicyBound,

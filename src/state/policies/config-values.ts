@@ -1,6 +1,7 @@
 /**
- * The values of topic configs as brokers use them (KIP-226), and what policies say about their changes. `effective-config.ts` has
- * the values as this controller sees them, which omit the configs of single brokers.
+ * The values of topic configs as brokers use them (KIP-226), and what policies say about their
+ * changes. `effective-config.ts` has the values as this controller sees them, which omit the
+ * configs of single brokers.
  */
 
 import { present } from "../../base/assert.ts";
@@ -18,7 +19,10 @@ import { boundProblem } from "./bounds.ts";
 
 export type Configs = ReadonlyMap<string, string>;
 
-/** The dynamic configs that decide the values of one topic on one broker. Earlier ones take precedence. */
+/**
+ * The dynamic configs that decide the values of one topic on one broker. Earlier ones take
+ * precedence.
+ */
 export interface Layers {
   readonly topic: Configs;
   readonly broker: Configs;
@@ -58,7 +62,10 @@ export function canonicalValue(config: TopicConfig, text: string): string | Refu
   return configText(typeof value === "object" ? value.toSorted() : value);
 }
 
-/** The value on a broker that applies its dynamic configs. Null if its file decides, which no controller can see. */
+/**
+ * The value on a broker that applies its dynamic configs. Null if its file decides, which no
+ * controller can see.
+ */
 export function dynamicValue(name: string, { topic, broker, cluster }: Layers): string | null {
   const config = present(TOPIC_CONFIGS_BY_NAME.get(name), "A policy names known configs");
   const synonym = config.synonyms[0]?.name;
@@ -101,7 +108,10 @@ export class ConfigValues {
     );
   }
 
-  /** The layers on a broker without defaults of its own, and on each broker with some. A replica can move to any of them. */
+  /**
+   * The layers on a broker without defaults of its own, and on each broker with some. A replica can
+   * move to any of them.
+   */
   *findingLayers(topic: Configs): Steps<Layers[]> {
     if (this.#brokerNames === null) {
       this.#brokerNames = [];
@@ -154,7 +164,10 @@ export class ConfigValues {
     return this.#assumedValue(name, layers);
   }
 
-  /** Assumes that the files of the brokers agree with the properties of this controller, as the response to CreateTopics does. */
+  /**
+   * Assumes that the files of the brokers agree with the properties of this controller, as the
+   * response to CreateTopics does.
+   */
   #assumedValue(name: string, layers: Layers): string {
     const config = present(TOPIC_CONFIGS_BY_NAME.get(name), "A policy names known configs");
     const value =

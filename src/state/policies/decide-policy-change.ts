@@ -1,4 +1,6 @@
-/** The requests of an operator: set and delete a policy, protect a topic, and exempt it for an hour. */
+/**
+ * The requests of an operator: set and delete a policy, protect a topic, and exempt it for an hour.
+ */
 
 import * as v from "valibot";
 import { ErrorCode } from "../../base/error-code.ts";
@@ -63,7 +65,10 @@ interface PolicyContext {
   readonly mixedQuorum: string | null;
 }
 
-/** `set` returns the policy as it is stored, `protect` and `unprotect` the protection after the change. */
+/**
+ * `set` returns the policy as it is stored, `protect` and `unprotect` the protection after the
+ * change.
+ */
 export interface PolicyResult {
   readonly policy?: TopicPolicy;
   readonly protection?: TopicProtection;
@@ -79,15 +84,16 @@ interface WrittenConfig {
 type PolicyDecision = Decision<PolicyResult | Refusal>;
 
 /**
- * Each change can be repeated; `unprotect` then begins a new hour. Error codes: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION,
- * POLICY_VIOLATION (mixed quorum, or too many policies or exemptions).
+ * Each change can be repeated; `unprotect` then begins a new hour. Error codes: INVALID_REQUEST,
+ * UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION (mixed quorum, or too many policies or exemptions).
  */
 export function* decidePolicyChange(
   change: PolicyChange,
   view: MetadataView,
   { timeMs, mixedQuorum }: PolicyContext,
 ): Steps<PolicyDecision> {
-  // Policies from before a quorum became mixed still bind its Quorate leaders, so they can be lifted.
+  // Policies from before a quorum became mixed still bind its Quorate leaders, so they can be
+  // lifted.
   if (mixedQuorum !== null && (change.what === "set" || change.what === "protect")) {
     const message = `${mixedQuorum}, which ignore policies. ${POLICY_ADVICE}`;
     return refused(ErrorCode.POLICY_VIOLATION, message);
@@ -106,7 +112,10 @@ export function* decidePolicyChange(
   return yield* decideUnprotect(topic, view, set, timeMs);
 }
 
-/** A topic that the policy begins to protect loses its exemption, which was meant for the earlier policies. */
+/**
+ * A topic that the policy begins to protect loses its exemption, which was meant for the earlier
+ * policies.
+ */
 function* decideSet(
   requested: TopicPolicy,
   view: MetadataView,
@@ -130,7 +139,10 @@ function* decideSet(
   return { records, atomic: true, response: { policy } };
 }
 
-/** The topic gets a policy of its own, also if another one protects it: that one may be deleted for other reasons. */
+/**
+ * The topic gets a policy of its own, also if another one protects it: that one may be deleted for
+ * other reasons.
+ */
 function* decideProtect(
   topic: TopicState,
   view: MetadataView,
@@ -178,7 +190,10 @@ function* decideProtect(
   return { records, atomic: true, response: { protection, writtenConfigs } };
 }
 
-/** Also removes the exemptions that have expired or whose topic is deleted, so that no periodic task has to. */
+/**
+ * Also removes the exemptions that have expired or whose topic is deleted, so that no periodic task
+ * has to.
+ */
 function* decideUnprotect(
   topic: TopicState,
   view: MetadataView,

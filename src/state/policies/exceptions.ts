@@ -1,4 +1,7 @@
-/** Lets the most specific policy decide each bound of a topic, so that a general policy can have exceptions. */
+/**
+ * Lets the most specific policy decide each bound of a topic, so that a general policy can have
+ * exceptions.
+ */
 
 import type { Steps } from "../../base/steps.ts";
 import type { TopicPolicy } from "../model/topic-policy.ts";
@@ -9,8 +12,9 @@ import { type Selection, selects } from "./policy-set.ts";
 const NAME_PREFIXES = "name_prefixes";
 
 /**
- * The policies that select a topic, each without the bounds that a more specific one has too. Deletion protection and totals always
- * stay. A policy that only warns is a trial, so it takes no bound from a blocking one.
+ * The policies that select a topic, each without the bounds that a more specific one has too.
+ * Deletion protection and totals always stay. A policy that only warns is a trial, so it takes no
+ * bound from a blocking one.
  */
 export function* applyingPolicies(
   policies: readonly TopicPolicy[],

@@ -1,4 +1,7 @@
-/** Finds the topics that violate policies already, for example because they are older, and the gaps in their protection. */
+/**
+ * Finds the topics that violate policies already, for example because they are older, and the gaps
+ * in their protection.
+ */
 
 import { countSteps, type Steps } from "../../base/steps.ts";
 import { ConfigResource, type MetadataView, type TopicState } from "../model/metadata-view.ts";

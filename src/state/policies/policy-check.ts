@@ -50,7 +50,9 @@ interface CheckContext {
 interface Finding {
   readonly topic: string;
   readonly problem: string;
-  /** An exemption of the topic lifts a protection, and an exception a bound. Neither lifts a total. */
+  /**
+   * An exemption of the topic lifts a protection, and an exception a bound. Neither lifts a total.
+   */
   readonly rule: "protection" | "bound" | "total";
   readonly isHidden?: boolean;
 }
@@ -61,7 +63,10 @@ type Transition = readonly [before: Layers | null, after: Layers];
 const MAX_LISTED_VIOLATIONS = 100;
 /** Messages are cut, and a long list of allowed values must not displace the remedy. */
 const MAX_PROBLEM_LENGTH = 300;
-/** If a change of other defaults than the cleanup policy affects neither of these topics, it affects none. */
+/**
+ * If a change of other defaults than the cleanup policy affects neither of these topics, it affects
+ * none.
+ */
 const MOST_EXPOSED: readonly Configs[] = [NO_CONFIGS, new Map([["cleanup.policy", "delete"]])];
 
 export class PolicyCheck implements PolicyGuard {
@@ -181,7 +186,10 @@ export class PolicyCheck implements PolicyGuard {
     });
   }
 
-  /** Finds the first topic of each policy that a change of the defaults of one broker, or of all, affects. */
+  /**
+   * Finds the first topic of each policy that a change of the defaults of one broker, or of all,
+   * affects.
+   */
   *#checkingDefaults(broker: string, before: Configs, after: Configs): Steps<Refusal | null> {
     const all = yield* this.#configs.findingLayers(NO_CONFIGS);
     const layers = broker === "" ? all : all.slice(0, 1).map((one) => ({ ...one, broker: before }));
@@ -268,7 +276,10 @@ export class PolicyCheck implements PolicyGuard {
     return deletionProtection && (this.#set.exemptions.get(topicId) ?? 0) <= this.#context.timeMs;
   }
 
-  /** The first blocking policy with a finding refuses. Only a change that none of them refuses gets warnings. */
+  /**
+   * The first blocking policy with a finding refuses. Only a change that none of them refuses gets
+   * warnings.
+   */
   *#judging(
     policies: readonly TopicPolicy[],
     find: (policy: TopicPolicy) => Steps<Finding | null>,

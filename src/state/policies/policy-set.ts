@@ -62,8 +62,8 @@ export function selectedTopics(
 }
 
 /**
- * Brokers create these topics when they first need them, and cannot work without them. No policy limits their creation or their
- * partitions, and no total includes them.
+ * Brokers create these topics when they first need them, and cannot work without them. No policy
+ * limits their creation or their partitions, and no total includes them.
  */
 export function isInternal(name: string): boolean {
   return INTERNAL_TOPICS.includes(name) || name === "__remote_log_metadata";

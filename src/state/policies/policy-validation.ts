@@ -16,7 +16,10 @@ const MAX_POLICY_LENGTH = 4000;
 /** The pairs of name prefixes that one step compares. */
 const PAIRS_PER_STEP = 200;
 
-/** Returns the policy with its values in their canonical form. `others` are the further policies. Error code: INVALID_REQUEST. */
+/**
+ * Returns the policy with its values in their canonical form. `others` are the further policies.
+ * Error code: INVALID_REQUEST.
+ */
 export function* validatingPolicy(
   requested: TopicPolicy,
   others: readonly TopicPolicy[],

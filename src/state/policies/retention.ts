@@ -1,6 +1,7 @@
 /**
- * The configs that decide how long a protected topic keeps its messages. Only those of the topic itself are reliable: a broker can
- * drop its dynamic defaults (`broker-validation.ts`), and then uses its file, which no controller can see.
+ * The configs that decide how long a protected topic keeps its messages. Only those of the topic
+ * itself are reliable: a broker can drop its dynamic defaults (`broker-validation.ts`), and then
+ * uses its file, which no controller can see.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -46,14 +47,18 @@ export function* findingInherited(values: ConfigValues, topic: Configs): Steps<I
       yield;
     }
     const [value = null] = onBrokers;
-    // A broker that has dropped a limited default can have older messages, which that value on the topic would delete.
+    // A broker that has dropped a limited default can have older messages, which that value on the
+    // topic would delete.
     const isKnown = onBrokers.size === 1 && (value === "-1" || !mayBeDropped);
     inherited.push({ name, value: isKnown ? value : null });
   }
   return inherited;
 }
 
-/** Why a change can discard messages, or null. An unknown value counts as the safest one before, and as the worst one after. */
+/**
+ * Why a change can discard messages, or null. An unknown value counts as the safest one before, and
+ * as the worst one after.
+ */
 export function discardProblem(before: Layers, after: Layers): string | null {
   const values = (name: string) => [dynamicValue(name, before), dynamicValue(name, after)] as const;
   const problem = (name: string): string => {

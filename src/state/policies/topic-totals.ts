@@ -1,6 +1,7 @@
 /**
- * The numbers of topics and partitions that policies with a total select, in the memory of the active controller. The first
- * request that needs a total counts it, and later requests only read the topics that the previous one has changed.
+ * The numbers of topics and partitions that policies with a total select, in the memory of the
+ * active controller. The first request that needs a total counts it, and later requests only read
+ * the topics that the previous one has changed.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -18,7 +19,10 @@ export interface Total {
 
 interface Count extends Total {
   readonly selection: Selection;
-  /** The count covers the names up to this one. If a request reaches its limit of work, the next one continues here. */
+  /**
+   * The count covers the names up to this one. If a request reaches its limit of work, the next one
+   * continues here.
+   */
   lastName: string;
 }
 
@@ -28,7 +32,10 @@ export function hasTotal({ bounds }: TopicPolicy): boolean {
 
 export class TopicTotals {
   readonly #counts = new Map<string, Count>();
-  /** The numbers of partitions with which topics are counted since a decision, whose records may not have been appended. */
+  /**
+   * The numbers of partitions with which topics are counted since a decision, whose records may not
+   * have been appended.
+   */
   readonly #assumed = new SeededMap<string, number>();
   #policies: readonly TopicPolicy[] = [];
 
@@ -46,7 +53,10 @@ export class TopicTotals {
     }
   }
 
-  /** The totals of a policy must be counted before `assume` is called for one of its topics in the same decision. */
+  /**
+   * The totals of a policy must be counted before `assume` is called for one of its topics in the
+   * same decision.
+   */
   *counting(view: MetadataView, selection: Selection): Steps<Readonly<Total>> {
     const key = keyOf(selection);
     const count = this.#counts.get(key) ?? { selection, topics: 0, partitions: 0, lastName: "" };

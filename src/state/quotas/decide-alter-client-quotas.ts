@@ -1,4 +1,7 @@
-/** AlterClientQuotas (KIP-546, KIP-612): sets and removes quotas of users, client ids and IP addresses. */
+/**
+ * AlterClientQuotas (KIP-546, KIP-612): sets and removes quotas of users, client ids and IP
+ * addresses.
+ */
 
 import { ErrorCode, errorText } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -24,7 +27,9 @@ type Result = NonNullable<Response["entries"]>[number];
 /** The initial capacity of the map in which an Apache controller collects a validated entity. */
 const VALIDATED_CAPACITY = 3;
 
-/** The type and the maximum of a quota that must be a whole number; null when fractions are allowed. */
+/**
+ * The type and the maximum of a quota that must be a whole number; null when fractions are allowed.
+ */
 type Kind = { readonly text: string; readonly max: number } | null;
 
 const LONG: Kind = { text: "a LONG", max: 2 ** 63 };
@@ -45,8 +50,9 @@ export function allowedQuotas({ isIp }: { readonly isIp: boolean }): ReadonlyMap
 }
 
 /**
- * Each entity succeeds or fails as a whole. Error codes: INVALID_REQUEST for one entity, POLICY_VIOLATION for all when
- * there are too many changes. Repeating an entity is an error, although its first changes are applied.
+ * Each entity succeeds or fails as a whole. Error codes: INVALID_REQUEST for one entity,
+ * POLICY_VIOLATION for all when there are too many changes. Repeating an entity is an error,
+ * although its first changes are applied.
  */
 export function* decideAlterClientQuotas(
   request: Request,

@@ -1,6 +1,7 @@
 /**
- * Enforces the mutation quotas for creating and deleting partitions (KIP-599), with a token bucket for each client that
- * has a quota. The buckets are memory of the active controller; a new one begins with full buckets.
+ * Enforces the mutation quotas for creating and deleting partitions (KIP-599), with a token bucket
+ * for each client that has a quota. The buckets are memory of the active controller; a new one
+ * begins with full buckets.
  */
 
 import { sha256 } from "@noble/hashes/sha2.js";
@@ -12,8 +13,8 @@ import { type Client, mutationRate } from "./mutation-rate.ts";
 
 interface MutationQuotaSettings {
   /**
-   * controller.quota.window.num and controller.quota.window.size.seconds: their product is the time in which a bucket
-   * fills.
+   * controller.quota.window.num and controller.quota.window.size.seconds: their product is the time
+   * in which a bucket fills.
    */
   readonly windowNum: number;
   readonly windowSizeMs: number;
@@ -22,10 +23,16 @@ interface MutationQuotaSettings {
 /** The quota of one request: the state of the client's bucket when the request begins. */
 export interface MutationQuota {
   readonly bucketKey: string;
-  /** The partitions that the client may change without being throttled; negative when the bucket is overdrawn. */
+  /**
+   * The partitions that the client may change without being throttled; negative when the bucket is
+   * overdrawn.
+   */
   readonly tokens: number;
   readonly partitionsPerSecond: number;
-  /** A strict quota accepts nothing while the bucket is overdrawn. Otherwise only the throttle time grows. */
+  /**
+   * A strict quota accepts nothing while the bucket is overdrawn. Otherwise only the throttle time
+   * grows.
+   */
   readonly strict: boolean;
 }
 
@@ -119,7 +126,10 @@ export class QuotaUsage {
     this.#quota = quota;
   }
 
-  /** Counts the partitions of one topic; false when the quota is exceeded and the topic must be refused. */
+  /**
+   * Counts the partitions of one topic; false when the quota is exceeded and the topic must be
+   * refused.
+   */
   accepts(partitions: number): boolean {
     const { strict } = this.#quota;
     if (strict && this.#isOverdrawn()) return false;

@@ -1,5 +1,6 @@
 /**
- * The controller_mutation_rate of users and client ids: partitions that they may create and delete per second (KIP-599).
+ * The controller_mutation_rate of users and client ids: partitions that they may create and delete
+ * per second (KIP-599).
  */
 
 import type { MetadataView, QuotaEntityPart } from "../model/metadata-view.ts";

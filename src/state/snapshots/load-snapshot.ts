@@ -1,7 +1,8 @@
 /**
- * Builds the state from a snapshot. The records are applied in parts at the offsets 0, 1, 2 and so on, so that the store can
- * write them like any others. The store reaches the last offset of the snapshot only with the last part. An interrupted load
- * is therefore recognized by a store that ends before the snapshot.
+ * Builds the state from a snapshot. The records are applied in parts at the offsets 0, 1, 2 and so
+ * on, so that the store can write them like any others. The store reaches the last offset of the
+ * snapshot only with the last part. An interrupted load is therefore recognized by a store that
+ * ends before the snapshot.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -20,8 +21,8 @@ interface Entry {
 const PART_BYTES = 65_536;
 
 /**
- * Discards the state at once. The returned steps load the snapshot, whose last offset becomes the oldest readable one. They
- * throw MalformedError for a record that cannot be decoded.
+ * Discards the state at once. The returned steps load the snapshot, whose last offset becomes the
+ * oldest readable one. They throw MalformedError for a record that cannot be decoded.
  */
 export function loadingSnapshot(
   store: VersionedStore,

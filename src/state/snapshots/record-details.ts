@@ -1,6 +1,7 @@
 /**
- * State that follows from the history of the log, and that Kafka's records in a snapshot cannot express. It is stored in a
- * tagged field of a NoOpRecord directly after the record of its broker, config or partition. Other readers skip it (KIP-482).
+ * State that follows from the history of the log, and that Kafka's records in a snapshot cannot
+ * express. It is stored in a tagged field of a NoOpRecord directly after the record of its broker,
+ * config or partition. Other readers skip it (KIP-482).
  */
 
 import { present } from "../../base/assert.ts";
@@ -24,7 +25,9 @@ import { configRow } from "../table/rows/small-rows.ts";
 
 const NO_OP_VERSION = 0;
 export const DETAILS = schema("NoOpRecord", "0", "0+", {
-  /** The offset in the log at which the broker registered or the config was set; 0 for a partition. */
+  /**
+   * The offset in the log at which the broker registered or the config was set; 0 for a partition.
+   */
   offset: int64("0+", { tag: 1100 }),
   failedLogDirs: array("0+", "uuid", { tag: 1101 }),
   /** See `ReplicaHistory`. */
@@ -56,7 +59,10 @@ export function decodeDetails(value: Uint8Array): RecordDetails | null {
   return details.offset === 0n && details.history.length === 0 ? null : details;
 }
 
-/** A record of a snapshot as it is applied. The history of a partition decides its marks, so it cannot be added afterwards. */
+/**
+ * A record of a snapshot as it is applied. The history of a partition decides its marks, so it
+ * cannot be added afterwards.
+ */
 export function withHistory(record: MetadataRecord, details: RecordDetails | null): MetadataRecord {
   if (record.type !== "partition" || details === null) return record;
   const data = { ...record.data, history: details.history };

@@ -1,4 +1,7 @@
-/** Encodes the state as a snapshot (KIP-630): the content of a `.checkpoint` file. Only one batch is in memory at a time. */
+/**
+ * Encodes the state as a snapshot (KIP-630): the content of a `.checkpoint` file. Only one batch is
+ * in memory at a time.
+ */
 
 import { encodeControlRecord } from "../../protocol/control-record.ts";
 import { type BatchRecord, encodeBatch } from "../../protocol/record-batch.ts";
@@ -20,7 +23,10 @@ export interface SnapshotOptions {
 /** Only a batch with a single record is larger. */
 const BATCH_BYTES = 60_000;
 
-/** The encoded batches, from the header to the footer. Yields `undefined` after each step that completes no batch. */
+/**
+ * The encoded batches, from the header to the footer. Yields `undefined` after each step that
+ * completes no batch.
+ */
 export function* snapshotBatches(
   store: VersionedStore,
   options: SnapshotOptions,

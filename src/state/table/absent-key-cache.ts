@@ -1,6 +1,6 @@
 /**
- * Caches ranges of keys without live rows. A decision looks for a name before it creates it, and names that are created
- * in sequence mostly fall into one gap between existing ones.
+ * Caches ranges of keys without live rows. A decision looks for a name before it creates it, and
+ * names that are created in sequence mostly fall into one gap between existing ones.
  */
 
 import type { KeyRange, RowKey } from "./rows/row-key.ts";
@@ -39,7 +39,10 @@ export class AbsentKeyCache {
     return end !== undefined && start < end ? end : start;
   }
 
-  /** The parts of a range that are outside of the gaps, in order. Gaps may be added inside the part that was returned last. */
+  /**
+   * The parts of a range that are outside of the gaps, in order. Gaps may be added inside the part
+   * that was returned last.
+   */
   *outside({ start, end }: KeyRange): Iterable<KeyRange> {
     for (let from = start; from < end; ) {
       const beyond = this.firstBeyond(from);
@@ -50,7 +53,9 @@ export class AbsentKeyCache {
     }
   }
 
-  /** Adds a gap from `start` (inclusive) to `end` (exclusive). `start` must not be in a gap already. */
+  /**
+   * Adds a gap from `start` (inclusive) to `end` (exclusive). `start` must not be in a gap already.
+   */
   add(start: RowKey, end: RowKey): void {
     if (Math.max(start.length, end.length) > this.#limits.keyLength) return;
     if (this.#starts.length >= this.#limits.gaps || this.#characters > MAX_CHARACTERS) this.clear();
@@ -64,15 +69,16 @@ export class AbsentKeyCache {
   }
 
   /**
-   * Removes keys that have been written, which are sorted, from the gaps. Only the part of a gap behind its last written
-   * key is kept: sequential names continue there.
+   * Removes keys that have been written, which are sorted, from the gaps. Only the part of a gap
+   * behind its last written key is kept: sequential names continue there.
    */
   invalidate(keys: readonly RowKey[]): void {
     let kept = 0;
     for (const [position, start] of this.#starts.entries()) {
       const end = this.#ends[position] ?? start;
       const last = keys[countBelow(keys, end) - 1];
-      // The smallest key after `last` is `last` and a space: no character of a key sorts before the space.
+      // The smallest key after `last` is `last` and a space: no character of a key sorts before the
+      // space.
       const rest = last === undefined || last < start ? start : `${last} `;
       if (rest >= end) continue;
       this.#starts[kept] = rest;

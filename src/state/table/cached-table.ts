@@ -1,4 +1,7 @@
-/** Reads the table behind the write-behind buffer up to its end offset, and caches its newest rows and the gaps between them. */
+/**
+ * Reads the table behind the write-behind buffer up to its end offset, and caches its newest rows
+ * and the gaps between them.
+ */
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
 import { withoutSlab } from "../../base/byte-slab.ts";
@@ -7,7 +10,10 @@ import type { RowVersion } from "./row-buffer.ts";
 import { KEYS_END, type KeyRange, onlyKey, type RowKey } from "./rows/row-key.ts";
 import type { Row, VersionedStore } from "./versioned-store.ts";
 
-/** Gets a range without a live row, and the number of deleted rows that a scan has stepped over in it. */
+/**
+ * Gets a range without a live row, and the number of deleted rows that a scan has stepped over in
+ * it.
+ */
 export type OnDeleted = (range: KeyRange, count: number) => void;
 
 /** The underlying table, which accepts versions of different offsets at once. */
@@ -27,24 +33,35 @@ export interface BulkStore
   scan(range: KeyRange, atOffset: number, limit: number, onDeleted?: OnDeleted): Row[];
   /** End (exclusive) of the log that is completely in the table. */
   readonly endOffset: number;
-  /** True when the table may have versions beyond its end offset: of an unfinished write, or of truncated records. */
+  /**
+   * True when the table may have versions beyond its end offset: of an unfinished write, or of
+   * truncated records.
+   */
   readonly hasRowsBeyondEnd: boolean;
-  /** The first key after `key`, or null. Keys without a live row at the end offset may be omitted. */
+  /**
+   * The first key after `key`, or null. Keys without a live row at the end offset may be omitted.
+   */
   keyAfter(key: RowKey): RowKey | null;
   /** The result of `get`, or without a row that of `keyAfter`. */
   seek(key: RowKey, atOffset: number): Row | RowKey | null;
   /**
-   * Writes versions beyond the end offset. `endOffset` becomes the new end when it is higher than the current one;
-   * otherwise the write is unfinished. A version that `grows` replaces the value of the last stored one.
+   * Writes versions beyond the end offset. `endOffset` becomes the new end when it is higher than
+   * the current one; otherwise the write is unfinished. A version that `grows` replaces the value
+   * of the last stored one.
    */
   putVersions(rows: readonly RowVersion[], endOffset: number): void;
   /** Lowers the end offset, and leaves the versions beyond it. */
   lowerEnd(endOffset: number): void;
-  /** Deletes versions beyond the end offset from a part of the keys: those from `start` on. Returns where the rest starts. */
+  /**
+   * Deletes versions beyond the end offset from a part of the keys: those from `start` on. Returns
+   * where the rest starts.
+   */
   deleteBeyondEnd(start: RowKey): RowKey | null;
 }
 
-/** Enough for the rows that one decision reads: they are read again when its records are applied. */
+/**
+ * Enough for the rows that one decision reads: they are read again when its records are applied.
+ */
 const MAX_RECENT_KILOBYTES = 4096;
 /** Larger rows are not kept in memory. Reading them is cheap compared with decoding them. */
 const MAX_ROW_KILOBYTES = 8;
@@ -58,7 +75,10 @@ export class CachedTable {
   readonly #table: BulkStore;
   /** Keys without a live row in the table. */
   readonly #absent = new AbsentKeyCache();
-  /** Long runs of deleted rows in the table. Unlike in `#absent`, the lookups of clients do not evict them. */
+  /**
+   * Long runs of deleted rows in the table. Unlike in `#absent`, the lookups of clients do not
+   * evict them.
+   */
   readonly #deleted = new AbsentKeyCache(SKIPPED_RANGES);
   /** Rows of the table that were read lately, each in its newest version. */
   readonly #recent = new BoundedCache<RowKey, Row>(MAX_RECENT_KILOBYTES, 1024);
@@ -163,7 +183,9 @@ export class CachedTable {
     return this.#recent.get(key) ?? (this.#absent.has(key) ? null : undefined);
   }
 
-  /** Rows that are read together fill their slabs. A single one would retain a slab of other data. */
+  /**
+   * Rows that are read together fill their slabs. A single one would retain a slab of other data.
+   */
   #keepSingle(row: Row): void {
     this.#keep({ ...row, value: withoutSlab(row.value) });
   }
@@ -187,7 +209,10 @@ export class CachedTable {
     return rows;
   }
 
-  /** Remembers that the table has no live row from `start` to `end`. Without deleted rows in between there is nothing to skip. */
+  /**
+   * Remembers that the table has no live row from `start` to `end`. Without deleted rows in between
+   * there is nothing to skip.
+   */
   #rememberAbsent(start: RowKey, end: RowKey): void {
     if (start >= end || this.#absent.has(start)) return;
     const next = this.#table.keyAfter(start) ?? KEYS_END;

@@ -1,7 +1,7 @@
 /**
- * Counts the committed topics and partitions exactly. The first request starts a full count in small steps; after that
- * the changes of each batch keep the counts up to date. The counts are in memory only, so that they cost no row and no
- * time at startup.
+ * Counts the committed topics and partitions exactly. The first request starts a full count in
+ * small steps; after that the changes of each batch keep the counts up to date. The counts are in
+ * memory only, so that they cost no row and no time at startup.
  */
 
 import type { MetadataView } from "../model/metadata-view.ts";
@@ -25,7 +25,9 @@ const ITEMS_PER_STEP = 1000;
 const STEPS_AT_ONCE = 5;
 /** Time between steps, in which the controller handles other events. */
 const STEP_INTERVAL_MS = 10;
-/** The changes of at least this many committed batches are kept, for the counts at earlier offsets. */
+/**
+ * The changes of at least this many committed batches are kept, for the counts at earlier offsets.
+ */
 const RECENT_BATCHES = 2000;
 
 export class ClusterCounter {
@@ -34,8 +36,8 @@ export class ClusterCounter {
   /** The changes of batches that were committed since this object was created. */
   readonly #added = new CountChanges();
   /**
-   * The end of the log when this object was created. The changes of earlier batches are unknown, so the full count begins
-   * after they are committed.
+   * The end of the log when this object was created. The changes of earlier batches are unknown, so
+   * the full count begins after they are committed.
    */
   #unseenEndOffset: number;
   #committedEndOffset = -1;
@@ -65,7 +67,8 @@ export class ClusterCounter {
 
   onBatch(lastOffset: number, changes: CountChanges): void {
     if (changes.isEmpty) return;
-    // Thousands of batches can be pending, and most have the same changes as the previous one: they share one object.
+    // Thousands of batches can be pending, and most have the same changes as the previous one: they
+    // share one object.
     if (!changes.equals(this.#lastChanges)) this.#lastChanges = changes;
     this.#pending.push({ lastOffset, changes: this.#lastChanges });
   }
@@ -98,7 +101,9 @@ export class ClusterCounter {
     return this.#base === null ? null : sumCounts(this.#base, this.#added, 1);
   }
 
-  /** The partitions of the newest state, committed or not; null while the full count is in progress. */
+  /**
+   * The partitions of the newest state, committed or not; null while the full count is in progress.
+   */
   newestPartitions(committedView: () => MetadataView, nowMs: number): number | null {
     const committed = this.counts(committedView, nowMs);
     if (committed === null) return null;
@@ -109,8 +114,8 @@ export class ClusterCounter {
   }
 
   /**
-   * The counts at a committed offset, without reading the state. Null for an old offset, and until the full count, which this
-   * starts, is complete.
+   * The counts at a committed offset, without reading the state. Null for an old offset, and until
+   * the full count, which this starts, is complete.
    */
   countsAt(offset: number, committedView: () => MetadataView, nowMs: number): ClusterCounts | null {
     if (this.#base === null) {

@@ -1,6 +1,6 @@
 /**
- * The numbers of topics and partitions, of partitions without a leader or with another than the preferred one, and of
- * elections, as defined by Apache's ControllerMetricsChanges and TopicDelta.
+ * The numbers of topics and partitions, of partitions without a leader or with another than the
+ * preferred one, and of elections, as defined by Apache's ControllerMetricsChanges and TopicDelta.
  */
 
 import {
@@ -91,7 +91,10 @@ export class CountChanges implements ClusterCounts {
     }
   }
 
-  /** Counts a record that changes a partition from `before` to `after`; `before` is null for a new partition. */
+  /**
+   * Counts a record that changes a partition from `before` to `after`; `before` is null for a new
+   * partition.
+   */
   changePartition(
     before: PartitionState | null,
     after: PartitionState,

@@ -1,4 +1,6 @@
-/** Counts the reads and writes of the metadata state against the work budget of the current event. */
+/**
+ * Counts the reads and writes of the metadata state against the work budget of the current event.
+ */
 
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { firstRowIn } from "./row-scans.ts";
@@ -9,8 +11,9 @@ import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
 /** Fewer rows are not worth a statement. */
 const MIN_FLUSHED_ROWS = 32;
 /**
- * Rows whose ranges are scanned without a pause, and whose deletion needs a permission on the cluster: ACLs, quotas, SCRAM credentials,
- * registrations, and configs of brokers and client metrics. The history has to keep few of their tombstones, so each counts as 40 KB or more.
+ * Rows whose ranges are scanned without a pause, and whose deletion needs a permission on the
+ * cluster: ACLs, quotas, SCRAM credentials, registrations, and configs of brokers and client
+ * metrics. The history has to keep few of their tombstones, so each counts as 40 KB or more.
  */
 const SCANNED_AT_ONCE =
   /^(?:acl-on|client-quota|scram-credential|broker|controller|config\/(?:4|16))\//;

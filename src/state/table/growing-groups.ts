@@ -1,8 +1,8 @@
 const MAX_SIZE = 64;
 
 /**
- * Groups items that are read together. The groups grow from one item to 64, because the consumer may need only the first
- * items. An item is taken from `items` when its group is.
+ * Groups items that are read together. The groups grow from one item to 64, because the consumer
+ * may need only the first items. An item is taken from `items` when its group is.
  */
 export function* growingGroups<T>(items: Iterable<T>): Generator<readonly T[]> {
   let size = 1;

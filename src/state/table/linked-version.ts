@@ -1,10 +1,12 @@
 /**
- * The versions in the state table form a chain in the order of key and offset: the column `link` of each has the position of
- * the next one, and checksums. One intact version therefore proves that nothing exists between it and the next one, however
- * SQLite has found it. DNSSEC proves absence in the same way (RFC 4034, NSEC).
+ * The versions in the state table form a chain in the order of key and offset: the column `link` of
+ * each has the position of the next one, and checksums. One intact version therefore proves that
+ * nothing exists between it and the next one, however SQLite has found it. DNSSEC proves absence in
+ * the same way (RFC 4034, NSEC).
  *
- * A link is: the checksum of the rest of the link, the key and the offset; the checksum of the value; the length of the value
- * plus 1, or 0 for a tombstone; the length of the key; the next offset; the next key, without the prefix that it shares.
+ * A link is: the checksum of the rest of the link, the key and the offset; the checksum of the
+ * value; the length of the value plus 1, or 0 for a tombstone; the length of the key; the next
+ * offset; the next key, without the prefix that it shares.
  */
 
 import { assert } from "../../base/assert.ts";
@@ -62,7 +64,10 @@ export function summaryOf({ key, offset }: Position, value: Uint8Array | null): 
   return { key, offset, valueLength: value.length, valueChecksum: crc32c(value) };
 }
 
-/** Names a position in an error. The rest of a key can be a name that the reader of the error must not see. */
+/**
+ * Names a position in an error. The rest of a key can be a name that the reader of the error must
+ * not see.
+ */
 export function describePosition({ key }: Position): string {
   return key === "" ? "the first row" : `a row of kind ${key.split("/", 1)[0]}`;
 }
@@ -90,7 +95,9 @@ export function encodeLink(version: VersionSummary, next: Position): Uint8Array 
   return copyOf(head.subarray(0, linkLength));
 }
 
-/** The SQL expression that packs a version for `unpackVersions`, with its value if `hasValue` holds. */
+/**
+ * The SQL expression that packs a version for `unpackVersions`, with its value if `hasValue` holds.
+ */
 export function packedVersion(hasValue: string): string {
   return `link || key || offset || iif(${hasValue}, ':' || ifnull(value, ''), ';')`;
 }

@@ -1,4 +1,7 @@
-/** Reads and changes pages of partitions for a batch. Moves a page between a shared row and its own when its size changes. */
+/**
+ * Reads and changes pages of partitions for a batch. Moves a page between a shared row and its own
+ * when its size changes.
+ */
 
 import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
@@ -42,7 +45,10 @@ export class PageEdits {
     return key !== null && this.#edits.has(key) && this.#row(key).has(topicId);
   }
 
-  /** The numbers of the pages of a topic. They are read in slices, on demand, because a topic can have thousands. */
+  /**
+   * The numbers of the pages of a topic. They are read in slices, on demand, because a topic can
+   * have thousands.
+   */
   *pagesOf(topicId: Uuid): Iterable<number> {
     if (this.#sharedKey(topicId, 0) !== null) return yield 0;
     for (let rest = KeyRanges.pagesOf(topicId); ; ) {

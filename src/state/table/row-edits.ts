@@ -1,6 +1,6 @@
 /**
- * The rows that a batch changes. Each row is read at most once, changed in memory, and written once at the last offset of
- * the batch.
+ * The rows that a batch changes. Each row is read at most once, changed in memory, and written once
+ * at the last offset of the batch.
  */
 
 import { complete, countSteps, type Steps } from "../../base/steps.ts";
@@ -19,7 +19,10 @@ interface Edit {
   changed: boolean;
   /** True when data was only appended to the value. */
   grows: boolean;
-  /** Whether the table has the row; null when it was not read. A row that never existed needs no tombstone. */
+  /**
+   * Whether the table has the row; null when it was not read. A row that never existed needs no
+   * tombstone.
+   */
   readonly stored: boolean | null;
 }
 
@@ -115,7 +118,10 @@ export class RowEdits {
     return keys.sort();
   }
 
-  /** The first `limit` live keys in a range, in order. The cost depends on the result, not on the range. */
+  /**
+   * The first `limit` live keys in a range, in order. The cost depends on the result, not on the
+   * range.
+   */
   firstKeys(range: KeyRange, limit: number): RowKey[] {
     return [...this.#storedIn(range, limit), ...this.#liveIn(range)].sort().slice(0, limit);
   }
@@ -172,7 +178,10 @@ export class RowEdits {
     return keys;
   }
 
-  /** The keys of edited rows in a range. A batch that deletes 10,000 topics calls this for each, with up to 40,000 edits. */
+  /**
+   * The keys of edited rows in a range. A batch that deletes 10,000 topics calls this for each,
+   * with up to 40,000 edits.
+   */
   #liveIn({ start, end }: KeyRange): RowKey[] {
     this.#live ??= [...this.#edits.values()]
       .flatMap(({ key, value }) => (value === null ? [] : key))

@@ -33,8 +33,8 @@ export function firstRowIn(
 }
 
 /**
- * Divides a range into consecutive windows. A scan steps over every deleted row, so one scan of a whole index could take
- * seconds without a result. A caller can pause between two windows.
+ * Divides a range into consecutive windows. A scan steps over every deleted row, so one scan of a
+ * whole index could take seconds without a result. A caller can pause between two windows.
  */
 export function* windowsOf(store: VersionedStore, range: KeyRange): Iterable<KeyRange> {
   for (let { start } = range; start < range.end; ) {

@@ -1,10 +1,11 @@
 /**
- * Verified reads of the state table. A damaged key can misdirect SQLite's search for any other key, so no result of a
- * statement is trusted: a version is accepted only if its link proves that it is the wanted one (linked-version.ts). All
- * functions throw DamageError otherwise.
+ * Verified reads of the state table. A damaged key can misdirect SQLite's search for any other key,
+ * so no result of a statement is trusted: a version is accepted only if its link proves that it is
+ * the wanted one (linked-version.ts). All functions throw DamageError otherwise.
  *
- * In workerd a row of a result costs about as much as a seek, so SQLite joins many versions into one blob. It leaves out large
- * keys and values, to stay below the limit of 2 MB. Whatever such a blob lacks is read alone.
+ * In workerd a row of a result costs about as much as a seek, so SQLite joins many versions into
+ * one blob. It leaves out large keys and values, to stay below the limit of 2 MB. Whatever such a
+ * blob lacks is read alone.
  */
 
 import { DamageError } from "../../base/damage-error.ts";
@@ -51,8 +52,9 @@ const MANY = perTable(
 );
 
 /**
- * For the start of a range and the following keys: the version at an offset, and the last one, which links to the next key.
- * Mostly they are the same. With a bare parameter as its limit, SQLite would compile the statement again for each call.
+ * For the start of a range and the following keys: the version at an offset, and the last one,
+ * which links to the next key. Mostly they are the same. With a bare parameter as its limit, SQLite
+ * would compile the statement again for each call.
  */
 const BY_KEY = perTable(
   (table) => `WITH RECURSIVE keys(wanted) AS (
@@ -68,7 +70,10 @@ SELECT CAST(group_concat((
 ), '') AS BLOB) AS packed FROM keys`,
 );
 
-/** One bit turns a text into a blob with the same bytes or back, which SQLite compares as another value. */
+/**
+ * One bit turns a text into a blob with the same bytes or back, which SQLite compares as another
+ * value.
+ */
 const FOLLOWING = perTable(
   (table) => `SELECT CAST(group_concat(version, '') AS BLOB) AS packed FROM (
   SELECT iif(typeof(key) || typeof(link) = 'textblob', ${joinedVersion("?")}, '?') AS version
@@ -76,7 +81,10 @@ const FOLLOWING = perTable(
 )`,
 );
 
-/** SQLite continues a row of about this size on further pages, which makes a search among such rows many times slower. */
+/**
+ * SQLite continues a row of about this size on further pages, which makes a search among such rows
+ * many times slower.
+ */
 const LARGE_VERSION_BYTES = 900;
 const LARGE_VERSIONS_PER_WINDOW = 32;
 
@@ -98,7 +106,10 @@ interface ReadOptions {
 export const WITH_VALUES: ReadOptions = { hasValues: true };
 export const WITHOUT_VALUES: ReadOptions = { hasValues: false };
 
-/** The last version at or before a position. Its key is a smaller one if the row has no version there. */
+/**
+ * The last version at or before a position. Its key is a smaller one if the row has no version
+ * there.
+ */
 export function versionAt(
   sql: ChainSql,
   position: Position,
@@ -110,7 +121,10 @@ export function versionAt(
   throw new DamageError("state", `a row is missing or misplaced at ${describePosition(position)}`);
 }
 
-/** The same as `versionAt` for each position, with few statements if their offsets are equal or beyond all versions. */
+/**
+ * The same as `versionAt` for each position, with few statements if their offsets are equal or
+ * beyond all versions.
+ */
 export function versionsAt(
   sql: ChainSql,
   positions: readonly Position[],
@@ -133,8 +147,9 @@ export function versionsAt(
 }
 
 /**
- * For each key of a range, its newest version or tombstone at or below `atOffset`. The cost does not depend on the number of
- * other versions. The first statement reads `expected` keys, and each further one twice as many.
+ * For each key of a range, its newest version or tombstone at or below `atOffset`. The cost does
+ * not depend on the number of other versions. The first statement reads `expected` keys, and each
+ * further one twice as many.
  */
 export function* versionsIn(
   sql: ChainSql,
@@ -164,8 +179,8 @@ export function* versionsIn(
 }
 
 /**
- * The version at a position and the `count` following ones, or fewer at the end of the table. Also verifies that the table has
- * no other rows between them. Large values are not read.
+ * The version at a position and the `count` following ones, or fewer at the end of the table. Also
+ * verifies that the table has no other rows between them. Large values are not read.
  */
 export function versionsFrom(
   sql: ChainSql,
@@ -186,7 +201,10 @@ export function versionsFrom(
   throw new DamageError("state", `an unlinked row follows ${describePosition(position)}`);
 }
 
-/** Some key inside a range that follows about `count` versions, fewer if they are large, or the end of the range. */
+/**
+ * Some key inside a range that follows about `count` versions, fewer if they are large, or the end
+ * of the range.
+ */
 export function keyAfterVersions(sql: ChainSql, { start, end }: KeyRange, count: number): RowKey {
   // With a separate index, the size of the rows does not slow down a search.
   const measured = sql.table === "state" ? count : 0;

@@ -1,7 +1,8 @@
 /**
- * The two tables of the state, each with its own chain of versions. Most rows are small, and `state` stores them without a rowid,
- * so that an insert writes one row. In such a table SQLite loads a whole row for each comparison of its key. The growing rows have
- * kilobytes, so they are in `state_page`, which has a rowid and a separate index.
+ * The two tables of the state, each with its own chain of versions. Most rows are small, and
+ * `state` stores them without a rowid, so that an insert writes one row. In such a table SQLite
+ * loads a whole row for each comparison of its key. The growing rows have kilobytes, so they are in
+ * `state_page`, which has a rowid and a separate index.
  */
 
 import type { Sql } from "../../base/sql.ts";
@@ -33,7 +34,9 @@ export function partsByTable({ start, end }: KeyRange): KeyRange[] {
   return starts.map((key, i) => ({ start: key, end: starts[i + 1] ?? end }));
 }
 
-/** Where a pass over both tables continues when it has finished the table of `key`; null at the end. */
+/**
+ * Where a pass over both tables continues when it has finished the table of `key`; null at the end.
+ */
 export function startOfNextTable(key: RowKey): RowKey | null {
   return isGrowing(key) ? null : GROWING_RANGES[0].start;
 }

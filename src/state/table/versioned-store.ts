@@ -1,6 +1,7 @@
 /**
- * The table of the metadata state: all versions of all rows, by key and offset. A read at an offset returns the newest
- * version at or below it. Keys are printable ASCII, so that text order equals byte order.
+ * The table of the metadata state: all versions of all rows, by key and offset. A read at an offset
+ * returns the newest version at or below it. Keys are printable ASCII, so that text order equals
+ * byte order.
  */
 
 import type { RowKey } from "./rows/row-key.ts";
@@ -28,32 +29,48 @@ export interface VersionedStore {
   readonly wasOutdated?: boolean;
 
   /**
-   * Only for stores that buffer rows: the end of the log that is stored completely. After a restart the log is replayed
-   * from here.
+   * Only for stores that buffer rows: the end of the log that is stored completely. After a restart
+   * the log is replayed from here.
    */
   readonly replayFrom?: number | undefined;
 
-  /** Only for stores whose scans step over deleted rows: the number of those rows in all scans so far. */
+  /**
+   * Only for stores whose scans step over deleted rows: the number of those rows in all scans so
+   * far.
+   */
   readonly scannedDeletions?: number;
 
-  /** Only for stores that buffer rows: true when `writeDue` should be called at the next opportunity. */
+  /**
+   * Only for stores that buffer rows: true when `writeDue` should be called at the next
+   * opportunity.
+   */
   readonly isWriteDue?: boolean;
 
-  /** Only for stores that buffer rows: true when `writeDue` has to be called before further rows are put. */
+  /**
+   * Only for stores that buffer rows: true when `writeDue` has to be called before further rows are
+   * put.
+   */
   readonly isFull?: boolean;
 
   /** Only for stores that buffer rows: an estimate of the memory of the buffer. */
   readonly memoryBytes?: number;
 
-  /** Only for stores that buffer rows: sets the `memoryBytes` at which the store is full. A write is due at half of them. */
+  /**
+   * Only for stores that buffer rows: sets the `memoryBytes` at which the store is full. A write is
+   * due at half of them.
+   */
   limitMemory?(maxBytes: number): void;
 
-  /** Only for stores that buffer rows: writes a part of the buffer if a write is due. Returns the number of rows accessed. */
+  /**
+   * Only for stores that buffer rows: writes a part of the buffer if a write is due. Returns the
+   * number of rows accessed.
+   */
   writeDue?(maxRows?: number): number;
 
   /**
-   * Only for stores whose scans step over deleted rows: the end of the first window of a range. A scan of a window takes
-   * bounded time even if all its rows are deleted. The result is above `start`, and `end` at most.
+   * Only for stores whose scans step over deleted rows: the end of the first window of a range. A
+   * scan of a window takes bounded time even if all its rows are deleted. The result is above
+   * `start`, and `end` at most.
    */
   windowEnd?(range: { start: RowKey; end: RowKey }): RowKey;
 
@@ -64,10 +81,15 @@ export interface VersionedStore {
    */
   scanFirst?(range: { start: RowKey; end: RowKey }, atOffset: number): Row | RowKey | null;
 
-  /** Only for stores that buffer rows: the log below `endOffset` is committed, so it will not be truncated. */
+  /**
+   * Only for stores that buffer rows: the log below `endOffset` is committed, so it will not be
+   * truncated.
+   */
   onCommit?(endOffset: number): void;
 
-  /** Only for stores that buffer rows: makes a write due until `replayFrom` has reached `endOffset`. */
+  /**
+   * Only for stores that buffer rows: makes a write due until `replayFrom` has reached `endOffset`.
+   */
   requestWrite?(endOffset: number): void;
 
   /** The newest version at or below `atOffset`; null when there is none or the row is deleted. */
@@ -79,27 +101,33 @@ export interface VersionedStore {
   /** The live rows with start <= key < end at `atOffset`, by key, at most `limit`. */
   scan(range: { start: RowKey; end: RowKey }, atOffset: number, limit: number): Row[];
 
-  /** The offset of the newest version or tombstone at or below `atOffset` among a few rows; -1 when there is none. Appended chunks need not count. */
+  /**
+   * The offset of the newest version or tombstone at or below `atOffset` among a few rows; -1 when
+   * there is none. Appended chunks need not count.
+   */
   lastWriteOffset(range: { start: RowKey; end: RowKey }, atOffset: number): number;
 
   /** Writes a version of each row at `offset`, and replaces versions with the same offset. */
   putAll(offset: number, rows: readonly NewRow[]): void;
 
-  /** Deletes all versions at or above `endOffset`: those of records that a new leader has truncated. */
+  /**
+   * Deletes all versions at or above `endOffset`: those of records that a new leader has truncated.
+   */
   truncate(endOffset: number): void;
 
   /** Gives up reads below `offset`. Their versions take up storage until `prune` deletes them. */
   setOldestOffset(offset: number): void;
 
   /**
-   * Deletes the versions that no read from `oldestOffset` on needs, from a part of the keys: those from `start` on. Returns
-   * where the rest starts; null at the end.
+   * Deletes the versions that no read from `oldestOffset` on needs, from a part of the keys: those
+   * from `start` on. Returns where the rest starts; null at the end.
    */
   prune(start: RowKey): RowKey | null;
 
   /**
-   * Only for stores with checksums: verifies a bounded part of the stored versions, whatever their offset, without any cache.
-   * `start` is "" or an earlier result. Returns where the rest starts; null at the end. Throws DamageError.
+   * Only for stores with checksums: verifies a bounded part of the stored versions, whatever their
+   * offset, without any cache. `start` is "" or an earlier result. Returns where the rest starts;
+   * null at the end. Throws DamageError.
    */
   scrub?(start: RowKey): RowKey | null;
 }

@@ -1,4 +1,7 @@
-/** CreatePartitions (KIP-195): adds partitions to topics, with assigned or automatically placed replicas. */
+/**
+ * CreatePartitions (KIP-195): adds partitions to topics, with assigned or automatically placed
+ * replicas.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
@@ -57,8 +60,9 @@ const TOO_MANY_PARTITIONS = new Refusal(
 );
 
 /**
- * Error codes for one topic: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS, INVALID_REPLICA_ASSIGNMENT,
- * INVALID_REPLICATION_FACTOR, THROTTLING_QUOTA_EXCEEDED, TOPIC_AUTHORIZATION_FAILED. For one or all topics: POLICY_VIOLATION.
+ * Error codes for one topic: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS,
+ * INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR, THROTTLING_QUOTA_EXCEEDED,
+ * TOPIC_AUTHORIZATION_FAILED. For one or all topics: POLICY_VIOLATION.
  */
 export function* decideCreatePartitions(
   request: Request,

@@ -1,4 +1,7 @@
-/** CreateTopics (KIP-4): validates the topics of a request, places their replicas and returns their configs. */
+/**
+ * CreateTopics (KIP-4): validates the topics of a request, places their replicas and returns their
+ * configs.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
@@ -65,9 +68,9 @@ const METADATA_TOPIC_PROHIBITED = new Refusal(
 const UNAUTHORIZED = new Refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED, "Authorization failed.");
 
 /**
- * Error codes for one topic: INVALID_REQUEST, INVALID_TOPIC_EXCEPTION, TOPIC_ALREADY_EXISTS, INVALID_CONFIG,
- * INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR, INVALID_PARTITIONS, THROTTLING_QUOTA_EXCEEDED,
- * TOPIC_AUTHORIZATION_FAILED. For one or all topics: POLICY_VIOLATION.
+ * Error codes for one topic: INVALID_REQUEST, INVALID_TOPIC_EXCEPTION, TOPIC_ALREADY_EXISTS,
+ * INVALID_CONFIG, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR, INVALID_PARTITIONS,
+ * THROTTLING_QUOTA_EXCEEDED, TOPIC_AUTHORIZATION_FAILED. For one or all topics: POLICY_VIOLATION.
  */
 export function* decideCreateTopics(
   request: Request,
@@ -106,7 +109,9 @@ export function* decideCreateTopics(
   };
 }
 
-/** Refuses duplicate names, names that the caller may not create, and the topic of the metadata log. */
+/**
+ * Refuses duplicate names, names that the caller may not create, and the topic of the metadata log.
+ */
 function* checkNames(
   topics: readonly RequestedTopic[],
   permissions: CreateTopicsContext["permissions"],

@@ -40,9 +40,10 @@ const FIRST_VERSION_WITH_IDS = 6;
 const FIRST_VERSION_WITH_DISABLED = 3;
 
 /**
- * Error codes for one topic: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, THROTTLING_QUOTA_EXCEEDED,
- * TOPIC_AUTHORIZATION_FAILED, POLICY_VIOLATION. For all topics: POLICY_VIOLATION, TOPIC_DELETION_DISABLED. The record of a deleted topic
- * removes its configs and partitions as well.
+ * Error codes for one topic: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID,
+ * THROTTLING_QUOTA_EXCEEDED, TOPIC_AUTHORIZATION_FAILED, POLICY_VIOLATION. For all topics:
+ * POLICY_VIOLATION, TOPIC_DELETION_DISABLED. The record of a deleted topic removes its configs and
+ * partitions as well.
  */
 export function* decideDeleteTopics(
   request: Request,
@@ -86,8 +87,8 @@ export function* decideDeleteTopics(
 }
 
 /**
- * Returns the topics to delete, by id, and adds the refused ones to the results. Without permission to describe a topic
- * the result is the same whether it exists or not.
+ * Returns the topics to delete, by id, and adds the refused ones to the results. Without permission
+ * to describe a topic the result is the same whether it exists or not.
  */
 function* selectTopics(
   view: MetadataView,
@@ -166,7 +167,10 @@ interface RequestedTopics {
   readonly results: Result[];
 }
 
-/** Splits the request into names and ids, each unique or repeated, and refuses entries with neither or both. */
+/**
+ * Splits the request into names and ids, each unique or repeated, and refuses entries with neither
+ * or both.
+ */
 function splitRequest(requested: readonly TopicReference[]): RequestedTopics {
   const names: Names<string> = { unique: new SeededSet(), repeated: new SeededSet() };
   const ids: Names<Uuid> = { unique: new SeededSet(), repeated: new SeededSet() };

@@ -1,6 +1,7 @@
 /**
- * Estimates the cost of applying the records of a topic. Their size does not show it: one small record deletes a topic with all
- * its partitions. The unit is the deletion of one partition. A large change is divided into batches by these weights.
+ * Estimates the cost of applying the records of a topic. Their size does not show it: one small
+ * record deletes a topic with all its partitions. The unit is the deletion of one partition. A
+ * large change is divided into batches by these weights.
  */
 
 import { PARTITIONS_PER_PAGE } from "../table/rows/partition-page.ts";
@@ -8,9 +9,15 @@ import { PARTITIONS_PER_PAGE } from "../table/rows/partition-page.ts";
 /** A topic cannot grow beyond this weight, because its deletion cannot be divided. */
 export const MAX_TOPIC_WEIGHT = 200_000;
 
-/** Covers the configs of a topic, and that its rows lie apart from those of the other topics in the request. */
+/**
+ * Covers the configs of a topic, and that its rows lie apart from those of the other topics in the
+ * request.
+ */
 const MIN_EXISTING_TOPIC_WEIGHT = 64;
-/** The entries of so many partitions in the index of one broker weigh as much as one rewritten partition. */
+/**
+ * The entries of so many partitions in the index of one broker weigh as much as one rewritten
+ * partition.
+ */
 const PARTITIONS_PER_GROUP = 128;
 /** For such a group of entries, or a partition that is decoded and encoded again. */
 const REWRITE_WEIGHT = 4;
@@ -35,7 +42,9 @@ export function deletionWeight(topic: TopicShape, brokerCount: number): number {
   return Math.max(topicWeight(topic, brokerCount), MIN_EXISTING_TOPIC_WEIGHT);
 }
 
-/** The weight of adding partitions, which also rewrites the first and the last page of their topic. */
+/**
+ * The weight of adding partitions, which also rewrites the first and the last page of their topic.
+ */
 export function growthWeight(
   existingPartitions: number,
   added: TopicShape,

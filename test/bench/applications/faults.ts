@@ -4,17 +4,23 @@ import type { StockCluster } from "../../harness/stock/stock-cluster.ts";
 import { waitMs } from "../../harness/wait.ts";
 import type { FaultName } from "./results.ts";
 
-/** Long enough for a message to each broker, and for a returning broker to learn that it was fenced. */
+/**
+ * Long enough for a message to each broker, and for a returning broker to learn that it was fenced.
+ */
 const AFTERMATH_MS = 2000;
 /** Long enough for a session of 2 s to expire at a new active controller. */
 const NEW_CONTROLLER_MS = 3000;
 
-/** Resolves when no further message can be affected, with the ids of the brokers that may rightly be fenced once. */
+/**
+ * Resolves when no further message can be affected, with the ids of the brokers that may rightly be
+ * fenced once.
+ */
 type Fault = (cluster: StockCluster) => Promise<readonly number[]>;
 
 /**
- * In the order of a run. The first faults warm up the code for leader changes in the JVMs. The faults with short waits come before
- * the first restart of a broker, because a JVM that has just started delays messages by a second or more.
+ * In the order of a run. The first faults warm up the code for leader changes in the JVMs. The
+ * faults with short waits come before the first restart of a broker, because a JVM that has just
+ * started delays messages by a second or more.
  */
 export const FAULTS: Readonly<Record<FaultName, Fault>> = {
   async longFreeze(cluster) {

@@ -38,7 +38,10 @@ export const TARGET_TIMES: Partial<Record<FaultName, number>> = {
   crash: 20,
   controllerAndBroker: 5,
 };
-/** A wait counts as shorter from this share and this difference on. The phase of the heartbeats causes smaller differences. */
+/**
+ * A wait counts as shorter from this share and this difference on. The phase of the heartbeats
+ * causes smaller differences.
+ */
 const GAIN_SHARE = 0.75;
 const GAIN_MS = 500;
 

@@ -1,4 +1,7 @@
-/** The interface of a benchmark case: how it is measured, and which of its values are compared with goals. */
+/**
+ * The interface of a benchmark case: how it is measured, and which of its values are compared with
+ * goals.
+ */
 
 import type { Samples, SideName } from "../../harness/sample.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
@@ -24,7 +27,10 @@ export interface RowSpec {
   readonly metric: string;
   /** The side to compare with; null for a value without comparison. */
   readonly against: SideName | null;
-  /** "more" when higher values are better: then the ratio is quorate / other, otherwise other / quorate. */
+  /**
+   * "more" when higher values are better: then the ratio is quorate / other, otherwise other /
+   * quorate.
+   */
   readonly better: "more" | "less";
   readonly goal: Goal | null;
 }
@@ -48,7 +54,10 @@ export interface Case {
   round?(cluster: Cluster, measuring: Measuring): Promise<void>;
   /** Whether it is also compared with Apache without its linger. */
   readonly alsoWithoutLinger?: true;
-  /** A load on Quorate during which a CPU profile of the active controller is taken; `what` names it. */
+  /**
+   * A load on Quorate during which a CPU profile of the active controller is taken; `what` names
+   * it.
+   */
   readonly profiled?: {
     readonly what: string;
     start(inspectorPorts: readonly number[], load: Load): Promise<Profiled>;
@@ -57,7 +66,10 @@ export interface Case {
   etcdRound?(etcd: EtcdSide, measuring: Measuring): Promise<void>;
   /** Runs once per round, without a cluster. */
   alone?(measuring: Measuring): Promise<void>;
-  /** Runs once for each side. Every call of `withCluster` starts a new cluster of that side and stops it. */
+  /**
+   * Runs once for each side. Every call of `withCluster` starts a new cluster of that side and
+   * stops it.
+   */
   apart?(withCluster: WithCluster, measuring: Measuring): Promise<void>;
   /** Runs on a cluster that has just grown to `size` partitions. Cases run in their order. */
   atSize?(cluster: Cluster, size: number, measuring: Measuring): Promise<void>;

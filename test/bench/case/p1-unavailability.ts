@@ -39,7 +39,10 @@ export const unavailability: Case = {
   },
 };
 
-/** Kills the active controller, measures the time until the next write, and starts the controller again. */
+/**
+ * Kills the active controller, measures the time until the next write, and starts the controller
+ * again.
+ */
 export async function msAfterKill(cluster: Cluster): Promise<number> {
   const { side } = cluster;
   const active = await activeMember(side);

@@ -1,4 +1,6 @@
-/** P11: Quorate, Apache and etcd with TLS and round trips of 1, 20 and 80 ms between their members. */
+/**
+ * P11: Quorate, Apache and etcd with TLS and round trips of 1, 20 and 80 ms between their members.
+ */
 
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,7 @@
-/** P12: the elections of idle quorums of Quorate, one for each round trip, which run at the same time. */
+/**
+ * P12: the elections of idle quorums of Quorate, one for each round trip, which run at the same
+ * time.
+ */
 
 import { tmpdir } from "node:os";
 import { join } from "node:path";

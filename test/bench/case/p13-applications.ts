@@ -16,7 +16,9 @@ import type { Case, Measuring, RowSpec } from "./case.ts";
 
 const BROKERS = Array.from({ length: 3 }, () => ({ version: "4.4.0" }));
 const INTERVAL_MS = 20;
-/** Quorate's share of the producer's wait. Brokers and clients need the rest to change the leaders. */
+/**
+ * Quorate's share of the producer's wait. Brokers and clients need the rest to change the leaders.
+ */
 const FENCING_TIME = "time from the crash of a broker to its fencing, ms";
 /** The time for clients to find the preferred leaders, which must not count for the next fault. */
 const SETTLE_MS = 1000;

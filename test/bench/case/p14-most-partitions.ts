@@ -1,4 +1,7 @@
-/** P14: the failures of brokers and controllers in a cluster of the largest size that is published for KRaft. */
+/**
+ * P14: the failures of brokers and controllers in a cluster of the largest size that is published
+ * for KRaft.
+ */
 
 import type { Cluster } from "../../harness/side/cluster.ts";
 import { describeQuorum } from "../../harness/side/kafka-side.ts";
@@ -112,8 +115,8 @@ async function msAfterReturn(cluster: Cluster, image: PartitionImage): Promise<n
 }
 
 /**
- * Watches the high watermark, because a pass over the image takes longer than the differences between the sides. Periodic
- * elections advance it too, so the image has to confirm the end.
+ * Watches the high watermark, because a pass over the image takes longer than the differences
+ * between the sides. Periodic elections advance it too, so the image has to confirm the end.
  */
 async function msAfterCrash(cluster: Cluster, image: PartitionImage, warn: Warn): Promise<number> {
   const countIsrs = async (): Promise<number> => {

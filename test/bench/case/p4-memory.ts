@@ -20,7 +20,10 @@ const OBJECT_LIMIT_MB = 128;
 /** Node returns the memory of its start within this time. */
 const IDLE_MS = 45_000;
 const IDLE_RSS = "idle, RSS in MB";
-/** PSS has no goal: it divides the code among the three controllers, which normally do not share a machine. */
+/**
+ * PSS has no goal: it divides the code among the three controllers, which normally do not share a
+ * machine.
+ */
 const IDLE_METRICS = { [IDLE_RSS]: treeRssMb, "idle, PSS in MB": treePssMb };
 const rssMetric = (size: number): string => `${sizeName(size)}, RSS in MB`;
 const object = (size: number): string =>
@@ -104,7 +107,10 @@ async function liveHeapMb(
   }
 }
 
-/** The live heap of the leader, after all controllers were restarted with an inspector and warmed up. */
+/**
+ * The live heap of the leader, after all controllers were restarted with an inspector and warmed
+ * up.
+ */
 async function inspectedHeapMb(
   cluster: Cluster,
   restart: (member: Member) => Promise<number>,

@@ -1,4 +1,7 @@
-/** P5: fences and unfences a broker that is the only ISR member of many partitions, so all of them change. */
+/**
+ * P5: fences and unfences a broker that is the only ISR member of many partitions, so all of them
+ * change.
+ */
 
 import type { Cluster } from "../../harness/side/cluster.ts";
 import { describeQuorum, duringOneLeadership } from "../../harness/side/kafka-side.ts";
@@ -42,14 +45,18 @@ export const fencing: Case = {
   },
 };
 
-/** The ms until the changes of all partitions are committed, for each of the two. The response can come earlier. */
+/**
+ * The ms until the changes of all partitions are committed, for each of the two. The response can
+ * come earlier.
+ */
 async function unfenceAndFence(
   cluster: Cluster,
   brokerId: number,
   partitions: number,
 ): Promise<readonly [number, number]> {
   const broker = cluster.broker(brokerId);
-  // Opens the connection to the active controller, and fences the broker, before the measurement starts.
+  // Opens the connection to the active controller, and fences the broker, before the measurement
+  // starts.
   await broker.sendHeartbeat(true);
   const client = await cluster.connect();
   const highWatermark = async () => Number((await describeQuorum(client))?.highWatermark);
@@ -62,7 +69,8 @@ async function unfenceAndFence(
         throw new Error(`offset ${endOffset} is not committed`);
       await waitMs(1);
     }
-    // Each batch of a long fencing has a record with its cause, so the offset can be reached before the last one.
+    // Each batch of a long fencing has a record with its cause, so the offset can be reached before
+    // the last one.
     if (!isComplete) await broker.sendHeartbeat(fenced);
     return performance.now() - startMs;
   };

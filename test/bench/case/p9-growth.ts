@@ -48,7 +48,10 @@ function slope(metric: string, atMost: number | null) {
   return { metric, against: null, better: "less" as const, goal };
 }
 
-/** Deletes the created topics, otherwise the cluster of a thousand partitions would get tens of thousands. */
+/**
+ * Deletes the created topics, otherwise the cluster of a thousand partitions would get tens of
+ * thousands.
+ */
 async function measureRate(cluster: Cluster, size: number, measuring: Measuring): Promise<void> {
   const { samples, load, plan, round } = measuring;
   await warmUpAndDelete(cluster, measuring);

@@ -1,4 +1,7 @@
-/** `npm run bench -- clusters`: creates many clusters in one deployment under Miniflare, and measures it after they have parked. */
+/**
+ * `npm run bench -- clusters`: creates many clusters in one deployment under Miniflare, and
+ * measures it after they have parked.
+ */
 
 import { parseArgs } from "node:util";
 import { freePorts } from "../../../host/ports.ts";
@@ -79,7 +82,10 @@ async function measureCreations(): Promise<void> {
   console.log(`  the last ${tenth}: ${summary(timesMs.slice(-tenth))}`);
 }
 
-/** Waits until all controllers have parked, and until workerd has evicted their objects, which closes their databases. */
+/**
+ * Waits until all controllers have parked, and until workerd has evicted their objects, which
+ * closes their databases.
+ */
 async function printMemory(moment: string): Promise<void> {
   await deployment.untilParked(tokens.length * controllerCount);
   const pid = workerdPid();

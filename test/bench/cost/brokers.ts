@@ -1,4 +1,7 @@
-/** Brokers without data behind a real bridge. They send heartbeats and fetch the metadata as often as Kafka's do. */
+/**
+ * Brokers without data behind a real bridge. They send heartbeats and fetch the metadata as often
+ * as Kafka's do.
+ */
 
 import type { KafkaQuorum } from "../../../client/generated/types.ts";
 import { startBridge } from "../../../host/bridge/bridge.ts";

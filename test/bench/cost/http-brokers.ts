@@ -5,10 +5,16 @@ import { QuorateClient, type QuorateClientOptions } from "../../../client/quorat
 import { startIdleSession } from "../../harness/idle-session.ts";
 
 const FIRST_BROKER_ID = 100;
-/** The brokers that start together. The gateways, the objects and the imitated network share one thread. */
+/**
+ * The brokers that start together. The gateways, the objects and the imitated network share one
+ * thread.
+ */
 const GROUP_SIZE = 20;
 
-/** Returns the function that stops them. It rejects if a session has reported an error since the last one has started. */
+/**
+ * Returns the function that stops them. It rejects if a session has reported an error since the
+ * last one has started.
+ */
 export async function startHttpBrokers(
   access: Pick<QuorateClientOptions, "url" | "token">,
   count: number,

@@ -1,4 +1,7 @@
-/** `npm run bench -- cost`: counts what a cluster uses on the imitated platform, and prints its monthly price on Cloudflare. */
+/**
+ * `npm run bench -- cost`: counts what a cluster uses on the imitated platform, and prints its
+ * monthly price on Cloudflare.
+ */
 
 import { parseArgs } from "node:util";
 import { freePorts } from "../../../host/ports.ts";
@@ -43,7 +46,9 @@ Default: ${DEFAULT_NAMES.join(" ")}
   --seconds N       the window of each case (120)
   --controllers N   1, 3 or 5 (3)`;
 
-/** The verification after a start, and the removal of the first stored responses, are over by then. */
+/**
+ * The verification after a start, and the removal of the first stored responses, are over by then.
+ */
 const SETTLE_MS = 15_000;
 
 const { values, positionals } = parseArgs({

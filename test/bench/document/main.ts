@@ -1,6 +1,6 @@
 /**
- * `npm run bench -- document <run.json>...`: writes the cases of the runs into the performance page and the benchmark results.
- * Other cases keep their values, dates and builds.
+ * `npm run bench -- document <run.json>...`: writes the cases of the runs into the performance page
+ * and the benchmark results. Other cases keep their values, dates and builds.
  */
 
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,7 @@
-/** docs/reference/benchmark-results.csv: one line for each measurement, from the latest run of its case. */
+/**
+ * docs/reference/benchmark-results.csv: one line for each measurement, from the latest run of its
+ * case.
+ */
 
 import { EVERY_CASE } from "../case/every-case.ts";
 import type { Run } from "../json.ts";
@@ -7,7 +10,9 @@ import { type Row, short } from "../table.ts";
 const HEADER =
   "case,subject,measurement,quorate,compared with,other value,times better (min),times better (median),times better (max),goal,met,date,build";
 
-/** Replaces the lines of the cases that the run has measured, and keeps those of the other cases. */
+/**
+ * Replaces the lines of the cases that the run has measured, and keeps those of the other cases.
+ */
 export function withResults(
   csv: string,
   { rows, startedAt, build }: Pick<Run, "rows" | "startedAt" | "build">,

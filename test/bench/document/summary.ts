@@ -19,7 +19,10 @@ const SUMMARY: readonly SummaryRow[] = [
   ["Fencing a broker with 10,000 of 1 million partitions", "fence with 10,000 partitions of 1 M partitions, ms", "ms"],
 ];
 
-/** Replaces the lines of `page` for which `rows` has a comparison. `origin` is the date and the build of the run. */
+/**
+ * Replaces the lines of `page` for which `rows` has a comparison. `origin` is the date and the
+ * build of the run.
+ */
 export function withSummary(page: string, rows: readonly Row[], origin: string): string {
   const lines = page.split("\n");
   for (const [label, metric, unit, against = "apache"] of SUMMARY) {

@@ -1,6 +1,7 @@
 /**
- * `npm run bench -- etcd`: the HTTP API against that of etcd, each with three members and at its leader. It measures linearizable
- * reads, and the time from the request for a change until the last watcher has it.
+ * `npm run bench -- etcd`: the HTTP API against that of etcd, each with three members and at its
+ * leader. It measures linearizable reads, and the time from the request for a change until the last
+ * watcher has it.
  */
 
 import { once } from "node:events";

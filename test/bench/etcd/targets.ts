@@ -38,7 +38,10 @@ export async function quorateTarget(servers: Servers): Promise<Target> {
   };
 }
 
-/** Stores the responses of Quorate as values, under their paths. A range request is linearizable by default. */
+/**
+ * Stores the responses of Quorate as values, under their paths. A range request is linearizable by
+ * default.
+ */
 export async function etcdTarget(port: number, ours: Target): Promise<Target> {
   const post = (path: string, body: object) => ({
     method: "POST",

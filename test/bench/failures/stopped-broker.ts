@@ -49,8 +49,9 @@ export async function msUntilReleased(
 }
 
 /**
- * The leaders add a broker that has returned to the ISRs of all their partitions, each with one request, as brokers do.
- * `maxPartitions` limits each request. Returns the ms until all requests are accepted.
+ * The leaders add a broker that has returned to the ISRs of all their partitions, each with one
+ * request, as brokers do. `maxPartitions` limits each request. Returns the ms until all requests
+ * are accepted.
  */
 export async function msUntilInSync(
   cluster: Cluster,
@@ -61,7 +62,8 @@ export async function msUntilInSync(
   await image.catchUp();
   // Brokers know their own partitions, so the search of the image is not measured.
   let requests = isrRequests(cluster, image, brokerId, maxPartitions);
-  // Each broker has an open connection to the active controller, so only a retry has to find that controller.
+  // Each broker has an open connection to the active controller, so only a retry has to find that
+  // controller.
   const clients: KafkaClient[] = [];
   while (clients.length < requests.length) clients.push(await cluster.connect());
   let startMs = performance.now();

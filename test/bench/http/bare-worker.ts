@@ -1,6 +1,6 @@
 /**
- * The reference for the gateway: a minimal Worker with Hono that calls a Durable Object before it responds. It reads, checks
- * and logs nothing.
+ * The reference for the gateway: a minimal Worker with Hono that calls a Durable Object before it
+ * responds. It reads, checks and logs nothing.
  */
 
 import { DurableObject } from "cloudflare:workers";

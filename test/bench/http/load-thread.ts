@@ -1,4 +1,7 @@
-/** The thread that generates HTTP load: uses plain sockets, and parses only the status and the length of responses. */
+/**
+ * The thread that generates HTTP load: uses plain sockets, and parses only the status and the
+ * length of responses.
+ */
 
 import { connect, type Socket } from "node:net";
 import { performance } from "node:perf_hooks";
@@ -69,7 +72,10 @@ function open(port: number): Promise<Socket> {
   });
 }
 
-/** Sends one request after the other until the end of the measurement; throws for any status but 200. */
+/**
+ * Sends one request after the other until the end of the measurement; throws for any status
+ * but 200.
+ */
 function drive(socket: Socket, state: Run): Promise<void> {
   return new Promise((resolve, reject) => {
     let sentMs = performance.now();

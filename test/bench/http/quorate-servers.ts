@@ -1,4 +1,6 @@
-/** A quorum with topics to read, in each supported layout, and the gateway at its active controller. */
+/**
+ * A quorum with topics to read, in each supported layout, and the gateway at its active controller.
+ */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,7 +10,9 @@ import { Quorate } from "../../harness/quorate.ts";
 import { type BareServer, startBareServer } from "./bare-servers.ts";
 
 export const LAYOUTS = ["processes", "one workerd"] as const;
-/** Three `quorate controller`, where reads go to the active one; or all controllers in one workerd. */
+/**
+ * Three `quorate controller`, where reads go to the active one; or all controllers in one workerd.
+ */
 export type Layout = (typeof LAYOUTS)[number];
 
 /** The servers to measure and to compare with. */

@@ -1,4 +1,7 @@
-/** CreateTopics requests of a forwarding broker: one topic with one partition and three replicas, in the newest version. */
+/**
+ * CreateTopics requests of a forwarding broker: one topic with one partition and three replicas, in
+ * the newest version.
+ */
 
 import { errorName } from "../../../src/base/error-code.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
@@ -16,7 +19,10 @@ interface CreateTopicsWireOptions {
   readonly replicationFactor: number;
 }
 
-/** The topics that the clients of a load created, given the number of answered requests of each client. */
+/**
+ * The topics that the clients of a load created, given the number of answered requests of each
+ * client.
+ */
 export function loadedTopics(prefix: string, requests: readonly number[]): string[] {
   return requests.flatMap((sent, client) => {
     const own = clientPrefix(prefix, client);
@@ -42,7 +48,8 @@ export function createTopicsWire({ prefix, replicationFactor }: CreateTopicsWire
   const digitsAt = frame.indexOf(name) + prefix.length;
   let count = 0;
   let answered = 0;
-  // Correlation id, tags; throttle time, number of topics, length of the name, the name, the topic id.
+  // Correlation id, tags; throttle time, number of topics, length of the name, the name, the topic
+  // id.
   const errorAt = LENGTH_BYTES + 5 + 4 + 1 + 1 + name.length + 16;
   return {
     next() {

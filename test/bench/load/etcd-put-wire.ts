@@ -6,7 +6,8 @@ const DIGITS = 9;
 const HEADER_END = "\r\n\r\n";
 
 /**
- * The length of `prefix` must be a multiple of three bytes, so that the digits after it can be encoded in base64 separately.
+ * The length of `prefix` must be a multiple of three bytes, so that the digits after it can be
+ * encoded in base64 separately.
  */
 export function etcdPutWire(prefix: string): Wire {
   const value = Buffer.from("x".repeat(60)).toString("base64");

@@ -17,7 +17,10 @@ export interface LoadJob {
   /** Prefix of all created names; unique for each job. */
   readonly prefix: string;
   readonly replicationFactor: number;
-  /** Leaves the connections open for the next job with this port. Opening hundreds would dominate a short job. */
+  /**
+   * Leaves the connections open for the next job with this port. Opening hundreds would dominate a
+   * short job.
+   */
   readonly keepsConnections?: boolean;
 }
 

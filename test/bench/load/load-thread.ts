@@ -1,6 +1,6 @@
 /**
- * The thread that generates load, with its own sockets, so that other work in the process does not affect the latencies. On a
- * host of a test network it is a process.
+ * The thread that generates load, with its own sockets, so that other work in the process does not
+ * affect the latencies. On a host of a test network it is a process.
  */
 
 import { connect, type Socket } from "node:net";
@@ -78,7 +78,8 @@ function open({ port, tls }: LoadJob): Promise<Socket> {
 }
 
 /**
- * Sends one request after the other until the end of the measurement, and waits for the last response; returns their number.
+ * Sends one request after the other until the end of the measurement, and waits for the last
+ * response; returns their number.
  */
 function drive(socket: Socket, wire: Wire, endMs: number, latenciesMs: number[]): Promise<number> {
   return new Promise((resolve, reject) => {

@@ -11,7 +11,10 @@ const PROGRAM = join(import.meta.dirname, "load-thread.ts");
 export class Load {
   readonly #thread: Worker | ChildProcess;
 
-  /** On a host of a test network the generator is a process, because a thread cannot enter a namespace. */
+  /**
+   * On a host of a test network the generator is a process, because a thread cannot enter a
+   * namespace.
+   */
   constructor(host?: Host) {
     this.#thread =
       host?.spawn([process.execPath, "--no-warnings", PROGRAM], {

@@ -1,18 +1,23 @@
 /**
- * Protocols of the load generator, as bytes: a request is a template in which only a few bytes change, and of a response
- * only its length and error are parsed. This keeps the cost of the generator low, and equal for all sides.
+ * Protocols of the load generator, as bytes: a request is a template in which only a few bytes
+ * change, and of a response only its length and error are parsed. This keeps the cost of the
+ * generator low, and equal for all sides.
  */
 
 /** The protocol of one connection. */
 export interface Wire {
   /** The next request. It must be sent at once, because the next call overwrites it. */
   next(): Uint8Array;
-  /** Length of the response at `start`, or 0 while it is incomplete. Throws when it contains an error. */
+  /**
+   * Length of the response at `start`, or 0 while it is incomplete. Throws when it contains an
+   * error.
+   */
   answerLength(bytes: Buffer, start: number, end: number): number;
 }
 
 /**
- * The name prefix of one client. Its length is a multiple of three bytes, so that it can be encoded in base64 separately.
+ * The name prefix of one client. Its length is a multiple of three bytes, so that it can be encoded
+ * in base64 separately.
  */
 export function clientPrefix(prefix: string, client: number): string {
   const own = `${prefix}-${String(client).padStart(4, "0")}-`;

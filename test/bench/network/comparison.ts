@@ -1,4 +1,7 @@
-/** The order of the comparison. Each system starts once, loses leaders while its log is short, and then gets the load. */
+/**
+ * The order of the comparison. Each system starts once, loses leaders while its log is short, and
+ * then gets the load.
+ */
 
 import { median } from "../../harness/sample.ts";
 import { waitMs } from "../../harness/wait.ts";

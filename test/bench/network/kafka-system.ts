@@ -1,4 +1,7 @@
-/** A quorum of Quorate or Apache: with stock brokers while it loses leaders, and with simulated ones under load. */
+/**
+ * A quorum of Quorate or Apache: with stock brokers while it loses leaders, and with simulated ones
+ * under load.
+ */
 
 import { type Broker, createBroker } from "../../harness/kafka/broker.ts";
 import { TOOL_VERSION } from "../../harness/kafka/releases.ts";
@@ -65,8 +68,9 @@ export class KafkaSystem implements System {
   }
 
   /**
-   * Quorate's controller restarts, as after the loss of a machine: its process would remember that it has had no majority, and be
-   * more patient at the next loss. Apache's controller has no such state, and keeps its compiled code.
+   * Quorate's controller restarts, as after the loss of a machine: its process would remember that
+   * it has had no majority, and be more patient at the next loss. Apache's controller has no such
+   * state, and keeps its compiled code.
    */
   async rejoin(member: number): Promise<void> {
     if (this.name === "apache") return;

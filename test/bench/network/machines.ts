@@ -1,4 +1,7 @@
-/** The machines of one system: three with a delay between them, and one for the clients, which is near to all three. */
+/**
+ * The machines of one system: three with a delay between them, and one for the clients, which is
+ * near to all three.
+ */
 
 import { once } from "node:events";
 import { mkdirSync, readFileSync } from "node:fs";
@@ -45,7 +48,10 @@ export function tlsServer({ authority }: Machines, { name }: Host): TlsServer {
   return { host: name, ca: readFileSync(authority.path, "utf8") };
 }
 
-/** A loopback port of this process that leads from the machine of the clients to a port of `host`, with TLS if that is a server. */
+/**
+ * A loopback port of this process that leads from the machine of the clients to a port of `host`,
+ * with TLS if that is a server.
+ */
 export async function localPort(machines: Machines, host: Host, port: number): Promise<number> {
   const [local = 0] = await freePorts(1);
   await forwardPort(local, async () => {

@@ -1,4 +1,6 @@
-/** Three controllers of Quorate or of Apache, with the same properties except for ports and folders. */
+/**
+ * Three controllers of Quorate or of Apache, with the same properties except for ports and folders.
+ */
 
 import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
@@ -92,7 +94,10 @@ export async function startApacheQuorum(machines: Machines): Promise<Quorum> {
   return { name: "apache", bootstrap, ...sideOf(clusterId, members) };
 }
 
-/** The network belongs to the code that has created the machines, so `close` only ends the controllers. */
+/**
+ * The network belongs to the code that has created the machines, so `close` only ends the
+ * controllers.
+ */
 function sideOf(clusterId: string, members: readonly Member[]) {
   const close = async (): Promise<void> => {
     await Promise.all(members.map((member) => member.kill()));
@@ -105,7 +110,10 @@ export function listenerPort({ bootstrap }: Pick<Quorum, "bootstrap">, member: n
   return Number(bootstrap.split(",")[member]?.split(":")[1]);
 }
 
-/** Waits until all voters have the records that are committed now. Returns the index of the leader, and its epoch. */
+/**
+ * Waits until all voters have the records that are committed now. Returns the index of the leader,
+ * and its epoch.
+ */
 export async function settle(quorum: Quorum): Promise<{ leader: number; epoch: number }> {
   let goal: bigint | undefined;
   for (const endMs = performance.now() + SETTLE_TIMEOUT_MS; performance.now() < endMs; ) {

@@ -1,4 +1,7 @@
-/** The samples of the benchmark with a network, and the table and the verdicts that follow from them. */
+/**
+ * The samples of the benchmark with a network, and the table and the verdicts that follow from
+ * them.
+ */
 
 import { median } from "../../harness/sample.ts";
 import type { Run } from "../json.ts";
@@ -14,7 +17,10 @@ const TARGET_ROUND_TRIPS = 1.2;
 const EQUAL_FACTOR = 1.05;
 
 export type SystemName = (typeof SYSTEMS)[number];
-/** The client that waits for a new leader: one of the members, or one of a stock broker with short or default timeouts. */
+/**
+ * The client that waits for a new leader: one of the members, or one of a stock broker with short
+ * or default timeouts.
+ */
 export type LossMetric = "direct" | "impatient broker" | "default broker";
 export type Metric =
   | "round trip"
@@ -146,7 +152,10 @@ function quietText(run: NetworkRun): string {
   return `${isMet ? "met" : "**not met**"}, with ${counts.map(cell).join(", ")} new epochs ${where} in ${valueIn(run, IDLE_MINUTES)} min`;
 }
 
-/** Writes the table with a network and its verdicts into the performance page, as far as the run has P11 and P12. */
+/**
+ * Writes the table with a network and its verdicts into the performance page, as far as the run has
+ * P11 and P12.
+ */
 export function withNetworkRun(page: string, run: NetworkRun): string {
   const blocks = page.split("\n\n");
   const table = blocks.findIndex((block) => block.startsWith(`| ${HEADING} |`));

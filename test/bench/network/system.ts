@@ -15,7 +15,10 @@ export interface System {
   pidOf(member: number): number;
   /** Starts what `firstWrite` needs, and makes each of its clients write once. */
   prepareLoss(): Promise<void>;
-  /** The time from `startMs` until a client can write without this member. Null if the system has no such client. */
+  /**
+   * The time from `startMs` until a client can write without this member. Null if the system has no
+   * such client.
+   */
   firstWrite(lost: number, metric: LossMetric, startMs: number): Promise<number> | null;
   /** To be called when the machine of the member is reachable again. */
   rejoin(member: number): Promise<void>;

@@ -1,6 +1,7 @@
 /**
- * `npm run bench -- operations`: plans a decommission and a rebalance in a large cluster on three controller processes, and executes the
- * rebalance for a while. The brokers are in three racks, and a tenth of them is new.
+ * `npm run bench -- operations`: plans a decommission and a rebalance in a large cluster on three
+ * controller processes, and executes the rebalance for a while. The brokers are in three racks, and
+ * a tenth of them is new.
  */
 
 import { once } from "node:events";

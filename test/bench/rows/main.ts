@@ -1,4 +1,6 @@
-/** `npm run bench -- rows`: prints the cost of each partition change in several shapes of a cluster. */
+/**
+ * `npm run bench -- rows`: prints the cost of each partition change in several shapes of a cluster.
+ */
 
 import { parseArgs } from "node:util";
 import { countRows, SHAPES } from "../../harness/controller/count-rows.ts";

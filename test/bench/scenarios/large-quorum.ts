@@ -1,4 +1,7 @@
-/** Three controller processes with simulated brokers, and the means to bring them into a state and to wait for its end. */
+/**
+ * Three controller processes with simulated brokers, and the means to bring them into a state and
+ * to wait for its end.
+ */
 
 import { errorName } from "../../../src/base/error-code.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
@@ -22,7 +25,10 @@ const POLL_MS = 200;
 /** Longer than the interval of the periodic tasks and of the checks of broker sessions. */
 const QUIET_MS = 1500;
 
-/** Shortens the waits for expired sessions and periodic elections. The timeouts of the quorum have their defaults. */
+/**
+ * Shortens the waits for expired sessions and periodic elections. The timeouts of the quorum have
+ * their defaults.
+ */
 const PROPERTIES = {
   "broker.session.timeout.ms": "4000",
   "leader.imbalance.check.interval.seconds": "1",
@@ -79,7 +85,10 @@ export class LargeQuorum {
     return this.side.members.filter((member) => member.id !== id);
   }
 
-  /** Ends the heartbeats of brokers, and waits until they have left all partitions that have another replica. */
+  /**
+   * Ends the heartbeats of brokers, and waits until they have left all partitions that have another
+   * replica.
+   */
   async fail(brokerIds: readonly number[]): Promise<void> {
     await Promise.all(brokerIds.map((id) => this.cluster.broker(id).stop()));
     if (brokerIds.length === this.cluster.brokerIds.length) {

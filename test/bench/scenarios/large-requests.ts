@@ -15,7 +15,10 @@ export const MOST_PRINCIPALS = 50_000;
 export const SMALL_CHANGES = 100;
 const ACLS_OF_EACH = 5000;
 
-/** Only the voters are super users, so the heartbeats of the anonymous brokers need an authorization. */
+/**
+ * Only the voters are super users, so the heartbeats of the anonymous brokers need an
+ * authorization.
+ */
 export const WITH_AUTHORIZER = {
   votersLogIn: true,
   properties: {
@@ -72,7 +75,9 @@ function* inRequests(
   }
 }
 
-/** Requests that create one ACL for each topic, at most `limit`. Ten ACLs have the same principal. */
+/**
+ * Requests that create one ACL for each topic, at most `limit`. Ten ACLs have the same principal.
+ */
 export function aclCreations(topics: number, limit: number): Iterable<RequestInit<"createAcls">> {
   const count = Math.min(topics, limit);
   return inRequests(count, (i) => {
@@ -94,7 +99,10 @@ export function clusterAcl(index: number): AclCreation {
   return { ...ON_CLUSTER, principal: `User:${index}`, operation: 8 };
 }
 
-/** Requests that add an ACL on the cluster for as many principals as there are topics, 50,000 at most. */
+/**
+ * Requests that add an ACL on the cluster for as many principals as there are topics, 50,000 at
+ * most.
+ */
 export function* clusterAclCreations(topics: number): Iterable<RequestInit<"createAcls">> {
   // The first ACL on the cluster ends the default permission.
   yield { creations: [{ ...ON_CLUSTER, principal: "User:ANONYMOUS", operation: ALL_OPERATIONS }] };

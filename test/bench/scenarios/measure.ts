@@ -1,4 +1,7 @@
-/** Measures the leader changes of three controller processes, and the longest wait of a heartbeat, in each state that causes much work. */
+/**
+ * Measures the leader changes of three controller processes, and the longest wait of a heartbeat,
+ * in each state that causes much work.
+ */
 
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";

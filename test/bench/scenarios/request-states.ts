@@ -24,7 +24,8 @@ import {
 
 async function createTopics(quorum: LargeQuorum, clients: number, limit: number): Promise<void> {
   const requests = topicCreations(clients, Math.min(quorum.topics, limit));
-  // One search for all clients: on a slow machine, their own searches time out and repeat until they occupy all controllers.
+  // One search for all clients: on a slow machine, their own searches time out and repeat until
+  // they occupy all controllers.
   const { port } = await quorum.cluster.active();
   const responses = await Promise.all(
     requests.map(async (body) => {

@@ -1,4 +1,7 @@
-/** Three Apache controllers with default settings, or all but one, and the JVM flags of Kafka's own start script. */
+/**
+ * Three Apache controllers with default settings, or all but one, and the JVM flags of Kafka's own
+ * start script.
+ */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,8 +11,8 @@ import { type KafkaSideName, WITHOUT_LINGER } from "../../harness/sample.ts";
 import type { KafkaSide, Member } from "../../harness/side/kafka-side.ts";
 
 /**
- * The flags of kafka-run-class.sh, which override those for a quick start. The heap is large enough for a million
- * partitions.
+ * The flags of kafka-run-class.sh, which override those for a quick start. The heap is large enough
+ * for a million partitions.
  */
 export const JVM_FLAGS = [
   "-XX:TieredStopAtLevel=4",

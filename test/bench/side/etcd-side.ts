@@ -1,6 +1,6 @@
 /**
- * Three etcd members from the PATH, or else from Debian's package, which is downloaded once into the cache folder. Requests use etcd's HTTP
- * gateway.
+ * Three etcd members from the PATH, or else from Debian's package, which is downloaded once into
+ * the cache folder. Requests use etcd's HTTP gateway.
  */
 
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";

@@ -1,6 +1,7 @@
 /**
- * `npm run bench -- watch`: brokers on the HTTP API register, and get their metadata with their heartbeats. It measures how long a new
- * topic takes from its request to the last watcher, and counts the heartbeats and reads that fail.
+ * `npm run bench -- watch`: brokers on the HTTP API register, and get their metadata with their
+ * heartbeats. It measures how long a new topic takes from its request to the last watcher, and
+ * counts the heartbeats and reads that fail.
  */
 
 import { once } from "node:events";
@@ -22,7 +23,10 @@ const { values } = parseArgs({
   options: {
     brokers: { type: "string", default: "1000" },
     topics: { type: "string", default: "30" },
-    /** `processes`: all brokers use the gateway of the active controller, or with `spread` all three. Or `miniflare`. */
+    /**
+     * `processes`: all brokers use the gateway of the active controller, or with `spread` all
+     * three. Or `miniflare`.
+     */
     layout: { type: "string", default: "processes" },
     spread: { type: "boolean", default: false },
     /** Kafka's default. */
@@ -65,7 +69,10 @@ function countFailure(what: string, error: unknown): void {
   if (!isOver) failures.set(key, (failures.get(key) ?? 0) + 1);
 }
 
-/** A client with connections of its own. Unlike `MetadataCache` it keeps no copy, so that one process can run all brokers. */
+/**
+ * A client with connections of its own. Unlike `MetadataCache` it keeps no copy, so that one
+ * process can run all brokers.
+ */
 class Connection {
   readonly #agent = new Agent({ keepAlive: true });
   readonly #url: string;

@@ -1,4 +1,7 @@
-/** The recovery of docs/operating/backup.md after the loss of all controllers, twice with one backup, with stock brokers and Java clients. */
+/**
+ * The recovery of docs/operating/backup.md after the loss of all controllers, twice with one
+ * backup, with stock brokers and Java clients.
+ */
 
 import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -35,7 +38,10 @@ async function startDrill(startHost: (workstation: Workstation) => Promise<Drill
   return { shell, host, brokers: brokers as [Broker, Broker], session, createTopic, collect };
 }
 
-/** One producer lives through the whole drill, one is restarted, and one gets a new producer id. The group gets exactly their commits. */
+/**
+ * One producer lives through the whole drill, one is restarted, and one gets a new producer id. The
+ * group gets exactly their commits.
+ */
 async function expectClientsContinue(session: ClientSession, step: string): Promise<void> {
   const expected: Record<string, unknown> = {};
   for (const transactionalId of ["running", "restarted", step]) {

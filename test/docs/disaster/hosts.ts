@@ -1,4 +1,7 @@
-/** The hosts of the drill: how each creates its controllers, loses all of them, and gets new ones by the commands of its guide. */
+/**
+ * The hosts of the drill: how each creates its controllers, loses all of them, and gets new ones by
+ * the commands of its guide.
+ */
 
 import { onTestFinished } from "vitest";
 import { LOOPBACK } from "../../../host/ports.ts";

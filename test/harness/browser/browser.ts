@@ -1,4 +1,7 @@
-/** Chromium with pages of the console. It collects uncaught errors, violations of the policy and requests to other hosts. */
+/**
+ * Chromium with pages of the console. It collects uncaught errors, violations of the policy and
+ * requests to other hosts.
+ */
 
 import type { Browser, BrowserContextOptions, Locator, Page } from "playwright-core";
 import { launchChromium } from "../chromium.ts";
@@ -9,7 +12,10 @@ export class ConsoleBrowser {
   readonly problems: string[] = [];
   #browser: Browser | null = null;
 
-  /** Opens a URL in a new profile, and waits until the screen is loaded. `prepare` runs before the page loads. */
+  /**
+   * Opens a URL in a new profile, and waits until the screen is loaded. `prepare` runs before the
+   * page loads.
+   */
   async open(
     url: string,
     options: BrowserContextOptions = {},

@@ -7,7 +7,10 @@ import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-c
 const BATCHES_PER_SECOND = 20;
 export const ACLS_PER_BATCH = 50;
 
-/** Commits 1,000 records per second, in batches that are one event each; returns the last offset of each batch. */
+/**
+ * Commits 1,000 records per second, in batches that are one event each; returns the last offset of
+ * each batch.
+ */
 export async function writeRecords(client: QuorateClient, seconds: number): Promise<number[]> {
   const startMs = Date.now();
   const offsets: number[] = [];

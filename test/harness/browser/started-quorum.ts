@@ -78,7 +78,10 @@ export async function startQuorum(
   return {
     url,
     client,
-    /** Creates load-0, load-1 and so on with three replicas. The Kafka protocol takes many topics in one request. */
+    /**
+     * Creates load-0, load-1 and so on with three replicas. The Kafka protocol takes many topics in
+     * one request.
+     */
     async createTopics(count: number, numPartitions: number) {
       const step = Math.max(1, Math.floor(RECORDS_PER_REQUEST / (numPartitions + 1)));
       for (let first = 0; first < count; first += step) {

@@ -1,4 +1,7 @@
-/** Sets the system clocks of single workerd processes, with a library that they preload. Needs Linux and a C compiler. */
+/**
+ * Sets the system clocks of single workerd processes, with a library that they preload. Needs Linux
+ * and a C compiler.
+ */
 
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -22,7 +25,10 @@ export class ShiftedClocks {
     this.environment = { LD_PRELOAD: library, SHIFTED_CLOCKS: folder };
   }
 
-  /** Sets the clock of a controller's process, or of the one for all controllers, to the real time plus `seconds`. */
+  /**
+   * Sets the clock of a controller's process, or of the one for all controllers, to the real time
+   * plus `seconds`.
+   */
   set(process: number | "single", seconds: number): void {
     const path = join(this.#folder, process === "single" ? process : `controller-${process}`);
     // The file is mapped into the process, so it must not be truncated.

@@ -105,7 +105,10 @@ async function buildBase(folder: string): Promise<void> {
   rmSync(root, { recursive: true });
 }
 
-/** Gives npm in the build the registry, the cache and the authorities of this machine. The image contains none of them. */
+/**
+ * Gives npm in the build the registry, the cache and the authorities of this machine. The image
+ * contains none of them.
+ */
 async function npmVolumes(folder: string): Promise<string[]> {
   const setting = (name: string) => run(["npm", "config", "get", name]);
   const authorities = process.env.NODE_EXTRA_CA_CERTS;

@@ -1,6 +1,7 @@
 /**
- * A Kubernetes cluster of one node in a sandbox: etcd, the control plane, containerd and kubelet. Pods have addresses on a bridge,
- * and CoreDNS serves them and the node. There is no kube-proxy, so only headless Services work.
+ * A Kubernetes cluster of one node in a sandbox: etcd, the control plane, containerd and kubelet.
+ * Pods have addresses on a bridge, and CoreDNS serves them and the node. There is no kube-proxy, so
+ * only headless Services work.
  */
 
 import { generateKeyPairSync, randomUUID } from "node:crypto";
@@ -71,7 +72,10 @@ const KUBELET = {
   imageGCHighThresholdPercent: 100,
 };
 
-/** Resolves when pods can run. The node has the image, and empty volumes of `STORAGE_CLASS`. `kubectl` and `helm` reach it. */
+/**
+ * Resolves when pods can run. The node has the image, and empty volumes of `STORAGE_CLASS`.
+ * `kubectl` and `helm` reach it.
+ */
 export async function startKubernetes(folder: string): Promise<Sandbox> {
   requirePrograms(...SERVERS, "ctr", "runc", "kubectl", "helm");
   const sandbox = await Sandbox.create(folder, {

@@ -1,4 +1,6 @@
-/** The programs that the tests of the image and the chart need. `.ci/run containers` installs them. */
+/**
+ * The programs that the tests of the image and the chart need. `.ci/run containers` installs them.
+ */
 
 import { execFile } from "node:child_process";
 import { delimiter, join } from "node:path";
@@ -28,7 +30,10 @@ export function programPath(name: string): string | undefined {
   return findProgram(name, PATH);
 }
 
-/** Returns the standard output without the last line break. Rejects with both streams if the program fails. */
+/**
+ * Returns the standard output without the last line break. Rejects with both streams if the program
+ * fails.
+ */
 export function run([file, ...args]: CommandLine, input = "", env = ENVIRONMENT): Promise<string> {
   return new Promise((resolve, reject) => {
     const child = execFile(file, args, { env, maxBuffer: MAX_OUTPUT_BYTES }, (error, stdout) => {

@@ -1,7 +1,8 @@
 /**
- * A machine for a container runtime or a Kubernetes node: namespaces for the network, the mounts, the host name, the processes
- * and the cgroups. It has no route to the network, and folders of its own for the state of the system. Its first process ends
- * when the pipe from this process closes, and the system then kills all others.
+ * A machine for a container runtime or a Kubernetes node: namespaces for the network, the mounts,
+ * the host name, the processes and the cgroups. It has no route to the network, and folders of its
+ * own for the state of the system. Its first process ends when the pipe from this process closes,
+ * and the system then kills all others.
  */
 
 import { type ChildProcess, spawn } from "node:child_process";
@@ -31,7 +32,10 @@ const SYSCTLS = {
   "kernel/keys/root_maxkeys": 1_000_000,
   "kernel/keys/root_maxbytes": 25_000_000,
 };
-/** Half the default. The containers leave the scheduling group of the test, and its priority with it. */
+/**
+ * Half the default. The containers leave the scheduling group of the test, and its priority with
+ * it.
+ */
 const CPU_SHARES = 512;
 
 interface Hierarchy {
@@ -78,7 +82,10 @@ export class Sandbox {
     throw new Error(`Cannot create the namespaces: ${failure}`);
   }
 
-  /** Writes a file into the folder, and returns its path. An object becomes JSON, which is also YAML. */
+  /**
+   * Writes a file into the folder, and returns its path. An object becomes JSON, which is also
+   * YAML.
+   */
   write(name: string, content: string | object): string {
     const path = join(this.folder, name);
     writeFileSync(path, typeof content === "string" ? content : JSON.stringify(content));

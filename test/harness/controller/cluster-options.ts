@@ -54,7 +54,10 @@ export interface OwnFormat {
   readonly properties: Readonly<Record<string, string>>;
 }
 
-/** How a controller learns the voters: from controller.quorum.voters, from its document, or from the leader. */
+/**
+ * How a controller learns the voters: from controller.quorum.voters, from its document, or from the
+ * leader.
+ */
 export type VoterSource = "static" | "initial" | "leader";
 
 /** Formats one controller of `shared` alone. `voters` are also its bootstrap servers. */

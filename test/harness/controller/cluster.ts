@@ -1,6 +1,7 @@
 /**
- * A cluster of controllers in plain Node with one virtual clock: complete nodes on real SQL, and a simulated network in
- * which every message takes the same virtual time. Time passes only when a test advances it.
+ * A cluster of controllers in plain Node with one virtual clock: complete nodes on real SQL, and a
+ * simulated network in which every message takes the same virtual time. Time passes only when a
+ * test advances it.
  */
 
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
@@ -43,7 +44,9 @@ interface Delivery {
 
 type PresentedCredentials = Credentials & Partial<VerifiedCredentials>;
 
-/** Credentials that were validated at an offset so old that every controller validates them itself. */
+/**
+ * Credentials that were validated at an offset so old that every controller validates them itself.
+ */
 const VALIDATED_LONG_AGO = { principal: "User:nobody", offset: -1 };
 
 interface Member {
@@ -148,7 +151,10 @@ export class Cluster {
     this.#endProcess(this.#member(id));
   }
 
-  /** Sets the clock of a controller to `nowMs + skewMs`. After a step back it restarts, as under `quorate start`. */
+  /**
+   * Sets the clock of a controller to `nowMs + skewMs`. After a step back it restarts, as under
+   * `quorate start`.
+   */
   setClock(id: number, skewMs: number): void {
     const member = this.#member(id);
     const isSetBack = skewMs < member.skewMs;
@@ -168,7 +174,9 @@ export class Cluster {
     this.api(id, { kind: "format", document: { ...this.document, controllers } });
   }
 
-  /** Replaces the database of a controller with an empty one, as a host does with an unusable file. */
+  /**
+   * Replaces the database of a controller with an empty one, as a host does with an unusable file.
+   */
   loseStorage(id: number): void {
     this.#member(id).sql = new NodeSql();
     this.start(id, this.#properties, { lostStorage: "the file is unusable" });
@@ -206,14 +214,18 @@ export class Cluster {
     };
   }
 
-  /** Starts a gateway call. The returned function returns its reply, or null while there is none. */
+  /**
+   * Starts a gateway call. The returned function returns its reply, or null while there is none.
+   */
   call(id: number, request: ApiRequest): () => ApiReply | null {
     const callId = this.#callId++;
     this.deliver(id, { kind: "api", callId, request });
     return () => this.#apiReplies.get(callId) ?? null;
   }
 
-  /** Sends a request over the internal link between controllers, and runs until it has a response. */
+  /**
+   * Sends a request over the internal link between controllers, and runs until it has a response.
+   */
   callAsPeer<N extends ApiName>(id: number, api: N, body: RequestInit<N>): ResponseOf<N> {
     const version = APIS[api].request.maxVersion;
     const bytes = encodeRequest({ api, version, correlationId: 0, clientId: "peer", body });
@@ -297,7 +309,10 @@ export class Cluster {
     return Number(row?.e ?? 0);
   }
 
-  /** Advances the time until `done` returns true, by at most one virtual minute. `what` names the condition in the error. */
+  /**
+   * Advances the time until `done` returns true, by at most one virtual minute. `what` names the
+   * condition in the error.
+   */
   runUntil(done: () => boolean, what: string): void {
     const limitMs = this.nowMs + 60_000;
     while (!done()) {
@@ -313,7 +328,10 @@ export class Cluster {
     this.nowMs = endMs;
   }
 
-  /** Advances the time to the next message or deadline and handles it. Returns false when there is none. */
+  /**
+   * Advances the time to the next message or deadline and handles it. Returns false when there is
+   * none.
+   */
   step(): boolean {
     const nextMs = this.#nextMs();
     if (nextMs === Number.POSITIVE_INFINITY) return false;

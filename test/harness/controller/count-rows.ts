@@ -6,7 +6,10 @@ import { orderedUuid, randomUuid } from "../../../src/base/uuid.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { LargeCluster, topicName } from "./large-cluster.ts";
 
-/** The ids of topics that were created together, with thousands of records between them, or by Apache's controllers. */
+/**
+ * The ids of topics that were created together, with thousands of records between them, or by
+ * Apache's controllers.
+ */
 const TOPIC_IDS = {
   together: orderedUuid,
   apart: (offset: number, prng: Prng) => orderedUuid(4096 * offset, prng),
@@ -95,7 +98,10 @@ function costBetween(before: Totals, after: Totals): RowCost {
   };
 }
 
-/** Appends the records itself, because no request can choose an id. Like Kafka's placer, it shuffles the brokers after each round. */
+/**
+ * Appends the records itself, because no request can choose an id. Like Kafka's placer, it shuffles
+ * the brokers after each round.
+ */
 function createTopics(cluster: LargeCluster, { partitions, sizes, ids }: Shape): void {
   const prng = Prng.fromNumber(1);
   const brokers = [...cluster.view().brokers()];

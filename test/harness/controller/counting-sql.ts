@@ -8,12 +8,21 @@ import { unpackVersions } from "../../../src/state/table/linked-version.ts";
 export class CountingSql extends NodeSql {
   statements = 0;
   rowsRead = 0;
-  /** The rows of the state table, which a statement returns as one value. Null until a caller starts the count. */
+  /**
+   * The rows of the state table, which a statement returns as one value. Null until a caller starts
+   * the count.
+   */
   versionsRead: number | null = null;
-  /** The entries that were added to the index of `state_page` or removed from it. Cloudflare bills them as rows. */
+  /**
+   * The entries that were added to the index of `state_page` or removed from it. Cloudflare bills
+   * them as rows.
+   */
   indexRowsWritten = 0;
 
-  /** An independent copy. It is a file without flushes, because SQLite limits a named database in memory to 1 GiB. */
+  /**
+   * An independent copy. It is a file without flushes, because SQLite limits a named database in
+   * memory to 1 GiB.
+   */
   copy(): CountingSql {
     const folder = mkdtempSync(join(tmpdir(), "quorate-copy-"));
     const path = join(folder, "copy.sqlite");

@@ -1,6 +1,6 @@
 /**
- * One controller on SQL with thousands of partitions. It handles each event separately, and the cost of the events is
- * measured.
+ * One controller on SQL with thousands of partitions. It handles each event separately, and the
+ * cost of the events is measured.
  */
 
 import { assert } from "../../../src/base/assert.ts";
@@ -146,7 +146,10 @@ export class LargeCluster {
     return this.#epochs.get(brokerId) ?? -1n;
   }
 
-  /** Writes the buffered rows. Returns the rows of the state that were read since the first call, and all rows that were ever written. */
+  /**
+   * Writes the buffered rows. Returns the rows of the state that were read since the first call,
+   * and all rows that were ever written.
+   */
   rowCounts(): { readonly read: number; readonly written: number } {
     const { state, log } = this.parts;
     this.finish();
@@ -222,8 +225,8 @@ export class LargeCluster {
   }
 
   /**
-   * Sends requests that the controller gets in one turn, and advances the time until all have responses: over one connection
-   * in one segment, or each over a connection of its own.
+   * Sends requests that the controller gets in one turn, and advances the time until all have
+   * responses: over one connection in one segment, or each over a connection of its own.
    */
   callTogether<N extends ApiName>(
     over: "one connection" | "many connections",
@@ -260,7 +263,9 @@ export class LargeCluster {
     return this.#reply;
   }
 
-  /** Registers a new incarnation of a broker, as after an unclean shutdown. Returns the error code. */
+  /**
+   * Registers a new incarnation of a broker, as after an unclean shutdown. Returns the error code.
+   */
   register(brokerId: number): number {
     const { errorCode, brokerEpoch } = this.call(
       "brokerRegistration",

@@ -1,4 +1,7 @@
-/** The Worker under Miniflare, with the bindings of wrangler.toml and counters of what its objects use. */
+/**
+ * The Worker under Miniflare, with the bindings of wrangler.toml and counters of what its objects
+ * use.
+ */
 
 import { once } from "node:events";
 import { get } from "node:http";
@@ -27,7 +30,9 @@ export interface DeploymentOptions {
   readonly inspectorPort?: number;
   /** The isolates of the gateway. The first one also has the objects. Default: 1. */
   readonly gatewayCount?: number;
-  /** Limits the database of each controller, in pages of 4 KiB. Such a deployment counts no usage. */
+  /**
+   * Limits the database of each controller, in pages of 4 KiB. Such a deployment counts no usage.
+   */
   readonly maxPages?: number;
 }
 
@@ -75,7 +80,10 @@ export function accessTo(
       const { value } = await clientOf(bootstrapToken).cluster.create({ first_port: firstPort });
       return value.access_token ?? "";
     },
-    /** The number of controllers that have parked since the start of the runtime, and were not woken. */
+    /**
+     * The number of controllers that have parked since the start of the runtime, and were not
+     * woken.
+     */
     parkedCount: () => parkedIds.size,
     async untilParked(count = controllerCount): Promise<void> {
       while (parkedIds.size < count) await waitMs(POLL_MS);
@@ -137,7 +145,10 @@ export async function deploy(options: DeploymentOptions) {
     gatewayUrls: [url, ...furtherUrls.map(({ origin }) => origin)],
     /** The usage since the previous call. */
     takeUsage: async () => (await (await fetch(url + USAGE_PATH)).json()) as Usage,
-    /** Restarts the object of a controller, as the platform does when it moves or updates the object. */
+    /**
+     * Restarts the object of a controller, as the platform does when it moves or updates the
+     * object.
+     */
     async abortObject(controllerId: number): Promise<void> {
       const response = await fetch(`${url}${ABORT_PATH}?id=${controllerId}`);
       if (!response.ok) throw new Error(`Controller ${controllerId} has no object.`);

@@ -1,4 +1,7 @@
-/** The Worker with a size limit on the databases of its controllers, which they do not know. It needs the flag `experimental`. */
+/**
+ * The Worker with a size limit on the databases of its controllers, which they do not know. It
+ * needs the flag `experimental`.
+ */
 
 import type { Env } from "../../../workers/bindings/env.ts";
 import worker, { ControllerObject as Controller, RegistryObject } from "../../../workers/index.ts";

@@ -1,4 +1,7 @@
-/** The Worker, with counters around its Durable Objects. Under Miniflare they share the isolate of the gateway. */
+/**
+ * The Worker, with counters around its Durable Objects. Under Miniflare they share the isolate of
+ * the gateway.
+ */
 
 import type { Env } from "../../../workers/bindings/env.ts";
 import worker, {

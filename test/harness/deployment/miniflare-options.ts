@@ -1,4 +1,6 @@
-/** The options of Miniflare that correspond to wrangler.toml, without the script and its variables. */
+/**
+ * The options of Miniflare that correspond to wrangler.toml, without the script and its variables.
+ */
 
 import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
 

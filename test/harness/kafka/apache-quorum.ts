@@ -19,7 +19,10 @@ interface ApacheQuorumOptions {
   /** The host in the addresses of the voters, without `hosts`; 127.0.0.1 by default. */
   readonly advertisedHost?: string;
   readonly version?: string;
-  /** The metadata.version of the new cluster, such as `4.0-IV3`; by default the newest of the release. */
+  /**
+   * The metadata.version of the new cluster, such as `4.0-IV3`; by default the newest of the
+   * release.
+   */
   readonly releaseVersion?: string;
   /** More feature levels of the new cluster, such as `group.version=1`. */
   readonly features?: readonly string[];
@@ -75,7 +78,8 @@ export class ApacheQuorum {
   /** Starts all stopped controllers and waits until they serve requests. */
   async start(timeoutMs = 180_000): Promise<void> {
     await Promise.all(this.controllers.filter((node) => !node.isAlive).map((node) => node.start()));
-    // A controller reports that it has started only after a leader was elected, so all are started first.
+    // A controller reports that it has started only after a leader was elected, so all are started
+    // first.
     await Promise.all(this.controllers.map((node) => node.waitRunning(timeoutMs)));
   }
 

@@ -1,6 +1,6 @@
 /**
- * Configures Apache Kafka brokers for tests. A broker gets the addresses of its controllers and the cluster id, so it works
- * with any controllers.
+ * Configures Apache Kafka brokers for tests. A broker gets the addresses of its controllers and the
+ * cluster id, so it works with any controllers.
  */
 import { join } from "node:path";
 import { freePorts } from "../../../host/ports.ts";
@@ -32,7 +32,8 @@ interface BrokerOptions {
   readonly libraries?: readonly string[];
 }
 
-// Few partitions and threads and small buffers, so that brokers start quickly and need little memory.
+// Few partitions and threads and small buffers, so that brokers start quickly and need little
+// memory.
 const SMALL: Readonly<Record<string, string>> = {
   "auto.create.topics.enable": "false",
   "background.threads": "2",
@@ -83,7 +84,9 @@ export async function createBroker(options: BrokerOptions): Promise<Broker> {
   return new Broker({ ...options, port });
 }
 
-/** Properties that set the replication factor of the internal topics, for tests that stop brokers. */
+/**
+ * Properties that set the replication factor of the internal topics, for tests that stop brokers.
+ */
 export function internalTopics(replicationFactor: number): Record<string, string> {
   const replicas = String(replicationFactor);
   const minIsr = String(Math.max(1, replicationFactor - 1));

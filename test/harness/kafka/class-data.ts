@@ -1,6 +1,6 @@
 /**
- * Class data archives: the loaded and verified classes of a release, reused by later JVMs. They halve the start time of a
- * broker. Without one everything works, only slower.
+ * Class data archives: the loaded and verified classes of a release, reused by later JVMs. They
+ * halve the start time of a broker. Without one everything works, only slower.
  */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -20,7 +20,8 @@ const failed = new Set<string>();
 export async function classDataFlags(release: Release): Promise<string[]> {
   const archive = archiveOf(release);
   if (!existsSync(archive) && !failed.has(archive)) await makeArchive(release, archive);
-  // Without these flags a JVM reports a missing archive on stdout, where the output of a tool belongs.
+  // Without these flags a JVM reports a missing archive on stdout, where the output of a tool
+  // belongs.
   return existsSync(archive) ? [`-XX:SharedArchiveFile=${archive}`, "-Xlog:disable"] : [];
 }
 

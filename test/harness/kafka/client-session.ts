@@ -1,6 +1,7 @@
 /**
- * A long-running JVM with Kafka clients, so that tests create load without starting a JVM for each job. Results come from
- * the clients themselves: a message counts as acknowledged only if its producer got the acknowledgement.
+ * A long-running JVM with Kafka clients, so that tests create load without starting a JVM for each
+ * job. Results come from the clients themselves: a message counts as acknowledged only if its
+ * producer got the acknowledgement.
  */
 import type { Host } from "../network/host.ts";
 import type { Ranges } from "./ranges.ts";
@@ -65,14 +66,19 @@ export interface Waits {
   readonly consumerWaitMs: number;
 }
 
-/** A producer and a consumer in a group, both with Kafka's defaults, which include acks=all. They end with the session. */
+/**
+ * A producer and a consumer in a group, both with Kafka's defaults, which include acks=all. They
+ * end with the session.
+ */
 export interface Traffic {
   /**
-   * Reports on the messages since the previous call, up to the next one that is sent. Waits until each has failed or was
-   * acknowledged and consumed, and rejects if that takes five minutes.
+   * Reports on the messages since the previous call, up to the next one that is sent. Waits until
+   * each has failed or was acknowledged and consumed, and rejects if that takes five minutes.
    */
   takeWaits(): Promise<Waits>;
-  /** Reads the topic from its start, and returns the number of acknowledged messages that it lacks. */
+  /**
+   * Reads the topic from its start, and returns the number of acknowledged messages that it lacks.
+   */
   countLost(): Promise<number>;
 }
 
@@ -117,7 +123,10 @@ export class ClientSession {
     await this.ask("delete", { topic });
   }
 
-  /** Deletes the committed messages of partition 0. Rejects with a TimeoutException if an unfenced replica keeps them. */
+  /**
+   * Deletes the committed messages of partition 0. Rejects with a TimeoutException if an unfenced
+   * replica keeps them.
+   */
   async deleteRecords(topic: string, timeoutMs: number): Promise<void> {
     await this.ask("delete-records", { topic, timeoutMs }, timeoutMs + ANSWER_MARGIN_MS);
   }
@@ -160,7 +169,10 @@ export class ClientSession {
     return (await this.ask("produce", { topic, ...options }, timeoutMs)) as Produced;
   }
 
-  /** Consumes as a member of a group from its committed offset, until `count` messages or the timeout. */
+  /**
+   * Consumes as a member of a group from its committed offset, until `count` messages or the
+   * timeout.
+   */
   async consume(
     topic: string,
     options: {
@@ -221,7 +233,10 @@ export class ClientSession {
     return this.#process.startJob("produce", { topic, intervalMs: 5, ...options });
   }
 
-  /** Sends a message every `intervalMs` to the partitions in turn, and consumes them. A session has at most one such load. */
+  /**
+   * Sends a message every `intervalMs` to the partitions in turn, and consumes them. A session has
+   * at most one such load.
+   */
   async startTraffic(
     topic: string,
     options: {

@@ -1,6 +1,6 @@
 /**
- * Starts Java processes, which end with the test process in any case. Their flags make a JVM start quickly on a small
- * machine.
+ * Starts Java processes, which end with the test process in any case. Their flags make a JVM start
+ * quickly on a small machine.
  */
 import { type ChildProcess, type StdioOptions, spawn, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -99,7 +99,10 @@ function javaPath(): string {
   return home === undefined || home === "" ? "java" : join(home, "bin/java");
 }
 
-/** On systems that support it, the kernel kills the child process even when this one is killed with SIGKILL. */
+/**
+ * On systems that support it, the kernel kills the child process even when this one is killed with
+ * SIGKILL.
+ */
 function guardedJava(): [string, string[]] {
   const guard = ["/usr/bin/setpriv", "/bin/setpriv"].find((path) => existsSync(path));
   if (guard === undefined) return [javaPath(), []];

@@ -1,6 +1,6 @@
 /**
- * An Apache Kafka server process, broker or controller: configures, formats, starts and stops it. Signals go only to the
- * process that it started itself.
+ * An Apache Kafka server process, broker or controller: configures, formats, starts and stops it.
+ * Signals go only to the process that it started itself.
  */
 import type { ChildProcess } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
@@ -18,7 +18,10 @@ export interface NodeOptions {
   /** The name in messages, such as `broker-11`. */
   readonly name: string;
   readonly version: string;
-  /** The node's own folder for its configuration, `server.log` and `data`; created if it does not exist. */
+  /**
+   * The node's own folder for its configuration, `server.log` and `data`; created if it does not
+   * exist.
+   */
   readonly folder: string;
   readonly clusterId: string;
   readonly properties: Readonly<Record<string, string>>;
@@ -54,7 +57,10 @@ export class KafkaNode {
     this.dataFolder = join(options.folder, "data");
   }
 
-  /** Exit code of the last process, 137 after SIGKILL; undefined while it runs and before the first start. */
+  /**
+   * Exit code of the last process, 137 after SIGKILL; undefined while it runs and before the first
+   * start.
+   */
   get exitCode(): number | undefined {
     return this.#exitCode;
   }
@@ -73,7 +79,9 @@ export class KafkaNode {
     return existsSync(path) ? readFileSync(path, "utf8") : "";
   }
 
-  /** Formats an empty data folder and starts the process, without waiting until it serves requests. */
+  /**
+   * Formats an empty data folder and starts the process, without waiting until it serves requests.
+   */
   async start(): Promise<void> {
     if (this.isAlive) throw new Error(`Cannot start ${this.name}: it runs already.`);
     mkdirSync(this.dataFolder, { recursive: true });
@@ -91,7 +99,10 @@ export class KafkaNode {
     Object.assign(this.#changes, changes);
   }
 
-  /** Runs the format tool with further arguments, also on a formatted folder. Throws with its output if it fails. */
+  /**
+   * Runs the format tool with further arguments, also on a formatted folder. Throws with its output
+   * if it fails.
+   */
   async format(...args: readonly string[]): Promise<void> {
     const release = await fetchRelease(this.version);
     await this.#format(release, await this.#flags(release), this.#writeConfiguration(), args);
@@ -131,7 +142,8 @@ export class KafkaNode {
   }
 
   /**
-   * Starts a controlled shutdown with SIGTERM and waits until the process has exited; kills it and throws after the timeout.
+   * Starts a controlled shutdown with SIGTERM and waits until the process has exited; kills it and
+   * throws after the timeout.
    */
   async stop(timeoutMs = STOP_TIMEOUT_MS): Promise<void> {
     if (!this.isAlive) return;

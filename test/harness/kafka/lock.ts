@@ -1,6 +1,6 @@
 /**
- * A lock between test processes: a file with the process id of its holder. The lock of a dead process is taken over, so a
- * crash never blocks later runs.
+ * A lock between test processes: a file with the process id of its holder. The lock of a dead
+ * process is taken over, so a crash never blocks later runs.
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { waitUntil } from "./deadline.ts";

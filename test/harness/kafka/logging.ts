@@ -1,4 +1,7 @@
-/** Logging configurations for Kafka's programs: warnings, and the few lines about the state of a node. */
+/**
+ * Logging configurations for Kafka's programs: warnings, and the few lines about the state of a
+ * node.
+ */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Release } from "./releases.ts";
@@ -21,7 +24,10 @@ export function nodeLogging(release: Release, folder: string): string {
   });
 }
 
-/** Writes the logging configuration of a tool into `folder`: errors only, in addition to the output of the tool. */
+/**
+ * Writes the logging configuration of a tool into `folder`: errors only, in addition to the output
+ * of the tool.
+ */
 export function toolLogging(release: Release, folder: string): string {
   return writeLogging(release, { folder, target: "System.err", level: "ERROR", informed: [] });
 }

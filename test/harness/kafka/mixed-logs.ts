@@ -7,7 +7,10 @@ import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";
 import type { MixedVoter } from "./mixed-quorum.ts";
 
-/** Describes each log that ends before `endOffset`, or has other bytes below it than the longest one. */
+/**
+ * Describes each log that ends before `endOffset`, or has other bytes below it than the longest
+ * one.
+ */
 export function logDifferences(voters: readonly MixedVoter[], endOffset: number): string[] {
   const logs = voters.map((voter) => ({
     id: voter.id,
@@ -26,7 +29,10 @@ export function logDifferences(voters: readonly MixedVoter[], endOffset: number)
   });
 }
 
-/** The first line of each Apache controller about a record or a response that it could not handle, whether it has exited or not. */
+/**
+ * The first line of each Apache controller about a record or a response that it could not handle,
+ * whether it has exited or not.
+ */
 export function faultsIn(voters: readonly MixedVoter[]): string[] {
   return voters.flatMap(({ id, apache }) => {
     const [line] = apache.logText().match(/^.*Encountered .* fault.*$/m) ?? [];

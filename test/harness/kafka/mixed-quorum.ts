@@ -1,4 +1,7 @@
-/** A quorum whose voters are any mix of Apache and Quorate controllers. Both kinds run from the same properties and the same folder. */
+/**
+ * A quorum whose voters are any mix of Apache and Quorate controllers. Both kinds run from the same
+ * properties and the same folder.
+ */
 
 import { dirname } from "node:path";
 import { format } from "../../../host/controller/format/format.ts";
@@ -18,7 +21,10 @@ export type VoterKind = "apache" | "quorate";
 export interface MixedQuorumOptions extends Omit<ControllersOptions, "ids"> {
   /** The kind of each voter. Their ids begin with 1. */
   readonly kinds: readonly VoterKind[];
-  /** The release of the Apache controllers, such as `4.3.1`. Both kinds are formatted with its metadata.version. */
+  /**
+   * The release of the Apache controllers, such as `4.3.1`. Both kinds are formatted with its
+   * metadata.version.
+   */
   readonly version: string;
   readonly jvmFlags?: readonly string[];
 }
@@ -40,7 +46,10 @@ export class MixedVoter {
     this.quorate = quorate;
   }
 
-  /** Does not wait until an Apache controller listens: it reports its start only when the quorum has a leader. */
+  /**
+   * Does not wait until an Apache controller listens: it reports its start only when the quorum has
+   * a leader.
+   */
   start(): Promise<void> {
     return this.kind === "apache" ? this.apache.start() : this.quorate.start();
   }
@@ -99,7 +108,10 @@ export class MixedQuorum {
     await Promise.all(apache.map((voter) => voter.apache.waitRunning(LEADER_TIMEOUT_MS)));
   }
 
-  /** Waits for a leader that has committed in its epoch. Needs PLAINTEXT listeners on loopback, and no suspended voter. */
+  /**
+   * Waits for a leader that has committed in its epoch. Needs PLAINTEXT listeners on loopback, and
+   * no suspended voter.
+   */
   async leader(): Promise<MixedVoter> {
     return waitUntil("a voter leads", LEADER_TIMEOUT_MS, async () => {
       const leads = await Promise.all(this.voters.map(({ quorate }) => isLeader(quorate.port)));
@@ -125,7 +137,10 @@ export class MixedQuorum {
   }
 }
 
-/** Writes the properties of a quorum, and formats its Quorate voters. An Apache voter is formatted at its first start. */
+/**
+ * Writes the properties of a quorum, and formats its Quorate voters. An Apache voter is formatted
+ * at its first start.
+ */
 export async function createMixedQuorum(options: MixedQuorumOptions): Promise<MixedQuorum> {
   const releaseVersion = options.version.split(".").slice(0, 2).join(".");
   const plan = await planControllers({

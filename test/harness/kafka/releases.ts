@@ -1,6 +1,6 @@
 /**
- * The downloaded Apache Kafka releases: one folder of jars for each release. A folder with its final name is complete: it is
- * filled and checked under another name and then renamed.
+ * The downloaded Apache Kafka releases: one folder of jars for each release. A folder with its
+ * final name is complete: it is filled and checked under another name and then renamed.
  */
 import { spawn } from "node:child_process";
 import {
@@ -65,7 +65,10 @@ export async function toolRelease(): Promise<Release> {
   return homeRelease() ?? (await fetchRelease(TOOL_VERSION));
 }
 
-/** Filters `wanted` to the releases that this machine can run: without Maven, only those that exist already. */
+/**
+ * Filters `wanted` to the releases that this machine can run: without Maven, only those that exist
+ * already.
+ */
 export async function usableVersions(wanted: readonly string[]): Promise<string[]> {
   if (await hasMaven()) return [...wanted];
   const home = homeRelease();

@@ -1,6 +1,6 @@
 /**
- * The process of a client session and its protocol: one JSON object per line, with an id that links responses to requests.
- * Every request ends with a response, an error or a timeout.
+ * The process of a client session and its protocol: one JSON object per line, with an id that links
+ * responses to requests. Every request ends with a response, an error or a timeout.
  */
 import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
@@ -52,7 +52,8 @@ export class SessionProcess {
   private constructor(child: ChildProcess) {
     this.#child = child;
     child.stderr?.setEncoding("utf8").on("data", (chunk: string) => (this.#stderr += chunk));
-    // `ask` refuses requests after the session has ended, so the error of the pipe has no new information.
+    // `ask` refuses requests after the session has ended, so the error of the pipe has no new
+    // information.
     child.stdin?.on("error", () => undefined);
     child.once("close", () => this.#onEnd());
     child.once("error", () => this.#onEnd());

@@ -1,4 +1,7 @@
-/** Parses the output of the stock tools; throws with the whole text when a line has an unexpected format. */
+/**
+ * Parses the output of the stock tools; throws with the whole text when a line has an unexpected
+ * format.
+ */
 
 /** A partition in the description of a topic. */
 interface PartitionDescription {

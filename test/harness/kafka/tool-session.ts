@@ -1,7 +1,7 @@
 /**
- * A long-running JVM that runs the stock command line tools one after another, without a JVM start for each. Output and exit
- * codes are the same as in a JVM of its own, except for stack frames below `main`. Not for invalid command lines: argparse4j
- * would exit the JVM.
+ * A long-running JVM that runs the stock command line tools one after another, without a JVM start
+ * for each. Output and exit codes are the same as in a JVM of its own, except for stack frames
+ * below `main`. Not for invalid command lines: argparse4j would exit the JVM.
  */
 import type { ProgramResult } from "./jvm.ts";
 import { SessionProcess } from "./session-process.ts";

@@ -81,7 +81,9 @@ export async function runToolOk(
   );
 }
 
-/** JVM flags for tools and clients: few log lines, little memory, and the class data of the release. */
+/**
+ * JVM flags for tools and clients: few log lines, little memory, and the class data of the release.
+ */
 export async function toolFlags(release: Release): Promise<string[]> {
   const folder = join(cacheFolder(), "logging");
   mkdirSync(folder, { recursive: true });

@@ -1,4 +1,7 @@
-/** A program that opens TCP connections on a host, and passes them to its parent. A socket stays in the namespace that created it. */
+/**
+ * A program that opens TCP connections on a host, and passes them to its parent. A socket stays in
+ * the namespace that created it.
+ */
 
 import { connect } from "node:net";
 

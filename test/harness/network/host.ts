@@ -42,7 +42,10 @@ export class Host {
     return this.namespace.spawn(command, options);
   }
 
-  /** Opens a TCP connection from this host. This process then uses the socket directly. Rejects like `net.connect`. */
+  /**
+   * Opens a TCP connection from this host. This process then uses the socket directly. Rejects like
+   * `net.connect`.
+   */
   connect(host: string, port: number): Promise<Socket> {
     this.#connector ??= this.#startConnector();
     const id = ++this.#lastId;
@@ -54,7 +57,10 @@ export class Host {
     return connected.promise;
   }
 
-  /** Replaces the address by one that the host has never had. Use `Network.changeAddress`, which also updates the name. */
+  /**
+   * Replaces the address by one that the host has never had. Use `Network.changeAddress`, which
+   * also updates the name.
+   */
   async takeNextAddress(): Promise<void> {
     this.#lastByte += 1;
     await this.namespace.ip(

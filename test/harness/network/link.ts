@@ -1,6 +1,6 @@
 /**
- * A network path with a delay and faults, as a TCP proxy in this process. Unlike a test network it needs no namespaces. A
- * synchronous call in this process, such as `spawnSync`, stalls it.
+ * A network path with a delay and faults, as a TCP proxy in this process. Unlike a test network it
+ * needs no namespaces. A synchronous call in this process, such as `spawnSync`, stalls it.
  */
 
 import { once } from "node:events";
@@ -41,7 +41,10 @@ export class Link {
     for (const connection of this.#connections) connection.hold();
   }
 
-  /** Ends a cut. The existing connections deliver what was held, or stay silent for ever, as after the restart of a NAT. */
+  /**
+   * Ends a cut. The existing connections deliver what was held, or stay silent for ever, as after
+   * the restart of a NAT.
+   */
   restore(oldConnections: "alive" | "dead" = "alive"): void {
     this.#isCut = false;
     for (const connection of this.#connections) {
@@ -56,7 +59,10 @@ export class Link {
     this.#connections.clear();
   }
 
-  /** Restarts as a proxy does: closes every connection in an orderly way at both ends, and refuses new ones for `downMs`. */
+  /**
+   * Restarts as a proxy does: closes every connection in an orderly way at both ends, and refuses
+   * new ones for `downMs`.
+   */
   async restart(downMs: number): Promise<void> {
     const addresses = this.#servers.map((server) => server.address() as AddressInfo);
     for (const server of this.#servers) server.close();

@@ -2,7 +2,10 @@
 
 import type { Host } from "./host.ts";
 
-/** On a host, a server listens on all addresses, because they can change, and advertises the name. Otherwise it uses 127.0.0.1. */
+/**
+ * On a host, a server listens on all addresses, because they can change, and advertises the name.
+ * Otherwise it uses 127.0.0.1.
+ */
 export function listenerProperties(
   listener: string,
   port: number,

@@ -1,6 +1,7 @@
 /**
- * Linux namespaces for the network, the mounts and the host name. They have no name and no file: a process holds them until
- * its pipe from this process closes. So two runs cannot collide, and nothing remains however this process ends.
+ * Linux namespaces for the network, the mounts and the host name. They have no name and no file: a
+ * process holds them until its pipe from this process closes. So two runs cannot collide, and
+ * nothing remains however this process ends.
  */
 
 import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
@@ -26,7 +27,10 @@ export class Namespace {
     this.#track(holder);
   }
 
-  /** Creates namespaces with the mounts of `parent`, and runs the shell script `setUp` in them. Rejects with the requirements. */
+  /**
+   * Creates namespaces with the mounts of `parent`, and runs the shell script `setUp` in them.
+   * Rejects with the requirements.
+   */
   static async create(setUp: string, parent?: Namespace): Promise<Namespace> {
     const user = IS_ROOT || parent !== undefined ? [] : ["--user", "--map-root-user"];
     const script = `ip link set lo up; ${setUp}; echo; read -r _`;
@@ -50,7 +54,10 @@ export class Namespace {
     return pid;
   }
 
-  /** The command line that runs `command` here. The program keeps the process id, and is killed when this process ends. */
+  /**
+   * The command line that runs `command` here. The program keeps the process id, and is killed when
+   * this process ends.
+   */
   command(command: CommandLine): CommandLine {
     return [
       "nsenter",
@@ -67,7 +74,10 @@ export class Namespace {
     return this.#track(spawn(file, args, options));
   }
 
-  /** Runs a program such as `ip` or `nft`, and returns its output. Rejects with its message if it fails. */
+  /**
+   * Runs a program such as `ip` or `nft`, and returns its output. Rejects with its message if it
+   * fails.
+   */
   async run(command: CommandLine, input = ""): Promise<string> {
     const child = this.spawn(command, { env: withSystemPrograms() });
     child.stdin?.on("error", () => undefined).end(input);

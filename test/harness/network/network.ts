@@ -1,6 +1,7 @@
 /**
- * A test network: hosts in network namespaces, each connected to a router in a further one. It changes nothing in the
- * namespaces of the machine, and has no route to them. All hosts see the files and the Unix sockets of the machine.
+ * A test network: hosts in network namespaces, each connected to a router in a further one. It
+ * changes nothing in the namespaces of the machine, and has no route to them. All hosts see the
+ * files and the Unix sockets of the machine.
  */
 
 import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } from "node:fs";
@@ -10,7 +11,10 @@ import { Host } from "./host.ts";
 import { Namespace } from "./namespace.ts";
 
 const MAX_ADDRESS_LENGTH = 15;
-/** Before routing, so that a packet meets the rules once, also if the router passes it through a further interface. */
+/**
+ * Before routing, so that a packet meets the rules once, also if the router passes it through a
+ * further interface.
+ */
 const RULES = `table ip faults {
   chain packets { type filter hook prerouting priority 0; }
 }`;
@@ -30,7 +34,10 @@ export class Network {
     this.#hostsFile = hostsFile;
   }
 
-  /** Creates a network without hosts. Rejects with the requirements if this machine or user cannot have one. */
+  /**
+   * Creates a network without hosts. Rejects with the requirements if this machine or user cannot
+   * have one.
+   */
   static async create(): Promise<Network> {
     const folder = mkdtempSync(join(tmpdir(), "quorate-network-"));
     try {
@@ -71,7 +78,10 @@ export class Network {
     return host;
   }
 
-  /** Gives the host a new address behind its name. Its open connections stay open, and get no more packets. */
+  /**
+   * Gives the host a new address behind its name. Its open connections stay open, and get no more
+   * packets.
+   */
   async changeAddress(host: Host): Promise<void> {
     await host.takeNextAddress();
     this.#writeNames();
@@ -94,7 +104,10 @@ export class Network {
     writeSync(this.#hostsFile, `127.0.0.1 localhost\n${lines.join("")}`, 0);
   }
 
-  /** Silently drops the packets from each of `senders` to each of `receivers`, or a random share of them, until `heal`. */
+  /**
+   * Silently drops the packets from each of `senders` to each of `receivers`, or a random share of
+   * them, until `heal`.
+   */
   async drop(senders: readonly Host[], receivers: readonly Host[], percent = 100): Promise<void> {
     const from = senders.map(({ routerInterface }) => routerInterface).join();
     const to = receivers.map(({ subnet }) => subnet).join();

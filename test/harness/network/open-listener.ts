@@ -1,4 +1,7 @@
-/** A port that accepts connections, as the listener of a broker does, until `close` or the end of the test. */
+/**
+ * A port that accepts connections, as the listener of a broker does, until `close` or the end of
+ * the test.
+ */
 
 import { once } from "node:events";
 import { createServer } from "node:net";

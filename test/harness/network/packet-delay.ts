@@ -1,4 +1,7 @@
-/** Delays the packets between hosts of a test network, below TCP. Needs a C compiler and access to /dev/net/tun. */
+/**
+ * Delays the packets between hosts of a test network, below TCP. Needs a C compiler and access to
+ * /dev/net/tun.
+ */
 
 import { type ChildProcess, execFileSync } from "node:child_process";
 import { once } from "node:events";
@@ -22,8 +25,8 @@ export class PacketDelay {
   }
 
   /**
-   * Routes the packets among `hosts` through a forwarder, which is compiled into `folder` and ends with the network. Other hosts
-   * reach them without a delay. A network can have one.
+   * Routes the packets among `hosts` through a forwarder, which is compiled into `folder` and ends
+   * with the network. Other hosts reach them without a delay. A network can have one.
    */
   static async start(
     { router }: Network,

@@ -1,16 +1,28 @@
-/** Observes the timers, calls and sockets in the isolate of the Durable Objects: what Cloudflare bills as duration, and whether a clock stands still. */
+/**
+ * Observes the timers, calls and sockets in the isolate of the Durable Objects: what Cloudflare
+ * bills as duration, and whether a clock stands still.
+ */
 
 /** What has happened since the previous report. */
 export interface Activity {
   /** The length of that time. */
   readonly elapsedMs: number;
-  /** For how long some object has run code, or had a timer, a pending call or a socket that keeps it from hibernating. */
+  /**
+   * For how long some object has run code, or had a timer, a pending call or a socket that keeps it
+   * from hibernating.
+   */
   readonly awakeMs: number;
-  /** The most timers that were set while the clock of an object showed one time. A running clock keeps this small. */
+  /**
+   * The most timers that were set while the clock of an object showed one time. A running clock
+   * keeps this small.
+   */
   readonly timersAtOneTime: number;
 }
 
-/** In the old workerd, `Date.now()` is the real time and `performance.now()` the clock of the hosted platform. */
+/**
+ * In the old workerd, `Date.now()` is the real time and `performance.now()` the clock of the hosted
+ * platform.
+ */
 export const realNow = Date.now.bind(Date);
 /** Does not count as activity. */
 export const unobservedWait = scheduler.wait.bind(scheduler);
@@ -30,7 +42,10 @@ export function endAwake(reason: unknown): void {
   if (reasons.delete(reason) && reasons.size === 0) awakeMs += realNow() - awakeSinceMs;
 }
 
-/** Timers and sockets of an aborted object end without an event. Only valid when all objects are aborted. */
+/**
+ * Timers and sockets of an aborted object end without an event. Only valid when all objects are
+ * aborted.
+ */
 export function forgetAwake(): void {
   for (const reason of reasons) endAwake(reason);
 }

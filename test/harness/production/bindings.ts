@@ -1,4 +1,7 @@
-/** The bindings that the unchanged Worker gets. They lead through the imitated network, in place of the direct ones of workerd. */
+/**
+ * The bindings that the unchanged Worker gets. They lead through the imitated network, in place of
+ * the direct ones of workerd.
+ */
 
 import type { Env } from "../../../workers/bindings/env.ts";
 
@@ -11,7 +14,10 @@ export interface Route {
   readonly fromId: number;
   /** The length of the chain of calls, including this one. */
   readonly depth: number;
-  /** How many calls the request of a gateway has made, including this one. Absent for the calls of objects. */
+  /**
+   * How many calls the request of a gateway has made, including this one. Absent for the calls of
+   * objects.
+   */
   readonly callCount?: number | undefined;
 }
 

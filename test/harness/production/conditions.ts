@@ -6,15 +6,24 @@ import type { Activity } from "./activity.ts";
 export interface Conditions {
   /** The time for which the output of an object waits after a write. */
   readonly flushMs: number;
-  /** Half the round trip, by the ids of both ends in ascending order. 0 stands for the gateways and the other objects. */
+  /**
+   * Half the round trip, by the ids of both ends in ascending order. 0 stands for the gateways and
+   * the other objects.
+   */
   readonly oneWayMs: Readonly<Record<string, number>>;
   /** While true, the links between controllers open, but drop all messages. */
   readonly dropsPeerMessages: boolean;
   /** While true, the calls of the gateways fail, and their WebSockets drop all messages. */
   readonly isolatesGateways: boolean;
-  /** Further calls of one request of a gateway fail. The Paid plan allows 10,000, and the Free plan 1,000. */
+  /**
+   * Further calls of one request of a gateway fail. The Paid plan allows 10,000, and the Free plan
+   * 1,000.
+   */
   readonly maxCallsPerRequest: number;
-  /** How late the alarms fire that are set from now on. workerd evicts an object that can hibernate after 10 s without an event. */
+  /**
+   * How late the alarms fire that are set from now on. workerd evicts an object that can hibernate
+   * after 10 s without an event.
+   */
   readonly alarmDelayMs: number;
 }
 
@@ -29,7 +38,10 @@ export const HOSTED: Conditions = {
 };
 
 export interface ObjectUsage extends Usage, Activity {
-  /** Calls that were refused because their chain had more than 16, or their request more than `maxCallsPerRequest`. */
+  /**
+   * Calls that were refused because their chain had more than 16, or their request more than
+   * `maxCallsPerRequest`.
+   */
   readonly refusedCalls: number;
   /** Not included in `calls`. */
   readonly registryCalls: number;
@@ -42,7 +54,10 @@ export interface PlatformUsage extends ObjectUsage {
   readonly logBytes: number;
 }
 
-/** The requests of a test to the platform. Each is the body of a POST request, and its response is JSON. */
+/**
+ * The requests of a test to the platform. Each is the body of a POST request, and its response is
+ * JSON.
+ */
 export type Control =
   | { readonly kind: "usage" }
   | { readonly kind: "conditions"; readonly conditions: Partial<Conditions> }

@@ -1,4 +1,7 @@
-/** Cloudflare's edge in front of the Worker: it spreads connections over isolates, compresses JSON, and refuses some bots. */
+/**
+ * Cloudflare's edge in front of the Worker: it spreads connections over isolates, compresses JSON,
+ * and refuses some bots.
+ */
 
 import { once } from "node:events";
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
@@ -9,7 +12,10 @@ import { LOOPBACK } from "../../../host/ports.ts";
 
 const BOT_RESPONSE = "HTTP/1.1 403 Forbidden\r\nContent-Length: 16\r\n\r\nerror code: 1010";
 
-/** Listens on `port`. Each new connection reaches the next of `isolatePorts`. Returns the function that stops it. */
+/**
+ * Listens on `port`. Each new connection reaches the next of `isolatePorts`. Returns the function
+ * that stops it.
+ */
 export async function startEdge(
   port: number,
   isolatePorts: readonly number[],

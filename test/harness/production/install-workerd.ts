@@ -1,4 +1,7 @@
-/** Installs the workerd of `workerd/package.json`. It is no dependency of the project, because few runs need its 100 MB. */
+/**
+ * Installs the workerd of `workerd/package.json`. It is no dependency of the project, because few
+ * runs need its 100 MB.
+ */
 
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";

@@ -1,6 +1,7 @@
 /**
- * The isolate with the Durable Objects, and the network that leads to them. All delays run in the requests of `Network`, so the
- * imitation adds no timer to an object: that would change its clock, and keep it from hibernating.
+ * The isolate with the Durable Objects, and the network that leads to them. All delays run in the
+ * requests of `Network`, so the imitation adds no timer to an object: that would change its clock,
+ * and keep it from hibernating.
  */
 
 import { WorkerEntrypoint } from "cloudflare:workers";
@@ -61,7 +62,10 @@ WebSocket.prototype.accept = function (this: WebSocket) {
   for (const type of ["close", "error"] as const) this.addEventListener(type, () => endAwake(this));
 };
 
-/** Gives a new instance its name, which the old workerd lacks, its late alarms, its slow flushes and its bindings. */
+/**
+ * Gives a new instance its name, which the old workerd lacks, its late alarms, its slow flushes and
+ * its bindings.
+ */
 function settle(ctx: DurableObjectState, env: PlatformEnv) {
   const id = ctx.id.toString();
   const place = places.get(id)!;
@@ -183,7 +187,9 @@ function senderOf({ name, fromId }: Route): Pick<Place, "id" | "flushedMs"> {
   return [...places.values()].find((one) => one.name === senderName) ?? { id: 0, flushedMs: 0 };
 }
 
-/** When a message that is sent now arrives: after the output gate of the sender, and the distance. */
+/**
+ * When a message that is sent now arrives: after the output gate of the sender, and the distance.
+ */
 function arrivalMs(sender: Pick<Place, "id" | "flushedMs">, receiverId: number): number {
   const oneWayMs = conditions.oneWayMs[[sender.id, receiverId].sort().join("-")] ?? 0;
   return Math.max(realNow(), sender.flushedMs) + oneWayMs;

@@ -1,4 +1,7 @@
-/** Runs the unchanged Worker with the bindings of wrangler.toml on an imitation of Cloudflare's hosted platform (docs/internals/testing.md). */
+/**
+ * Runs the unchanged Worker with the bindings of wrangler.toml on an imitation of Cloudflare's
+ * hosted platform (docs/internals/testing.md).
+ */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -21,7 +24,10 @@ const GATEWAY_ISOLATES = 3;
 /** The newest date that the old workerd knows. */
 const COMPATIBILITY_DATE = "2026-02-01";
 const START_TIMEOUT_MS = 120_000;
-/** Another checkout, in which `npm run build` has run. Its Worker and its wrangler.toml replace those of this one. */
+/**
+ * Another checkout, in which `npm run build` has run. Its Worker and its wrangler.toml replace
+ * those of this one.
+ */
 const OTHER_PROJECT = process.env.QUORATE_WORKER_PROJECT;
 
 interface PlatformOptions

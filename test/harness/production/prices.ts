@@ -2,7 +2,10 @@
 
 import type { PlatformUsage } from "./conditions.ts";
 
-/** In US dollars for a million of each unit. `requests` are those of Durable Objects. The price of logs is from secondary sources. */
+/**
+ * In US dollars for a million of each unit. `requests` are those of Durable Objects. The price of
+ * logs is from secondary sources.
+ */
 const PRICES = {
   gigabyteSeconds: 12.5,
   requests: 0.15,
@@ -37,9 +40,14 @@ type Unit = keyof typeof PRICES;
 type Metered = Omit<PlatformUsage, "starts" | "timersAtOneTime" | "refusedCalls">;
 
 export interface MonthlyCost extends Readonly<Record<Unit, number>> {
-  /** At list prices, without the plan and without rounding: the average that a further cluster adds. */
+  /**
+   * At list prices, without the plan and without rounding: the average that a further cluster adds.
+   */
   readonly dollars: number;
-  /** The bill with this cluster alone. Cloudflare rounds what exceeds the plan up to the next million of each unit. */
+  /**
+   * The bill with this cluster alone. Cloudflare rounds what exceeds the plan up to the next
+   * million of each unit.
+   */
   readonly billDollars: number;
 }
 

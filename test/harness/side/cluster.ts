@@ -13,7 +13,10 @@ const MAX_DELETED_TOGETHER = 1000;
 const MAX_CREATED_TOGETHER = 1000;
 const TIMEOUT_MS = 60_000;
 const RETRY_MS = 50;
-/** Names are unique: a retry that finds a topic created (or deleted) repeats a successful first attempt. */
+/**
+ * Names are unique: a retry that finds a topic created (or deleted) repeats a successful first
+ * attempt.
+ */
 const CREATED: readonly number[] = [ErrorCode.NONE, ErrorCode.TOPIC_ALREADY_EXISTS];
 const DELETED: readonly number[] = [ErrorCode.NONE, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION];
 
@@ -89,8 +92,9 @@ export class Cluster {
   }
 
   /**
-   * Creates topics of one partition with three replicas, many with each request. Without `brokerIds` the controllers place
-   * the replicas. Returns the prefix of the names, which end with `-0` and so on.
+   * Creates topics of one partition with three replicas, many with each request. Without
+   * `brokerIds` the controllers place the replicas. Returns the prefix of the names, which end with
+   * `-0` and so on.
    */
   async createTopics(count: number, brokerIds: readonly number[] = []): Promise<string> {
     const prefix = this.newPrefix("single");
@@ -151,7 +155,10 @@ export class Cluster {
     });
   }
 
-  /** Retries after a failover, as Kafka's clients do; `done` lists the error codes that count as success. */
+  /**
+   * Retries after a failover, as Kafka's clients do; `done` lists the error codes that count as
+   * success.
+   */
   async #change(
     what: string,
     done: readonly number[],

@@ -20,7 +20,10 @@ export interface KafkaSide {
   readonly name: KafkaSideName;
   readonly clusterId: string;
   readonly members: readonly Member[];
-  /** Restarts a member with an inspector and returns the inspector port. Null when the side has none. */
+  /**
+   * Restarts a member with an inspector and returns the inspector port. Null when the side has
+   * none.
+   */
   readonly restartInspected: ((member: Member) => Promise<number>) | null;
   close(): Promise<void>;
 }
@@ -34,8 +37,8 @@ const RETRY_MS = 200;
 const NOT_CONTROLLER: ErrorName = "NOT_CONTROLLER";
 
 /**
- * The leader. If several members claim to lead, it is the one with the newest epoch: a member that was stopped does not know
- * of later elections.
+ * The leader. If several members claim to lead, it is the one with the newest epoch: a member that
+ * was stopped does not know of later elections.
  */
 export async function activeMember(side: KafkaSide): Promise<Member> {
   return (await leaderOf(side)).member;
@@ -73,7 +76,10 @@ export async function leaderOf<M extends Address>(
   throw new Error(`Cannot find the active controller of ${side.name}`);
 }
 
-/** Runs a measurement on the active controller. After a failover during the measurement it is repeated on the new leader. */
+/**
+ * Runs a measurement on the active controller. After a failover during the measurement it is
+ * repeated on the new leader.
+ */
 export async function duringOneLeadership<T>(
   side: KafkaSide,
   measure: (active: Member) => Promise<T>,

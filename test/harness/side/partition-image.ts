@@ -1,4 +1,7 @@
-/** The partitions of a cluster, from the committed metadata log of its controllers, which is read as by a broker. */
+/**
+ * The partitions of a cluster, from the committed metadata log of its controllers, which is read as
+ * by a broker.
+ */
 
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
@@ -22,7 +25,9 @@ const MOVED: ReadonlySet<number> = new Set([
 ]);
 
 export class PartitionImage {
-  /** The id of the broker of each fencing so far, including those that end a controlled shutdown. */
+  /**
+   * The id of the broker of each fencing so far, including those that end a controlled shutdown.
+   */
   readonly fencings: number[] = [];
   /** The id of the broker of each registration so far. */
   readonly registrations: number[] = [];

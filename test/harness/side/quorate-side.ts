@@ -5,8 +5,8 @@ import { Quorate, type QuorateOptions } from "../quorate.ts";
 import type { KafkaSide, Member } from "./kafka-side.ts";
 
 /**
- * The release of the Apache controllers, so that the same features are finalized, including eligible leader replicas
- * (KIP-966).
+ * The release of the Apache controllers, so that the same features are finalized, including
+ * eligible leader replicas (KIP-966).
  */
 export const RELEASE = "4.3";
 

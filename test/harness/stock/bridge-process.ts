@@ -30,8 +30,8 @@ export class BridgeProcess {
   }
 
   /**
-   * Replaces the process, and leaves the ports closed for `downMs`. The next process is loaded first, because on a busy machine
-   * that can take longer than the session of a broker.
+   * Replaces the process, and leaves the ports closed for `downMs`. The next process is loaded
+   * first, because on a busy machine that can take longer than the session of a broker.
    */
   async restart(signal: NodeJS.Signals, downMs: number): Promise<void> {
     const next = await load(this.#options);

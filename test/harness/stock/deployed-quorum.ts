@@ -1,4 +1,7 @@
-/** Controllers in a deployment of the Worker. Each broker reaches them through its own bridge and its own internet link. */
+/**
+ * Controllers in a deployment of the Worker. Each broker reaches them through its own bridge and
+ * its own internet link.
+ */
 
 import { freePorts, LOOPBACK } from "../../../host/ports.ts";
 import { type Deployment, deploy } from "../deployment/deployment.ts";
@@ -18,7 +21,10 @@ export async function startUnderMiniflare({
   return quorumIn(await deploy({ controllerCount, properties, folder }), release, controllerCount);
 }
 
-/** Creates the cluster, whose `close` also ends the deployment. Killing a member aborts its Durable Object, which the next call starts again. */
+/**
+ * Creates the cluster, whose `close` also ends the deployment. Killing a member aborts its Durable
+ * Object, which the next call starts again.
+ */
 export async function quorumIn(
   deployment: Deployment | Platform,
   release: string,

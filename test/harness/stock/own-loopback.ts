@@ -1,7 +1,8 @@
 /**
- * Loaded before a bridge: moves its listeners from 127.0.0.1 to the address in OWN_LOOPBACK. All bridges of a cluster use the
- * same ports, so each needs an address of its own on one machine. It also reports "Loaded" and delays the listeners until
- * the standard input ends, so that a test decides when the bridge begins to work.
+ * Loaded before a bridge: moves its listeners from 127.0.0.1 to the address in OWN_LOOPBACK. All
+ * bridges of a cluster use the same ports, so each needs an address of its own on one machine. It
+ * also reports "Loaded" and delays the listeners until the standard input ends, so that a test
+ * decides when the bridge begins to work.
  */
 
 import { once } from "node:events";

@@ -7,7 +7,10 @@ import type { BridgeProcess } from "./bridge-process.ts";
 export type Properties = Readonly<Record<string, string>>;
 
 export const CONTROLLER_IDS = [1, 2, 3];
-/** The host that controllers advertise. Each broker resolves it to a loopback address of its own, where its route begins. */
+/**
+ * The host that controllers advertise. Each broker resolves it to a loopback address of its own,
+ * where its route begins.
+ */
 export const CONTROLLER_HOST = "localhost";
 
 export interface QuorumOptions {

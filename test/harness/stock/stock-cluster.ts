@@ -1,4 +1,7 @@
-/** Stock brokers with default properties, a default producer and a default consumer, with controllers of Quorate or Apache. */
+/**
+ * Stock brokers with default properties, a default producer and a default consumer, with
+ * controllers of Quorate or Apache.
+ */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
@@ -27,7 +30,9 @@ const TIMEOUT_MS = 300_000;
 const POLL_MS = 250;
 const WATCHED = /^quorate_brokers_watched\S* (\d+)$/gm;
 
-/** The topic of the producer and the consumer. It has three replicas and `min.insync.replicas=2`. */
+/**
+ * The topic of the producer and the consumer. It has three replicas and `min.insync.replicas=2`.
+ */
 export const TRAFFIC_TOPIC = "traffic";
 
 export interface StockClusterOptions {
@@ -57,7 +62,10 @@ export interface StockBrokerOptions {
 
 export type StockBroker = Broker & Route;
 
-/** The loopback address to which a broker resolves `CONTROLLER_HOST`. `number` is its id, unless the options name another one. */
+/**
+ * The loopback address to which a broker resolves `CONTROLLER_HOST`. `number` is its id, unless the
+ * options name another one.
+ */
 export function addressOf(number: number): string {
   return `127.0.0.${number}`;
 }
@@ -149,7 +157,8 @@ export class StockCluster {
       controllers: ports.map((port) => `${CONTROLLER_HOST}:${port}`).join(),
       hasKafkaDefaults: true,
       properties: { ...brokerProperties, ...this.#options.brokerProperties, ...options.properties },
-      // The log cleaner takes 128 MiB by default. A heap that has to grow pauses the broker for full collections.
+      // The log cleaner takes 128 MiB by default. A heap that has to grow pauses the broker for
+      // full collections.
       jvmFlags: [`-Djdk.net.hosts.file=${hostsFile}`, "-Xms512m", "-Xmx512m"],
     });
     mkdirSync(node.dataFolder, { recursive: true });
@@ -174,7 +183,9 @@ export class StockCluster {
     await waitUntil(what, TIMEOUT_MS, check, POLL_MS);
   }
 
-  /** Waits until Quorate would fence `count` brokers early if they crashed; by default all that run. */
+  /**
+   * Waits until Quorate would fence `count` brokers early if they crashed; by default all that run.
+   */
   async untilWatched(count = this.brokers.filter(({ isAlive }) => isAlive).length): Promise<void> {
     const { http, metricsUrls } = this.quorum;
     const headers = http?.token === undefined ? {} : { authorization: `Bearer ${http.token}` };
@@ -196,7 +207,10 @@ export class StockCluster {
     );
   }
 
-  /** Starts the controllers and brokers that do not run, and waits until all replicas are in sync and the preferred ones lead. */
+  /**
+   * Starts the controllers and brokers that do not run, and waits until all replicas are in sync
+   * and the preferred ones lead.
+   */
   async recover(): Promise<void> {
     for (const member of this.quorum.members) if (member.pid === null) await member.start();
     for (const broker of this.brokers) if (!broker.isAlive) await broker.start();

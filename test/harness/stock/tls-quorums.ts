@@ -1,4 +1,7 @@
-/** Three controller processes of Quorate or Apache, with listeners that require TLS and client certificates. */
+/**
+ * Three controller processes of Quorate or Apache, with listeners that require TLS and client
+ * certificates.
+ */
 
 import { connect, createSecureContext } from "node:tls";
 import { format } from "../../../host/controller/format/format.ts";

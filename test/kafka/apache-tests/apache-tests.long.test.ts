@@ -1,4 +1,7 @@
-/** Apache Kafka's own integration tests pass with `quorate format` and `quorate controller` in place of Apache's controller. */
+/**
+ * Apache Kafka's own integration tests pass with `quorate format` and `quorate controller` in place
+ * of Apache's controller.
+ */
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -21,7 +24,8 @@ const idleRunners: ApacheTestRunner[] = [];
 
 beforeAll(async () => {
   folder = makeTestFolder("apache");
-  // A controller of the package starts with a quarter of the CPU time that one of the sources needs.
+  // A controller of the package starts with a quarter of the CPU time that one of the sources
+  // needs.
   const command = await packagedCommand(folder.path);
   const classpath = await prepareApacheTests();
   for (let index = 0; index < JVM_COUNT; index++) {

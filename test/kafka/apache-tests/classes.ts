@@ -92,7 +92,10 @@ const SELECTED_METHODS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Methods that are not run, because they examine the Java objects or the files of Apache's controller. */
+/**
+ * Methods that are not run, because they examine the Java objects or the files of Apache's
+ * controller.
+ */
 const OMITTED_METHODS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "org.apache.kafka.server.KRaftClusterTest": {
     testControllerFailover: "casts the controller to its Java class",
@@ -109,9 +112,10 @@ const OMITTED_METHODS: Readonly<Record<string, Readonly<Record<string, string>>>
 };
 
 /**
- * These methods expect that a crashed broker is fenced once it has left an ISR. Their broker has the only replica
- * of a partition of the offsets topic, so early fencing takes it out of the other ISRs first. DeleteRecords then waits
- * for its timeout, as `fencing/last-in-sync.long.test.ts` asserts.
+ * These methods expect that a crashed broker is fenced once it has left an ISR. Their broker has
+ * the only replica of a partition of the offsets topic, so early fencing takes it out of the other
+ * ISRs first. DeleteRecords then waits for its timeout, as `fencing/last-in-sync.long.test.ts`
+ * asserts.
  */
 export const WITHOUT_EARLY_FENCING = ["testReplicaCanFetchFromLogStartOffsetAfterDeleteRecords"];
 

@@ -1,4 +1,7 @@
-/** The methods of Apache's tests that fail with Quorate. docs/reference/kafka-differences.md has the differences. */
+/**
+ * The methods of Apache's tests that fail with Quorate. docs/reference/kafka-differences.md has the
+ * differences.
+ */
 
 interface KnownFailure {
   readonly reason: string;

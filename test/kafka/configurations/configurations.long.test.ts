@@ -1,4 +1,7 @@
-/** Apache's controller and Quorate start from the same configurations. Each difference needs a row in the documentation. */
+/**
+ * Apache's controller and Quorate start from the same configurations. Each difference needs a row
+ * in the documentation.
+ */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

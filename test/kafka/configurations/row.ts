@@ -26,7 +26,10 @@ export interface Client {
 export interface Configuration {
   /** Changes `defaultProperties`. Null removes a property. */
   readonly properties?: Readonly<Record<string, string | null>>;
-  /** All arguments after `format`. By default the file, a cluster id, a release, and `--standalone` without static voters. */
+  /**
+   * All arguments after `format`. By default the file, a cluster id, a release, and `--standalone`
+   * without static voters.
+   */
   readonly format?: readonly string[];
   /** The arguments of the start, after the file. */
   readonly start?: readonly string[];
@@ -47,7 +50,10 @@ export interface Row {
   configure(place: Place): Configuration | Promise<Configuration>;
   /** The outcome with Apache's controller. By default it serves every client. */
   readonly apache?: Outcome;
-  /** Only if Quorate differs: its outcome, and the first cell of the row in docs/reference/kafka-differences.md. */
+  /**
+   * Only if Quorate differs: its outcome, and the first cell of the row in
+   * docs/reference/kafka-differences.md.
+   */
   readonly difference?: { readonly quorate: Outcome; readonly subject: string };
 }
 

@@ -1,4 +1,7 @@
-/** Starts Apache's controller and then Quorate from the configuration of a row, and records what clients see. */
+/**
+ * Starts Apache's controller and then Quorate from the configuration of a row, and records what
+ * clients see.
+ */
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,7 @@
-/** SASL, with properties and with JAAS files. Apache registers itself through its listener, so a served client also proves its own login. */
+/**
+ * SASL, with properties and with JAAS files. Apache registers itself through its listener, so a
+ * served client also proves its own login.
+ */
 
 import { PLAIN_MODULE, SCRAM_MODULE } from "../../../src/protocol/sasl/jaas-config.ts";
 import { CLUSTER_ID, type Client, type Row } from "./row.ts";

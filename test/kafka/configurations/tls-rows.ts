@@ -7,7 +7,10 @@ import type { Client, Configuration, Place, Row } from "./row.ts";
 
 type Changes = NonNullable<Configuration["properties"]>;
 
-/** A listener that requires certificates, with one client that has a certificate and one that has none. */
+/**
+ * A listener that requires certificates, with one client that has a certificate and one that has
+ * none.
+ */
 function mutualTls({ folder }: Place) {
   const authority = new Authority(`${folder}/certificates`);
   const node = authority.issue("node");

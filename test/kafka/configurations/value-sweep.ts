@@ -1,4 +1,7 @@
-/** Gives each property that has an effect a series of unusual values, and parses them with Apache's KafkaConfig and with Quorate. */
+/**
+ * Gives each property that has an effect a series of unusual values, and parses them with Apache's
+ * KafkaConfig and with Quorate.
+ */
 
 import { readFileSync } from "node:fs";
 import { devNull } from "node:os";
@@ -47,7 +50,10 @@ const FURTHER_VALUES: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Each pattern matches results of `sweepValues`. The subject is the first cell of a row in kafka-differences.md. */
+/**
+ * Each pattern matches results of `sweepValues`. The subject is the first cell of a row in
+ * kafka-differences.md.
+ */
 export const VALUE_DIFFERENCES: readonly (readonly [pattern: RegExp, subject: string])[] = [
   [
     /^Apache (authorizer\.class\.name|security\.providers)=/,
@@ -71,7 +77,9 @@ export const VALUE_DIFFERENCES: readonly (readonly [pattern: RegExp, subject: st
   ],
 ];
 
-/** Returns `<Apache or Quorate> <name>=<value>` for each value that only this controller accepts. */
+/**
+ * Returns `<Apache or Quorate> <name>=<value>` for each value that only this controller accepts.
+ */
 export async function sweepValues(java: SessionProcess): Promise<string[]> {
   const base = new Map(Object.entries(BASE));
   const known = parseProperties(

@@ -53,7 +53,8 @@ function answerOf({ answer, isResigned }: Outcome): Json {
 }
 
 /**
- * The records in comparable form: random placements are replaced by their properties, and records in hash order are sorted.
+ * The records in comparable form: random placements are replaced by their properties, and records
+ * in hash order are sorted.
  */
 function comparableRecords(
   step: Step,
@@ -74,7 +75,10 @@ function comparableRecords(
   return isInHashOrder(step) ? sortedRuns(comparable) : comparable;
 }
 
-/** When the session of a fenced broker ends, an Apache controller fences it again, which changes nothing. */
+/**
+ * When the session of a fenced broker ends, an Apache controller fences it again, which changes
+ * nothing.
+ */
 function isEffective(model: ClusterModel): (record: NormalRecord) => boolean {
   return ({ type, data }) =>
     type !== "brokerRegistrationChange" ||

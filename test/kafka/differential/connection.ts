@@ -1,6 +1,6 @@
 /**
- * The Kafka connection to one side: sends requests with untyped bodies, and reconnects when the side has closed the
- * connection.
+ * The Kafka connection to one side: sends requests with untyped bodies, and reconnects when the
+ * side has closed the connection.
  */
 
 import { ConnectionLost, KafkaClient } from "../../../host/local/demo/kafka-client.ts";

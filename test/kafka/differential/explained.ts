@@ -12,7 +12,10 @@ export interface Explained {
   readonly reason: string;
   /** A few thousand requests may not trigger it. */
   readonly isRare?: boolean;
-  /** The same cause may change the response or the records. `lostDisks` is the result of `LostDisks.observe`. */
+  /**
+   * The same cause may change the response or the records. `lostDisks` is the result of
+   * `LostDisks.observe`.
+   */
   readonly matches: (difference: Difference, lostDisks: ReadonlySet<string>) => boolean;
 }
 

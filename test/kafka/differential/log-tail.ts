@@ -1,4 +1,7 @@
-/** Reads the metadata log of a side as an observer, from the end of the last read up to the high watermark. */
+/**
+ * Reads the metadata log of a side as an observer, from the end of the last read up to the high
+ * watermark.
+ */
 
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";

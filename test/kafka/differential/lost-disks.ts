@@ -1,6 +1,6 @@
 /**
- * Finds the partitions in which a replica may have lost its disk. Only their elections may differ from Apache's, and
- * test/kafka/elections checks how.
+ * Finds the partitions in which a replica may have lost its disk. Only their elections may differ
+ * from Apache's, and test/kafka/elections checks how.
  */
 
 import { MIGRATING_DIR, UNASSIGNED_DIR } from "./generate/context.ts";
@@ -13,10 +13,16 @@ export function partitionKey({ data }: NormalRecord): string {
 }
 
 export class LostDisks {
-  /** By partition, the brokers that have assigned their replica away from a directory that they lack, and not rejoined the ISR. */
+  /**
+   * By partition, the brokers that have assigned their replica away from a directory that they
+   * lack, and not rejoined the ISR.
+   */
   readonly #brokers = new Map<string, Set<number>>();
 
-  /** Returns the affected partitions during a step with these records. `model` has the state before the step. */
+  /**
+   * Returns the affected partitions during a step with these records. `model` has the state before
+   * the step.
+   */
   observe(model: ClusterModel, records: readonly NormalRecord[]): ReadonlySet<string> {
     const earlier = [...this.#brokers.keys()];
     for (const record of records.filter(({ type }) => type === "partitionChange")) {

@@ -1,4 +1,7 @@
-/** A small model of a cluster, built from the records of its log. All values in it have shared names. */
+/**
+ * A small model of a cluster, built from the records of its log. All values in it have shared
+ * names.
+ */
 
 import type { Json, NormalRecord } from "./normalize.ts";
 

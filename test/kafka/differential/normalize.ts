@@ -1,6 +1,6 @@
 /**
- * Normalizes records and responses: replaces each side's own values by shared names, and removes times, offsets and
- * addresses.
+ * Normalizes records and responses: replaces each side's own values by shared names, and removes
+ * times, offsets and addresses.
  */
 
 import { createHmac } from "node:crypto";
@@ -101,7 +101,8 @@ interface AnsweredCall {
 }
 
 /**
- * Sorts the lists that Kafka writes in the order of hash tables of random ids, or of enums, whose hash differs in each JVM.
+ * Sorts the lists that Kafka writes in the order of hash tables of random ids, or of enums, whose
+ * hash differs in each JVM.
  */
 function inOrder(
   api: ApiName,

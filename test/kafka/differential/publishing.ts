@@ -1,6 +1,7 @@
 /**
- * An Apache controller reads ACLs, tokens and features through asynchronous publishers, shortly after it has responded.
- * Quorate has no such delay. The next step therefore waits until Apache has published the last change.
+ * An Apache controller reads ACLs, tokens and features through asynchronous publishers, shortly
+ * after it has responded. Quorate has no such delay. The next step therefore waits until Apache has
+ * published the last change.
  */
 
 import { ErrorCode } from "../../../src/base/error-code.ts";
@@ -40,7 +41,8 @@ export async function awaitPublished(
   for (const { type, data } of records) {
     if (type !== "delegationToken" && type !== "removeDelegationToken") continue;
     const token = String(data.tokenId);
-    // Later responses depend only on whether the token has expired. All other periods are at least an hour.
+    // Later responses depend only on whether the token has expired. All other periods are at least
+    // an hour.
     const hasExpired = data.expirationTimestamp === "now+0s";
     const known = hasExpired ? DELEGATION_TOKEN_EXPIRED : DELEGATION_TOKEN_OWNER_MISMATCH;
     const expected = model.tokens.has(token) ? known : DELEGATION_TOKEN_NOT_FOUND;
@@ -79,7 +81,10 @@ async function hasLevels(apache: Side, { features }: ClusterModel): Promise<bool
   return [...features].every(([name, level]) => (told.get(name) ?? 0) === level);
 }
 
-/** The error code of a renewal by a principal that is neither owner nor renewer: the token is unknown, expired or valid. */
+/**
+ * The error code of a renewal by a principal that is neither owner nor renewer: the token is
+ * unknown, expired or valid.
+ */
 async function probeToken(apache: Side, token: string): Promise<unknown> {
   const body = { hmac: symbol(`hmac/${token.slice(1)}`), renewPeriodMs: 1n };
   const { errorCode } = await ask(apache, "renewDelegationToken", body, 2, OTHER_PRINCIPAL);

@@ -1,4 +1,6 @@
-/** Runs a comparison: draws steps, sends them to both sides, and compares and counts the outcomes. */
+/**
+ * Runs a comparison: draws steps, sends them to both sides, and compares and counts the outcomes.
+ */
 
 import type { ApiName } from "../../../src/protocol/apis.ts";
 import { compareOutcomes, type Difference, errorCodesOf } from "./compare.ts";
@@ -206,7 +208,10 @@ class Run {
     return { random: this.#random, model: this.#model, versions: this.#versions };
   }
 
-  /** The broker restarts before its first heartbeat: its previous incarnation has no session any more. */
+  /**
+   * The broker restarts before its first heartbeat: its previous incarnation has no session any
+   * more.
+   */
   #restartBroker(brokerId: number): RequestStep {
     const body = newRegistration(this.#context(), brokerId);
     return bareRequest(
@@ -258,7 +263,8 @@ class Run {
       ({ isResigned, ms }) => isResigned || ms > MAX_SILENCE_MS,
     );
     this.#count(step, theirs);
-    // On a busy machine the heartbeats can be late. The sides then fence brokers at different times.
+    // On a busy machine the heartbeats can be late. The sides then fence brokers at different
+    // times.
     const isLate = Date.now() - this.#lastHeartbeatMs > SESSION_TIMEOUT_MS;
     this.#isBroken ||= isLate;
     if (isLate) return;
@@ -269,7 +275,10 @@ class Run {
     }
   }
 
-  /** Repeats a read of configs while it differs: no request shows whether Apache has published the configs of its own node. */
+  /**
+   * Repeats a read of configs while it differs: no request shows whether Apache has published the
+   * configs of its own node.
+   */
   async #perform(step: RequestStep): Promise<readonly [Outcome, Outcome]> {
     const { apache, ours } = this.#started();
     const deadlineMs = Date.now() + MAX_SILENCE_MS;
@@ -315,7 +324,10 @@ class Run {
     this.#lastHeartbeatMs = startedMs;
   }
 
-  /** Stops the heartbeats of some brokers until their sessions must have expired, and returns the records of both logs. */
+  /**
+   * Stops the heartbeats of some brokers until their sessions must have expired, and returns the
+   * records of both logs.
+   */
   async #expireSessions(brokerIds: readonly number[]): Promise<readonly [Outcome, Outcome]> {
     const { apache, ours } = this.#started();
     const records: [NormalRecord[], NormalRecord[]] = [[], []];
@@ -345,7 +357,10 @@ class Run {
     );
   }
 
-  /** Restarts both sides after a difference in their states, because all later outcomes would differ. */
+  /**
+   * Restarts both sides after a difference in their states, because all later outcomes would
+   * differ.
+   */
   async #restartSides(): Promise<void> {
     const mayStillAgree = this.#queue.length > 0 && !this.#hasDiverged;
     if (mayStillAgree && !this.#isBroken) return;

@@ -1,4 +1,6 @@
-/** One of the two clusters: sends steps with its own values and returns outcomes with shared names. */
+/**
+ * One of the two clusters: sends steps with its own values and returns outcomes with shared names.
+ */
 
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { APIS, type ApiName } from "../../../src/protocol/apis.ts";
@@ -123,7 +125,10 @@ export class Side {
     return await this.#outcome({ fault }, inner.api, reply, nowMs);
   }
 
-  /** Apache responds to a request that has thrown before it resigns, so the log is read until the resignation shows. */
+  /**
+   * Apache responds to a request that has thrown before it resigns, so the log is read until the
+   * resignation shows.
+   */
   async #recordsAfter(api: ApiName, reply: Reply, nowMs: number): Promise<NormalRecord[]> {
     const hasThrown =
       SHUTDOWNS.has(api) &&

@@ -1,6 +1,7 @@
 /**
- * Shared names for the values that each side chooses itself (topic ids, broker epochs, token ids, offsets). Requests contain
- * the names, which are resolved for each side; in responses the values are replaced by names again.
+ * Shared names for the values that each side chooses itself (topic ids, broker epochs, token ids,
+ * offsets). Requests contain the names, which are resolved for each side; in responses the values
+ * are replaced by names again.
  */
 
 import type { Uuid } from "../../../src/base/uuid.ts";
@@ -8,7 +9,9 @@ import type { Uuid } from "../../../src/base/uuid.ts";
 const MARK = "§";
 const REFERENCE = /^§([^+]+?)(?:\+(-?\d+))?$/;
 
-/** Kafka prints the request object in some messages where Quorate prints the name of the request. */
+/**
+ * Kafka prints the request object in some messages where Quorate prints the name of the request.
+ */
 const REQUEST_OBJECT = /Request (?:Request\(.*\)\]?\)?|[A-Z][A-Za-z]+) (?=needs |is not )/g;
 
 type SymbolKind = "uuid" | "epoch" | "offset" | "bytes" | "text";
@@ -49,7 +52,10 @@ export class Symbols {
     return this.bind(kind, `${base}/${number}`, value);
   }
 
-  /** Sets a value that changes, such as the end offset of the log; it is resolved but never replaced by its name. */
+  /**
+   * Sets a value that changes, such as the end offset of the log; it is resolved but never replaced
+   * by its name.
+   */
   set(name: string, value: unknown): void {
     this.#values.set(name, value);
   }

@@ -1,4 +1,6 @@
-/** Lets the PartitionChangeBuilder of a Kafka release build the records for many states, in one JVM. */
+/**
+ * Lets the PartitionChangeBuilder of a Kafka release build the records for many states, in one JVM.
+ */
 
 import { once } from "node:events";
 import { join } from "node:path";

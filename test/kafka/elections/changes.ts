@@ -1,4 +1,7 @@
-/** Enumerates the changes for which a controller builds a record, with the election mode that it uses for each. */
+/**
+ * Enumerates the changes for which a controller builds a record, with the election mode that it
+ * uses for each.
+ */
 
 import type { Uuid } from "../../../src/base/uuid.ts";
 import { NO_LEADER } from "../../../src/state/model/metadata-view.ts";
@@ -77,7 +80,10 @@ function* elections({ partition: { leader, replicas }, active }: State): Generat
   if (leader === NO_LEADER) yield { ...request, mode: "unclean" };
 }
 
-/** Keeps any replicas, in order or reversed. With room for one more, can also add it or replace a reassignment. */
+/**
+ * Keeps any replicas, in order or reversed. With room for one more, can also add it or replace a
+ * reassignment.
+ */
 function* reassignments({ partition, active }: State, maxReplicas: number): Generator<Change> {
   const { replicas, addingReplicas, removingReplicas } = partition;
   const hasRoom = replicas.length < maxReplicas;
@@ -89,7 +95,10 @@ function* reassignments({ partition, active }: State, maxReplicas: number): Gene
   }
 }
 
-/** A cancellation that leaves no member of the ISR is refused, unless the topic allows an unclean election. */
+/**
+ * A cancellation that leaves no member of the ISR is refused, unless the topic allows an unclean
+ * election.
+ */
 function* cancellations(state: State): Generator<Change> {
   const { isr, addingReplicas, removingReplicas } = state.partition;
   if (addingReplicas.length + removingReplicas.length === 0) return;

@@ -1,4 +1,7 @@
-/** Compares Quorate's `partitionChange` with Apache's PartitionChangeBuilder in every case of the given states. */
+/**
+ * Compares Quorate's `partitionChange` with Apache's PartitionChangeBuilder in every case of the
+ * given states.
+ */
 
 import { apacheRecords, type Question } from "./apache-builder.ts";
 import { changesOf } from "./changes.ts";
@@ -19,7 +22,9 @@ export interface Report {
   readonly cases: Map<string, number>;
   /** The number of cases by the name of an explained difference. */
   readonly explained: Map<string, number>;
-  /** The first case, as JSON, for each broken promise and each part with an unexplained difference. */
+  /**
+   * The first case, as JSON, for each broken promise and each part with an unexplained difference.
+   */
   readonly failures: Map<string, string>;
 }
 

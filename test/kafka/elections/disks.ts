@@ -1,4 +1,7 @@
-/** Enumerates what only Quorate considers: which replicas are emptied, and which brokers are unregistered. */
+/**
+ * Enumerates what only Quorate considers: which replicas are emptied, and which brokers are
+ * unregistered.
+ */
 
 import { ZERO_UUID } from "../../../src/base/uuid.ts";
 import type { BrokerState, ReplicaHistory } from "../../../src/state/model/metadata-view.ts";
@@ -23,11 +26,17 @@ export interface DiskState extends State {
 export interface Case {
   readonly state: DiskState;
   readonly change: Change;
-  /** Only for an assignment: the broker has registered without the directory of its replica. Otherwise it moves the replica. */
+  /**
+   * Only for an assignment: the broker has registered without the directory of its replica.
+   * Otherwise it moves the replica.
+   */
   readonly isDiskLost: boolean;
 }
 
-/** A leader is never emptied. An unregistered broker is not active, and its disk makes no difference. */
+/**
+ * A leader is never emptied. An unregistered broker is not active, and its disk makes no
+ * difference.
+ */
 export function* diskStatesOf(state: State): Generator<DiskState> {
   const { active, hasElr, minIsr, isUncleanEnabled } = state;
   const { replicas, leader } = state.partition;
@@ -38,7 +47,10 @@ export function* diskStatesOf(state: State): Generator<DiskState> {
   }
 }
 
-/** Replicas have left the ISR in their order, so that the last one to leave is not the first choice of Apache. */
+/**
+ * Replicas have left the ISR in their order, so that the last one to leave is not the first choice
+ * of Apache.
+ */
 function historyOf({ partition: { replicas, isr } }: State, emptied: Ids): ReplicaHistory[] {
   return replicas
     .filter((id) => emptied.includes(id) || !isr.includes(id))
@@ -50,7 +62,10 @@ function historyOf({ partition: { replicas, isr } }: State, emptied: Ids): Repli
     }));
 }
 
-/** An assignment moves a survivor or empties it. It brings an emptied replica back to the disk with its data. */
+/**
+ * An assignment moves a survivor or empties it. It brings an emptied replica back to the disk with
+ * its data.
+ */
 export function casesOf(state: DiskState, change: Change): Case[] {
   const plain = { state, change, isDiskLost: false };
   if (change.assignment === undefined) return [plain];
@@ -66,7 +81,10 @@ function brokerWith(...logDirs: string[]): BrokerState {
 const BOTH_DISKS = brokerWith(CURRENT_DIR, OTHER_DIR);
 const NEW_DISK = brokerWith(OTHER_DIR);
 
-/** The record of Quorate's `partitionChange`, with the arguments that the decision for the trigger passes. */
+/**
+ * The record of Quorate's `partitionChange`, with the arguments that the decision for the trigger
+ * passes.
+ */
 export function quorateRecord({ state, change, isDiskLost }: Case): ChangeRecord {
   const { isUncleanEnabled, unregistered } = state;
   const brokerOf = (id: number) => {

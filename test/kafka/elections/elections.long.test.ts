@@ -1,4 +1,7 @@
-/** Quorate's elections beside those of Apache's PartitionChangeBuilder, for partitions with three and four replicas. */
+/**
+ * Quorate's elections beside those of Apache's PartitionChangeBuilder, for partitions with three
+ * and four replicas.
+ */
 
 import { test } from "vitest";
 import { expectExplained } from "./expect-explained.ts";

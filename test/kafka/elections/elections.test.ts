@@ -1,4 +1,7 @@
-/** Quorate's elections beside those of Apache's PartitionChangeBuilder, for partitions with up to three replicas. */
+/**
+ * Quorate's elections beside those of Apache's PartitionChangeBuilder, for partitions with up to
+ * three replicas.
+ */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -6,8 +6,9 @@ import { compareElections, type Report, type Scope } from "./compare.ts";
 import { EXPLAINED } from "./explained.ts";
 
 /**
- * Prints the number of cases, and fails unless each one keeps the promises and has only explained differences. Every trigger
- * and every explained difference must occur. `version` is the release of Kafka.
+ * Prints the number of cases, and fails unless each one keeps the promises and has only explained
+ * differences. Every trigger and every explained difference must occur. `version` is the release of
+ * Kafka.
  */
 export async function expectExplained(version: string, scopes: readonly Scope[]): Promise<void> {
   const report = await compareElections(version, scopes);

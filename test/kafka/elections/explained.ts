@@ -1,6 +1,6 @@
 /**
- * What Quorate's elections promise, and how they may differ from Apache's. These checks describe outcomes, and call no
- * rule of Quorate.
+ * What Quorate's elections promise, and how they may differ from Apache's. These checks describe
+ * outcomes, and call no rule of Quorate.
  */
 
 import { NO_LEADER } from "../../../src/state/model/metadata-view.ts";
@@ -105,7 +105,10 @@ export const EXPLAINED: readonly Explained[] = [
   },
 ];
 
-/** The parts in which the outcomes differ. Records that differ in none of the others differ in their members. */
+/**
+ * The parts in which the outcomes differ. Records that differ in none of the others differ in their
+ * members.
+ */
 export function differingParts({ apache, ours, isIdentical }: Comparison): Part[] {
   if (isIdentical) return [];
   const parts: Part[] = ["members"];
@@ -163,8 +166,8 @@ function eligibleSurvivors(one: Comparison): Ids {
 }
 
 /**
- * The last known leader as in Kafka. Otherwise the survivor that left the ISR last if an emptied replica could have led
- * cleanly, or else the first one.
+ * The last known leader as in Kafka. Otherwise the survivor that left the ISR last if an emptied
+ * replica could have led cleanly, or else the first one.
  */
 function uncleanChoice(one: Comparison): number | undefined {
   const { state, change, ours, emptied } = one;
@@ -188,7 +191,10 @@ function revertedLeader({ ours, emptied, change }: Comparison): number {
   return without(active, emptied)[0] ?? active[0] ?? NO_LEADER;
 }
 
-/** True when the ISR and the ELR are those that Kafka's rules give for our leader, without the emptied replicas. */
+/**
+ * True when the ISR and the ELR are those that Kafka's rules give for our leader, without the
+ * emptied replicas.
+ */
 function hasMembers(one: Comparison): boolean {
   const { state, ours } = one;
   const isr = inSync(one);

@@ -1,4 +1,7 @@
-/** Describes a case and the records of both sides in the terms of the documentation. It uses no rule of Quorate. */
+/**
+ * Describes a case and the records of both sides in the terms of the documentation. It uses no rule
+ * of Quorate.
+ */
 
 import { LeaderRecoveryState } from "../../../src/state/model/metadata-view.ts";
 import type { ChangeRecord } from "./apache-builder.ts";
@@ -19,7 +22,10 @@ export interface Comparison extends Case {
   readonly apache: Outcome;
   readonly ours: Outcome;
   readonly isIdentical: boolean;
-  /** The replicas without their data after the change. The leader's report shows that a replica has caught up. */
+  /**
+   * The replicas without their data after the change. The leader's report shows that a replica has
+   * caught up.
+   */
   readonly emptied: Ids;
   /** The other replicas on registered brokers, including one that the change adds. */
   readonly survivors: Ids;

@@ -1,6 +1,6 @@
 /**
- * Enumerates the states of a partition as Apache's controller sees them. Elections depend on the order of the replicas
- * and not on their ids, so the replicas are always 1, 2, ... in this order.
+ * Enumerates the states of a partition as Apache's controller sees them. Elections depend on the
+ * order of the replicas and not on their ids, so the replicas are always 1, 2, ... in this order.
  */
 
 import {
@@ -63,7 +63,10 @@ export function isTypical({ partition, active, hasElr, minIsr }: State): boolean
   return isSettled && addsFirst && (!hasElr || minIsr === 2);
 }
 
-/** The replicas that a reassignment removes are the last ones. It does not add or remove all replicas. */
+/**
+ * The replicas that a reassignment removes are the last ones. It does not add or remove all
+ * replicas.
+ */
 function* reassignmentsOf(replicas: Ids) {
   for (let count = replicas.length; count > 0; count--) {
     for (const addingReplicas of subsetsOf(replicas.slice(0, count))) {
@@ -84,8 +87,9 @@ function* membershipsOf(replicas: Ids) {
 }
 
 /**
- * A leader is active. The other members of the ISR are not while their brokers are being removed from many partitions.
- * Without a leader, a member can be active: its broker has just been unfenced, or its replica is emptied.
+ * A leader is active. The other members of the ISR are not while their brokers are being removed
+ * from many partitions. Without a leader, a member can be active: its broker has just been
+ * unfenced, or its replica is emptied.
  */
 function leadersOf(isr: Ids, active: Ids): Ids {
   return [...isr.filter((id) => active.includes(id)), NO_LEADER];
@@ -102,7 +106,10 @@ function* elrsOf(replicas: Ids, isr: Ids, leader: number) {
   }
 }
 
-/** The last known leader is read only when the ISR and the ELR are empty, and a change removes at most one member. */
+/**
+ * The last known leader is read only when the ISR and the ELR are empty, and a change removes at
+ * most one member.
+ */
 function lastKnownElrsOf(replicas: Ids, members: Ids, leader: number): Ids[] {
   if (leader !== NO_LEADER) return [[]];
   return (members.length <= 1 ? replicas : members.slice(0, 1)).map((id) => [id]);

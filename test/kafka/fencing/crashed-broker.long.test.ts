@@ -1,4 +1,7 @@
-/** `kill -9` of stock brokers with default properties and 300 partitions, on machines with TLS and behind bridges. */
+/**
+ * `kill -9` of stock brokers with default properties and 300 partitions, on machines with TLS and
+ * behind bridges.
+ */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { type StockBroker, StockCluster } from "../../harness/stock/stock-cluster.ts";
@@ -45,7 +48,8 @@ describe.each(["machines", "miniflare"] as const)("%s", (controllers) => {
       const broker = cluster.broker(nodeId);
       const earlier = cluster.image.fencings.length;
       const causes: unknown[] = [];
-      // If a busy machine stalls a process during the crash, the controller rightly waits for the end of the session.
+      // If a busy machine stalls a process during the crash, the controller rightly waits for the
+      // end of the session.
       while (causes.length < MAX_CRASHES && causes.at(-1) !== "connections-closed")
         causes.push(await crash(cluster, broker, how !== "alone"));
       await annotate(`causes: ${causes.join()}`);

@@ -1,6 +1,7 @@
 /**
- * A crashed broker with the last in-sync replica of a partition leaves its other ISRs at once, and stays unfenced until its session
- * ends. A leader completes DeleteRecords only when every unfenced replica has deleted the messages, also one outside the ISR.
+ * A crashed broker with the last in-sync replica of a partition leaves its other ISRs at once, and
+ * stays unfenced until its session ends. A leader completes DeleteRecords only when every unfenced
+ * replica has deleted the messages, also one outside the ISR.
  */
 
 import { expect, onTestFinished, test } from "vitest";
@@ -37,7 +38,8 @@ test("after the crash of a broker with a last in-sync replica, producers continu
   const follower = replicas[1]!;
   await client.topics.create({ topic_name: "single", replicas_assignments: { 0: [follower] } });
   const reasons: unknown[] = [];
-  // If a busy machine stalls a process during the crash, the controller has no proof, and leaves the broker in all ISRs.
+  // If a busy machine stalls a process during the crash, the controller has no proof, and leaves
+  // the broker in all ISRs.
   while (reasons.length < MAX_CRASHES && reasons.at(-1) !== "last-in-sync")
     reasons.push(await crash(cluster, follower));
   expect(reasons.at(-1)).toBe("last-in-sync");

@@ -1,4 +1,7 @@
-/** Faults that resemble the crash of a broker. QUORATE_ROUNDS sets how often each of them occurs on each host. */
+/**
+ * Faults that resemble the crash of a broker. QUORATE_ROUNDS sets how often each of them occurs on
+ * each host.
+ */
 
 import { once } from "node:events";
 import { availableParallelism } from "node:os";

@@ -1,6 +1,7 @@
 /**
- * Each stock broker reaches the controllers through a proxy of its own, and gets its messages directly, with acks=1. A broker that
- * is fenced while its proxy restarts would acknowledge messages, and then truncate them.
+ * Each stock broker reaches the controllers through a proxy of its own, and gets its messages
+ * directly, with acks=1. A broker that is fenced while its proxy restarts would acknowledge
+ * messages, and then truncate them.
  */
 
 import { expect, onTestFinished, test } from "vitest";
@@ -15,8 +16,9 @@ const DOWN_MS = [0, 300, 1000, 3000];
 const POLL = { timeout: 60_000, interval: 250 };
 
 /**
- * The options of a broker whose advertised address accepts brokers and clients, and refuses hosts and bridges, as behind a firewall
- * that rejects. Only the JVMs resolve its name to addresses at which the port is open.
+ * The options of a broker whose advertised address accepts brokers and clients, and refuses hosts
+ * and bridges, as behind a firewall that rejects. Only the JVMs resolve its name to addresses at
+ * which the port is open.
  */
 async function behindFirewall(version: string) {
   const [port = 0, advertisedPort = 0] = await freePorts(2);

@@ -1,4 +1,6 @@
-/** The metadata files of an Apache controller, and their comparison with the backup of a follower. */
+/**
+ * The metadata files of an Apache controller, and their comparison with the backup of a follower.
+ */
 
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -26,8 +28,8 @@ const TIMEOUT_MS = 240_000;
 const BYTES_BETWEEN_SNAPSHOTS = 20_000;
 
 /**
- * Apache then writes nothing while it is idle, and a snapshot at `forceSnapshot`. With one right after its start, it would send that
- * to a follower in place of the last records.
+ * Apache then writes nothing while it is idle, and a snapshot at `forceSnapshot`. With one right
+ * after its start, it would send that to a follower in place of the last records.
  */
 export const QUIET = {
   "metadata.max.idle.interval.ms": "0",
@@ -47,7 +49,10 @@ export interface Apache {
   readonly ports: readonly number[];
 }
 
-/** Writes a large quota, and returns the copy of the node once its newest snapshot is at the end of its log. */
+/**
+ * Writes a large quota, and returns the copy of the node once its newest snapshot is at the end of
+ * its log.
+ */
 export function forceSnapshot({ node, ports }: Apache): Promise<MetadataCopy> {
   const entity = [{ entityType: "client-id", entityName: "x".repeat(BYTES_BETWEEN_SNAPSHOTS) }];
   return waitUntil("the log ends with a snapshot", TIMEOUT_MS, async () => {
@@ -79,7 +84,10 @@ export function logFilesOf({ dataFolder }: KafkaNode): Record<string, string> {
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), "hex")]));
 }
 
-/** Appends batches to the log of a stopped sole voter, which commits them after its start. Returns their last offsets. */
+/**
+ * Appends batches to the log of a stopped sole voter, which commits them after its start. Returns
+ * their last offsets.
+ */
 export function appendBatches(
   node: KafkaNode,
   batches: readonly (readonly NewRecord[])[],
@@ -113,8 +121,8 @@ export async function cleanLogs(
 }
 
 /**
- * Waits until Apache's newest snapshot and the follower's backup end at the same offset, and expects the same records in both.
- * Returns the types of those records.
+ * Waits until Apache's newest snapshot and the follower's backup end at the same offset, and
+ * expects the same records in both. Returns the types of those records.
  */
 export async function expectSameSnapshot(apache: Apache, follower: Follower): Promise<string[]> {
   await follower.untilCurrent(copyOf(apache.node).end.endOffset);
@@ -145,8 +153,8 @@ function segmentsOf({ dataFolder }: KafkaNode): string[] {
 }
 
 /**
- * Sorted, because Apache writes hash maps in their own order. NoOpRecords hold Quorate's details. Like Kafka 4, Quorate leaves the
- * ZkMigrationStateRecord out.
+ * Sorted, because Apache writes hash maps in their own order. NoOpRecords hold Quorate's details.
+ * Like Kafka 4, Quorate leaves the ZkMigrationStateRecord out.
  */
 function recordsOf(snapshot: NonNullable<MetadataCopy["snapshot"]>): string[] {
   const records = [...snapshot.batches()].flatMap((batch) =>

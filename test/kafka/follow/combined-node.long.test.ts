@@ -1,4 +1,7 @@
-/** `quorate follow` beside a combined node of Kafka 3.9.2 with a static quorum. The tests continue one another. */
+/**
+ * `quorate follow` beside a combined node of Kafka 3.9.2 with a static quorum. The tests continue
+ * one another.
+ */
 
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

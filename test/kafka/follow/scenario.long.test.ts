@@ -1,6 +1,7 @@
 /**
- * Two followers of three Apache controllers with a dynamic quorum. One runs during the scenario of all admin tools, with its
- * failovers and upgrades. The other one misses it, and returns when the controllers have deleted those records.
+ * Two followers of three Apache controllers with a dynamic quorum. One runs during the scenario of
+ * all admin tools, with its failovers and upgrades. The other one misses it, and returns when the
+ * controllers have deleted those records.
  */
 
 import { join } from "node:path";

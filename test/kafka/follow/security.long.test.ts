@@ -1,4 +1,7 @@
-/** `quorate follow` at the listeners of a Kafka 4.3.1 controller with an authorizer, and with an old metadata.version. */
+/**
+ * `quorate follow` at the listeners of a Kafka 4.3.1 controller with an authorizer, and with an old
+ * metadata.version.
+ */
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

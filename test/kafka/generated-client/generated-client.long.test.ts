@@ -1,4 +1,7 @@
-/** A Java client that OpenAPI Generator makes of the served document works with a deployment under Miniflare. */
+/**
+ * A Java client that OpenAPI Generator makes of the served document works with a deployment under
+ * Miniflare.
+ */
 
 import { once } from "node:events";
 import { globSync, readFileSync, writeFileSync } from "node:fs";
@@ -54,7 +57,10 @@ async function download(
   return globSync(join(folder, name, "*.jar")).join(":");
 }
 
-/** Generates the client with default options, and compiles it with the programs of this folder. Returns the class path. */
+/**
+ * Generates the client with default options, and compiles it with the programs of this folder.
+ * Returns the class path.
+ */
 async function buildClient(folder: string, document: string): Promise<string> {
   const [input, sources, classes] = [
     join(folder, "openapi.json"),
@@ -82,7 +88,10 @@ async function buildClient(folder: string, document: string): Promise<string> {
   return `${classes}:${libraries}`;
 }
 
-/** Forwards GET requests, and keeps each response body, because a second request could get other times. */
+/**
+ * Forwards GET requests, and keeps each response body, because a second request could get other
+ * times.
+ */
 async function recordingProxy(target: string) {
   const bodies: Buffer[][] = [];
   const server = createServer((request, response) => {
@@ -104,7 +113,9 @@ async function recordingProxy(target: string) {
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, bodies };
 }
 
-/** Without what Java's types do not tell apart: a null, an empty list or map, and an absent field. */
+/**
+ * Without what Java's types do not tell apart: a null, an empty list or map, and an absent field.
+ */
 function normalized(value: unknown): unknown {
   const isEmpty = (one: unknown) =>
     one === null || (typeof one === "object" && Object.keys(one).length === 0);

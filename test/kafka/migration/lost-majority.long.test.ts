@@ -1,4 +1,7 @@
-/** `quorate recover` on controllers with their own directories, while a stock broker keeps running and producing. */
+/**
+ * `quorate recover` on controllers with their own directories, while a stock broker keeps running
+ * and producing.
+ */
 
 import { readdirSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";

@@ -71,7 +71,10 @@ export class Operator {
     return stdout;
   }
 
-  /** Runs `quorate migrate check` with these arguments, and expects no blocker. `head` is the text before the steps. */
+  /**
+   * Runs `quorate migrate check` with these arguments, and expects no blocker. `head` is the text
+   * before the steps.
+   */
   async check(args: string) {
     const [head = "", ...steps] = (await this.succeed(`quorate migrate check ${args}`))
       .trim()
@@ -104,7 +107,10 @@ function stepOf(text: string): PrintedStep {
   };
 }
 
-/** Produces to the topic `orders` with acks=all during `move`. Expects no failed send, and each message exactly once. */
+/**
+ * Produces to the topic `orders` with acks=all during `move`. Expects no failed send, and each
+ * message exactly once.
+ */
 export async function underLoad(session: ClientSession, move: () => Promise<void>): Promise<void> {
   const client = { "delivery.timeout.ms": "600000" };
   const producing = session.produceLoad("orders", { prefix: "load", intervalMs: 100, client });

@@ -1,4 +1,6 @@
-/** A running Apache Kafka cluster moves to Quorate and back, while a producer and a consumer work. */
+/**
+ * A running Apache Kafka cluster moves to Quorate and back, while a producer and a consumer work.
+ */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
@@ -35,7 +37,10 @@ async function addUser(name: string): Promise<void> {
   );
 }
 
-/** Replaces the controllers while a producer and a consumer run. Expects that each message arrives exactly once. */
+/**
+ * Replaces the controllers while a producer and a consumer run. Expects that each message arrives
+ * exactly once.
+ */
 async function moveUnderLoad(
   name: string,
   startControllers: () => Promise<unknown>,

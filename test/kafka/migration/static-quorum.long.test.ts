@@ -1,4 +1,6 @@
-/** An import from a static quorum (kraft.version 0), whose voter has another id than the new ones. */
+/**
+ * An import from a static quorum (kraft.version 0), whose voter has another id than the new ones.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { randomKafkaId } from "../../harness/kafka/kafka-id.ts";

@@ -1,6 +1,7 @@
 /**
- * The route to Cloudflare, with the commands of `quorate migrate check`: a static quorum of Kafka 3.9.2 with the brokers 1 (3.9.2)
- * and 2 (4.4.0) moves to a deployment under Miniflare. `quorate` is the packaged command. The tests continue one another.
+ * The route to Cloudflare, with the commands of `quorate migrate check`: a static quorum of Kafka
+ * 3.9.2 with the brokers 1 (3.9.2) and 2 (4.4.0) moves to a deployment under Miniflare. `quorate`
+ * is the packaged command. The tests continue one another.
  */
 
 import { cpSync, readdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
@@ -224,7 +225,8 @@ test("running brokers move to the deployment through a bridge, without a failed 
     await Promise.all(controllers.filter((node) => node !== active).map((node) => node.stop()));
     // The brokers have learned the last high watermark when the follower has a record beyond it.
     await expect.poll(hasUncommittedRecords, { ...SOON, interval: 100 }).toBe(true);
-    // The brokers get uncommitted records that the follower lacks. The one of 3.9.2 cannot prove that they are uncommitted.
+    // The brokers get uncommitted records that the follower lacks. The one of 3.9.2 cannot prove
+    // that they are uncommitted.
     const endOffset = () => copyOf(brokers[0]!).end.endOffset;
     process.kill(follower.pid!, "SIGSTOP");
     await expect.poll(endOffset, { ...SOON, interval: 100 }).toBeGreaterThan(endOffset() + 2);

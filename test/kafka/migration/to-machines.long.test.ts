@@ -1,4 +1,7 @@
-/** The routes to controllers on machines, with the commands and properties that `quorate migrate check` prints. */
+/**
+ * The routes to controllers on machines, with the commands and properties that
+ * `quorate migrate check` prints.
+ */
 
 import { appendFileSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -170,7 +173,10 @@ async function startCluster(layout: Layout) {
     session,
     operator,
     node: (id: number): Broker => nodes.find(({ nodeId }) => nodeId === id)!,
-    /** On a busy machine the registration of an Apache controller can time out, and the check then asks for a restart. */
+    /**
+     * On a busy machine the registration of an Apache controller can time out, and the check then
+     * asks for a restart.
+     */
     async check() {
       for (let restarts = 0; ; restarts++) {
         const route = await operator.check(check);
@@ -233,7 +239,10 @@ async function addVoters(cluster: Awaited<ReturnType<typeof startCluster>>): Pro
     preparation,
     ...removals.map(({ step }) => step),
   ]);
-  /** Apache refuses a change until the controller has caught up, and one that times out can still be committed. */
+  /**
+   * Apache refuses a change until the controller has caught up, and one that times out can still be
+   * committed.
+   */
   const changeVoters = async (command: string, repeated: RegExp): Promise<void> => {
     const outcome = async () => {
       const { status, stdout, stderr } = await operator.run(command);

@@ -1,4 +1,7 @@
-/** Clients that work throughout a replacement: a producer with acks=all, a consumer group, and the creation of topics. */
+/**
+ * Clients that work throughout a replacement: a producer with acks=all, a consumer group, and the
+ * creation of topics.
+ */
 
 import { expect } from "vitest";
 import type { ClientSession } from "../../harness/kafka/client-session.ts";
@@ -42,7 +45,9 @@ export class Load {
     return Math.max(...times.slice(1).map((ms, i) => ms - times[i]!)) - CHANGE_INTERVAL_MS;
   }
 
-  /** Expects that each message has arrived once, and that each topic exists. Returns their numbers. */
+  /**
+   * Expects that each message has arrived once, and that each topic exists. Returns their numbers.
+   */
   async finish(): Promise<{ messages: number; topics: number }> {
     this.#isRunning = false;
     expect(await this.#consuming).toBeUndefined();

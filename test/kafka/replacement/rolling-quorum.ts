@@ -1,4 +1,7 @@
-/** Three voters that change between Apache and Quorate as docs/operating/migration.md#replace-dedicated-controllers describes. */
+/**
+ * Three voters that change between Apache and Quorate as
+ * docs/operating/migration.md#replace-dedicated-controllers describes.
+ */
 
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -19,7 +22,10 @@ const POLL_MS = 250;
 /** The probe returns the whole partition of a DescribeQuorum response. */
 type Quorum = NonNullable<Awaited<ReturnType<typeof describeQuorum>>>;
 
-/** Runs `quorate migrate revert --execute` and returns its output; rejects with it if the command fails. */
+/**
+ * Runs `quorate migrate revert --execute` and returns its output; rejects with it if the command
+ * fails.
+ */
 export async function revert({ quorate }: MixedVoter): Promise<string> {
   const args = ["--no-warnings", MAIN, "migrate", "revert", quorate.file, "--execute"];
   return (await promisify(execFile)(process.execPath, args)).stdout;
@@ -40,7 +46,10 @@ export async function replace(voter: MixedVoter, kind: VoterKind): Promise<void>
   await start(voter);
 }
 
-/** Waits for the description of a leader among `voters` that fulfils `condition`. Uses the TLS and SASL of the controllers. */
+/**
+ * Waits for the description of a leader among `voters` that fulfils `condition`. Uses the TLS and
+ * SASL of the controllers.
+ */
 export function untilQuorum(
   voters: readonly MixedVoter[],
   what: string,
@@ -66,8 +75,8 @@ export async function untilCaughtUp(quorum: MixedQuorum) {
 }
 
 /**
- * Kills the leader, and restarts it when `successor` leads. The third voter is suspended during `change`, so its log is too short
- * to win the election.
+ * Kills the leader, and restarts it when `successor` leads. The third voter is suspended during
+ * `change`, so its log is too short to win the election.
  */
 export async function failOver(
   quorum: MixedQuorum,
@@ -88,7 +97,10 @@ export async function failOver(
   await start(leader);
 }
 
-/** Expects the same bytes from offset 0 to `endOffset` in the files of all voters, which may run. Returns their number. */
+/**
+ * Expects the same bytes from offset 0 to `endOffset` in the files of all voters, which may run.
+ * Returns their number.
+ */
 export function expectEqualLogs({ voters }: MixedQuorum, endOffset: number): number {
   const workspace = new Workspace();
   try {

@@ -1,4 +1,7 @@
-/** With each release of Apache Kafka, only the program with the current files can start from a directory. */
+/**
+ * With each release of Apache Kafka, only the program with the current files can start from a
+ * directory.
+ */
 
 import { readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";

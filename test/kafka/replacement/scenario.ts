@@ -1,4 +1,7 @@
-/** Three Apache controllers are replaced one by one and put back, under load and with failovers in each mixed stage. */
+/**
+ * Three Apache controllers are replaced one by one and put back, under load and with failovers in
+ * each mixed stage.
+ */
 
 import { writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
@@ -68,7 +71,8 @@ export async function replaceAndRevert(configuration: Configuration): Promise<vo
     }
   }
   const { messages, topics } = await load.finish();
-  // A broker can forward to a former leader that has just restarted. Until that has loaded its ACLs it fails requests, also in Kafka.
+  // A broker can forward to a former leader that has just restarted. Until that has loaded its ACLs
+  // it fails requests, also in Kafka.
   const mayFail = "authorizer.class.name" in (configuration.controller ?? {});
   const { failedChanges } = load;
   expect(

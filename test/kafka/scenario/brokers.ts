@@ -1,4 +1,7 @@
-/** The brokers of a scenario: 11 of release 4.0.2, 12 of 4.3.1, 13 of 4.4.0, each with a plain and a SASL listener. */
+/**
+ * The brokers of a scenario: 11 of release 4.0.2, 12 of 4.3.1, 13 of 4.4.0, each with a plain and a
+ * SASL listener.
+ */
 
 import { type Broker, createBroker, internalTopics } from "../../harness/kafka/broker.ts";
 import { CONTROLLER_PROPERTIES } from "./controllers.ts";

@@ -1,4 +1,7 @@
-/** The comparison of two runs finds every different line, applies rewrites and reports unused explanations. */
+/**
+ * The comparison of two runs finds every different line, applies rewrites and reports unused
+ * explanations.
+ */
 import { expect, test } from "vitest";
 import { differencesOf, unexplained } from "./compare.ts";
 import { dumpedRecords } from "./dump.ts";

@@ -17,7 +17,10 @@ export interface Controllers {
   kill(id: number): Promise<void>;
   /** Restarts a killed controller. */
   restart(id: number): Promise<void>;
-  /** Whether the log since a restart shows that the controller is back, as far as it ever shows that. */
+  /**
+   * Whether the log since a restart shows that the controller is back, as far as it ever shows
+   * that.
+   */
   isBack(id: number, since: readonly LoggedRecord[]): boolean;
   close(): Promise<void>;
 }
@@ -38,8 +41,8 @@ export async function startApacheControllers(folder: string): Promise<Controller
     folder,
     version: "4.4.0",
     releaseVersion: "4.0-IV3",
-    // Before Fetch version 18 a broker learns that a record is committed only from the next record: this makes it arrive
-    // soon.
+    // Before Fetch version 18 a broker learns that a record is committed only from the next record:
+    // this makes it arrive soon.
     properties: { ...CONTROLLER_PROPERTIES, "metadata.max.idle.interval.ms": "50" },
   });
   await quorum.start();
@@ -53,7 +56,8 @@ export async function startApacheControllers(folder: string): Promise<Controller
         .filter(({ isAlive }) => isAlive)
         .map(({ dataFolder }) => readFrom(join(dataFolder, segment), position))
         .sort((a, b) => b.length - a.length);
-      // One follower may lag. The second longest log is on a majority, so it contains every committed record.
+      // One follower may lag. The second longest log is on a majority, so it contains every
+      // committed record.
       const replicated = logs[1] ?? logs[0];
       if (replicated === undefined) throw new Error("no controller runs");
       return replicated;
@@ -71,7 +75,8 @@ export async function startApacheControllers(folder: string): Promise<Controller
 
 /** Starts three Quorate controllers at 4.0-IV3. */
 export async function startQuorateControllers(): Promise<Controllers> {
-  // Early fencing can split the records of a killed broker into two groups, whose order differs from Apache's.
+  // Early fencing can split the records of a killed broker into two groups, whose order differs
+  // from Apache's.
   const properties = { ...CONTROLLER_PROPERTIES, "quorate.broker.disconnect.grace.ms": "0" };
   const quorate = await Quorate.start({ release: "4.0", properties });
   let nextOffset = 0;

@@ -1,4 +1,7 @@
-/** Intended differences from Apache's controllers, each with its row in docs/reference/kafka-differences.md. */
+/**
+ * Intended differences from Apache's controllers, each with its row in
+ * docs/reference/kafka-differences.md.
+ */
 
 import type { Explanation } from "./compare.ts";
 

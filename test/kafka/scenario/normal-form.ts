@@ -1,4 +1,7 @@
-/** Normalizes a run, so that equal runs are equal texts: the output of each step and the records that it caused. */
+/**
+ * Normalizes a run, so that equal runs are equal texts: the output of each step and the records
+ * that it caused.
+ */
 
 import type { LoggedRecord } from "./metadata-log.ts";
 import { RecordForm, type RecordLine } from "./record-form.ts";

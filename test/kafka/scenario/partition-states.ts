@@ -1,4 +1,7 @@
-/** Replicas and leaders of each partition, replayed from the log independently of the production code. */
+/**
+ * Replicas and leaders of each partition, replayed from the log independently of the production
+ * code.
+ */
 
 import type { LoggedRecord } from "./metadata-log.ts";
 

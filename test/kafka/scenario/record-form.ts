@@ -111,7 +111,10 @@ function withoutPlacement(data: LoggedRecord["data"]): LoggedRecord["data"] {
   };
 }
 
-/** The lifetime of a token in whole minutes, because it is renewed and expired shortly after it was issued. */
+/**
+ * The lifetime of a token in whole minutes, because it is renewed and expired shortly after it was
+ * issued.
+ */
 function sinceIssue(data: LoggedRecord["data"]): Fields {
   const since = (timestamp: Json | undefined): string =>
     minutesAfterIssue(Number(data.issueTimestamp), Number(timestamp));

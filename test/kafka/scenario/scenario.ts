@@ -1,6 +1,6 @@
 /**
- * A run of the scenario against one quorum: its chapters run tools, stop and start nodes, and wait for records. The
- * transcript has the output of each tool and the records that each step caused.
+ * A run of the scenario against one quorum: its chapters run tools, stop and start nodes, and wait
+ * for records. The transcript has the output of each tool and the records that each step caused.
  */
 
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
@@ -73,7 +73,10 @@ export interface Step {
   readonly stderr: string;
   /** The order of its records depends on timing or on hashes of random ids. */
   readonly anyOrder: boolean;
-  /** Number of records in the log at the end of the step; its records start at the end of the previous step. */
+  /**
+   * Number of records in the log at the end of the step; its records start at the end of the
+   * previous step.
+   */
   readonly endRecord: number;
 }
 
@@ -84,8 +87,8 @@ const IN_ANY_ORDER: ReadonlySet<Script> = new Set([
   "kafka-reassign-partitions",
 ]);
 /**
- * A broker reports a record as applied shortly before its ACLs, quotas, credentials and tokens take effect: commands that
- * read these run until they print the same twice.
+ * A broker reports a record as applied shortly before its ACLs, quotas, credentials and tokens take
+ * effect: commands that read these run until they print the same twice.
  */
 const READ = /^kafka-(acls|configs|delegation-tokens|topics) .*--(list|describe)/;
 const STEP_TIMEOUT_MS = 60_000;
@@ -202,8 +205,8 @@ export class Scenario {
   }
 
   /**
-   * Copies the metadata log of the controllers and of each broker when all of them are complete, because running nodes lock
-   * their files.
+   * Copies the metadata log of the controllers and of each broker when all of them are complete,
+   * because running nodes lock their files.
    */
   async exportLogs(): Promise<void> {
     await this.#untilAllApplied();
@@ -240,7 +243,10 @@ export class Scenario {
     });
   }
 
-  /** Starts a broker and waits until it is in its ISRs. That is one step, because it can join them right after its unfencing. */
+  /**
+   * Starts a broker and waits until it is in its ISRs. That is one step, because it can join them
+   * right after its unfencing.
+   */
   async startBroker(id: number): Promise<void> {
     await this.act(`start broker ${id}`, async () => {
       const { broker } = this.broker(id);
@@ -293,7 +299,10 @@ export class Scenario {
     await this.controllers.close();
   }
 
-  /** Waits until the ISR of every partition contains all its live replicas, and no reassignment is in progress. */
+  /**
+   * Waits until the ISR of every partition contains all its live replicas, and no reassignment is
+   * in progress.
+   */
   async #untilPartitionsSettle(): Promise<void> {
     const alive = [...this.brokers].filter(([, { broker }]) => broker.isAlive).map(([id]) => id);
     await this.until("every partition is settled", (records) =>

@@ -6,7 +6,9 @@ import { doorName, type Scenario, TOOLS, type ToolTarget } from "./scenario.ts";
 import { Symbols } from "./symbols.ts";
 import { textLines } from "./text-form.ts";
 
-/** Commands that change nothing: successful ones, and those that the cluster or the tool refuses. */
+/**
+ * Commands that change nothing: successful ones, and those that the cluster or the tool refuses.
+ */
 const COMMANDS: readonly (readonly [ToolTarget, string])[] = [
   [11, "kafka-topics --describe --topic orders"],
   [12, "kafka-topics --create --topic orders --partitions 1 --replication-factor 1"],

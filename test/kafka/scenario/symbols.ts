@@ -1,6 +1,7 @@
 /**
- * Names for the random values of a run: ids, epochs, secrets, and the order of leaders. A name consists of the owner of the
- * value and its order of appearance, so that equal runs have equal names.
+ * Names for the random values of a run: ids, epochs, secrets, and the order of leaders. A name
+ * consists of the owner of the value and its order of appearance, so that equal runs have equal
+ * names.
  */
 
 import type { LoggedRecord } from "./metadata-log.ts";
@@ -65,7 +66,10 @@ export class Symbols {
     return named;
   }
 
-  /** The path and the text of a leaf in the shell's tree, which contains plain epochs and controller ids. */
+  /**
+   * The path and the text of a leaf in the shell's tree, which contains plain epochs and controller
+   * ids.
+   */
   inTree(path: string, text: string): string {
     const [, kind, id = ""] = /^cluster\/(broker|controller)s\/(\d+)$/.exec(path) ?? [];
     if (kind === "broker") {

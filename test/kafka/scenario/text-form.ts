@@ -1,4 +1,7 @@
-/** Normalizes the output of tools, so that equal runs have equal output: random values and times are replaced. */
+/**
+ * Normalizes the output of tools, so that equal runs have equal output: random values and times are
+ * replaced.
+ */
 
 import { minutesAfterIssue } from "./record-form.ts";
 import type { Script, Step } from "./scenario.ts";
@@ -17,7 +20,9 @@ const RULES: readonly (readonly [RegExp, string])[] = [
   [/^(Feature: .*Epoch: )\d+$/gm, "$1<offset>"],
 ];
 
-/** Brokers answer these with the values of their own release, and the tool connects to any of them. */
+/**
+ * Brokers answer these with the values of their own release, and the tool connects to any of them.
+ */
 const BY_RELEASE: readonly (readonly [RegExp, RegExp, string])[] = [
   [/^kafka-configs --describe --entity-type (client-metrics|groups)/, / synonyms=.*$/, ""],
   [/^kafka-features describe/, /SupportedMinVersion: .*(?=FinalizedVersionLevel)/, ""],
@@ -136,7 +141,10 @@ function replicas(json: string, symbols: Symbols): string {
     .join(" ");
 }
 
-/** Turns a tree into one line for each leaf with its whole path, because children named by ids have no order. */
+/**
+ * Turns a tree into one line for each leaf with its whole path, because children named by ids have
+ * no order.
+ */
 function treeLines(lines: string[], symbols: Symbols): string[] {
   const path: string[] = [];
   const leaves: string[] = [];
@@ -150,7 +158,9 @@ function treeLines(lines: string[], symbols: Symbols): string[] {
   return leaves.filter((leaf) => !leaf.startsWith("provenance = ")).sort();
 }
 
-/** Removes offsets, times and secrets; keeps the lifetime of tokens and the iterations of passwords. */
+/**
+ * Removes offsets, times and secrets; keeps the lifetime of tokens and the iterations of passwords.
+ */
 function untimed(leaf: string): string {
   return leaf
     .replace(/\b(salt|storedKey|serverKey)=[0-9a-f]+/g, "$1=<secret>")

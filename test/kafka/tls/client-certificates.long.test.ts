@@ -1,4 +1,7 @@
-/** A stock broker, stock tools and three controllers on SSL listeners that require client certificates. */
+/**
+ * A stock broker, stock tools and three controllers on SSL listeners that require client
+ * certificates.
+ */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

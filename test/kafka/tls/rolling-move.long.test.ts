@@ -1,4 +1,7 @@
-/** The steps of "Enable TLS in a running cluster" in docs/operating/tls.md, with stock brokers under load. */
+/**
+ * The steps of "Enable TLS in a running cluster" in docs/operating/tls.md, with stock brokers under
+ * load.
+ */
 
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
@@ -73,7 +76,10 @@ async function startBroker(
   return broker;
 }
 
-/** Each restarted controller becomes the leader, so that it leads voters with the former properties, and brokers have to find it. */
+/**
+ * Each restarted controller becomes the leader, so that it leads voters with the former properties,
+ * and brokers have to find it.
+ */
 async function rollControllers(
   quorum: Quorum,
   load: Load,

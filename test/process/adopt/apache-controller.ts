@@ -1,4 +1,7 @@
-/** A stopped Apache controller with the recorded log, and what it stores before and after a conversion. */
+/**
+ * A stopped Apache controller with the recorded log, and what it stores before and after a
+ * conversion.
+ */
 
 import { createHash } from "node:crypto";
 import { globSync, readFileSync, statSync, writeFileSync } from "node:fs";

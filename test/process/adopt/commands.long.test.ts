@@ -1,4 +1,7 @@
-/** `quorate migrate revert` and `quorate controller --adopt` as processes, without Apache in between. */
+/**
+ * `quorate migrate revert` and `quorate controller --adopt` as processes, without Apache in
+ * between.
+ */
 
 import { once } from "node:events";
 import { createServer } from "node:net";

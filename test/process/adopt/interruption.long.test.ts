@@ -1,4 +1,7 @@
-/** Both conversions, interrupted before each of their changes. `test/kafka/replacement` shows that Apache refuses a fenced directory. */
+/**
+ * Both conversions, interrupted before each of their changes. `test/kafka/replacement` shows that
+ * Apache refuses a fenced directory.
+ */
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,7 @@
-/** `quorate container` without a container: first starts, lost directories and readiness, in static and dynamic quorums. */
+/**
+ * `quorate container` without a container: first starts, lost directories and readiness, in static
+ * and dynamic quorums.
+ */
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -8,7 +8,9 @@ import { freePorts } from "../../../host/ports.ts";
 import { HostedController, startControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 
-/** A quorum of three, and a copy of the folder of its last controller from before the last changes. */
+/**
+ * A quorum of three, and a copy of the folder of its last controller from before the last changes.
+ */
 async function withCopy() {
   const folder = testFolder();
   const quorum = await startControllers({ folder, ids: [1, 2, 3] });

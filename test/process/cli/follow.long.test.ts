@@ -1,4 +1,7 @@
-/** `quorate follow` when its cluster or its own folder fails. Quorate's controllers are the cluster, which needs no Java. */
+/**
+ * `quorate follow` when its cluster or its own folder fails. Quorate's controllers are the cluster,
+ * which needs no Java.
+ */
 
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

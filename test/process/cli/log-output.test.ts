@@ -1,4 +1,5 @@
-// The log that `quorate start` prints when the controllers are killed, and when it prints a line later than its event.
+// The log that `quorate start` prints when the controllers are killed, and when it prints a line
+// later than its event.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,4 +1,5 @@
-// `quorate start --release` creates a cluster for a Kafka release, and refuses an existing one of another release.
+// `quorate start --release` creates a cluster for a Kafka release, and refuses an existing one of
+// another release.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

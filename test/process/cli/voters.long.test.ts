@@ -1,4 +1,6 @@
-/** `quorate voter` changes the voters of `quorate controller` processes while an HTTP client writes. */
+/**
+ * `quorate voter` changes the voters of `quorate controller` processes while an HTTP client writes.
+ */
 
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";

@@ -1,4 +1,7 @@
-/** The examples of docs/reference/client.md, compiled with the sources of the client and run in order against a running quorum. */
+/**
+ * The examples of docs/reference/client.md, compiled with the sources of the client and run in
+ * order against a running quorum.
+ */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

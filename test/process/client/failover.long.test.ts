@@ -1,4 +1,7 @@
-/** The client during a failover: the leader's process is killed while log feeds and changes are in progress. */
+/**
+ * The client during a failover: the leader's process is killed while log feeds and changes are in
+ * progress.
+ */
 
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";

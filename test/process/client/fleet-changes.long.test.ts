@@ -1,4 +1,7 @@
-/** Changes that an operator makes while brokers on HTTP are registered, under Miniflare and on machines. */
+/**
+ * Changes that an operator makes while brokers on HTTP are registered, under Miniflare and on
+ * machines.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { QuorateClient, type QuorateError } from "../../../client/quorate-client.ts";

@@ -1,4 +1,7 @@
-/** The WebSocket for the heartbeats of HTTP brokers under Miniflare: with `BrokerSession`, and with hostile clients. */
+/**
+ * The WebSocket for the heartbeats of HTTP brokers under Miniflare: with `BrokerSession`, and with
+ * hostile clients.
+ */
 
 import { once } from "node:events";
 import { afterAll, expect, onTestFinished, test } from "vitest";

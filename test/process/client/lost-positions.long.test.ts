@@ -1,4 +1,7 @@
-/** What becomes of the positions that clients have kept, when their cluster is restored or created again under Miniflare. */
+/**
+ * What becomes of the positions that clients have kept, when their cluster is restored or created
+ * again under Miniflare.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { MetadataCache, QuorateClient, type QuorateError } from "../../../client/quorate-client.ts";

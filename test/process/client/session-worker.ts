@@ -1,4 +1,7 @@
-/** A Worker that takes a broker through its life within one request, and responds with the leaders that it has seen. */
+/**
+ * A Worker that takes a broker through its life within one request, and responds with the leaders
+ * that it has seen.
+ */
 
 import { BrokerSession, QuorateClient } from "../../../client/quorate-client.ts";
 

@@ -1,4 +1,7 @@
-/** The Worker with objects that a test can take down. Under Miniflare they share the isolate of the gateway. */
+/**
+ * The Worker with objects that a test can take down. Under Miniflare they share the isolate of the
+ * gateway.
+ */
 
 import type { Env } from "../../../workers/bindings/env.ts";
 import worker, { ControllerObject, RegistryObject } from "../../../workers/index.ts";
@@ -35,7 +38,9 @@ export { ControllerObject, RegistryObject };
 
 export default {
   ...worker,
-  /** The variable OUTAGE applies from the start, and the body of a request to `/outage` replaces it. */
+  /**
+   * The variable OUTAGE applies from the start, and the body of a request to `/outage` replaces it.
+   */
   async fetch(request, env, ctx) {
     if (new URL(request.url).pathname !== "/outage") return worker.fetch(request, env, ctx);
     outage = await request.json<Outage | null>();

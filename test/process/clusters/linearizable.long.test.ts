@@ -1,4 +1,7 @@
-/** Twenty clusters under load in one isolate under Miniflare, while their leaders change and their controllers restart. */
+/**
+ * Twenty clusters under load in one isolate under Miniflare, while their leaders change and their
+ * controllers restart.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { Prng } from "../../../src/base/prng.ts";

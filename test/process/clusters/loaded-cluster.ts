@@ -1,4 +1,7 @@
-/** One cluster of a deployment with the topic clients of the fault tests, their history and its checks. */
+/**
+ * One cluster of a deployment with the topic clients of the fault tests, their history and its
+ * checks.
+ */
 
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import type { Prng } from "../../../src/base/prng.ts";
@@ -22,7 +25,10 @@ import { topicOutcome, topicRequest } from "../faults/clients/topic-requests.ts"
 import { Acknowledgements } from "../faults/driver/acknowledgements.ts";
 import { retry } from "../faults/driver/run.ts";
 
-/** All clusters have this id, and the same contended names and idempotency keys, so that shared state would mix them up. */
+/**
+ * All clusters have this id, and the same contended names and idempotency keys, so that shared
+ * state would mix them up.
+ */
 const CLUSTER_ID = "same";
 const BROKER_ID = 100;
 const INCARNATION_ID = "AAAAAAAAAAAAAAAAAAAAZA";
@@ -63,7 +69,10 @@ export class LoadedCluster {
     return cluster;
   }
 
-  /** Performs one operation, without a retry: mostly on a contended topic, else the creation of one that is named after the cluster. */
+  /**
+   * Performs one operation, without a retry: mostly on a contended topic, else the creation of one
+   * that is named after the cluster.
+   */
   async step(client: number, prng: Prng): Promise<void> {
     if (prng.below(5) > 0)
       return this.#contended.use(prng, (name) => this.#perform(client, drawTopicInput(name, prng)));

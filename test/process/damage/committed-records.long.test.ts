@@ -1,4 +1,7 @@
-/** Two voters return from older copies of their disks, and elect a leader before the third one starts. */
+/**
+ * Two voters return from older copies of their disks, and elect a leader before the third one
+ * starts.
+ */
 
 import { cpSync, renameSync, rmSync } from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";

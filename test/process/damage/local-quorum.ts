@@ -52,7 +52,10 @@ export class LocalQuorum {
     this.#clusterId = this.#running.clusterId;
   }
 
-  /** Ends all processes, and leaves the databases as a crash does: a stop would merge their write-ahead logs. */
+  /**
+   * Ends all processes, and leaves the databases as a crash does: a stop would merge their
+   * write-ahead logs.
+   */
   async crash(): Promise<void> {
     if (this.#running === null) return;
     signalAll(workerdProcessesIn(this.data), "SIGSTOP");
@@ -96,7 +99,10 @@ export class LocalQuorum {
     return new QuorateClient({ url: this.#urlOf(id), clusterId: this.#clusterId });
   }
 
-  /** Repeats a request below the cluster until it gets a response other than 503, and returns its body. */
+  /**
+   * Repeats a request below the cluster until it gets a response other than 503, and returns its
+   * body.
+   */
   async request<T>(id: number, method: string, path: string, body?: object): Promise<T> {
     const url = `${this.#urlOf(id)}/kafka/v3/clusters/${this.#clusterId}${path}`;
     const headers = { "Content-Type": "application/json" };
@@ -132,7 +138,10 @@ export class LocalQuorum {
     await expect.poll(lags, EVENTUALLY).toEqual([0, 0, 0]);
   }
 
-  /** Gives a controller a longer log than the other follower has, and suspends the leader until it is replaced. */
+  /**
+   * Gives a controller a longer log than the other follower has, and suspends the leader until it
+   * is replaced.
+   */
   async elect(id: number): Promise<void> {
     for (let old = await this.leaderId(id); old !== id; old = await this.leaderId(id)) {
       const [third = 0] = othersOf(id).filter((other) => other !== old);
@@ -155,7 +164,10 @@ export class LocalQuorum {
     }
   }
 
-  /** Flips a bit in the newest version of a row of the state. `positionIn` chooses the byte of the value. */
+  /**
+   * Flips a bit in the newest version of a row of the state. `positionIn` chooses the byte of the
+   * value.
+   */
   flipState(id: number, keyPattern: string, positionIn: (value: Buffer) => number): void {
     this.withDatabase(id, (sql) => {
       storeState(sql);

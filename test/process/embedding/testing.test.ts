@@ -11,7 +11,10 @@ import { runningProcesses } from "../../../host/storage/data/running-processes.t
 import { MAIN } from "../../harness/command.ts";
 import { ROOT, testFolder } from "../../support/command.ts";
 
-/** Runs Node in a process group and with a temporary folder of its own, until it prints the event `ready`. */
+/**
+ * Runs Node in a process group and with a temporary folder of its own, until it prints the event
+ * `ready`.
+ */
 async function runNode(args: readonly string[]) {
   const folder = testFolder();
   const env = { ...process.env, TMPDIR: folder };

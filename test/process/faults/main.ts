@@ -1,4 +1,7 @@
-/** `npm run faults -- <workload> [options]`: runs a workload on real processes. Exits with code 1 after a violation. */
+/**
+ * `npm run faults -- <workload> [options]`: runs a workload on real processes. Exits with code 1
+ * after a violation.
+ */
 
 import { tmpdir } from "node:os";
 import { Command, InvalidArgumentError, Option } from "commander";

@@ -1,5 +1,5 @@
-// `quorate start` with authentication: the first start prints an access token, the bridge sends one, and files with
-// secrets are readable by their owner only.
+// `quorate start` with authentication: the first start prints an access token, the bridge sends
+// one, and files with secrets are readable by their owner only.
 
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -49,7 +49,10 @@ async function statusOf(path: string, accessToken: string | null): Promise<numbe
   return response.status;
 }
 
-/** Sends one Kafka request to a port. Returns the response, or null when the connection closes without one. */
+/**
+ * Sends one Kafka request to a port. Returns the response, or null when the connection closes
+ * without one.
+ */
 function responseAt(port: number): Promise<Buffer | null> {
   return new Promise((resolve) => {
     const socket = connect(port, "127.0.0.1", () => socket.write(API_VERSIONS));

@@ -1,4 +1,5 @@
-// Controller properties are passed from the command line to every controller; invalid ones prevent the start.
+// Controller properties are passed from the command line to every controller; invalid ones prevent
+// the start.
 
 import { type AddressInfo, createServer } from "node:net";
 import { expect, test } from "vitest";

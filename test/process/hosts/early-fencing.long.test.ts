@@ -1,4 +1,7 @@
-/** Each host and the bridge check the listeners of brokers, so that a controller fences one that has crashed, and no other. */
+/**
+ * Each host and the bridge check the listeners of brokers, so that a controller fences one that has
+ * crashed, and no other.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";

@@ -12,7 +12,9 @@ class ControllerObject extends RealControllerObject {
 
 export { ControllerObject, KafkaEntrypoint };
 
-/** Serves the gateway routes that `quorate start` uses, and `/controllers/<id>/api` for the tests. */
+/**
+ * Serves the gateway routes that `quorate start` uses, and `/controllers/<id>/api` for the tests.
+ */
 async function serve(request: Request, env: Env): Promise<Response> {
   const { pathname } = new URL(request.url);
   if (pathname === "/kafka/v3/clusters") return createCluster(request, env);

@@ -1,4 +1,7 @@
-/** Many log feeds at one gateway, which share calls to a controller, in workerd, where each feed is a separate request. */
+/**
+ * Many log feeds at one gateway, which share calls to a controller, in workerd, where each feed is
+ * a separate request.
+ */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -71,7 +74,10 @@ class Feed {
     return [...this.text.matchAll(/^id: (\d+)-\d+\ndata: /gm)].map(([, offset]) => Number(offset));
   }
 
-  /** Whether the feed has reached an offset. The filter may have excluded the last records of a batch. */
+  /**
+   * Whether the feed has reached an offset. The filter may have excluded the last records of a
+   * batch.
+   */
   isPast(offset: number): boolean {
     return [...this.text.matchAll(/^id: (\d+)-\d+$/gm)].some(([, id]) => Number(id) >= offset);
   }

@@ -1,4 +1,7 @@
-/** The history fills the databases of all controllers in workerd, as it would at a size limit on Cloudflare. */
+/**
+ * The history fills the databases of all controllers in workerd, as it would at a size limit on
+ * Cloudflare.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";

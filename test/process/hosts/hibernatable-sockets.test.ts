@@ -1,4 +1,7 @@
-/** The WebSockets of a sole voter under Miniflare, whose workerd is newer than that of the layer `production`. */
+/**
+ * The WebSockets of a sole voter under Miniflare, whose workerd is newer than that of the layer
+ * `production`.
+ */
 
 import { once } from "node:events";
 import { expect, test } from "vitest";

@@ -1,4 +1,7 @@
-/** The batching of concurrent reads in workerd, where each response must be sent in the context of its own request. */
+/**
+ * The batching of concurrent reads in workerd, where each response must be sent in the context of
+ * its own request.
+ */
 
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -80,7 +83,8 @@ test("a read that waits for a future offset does not delay other batched reads",
   const waiting = readAt("999999999").finally(() => {
     isOver = true;
   });
-  // If reads were delayed, only one that overtakes the waiting read and one that ends with it would complete.
+  // If reads were delayed, only one that overtakes the waiting read and one that ends with it would
+  // complete.
   let completed = 0;
   while (!isOver) {
     expect(await readAt(String(written))).toBe(200);

@@ -1,4 +1,5 @@
-// The host of `quorate start`: all controllers in one workerd process, with Kafka connections over TCP.
+// The host of `quorate start`: all controllers in one workerd process, with Kafka connections over
+// TCP.
 
 import { on, once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -1,4 +1,7 @@
-/** Many brokers fetch a snapshot from a deployment under Miniflare, through a bridge and a link with a delay. */
+/**
+ * Many brokers fetch a snapshot from a deployment under Miniflare, through a bridge and a link with
+ * a delay.
+ */
 
 import { buffer } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,5 +1,5 @@
-// `quorate start` restarts controllers that exit, transfers leadership before a controller that gets SIGTERM, and fails when
-// no majority can run.
+// `quorate start` restarts controllers that exit, transfers leadership before a controller that
+// gets SIGTERM, and fails when no majority can run.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

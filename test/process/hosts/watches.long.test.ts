@@ -1,4 +1,7 @@
-/** `MetadataCache` with a process for each controller, whose gateways relay the shared reads of watches. */
+/**
+ * `MetadataCache` with a process for each controller, whose gateways relay the shared reads of
+ * watches.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { Quorate } from "../../harness/quorate.ts";

@@ -1,4 +1,7 @@
-/** The Worker with controllers that a test can crash. Under Miniflare they share the isolate of the gateway. */
+/**
+ * The Worker with controllers that a test can crash. Under Miniflare they share the isolate of the
+ * gateway.
+ */
 
 import type { Env } from "../../../workers/bindings/env.ts";
 import worker, { ControllerObject as Controller, RegistryObject } from "../../../workers/index.ts";
@@ -8,7 +11,8 @@ const crashedNames = new Set<string>();
 
 export class ControllerObject extends Controller {
   constructor(ctx: DurableObjectState, env: Env) {
-    // The platform would restart a crashed object at its next call, and it could win the election itself.
+    // The platform would restart a crashed object at its next call, and it could win the election
+    // itself.
     if (crashedNames.has(ctx.id.name!)) throw new Error("crashed by a test");
     super(ctx, env);
     startedNames.add(ctx.id.name!);

@@ -1,6 +1,6 @@
 /**
- * Runs the commands of the README without bash, curl and jq. It knows only the syntax that they use, and throws for any other.
- * The layer `docs` runs the same commands with the real programs.
+ * Runs the commands of the README without bash, curl and jq. It knows only the syntax that they
+ * use, and throws for any other. The layer `docs` runs the same commands with the real programs.
  */
 
 import { parseArgs } from "node:util";

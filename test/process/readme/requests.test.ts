@@ -1,4 +1,7 @@
-/** The requests of the README under Miniflare, with the bindings, variables and flags of wrangler.toml. */
+/**
+ * The requests of the README under Miniflare, with the bindings, variables and flags of
+ * wrangler.toml.
+ */
 
 import { join } from "node:path";
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
@@ -10,7 +13,10 @@ import { type Step, stepsOf } from "../../docs/guide-shell.ts";
 import { ROOT } from "../../support/command.ts";
 import { RequestShell } from "./request-shell.ts";
 
-/** The broker of the README sends one heartbeat. On a busy machine the default session could end before the next request. */
+/**
+ * The broker of the README sends one heartbeat. On a busy machine the default session could end
+ * before the next request.
+ */
 const LONG_SESSIONS = { "broker.session.timeout.ms": "600000" };
 
 async function deploy(bootstrapToken: string): Promise<URL> {
@@ -68,7 +74,8 @@ test("the requests of the README get their responses, and again after a crash of
   await expect.poll(async () => (await quorum()).leader_id).not.toBe(before.leader_id);
   expect((await quorum()).leader_epoch).toBeGreaterThan(before.leader_epoch);
 
-  // The new leader has the broker and the topic, and commits a change with the one remaining follower.
+  // The new leader has the broker and the topic, and commits a change with the one remaining
+  // follower.
   const [start, end] = ["EPOCH=", "want_shut_down"].map((text) => steps.indexOf(stepWith(text)));
   for (const step of steps.slice(start, end)) await check(step);
   const { command, expected, ...creation } = stepWith("api topics --json");

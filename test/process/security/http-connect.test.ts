@@ -1,4 +1,7 @@
-/** workerd passes a CONNECT request to the `connect` handler of the socket's entry point, not to the gateway. */
+/**
+ * workerd passes a CONNECT request to the `connect` handler of the socket's entry point, not to the
+ * gateway.
+ */
 
 import { once } from "node:events";
 import { connect } from "node:net";

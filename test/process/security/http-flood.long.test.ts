@@ -1,4 +1,7 @@
-/** Floods of the HTTP listener of the active `quorate controller` cause no election, no fencing and no restart. */
+/**
+ * Floods of the HTTP listener of the active `quorate controller` cause no election, no fencing and
+ * no restart.
+ */
 
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";

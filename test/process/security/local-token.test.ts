@@ -1,4 +1,7 @@
-/** The loopback HTTP listeners of a secured controller and of a follower serve only clients that can read their local token. */
+/**
+ * The loopback HTTP listeners of a secured controller and of a follower serve only clients that can
+ * read their local token.
+ */
 
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,4 +1,6 @@
-/** Clients that do not read, or never complete a request, against the process of `quorate start`. */
+/**
+ * Clients that do not read, or never complete a request, against the process of `quorate start`.
+ */
 
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
@@ -41,7 +43,10 @@ afterAll(async () => {
   await quorate.close();
 });
 
-/** Attacks the active controller until the metric counts the limit. The quorum still serves other clients then. */
+/**
+ * Attacks the active controller until the metric counts the limit. The quorum still serves other
+ * clients then.
+ */
 async function expectLimited(
   metric: string,
   limit: string,

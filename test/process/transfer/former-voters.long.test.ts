@@ -1,4 +1,7 @@
-/** Controllers from before and from after a recovery or a restore run together, with the same node ids and addresses. */
+/**
+ * Controllers from before and from after a recovery or a restore run together, with the same node
+ * ids and addresses.
+ */
 
 import { renameSync, rmSync } from "node:fs";
 import { connect } from "node:net";
@@ -35,7 +38,9 @@ async function usersOf(controller: HostedController) {
   return quotas.map(({ entity }) => entity.user).sort();
 }
 
-/** Waits until the status at the gateway of a controller has this health, and a line that matches. */
+/**
+ * Waits until the status at the gateway of a controller has this health, and a line that matches.
+ */
 async function expectStatus(controller: HostedController, health: string, line: RegExp) {
   await expect
     .poll(() => readStatus(clientOf(controller)), PATIENTLY)

@@ -1,4 +1,7 @@
-/** Metadata directories with the recorded log and checkpoints of Apache Kafka 4.3.1, and transfers from them. */
+/**
+ * Metadata directories with the recorded log and checkpoints of Apache Kafka 4.3.1, and transfers
+ * from them.
+ */
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -76,7 +79,10 @@ export async function execute(paths: string | string[], options: TransferOptions
   return { token, lines };
 }
 
-/** The lines and the error of a dry run, by default of a recovery. It accepts the same risks as `execute`. */
+/**
+ * The lines and the error of a dry run, by default of a recovery. It accepts the same risks as
+ * `execute`.
+ */
 export async function planOf(
   paths: readonly string[],
   options: Pick<TransferOptions, "broker" | "recovery"> = {

@@ -1,4 +1,7 @@
-/** When a recovery from the directory of a broker keeps the topic policies, and what its plan says otherwise. */
+/**
+ * When a recovery from the directory of a broker keeps the topic policies, and what its plan says
+ * otherwise.
+ */
 
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,7 @@
-/** The backups and databases of earlier builds are read, and those of newer builds are refused without being called damaged. */
+/**
+ * The backups and databases of earlier builds are read, and those of newer builds are refused
+ * without being called damaged.
+ */
 
 import { createHash } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";

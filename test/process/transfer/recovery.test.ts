@@ -22,7 +22,10 @@ interface Recover {
   readonly former?: QuorateClient;
 }
 
-/** Returns the lines of the plan about the records, and the error. Any other test may listen on the recorded ports. */
+/**
+ * Returns the lines of the plan about the records, and the error. Any other test may listen on the
+ * recorded ports.
+ */
 async function recover(
   paths: readonly string[],
   { use, former, ...options }: Recover & Partial<TransferOptions> = {},

@@ -39,7 +39,10 @@ async function restore(file: string, time: string): Promise<LiveGateway> {
   return gateway;
 }
 
-/** Registers the broker again, which changes the leader of its partition twice. Returns what the broker would store. */
+/**
+ * Registers the broker again, which changes the leader of its partition twice. Returns what the
+ * broker would store.
+ */
 async function restartBroker(gateway: LiveGateway) {
   await gateway.get("/brokers");
   gateway.cluster.run(20_000);
@@ -140,7 +143,10 @@ test("no number is used again when a copy of a data folder is restored twice", a
   expectAscending(stored);
 });
 
-/** The directory of a broker that has written its own snapshot of a backup's state, and has cleaned its log. */
+/**
+ * The directory of a broker that has written its own snapshot of a backup's state, and has cleaned
+ * its log.
+ */
 function brokerDirectoryOf(backup: string): string {
   const { clusterId, snapshot, end } = readBackupFile(backup);
   let baseOffset = 0;

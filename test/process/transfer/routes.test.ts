@@ -1,4 +1,7 @@
-/** The report of `quorate migrate check` for the recorded cluster of Kafka 4.3.1. Its commands run in test/kafka/migration. */
+/**
+ * The report of `quorate migrate check` for the recorded cluster of Kafka 4.3.1. Its commands run
+ * in test/kafka/migration.
+ */
 
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";

@@ -1,4 +1,7 @@
-/** A load balancer as the only bootstrap server of a quorum that grows from one voter to three. The tests build on each other. */
+/**
+ * A load balancer as the only bootstrap server of a quorum that grows from one voter to three. The
+ * tests build on each other.
+ */
 
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -39,7 +39,10 @@ async function roles(): Promise<Record<"leader" | "follower", HostedController>>
   };
 }
 
-/** Sends a call of a gateway on a connection of its own, as a broker could. Returns the reply or the error. */
+/**
+ * Sends a call of a gateway on a connection of its own, as a broker could. Returns the reply or the
+ * error.
+ */
 async function relay(to: HostedController, senderId: number, request: object): Promise<unknown> {
   const payload = encodeCall({ method: "api", request });
   const call = encodeControllerCall({ correlationId: 0, senderId, kind: "gateway", payload });

@@ -1,6 +1,7 @@
 /**
- * Checks that ACLs are enforced: each administrator has a user whose ACLs no other client changes, so its permissions are
- * known after every acknowledged change. After a change with an unknown outcome a new user takes its place.
+ * Checks that ACLs are enforced: each administrator has a user whose ACLs no other client changes,
+ * so its permissions are known after every acknowledged change. After a change with an unknown
+ * outcome a new user takes its place.
  */
 
 import {
@@ -22,7 +23,10 @@ import type { Area } from "./area.ts";
 import { PROBES, verdictOf } from "./probes.ts";
 
 const AUTHORIZER = "authorizer.class.name";
-/** When this is set, resources without ACLs are open to every user, and ACLs of other users matter too. */
+/**
+ * When this is set, resources without ACLs are open to every user, and ACLs of other users matter
+ * too.
+ */
 const OPEN_BY_DEFAULT = "allow.everyone.if.no.acl.found";
 const PROBES_PER_CHANGE = 3;
 /** For this long a change may not have reached every controller. */
@@ -35,7 +39,10 @@ export class AclEnforcement implements Area {
   #address: readonly number[] = [];
   /** All ACLs that apply to the user; null while a change is in flight. */
   #rules: readonly AclText[] | null = [];
-  /** Counts the requested changes. The response to a probe that was sent before a change says nothing afterwards. */
+  /**
+   * Counts the requested changes. The response to a probe that was sent before a change says
+   * nothing afterwards.
+   */
   #changes = 0;
   #changedAtMs = 0;
   /** The ACLs that the last change added or removed. */
@@ -59,7 +66,10 @@ export class AclEnforcement implements Area {
     else this.#grant(this.#rules);
   }
 
-  /** Sends a probe at once: the new leader may not know yet that the last acknowledged change is committed. */
+  /**
+   * Sends a probe at once: the new leader may not know yet that the last acknowledged change is
+   * committed.
+   */
   onNewLeader(controllerId: number): void {
     if (!this.#isEnabled || this.#rules === null) return;
     if (this.#admin.world.elapsedMs - this.#changedAtMs > RECENT_MS) return;
@@ -185,7 +195,8 @@ export class AclEnforcement implements Area {
           resourceName: CLUSTER_NAME,
         };
       default: {
-        // Shorter and longer prefixes of the same names; some also cover the resources of other users.
+        // Shorter and longer prefixes of the same names; some also cover the resources of other
+        // users.
         const resourceName = `${this.#resourcePrefix}a`.slice(0, admin.pick([1, 5, 6, -1, 99]));
         return { ...topic, patternType: PREFIXED, resourceName };
       }
@@ -211,7 +222,9 @@ export class AclEnforcement implements Area {
     return admin.once(3) ? 1 + admin.prng.below(admin.world.plan.controllers) : admin.controllerId;
   }
 
-  /** Sends a request that needs a permission, preferably one that the ACL `about` grants or denies. */
+  /**
+   * Sends a request that needs a permission, preferably one that the ACL `about` grants or denies.
+   */
   #probe(rules: readonly AclText[], controllerId: number, about: AclText | null = null): void {
     const admin = this.#admin;
     const { world } = admin;

@@ -1,6 +1,6 @@
 /**
- * ACLs of the common users, in all forms (KIP-11, KIP-290). They cover no resource of acl-enforcement.ts, and no filter
- * matches an ACL of its users.
+ * ACLs of the common users, in all forms (KIP-11, KIP-290). They cover no resource of
+ * acl-enforcement.ts, and no filter matches an ACL of its users.
  */
 
 import {

@@ -1,4 +1,7 @@
-/** Sends the requests of an administrator: over its own connection, or forwarded by a broker for a user. */
+/**
+ * Sends the requests of an administrator: over its own connection, or forwarded by a broker for a
+ * user.
+ */
 
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
 import type { Prng } from "../../../src/base/prng.ts";
@@ -22,7 +25,10 @@ const REQUEST_TIMEOUT_MS = 5000;
 export const COMMON_USERS: readonly string[] = ["alice", "bob"];
 
 interface SendOptions {
-  /** Forwards the request through a broker. APIs that cannot be forwarded are sent directly all the same. */
+  /**
+   * Forwards the request through a broker. APIs that cannot be forwarded are sent directly all the
+   * same.
+   */
   readonly user?: ForwardedUser | null;
   readonly version?: number;
   /** The controller crashes right after its response; the connection is used for nothing else. */
@@ -69,7 +75,9 @@ export class AdminClient {
     return this.prng.below(times) === 0;
   }
 
-  /** Null for a request over the own connection, or a user for whom a broker forwards the request. */
+  /**
+   * Null for a request over the own connection, or a user for whom a broker forwards the request.
+   */
   anyUser(): ForwardedUser | null {
     const drawn = this.prng.below(6);
     if (drawn < 2) return null;

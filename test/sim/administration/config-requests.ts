@@ -1,5 +1,6 @@
 /**
- * Sets, deletes, replaces, validates and describes configs of topics, brokers, client metrics and groups (KIP-339, KIP-226).
+ * Sets, deletes, replaces, validates and describes configs of topics, brokers, client metrics and
+ * groups (KIP-339, KIP-226).
  */
 
 import { ConfigResource } from "../../../src/state/model/metadata-view.ts";
@@ -181,7 +182,9 @@ export class ConfigRequests implements Area {
     return { name, value: admin.once(4) ? null : fresh };
   }
 
-  /** Only unique values are checked: other requests may set the common ones without validateOnly. */
+  /**
+   * Only unique values are checked: other requests may set the common ones without validateOnly.
+   */
   #try(change: SettingChange): void {
     if (change.value !== null && Number(change.value) >= 100_000)
       this.#admin.world.checker.changeValidated(change);

@@ -46,8 +46,8 @@ export class FeatureRequests implements Area {
   }
 
   /**
-   * Leaves out eligible.leader.replicas.version: the ELR that a downgrade leaves behind counts again after an upgrade, also
-   * in Apache Kafka.
+   * Leaves out eligible.leader.replicas.version: the ELR that a downgrade leaves behind counts
+   * again after an upgrade, also in Apache Kafka.
    */
   #downgrade(): void {
     const admin = this.#admin;

@@ -1,5 +1,6 @@
 /**
- * Envelopes that no broker sends: with an unreadable principal or address, or around a request that may not be forwarded.
+ * Envelopes that no broker sends: with an unreadable principal or address, or around a request that
+ * may not be forwarded.
  */
 
 import { APIS, type ApiName, type RequestInit } from "../../../src/protocol/apis.ts";

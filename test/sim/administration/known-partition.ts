@@ -12,7 +12,10 @@ interface KnownPartition {
 
 const MAX_TOPICS = 50;
 
-/** A random partition, preferably one for which `isOfInterest` is true; null when the broker knows no topic. */
+/**
+ * A random partition, preferably one for which `isOfInterest` is true; null when the broker knows
+ * no topic.
+ */
 export function knownPartition(
   admin: AdminClient,
   isOfInterest: (partition: PartitionState) => boolean,

@@ -9,7 +9,10 @@ interface ProbeOf<N extends ApiName> {
   readonly api: N;
   /** The operation that the request needs. */
   readonly operation: number;
-  /** True when the operation is on the cluster, false when it is on the topic that the request names. */
+  /**
+   * True when the operation is on the cluster, false when it is on the topic that the request
+   * names.
+   */
   readonly onCluster: boolean;
   readonly body: (name: string) => RequestInit<N>;
 }

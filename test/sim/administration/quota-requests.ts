@@ -74,7 +74,10 @@ export class QuotaRequests implements Area {
     return admin.pick([[user], [user], [client], [user, client], [client, user], [ip]]);
   }
 
-  /** Mutation quotas apply to the common users only, so that the requests of all others are not throttled. */
+  /**
+   * Mutation quotas apply to the common users only, so that the requests of all others are not
+   * throttled.
+   */
   #quota(entity: readonly QuotaEntityPart[]): { key: string; value: number } {
     const admin = this.#admin;
     const value = 1000 + admin.world.nextSerial();

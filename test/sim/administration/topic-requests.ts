@@ -1,4 +1,7 @@
-/** Creates, extends and deletes topics that only administrators use, partly as users with a mutation quota (KIP-599). */
+/**
+ * Creates, extends and deletes topics that only administrators use, partly as users with a mutation
+ * quota (KIP-599).
+ */
 
 import type { ForwardedUser } from "../clients/envelope-call.ts";
 import { SERIAL_CONFIG } from "../invariant/clients/topics-as-requested.ts";

@@ -1,6 +1,7 @@
 /**
- * Attacks the quorum while faults happen: a faulty peer with huge epochs, a thief of a replaced secret, and a client that
- * completes no request. Checks the rule `attacks-refused`; the other invariants show that the quorum is unaffected.
+ * Attacks the quorum while faults happen: a faulty peer with huge epochs, a thief of a replaced
+ * secret, and a client that completes no request. Checks the rule `attacks-refused`; the other
+ * invariants show that the quorum is unaffected.
  */
 
 import type { Prng } from "../../../src/base/prng.ts";
@@ -61,7 +62,10 @@ export class Attacker {
     );
   }
 
-  /** The owner rotates a token with an overlap; then the thief tries to rotate it with the first secret. */
+  /**
+   * The owner rotates a token with an overlap; then the thief tries to rotate it with the first
+   * secret.
+   */
   #useReplacedSecret(): void {
     const tokenId = `stolen${String(this.#attacks).padStart(6, "0")}`;
     const hash = (n: number): Uint8Array => new Uint8Array(32).fill(n);

@@ -1,6 +1,6 @@
 /**
- * The metadata image of a simulated broker: it fetches the log from the leader as an observer and applies it with the
- * controllers' own code.
+ * The metadata image of a simulated broker: it fetches the log from the leader as an observer and
+ * applies it with the controllers' own code.
  */
 
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";

@@ -1,6 +1,7 @@
 /**
- * Two scripts that reserve brokers for maintenance, restart them, and release them. After the faults it checks
- * `maintenance-ends`: a reserved broker loses the leaderships that another one can take, and its maintenance can be ended.
+ * Two scripts that reserve brokers for maintenance, restart them, and release them. After the
+ * faults it checks `maintenance-ends`: a reserved broker loses the leaderships that another one can
+ * take, and its maintenance can be ended.
  */
 
 import type { Prng } from "../../../src/base/prng.ts";
@@ -74,7 +75,10 @@ export class BrokerMaintainer {
     else this.#send({ what: "disable", brokerId, holder: pick(prng, [holder, null]), isForced });
   }
 
-  /** Describes a partition that a drained broker leads although another one could; null if there is none. */
+  /**
+   * Describes a partition that a drained broker leads although another one could; null if there is
+   * none.
+   */
   #avoidableLeadership(): string | null {
     const view = newestView(this.#world);
     for (const { id } of this.#world.brokers) {

@@ -1,6 +1,6 @@
 /**
- * Requests of a broker besides registration and heartbeats, at random times: AlterPartition, AllocateProducerIds,
- * AssignReplicasToDirs.
+ * Requests of a broker besides registration and heartbeats, at random times: AlterPartition,
+ * AllocateProducerIds, AssignReplicasToDirs.
  */
 
 import type { MetadataView, PartitionAt } from "../../../src/state/model/metadata-view.ts";
@@ -51,7 +51,8 @@ export class BrokerRequests {
   #act(): void {
     const { prng } = this.#broker;
     const drawn = prng.below(20);
-    // The loss of a disk is noticed only if its replicas were reported, which a stock broker does within a second.
+    // The loss of a disk is noticed only if its replicas were reported, which a stock broker does
+    // within a second.
     if (this.#world.plan.replacesDisks && !this.#world.areBrokersIdle && prng.below(3) === 0)
       this.#assignDirs();
     else if (drawn < 12 || this.#world.areBrokersIdle) this.#alterPartitions();
@@ -162,7 +163,10 @@ export class BrokerRequests {
     });
   }
 
-  /** Like a stock broker, creates its replicas and reports those that are not in their assigned directories. False if there are none. */
+  /**
+   * Like a stock broker, creates its replicas and reports those that are not in their assigned
+   * directories. False if there are none.
+   */
   #reportDirectories(own: readonly PartitionAt[]): boolean {
     const { id, epoch, disks } = this.#broker;
     const directories = own.flatMap(({ topicId, partitionIndex, partition }) => {

@@ -10,7 +10,10 @@ export function newestView({ brokers }: World): MetadataView {
   return images.reduce((a, b) => (b.appliedOffset > a.appliedOffset ? b : a)).view();
 }
 
-/** False for a broker that is not active, and for a replica in a directory that its broker does not have. */
+/**
+ * False for a broker that is not active, and for a replica in a directory that its broker does not
+ * have.
+ */
 export function canLead(view: MetadataView, partition: PartitionState, brokerId: number): boolean {
   const broker = view.broker(brokerId);
   if (broker === null || broker.fenced || broker.inControlledShutdown) return false;

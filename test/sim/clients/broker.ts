@@ -1,6 +1,7 @@
 /**
- * A simulated broker: registers, sends heartbeats, reads the metadata log, replicates messages, and crashes, pauses or
- * shuts down when a fault says so. It reaches the controllers over Kafka connections only.
+ * A simulated broker: registers, sends heartbeats, reads the metadata log, replicates messages, and
+ * crashes, pauses or shuts down when a fault says so. It reaches the controllers over Kafka
+ * connections only.
  */
 
 import { BROKER_FEATURES } from "../../../host/local/demo/broker-features.ts";
@@ -20,7 +21,10 @@ import { LeaderHint } from "./leader-hint.ts";
 const HEARTBEAT_MS = 2000;
 const RETRY_MS = 100;
 const REQUEST_TIMEOUT_MS = 4500;
-/** The ports of its listeners, in plans that check them. All brokers register the last one at `localhost`. */
+/**
+ * The ports of its listeners, in plans that check them. All brokers register the last one at
+ * `localhost`.
+ */
 export const PORTS = { clients: 9092, replication: 9093, local: 9094 } as const;
 
 export class Broker {
@@ -114,7 +118,10 @@ export class Broker {
     this.image.silentUntilMs = this.#pausedUntilMs;
   }
 
-  /** A connection of a host to a listener. A stock broker opens them when it is unfenced for the first time. */
+  /**
+   * A connection of a host to a listener. A stock broker opens them when it is unfenced for the
+   * first time.
+   */
   connectTo(port: number): ConnectOutcome {
     return this.intercepted.get(port) ?? (this.#isListening ? "accepted" : "refused");
   }

@@ -1,6 +1,7 @@
 /**
- * A client that creates, extends, deletes and describes topics, one operation after the other, through a gateway or a Kafka
- * connection. Its operations and their results form the history that must be linearizable.
+ * A client that creates, extends, deletes and describes topics, one operation after the other,
+ * through a gateway or a Kafka connection. Its operations and their results form the history that
+ * must be linearizable.
  */
 
 import { ErrorCode } from "../../../src/base/error-code.ts";
@@ -29,7 +30,10 @@ const PATIENCE_MS = [200, 1000, 9000];
 /** The `timeoutMs` of its requests. */
 const TIMEOUTS_MS = [5000, 5000, 500, 40];
 
-/** The result of an operation: an output, null (the outcome is unknown), or that no request was sent. */
+/**
+ * The result of an operation: an output, null (the outcome is unknown), or that no request was
+ * sent.
+ */
 type OperationResult =
   | { readonly kind: "output"; readonly output: TopicOutput; readonly offset: number | null }
   | { readonly kind: "unknown" }
@@ -65,7 +69,10 @@ export class Client {
     this.#path = (["gateway", "gateway", "kafka", "envelope"] as const)[id % 4] ?? "gateway";
   }
 
-  /** In a slow world every write can outlast a short patience, which must not count as a quorum that does not recover. */
+  /**
+   * In a slow world every write can outlast a short patience, which must not count as a quorum that
+   * does not recover.
+   */
   get #patienceMs(): number {
     return this.#world.isHealed ? Math.max(...PATIENCE_MS) : this.#drawnPatienceMs;
   }
@@ -282,7 +289,10 @@ export class Client {
     return this.#link;
   }
 
-  /** Sends a request over a connection of its own or in an Envelope. `done` gets null when the outcome is unknown. */
+  /**
+   * Sends a request over a connection of its own or in an Envelope. `done` gets null when the
+   * outcome is unknown.
+   */
   #callKafka<N extends ApiName>(api: N, body: unknown, done: (body: unknown) => void): void {
     const link = this.#openLink();
     const timeout = this.#world.scheduler.after(this.#patienceMs, () => link.close());

@@ -1,6 +1,7 @@
 /**
- * Changes with idempotency keys. Most have a key of their own and are retried, at any controller, until their outcome is
- * known. The others share a few keys: a request with a used key gets the stored response until that expires.
+ * Changes with idempotency keys. Most have a key of their own and are retried, at any controller,
+ * until their outcome is known. The others share a few keys: a request with a used key gets the
+ * stored response until that expires.
  */
 
 import { ErrorCode } from "../../../src/base/error-code.ts";

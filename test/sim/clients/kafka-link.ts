@@ -1,6 +1,6 @@
 /**
- * A client's Kafka connection to one controller: typed calls over a byte stream whose parts may arrive late or not at all.
- * When the connection breaks, all pending calls fail.
+ * A client's Kafka connection to one controller: typed calls over a byte stream whose parts may
+ * arrive late or not at all. When the connection breaks, all pending calls fail.
  */
 
 import type { Prng } from "../../../src/base/prng.ts";

@@ -1,6 +1,7 @@
 /**
- * Two HTTP clients that share a config and an ACL. The first requests what is already the case, so its request succeeds
- * without a change. The second changes it. Then another attempt of the first request arrives, which must not undo that.
+ * Two HTTP clients that share a config and an ACL. The first requests what is already the case, so
+ * its request succeeds without a change. The second changes it. Then another attempt of the first
+ * request arrives, which must not undo that.
  */
 
 import type { Prng } from "../../../src/base/prng.ts";

@@ -1,6 +1,6 @@
 /**
- * Sends the requests of command line tools: describes the quorum over every listener, unregisters brokers, and sends invalid
- * and hostile requests.
+ * Sends the requests of command line tools: describes the quorum over every listener, unregisters
+ * brokers, and sends invalid and hostile requests.
  */
 
 import type { Prng } from "../../../src/base/prng.ts";

@@ -1,4 +1,7 @@
-/** Sets and deletes topic policies, and protects and exempts topics. After the faults it deletes all, so that writes can resume. */
+/**
+ * Sets and deletes topic policies, and protects and exempts topics. After the faults it deletes
+ * all, so that writes can resume.
+ */
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { PolicyBound, TopicPolicy } from "../../../src/state/model/topic-policy.ts";

@@ -1,4 +1,7 @@
-/** Starts and controls operations that move replicas. After the faults, the last one must end or name its blocker. */
+/**
+ * Starts and controls operations that move replicas. After the faults, the last one must end or
+ * name its blocker.
+ */
 
 import type { Prng } from "../../../src/base/prng.ts";
 import { randomUuid } from "../../../src/base/uuid.ts";
@@ -18,7 +21,10 @@ import { newestView } from "./broker-views.ts";
 
 const CLIENT_ID = 6000;
 const PAUSE_MS = 400;
-/** An operation that has not changed for this time is blocked. It includes the return of a broker after a lost session. */
+/**
+ * An operation that has not changed for this time is blocked. It includes the return of a broker
+ * after a lost session.
+ */
 const QUIET_MS = 20_000;
 const MAX_CHANGES = 500;
 
@@ -42,7 +48,10 @@ export class ReplicaMover {
     });
   }
 
-  /** Lets the last operation run to its end. One that is blocked must name the reason, and is cancelled. */
+  /**
+   * Lets the last operation run to its end. One that is blocked must name the reason, and is
+   * cancelled.
+   */
   finish(): void {
     if (this.#world.plan.hasOperations !== true) return;
     this.#world.expandsIsrs = true;

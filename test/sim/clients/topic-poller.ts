@@ -1,4 +1,6 @@
-/** Asks random controllers whether topics exist, with overlapping requests, to catch stale reads. */
+/**
+ * Asks random controllers whether topics exist, with overlapping requests, to catch stale reads.
+ */
 
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { Prng } from "../../../src/base/prng.ts";

@@ -1,10 +1,15 @@
-/** Sets the clocks of a minority of the voters to times that are far off, and corrects them later. */
+/**
+ * Sets the clocks of a minority of the voters to times that are far off, and corrects them later.
+ */
 
 import { type ControllerHost, RESTARTED_WITHIN_MS } from "../world/controller-host.ts";
 import type { World } from "../world/world.ts";
 
 const RETRY_MS = 100;
-/** Responses with the wrong time may still be on their way after a correction, until their calls time out. */
+/**
+ * Responses with the wrong time may still be on their way after a correction, until their calls
+ * time out.
+ */
 const FORGOTTEN_WITHIN_MS = RESTARTED_WITHIN_MS + 2000;
 
 export class ClockSteps {
@@ -30,7 +35,10 @@ export class ClockSteps {
     return [...this.#stepsMs.keys()];
   }
 
-  /** Sets a clock that still counts as right. A paused controller may later use the time before a jump back. */
+  /**
+   * Sets a clock that still counts as right. A paused controller may later use the time before a
+   * jump back.
+   */
   jump(host: ControllerHost, byMs: number): void {
     this.#latestMs = this.latestRightTimeMs;
     host.setClock(byMs);

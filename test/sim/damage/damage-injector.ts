@@ -1,6 +1,6 @@
 /**
- * Injects the faults that only a minority of the voters may have, and follows each damaged voter until it has healed. Damaged
- * storage and wrong clocks each have their own minority.
+ * Injects the faults that only a minority of the voters may have, and follows each damaged voter
+ * until it has healed. Damaged storage and wrong clocks each have their own minority.
  */
 
 import type { DamageError } from "../../../src/base/damage-error.ts";
@@ -20,10 +20,16 @@ type FaultOf<Kind> = Extract<DamageFault, { kind: Kind }>;
 type RowFault = FaultOf<"flip-bit" | "lose-rows">;
 type CopyFault = Extract<DamageFault, { othersDownMs: unknown }>;
 
-/** A crash would undo damage in transactions that are not durable, so a fault waits for a moment without them. */
+/**
+ * A crash would undo damage in transactions that are not durable, so a fault waits for a moment
+ * without them.
+ */
 const RETRY_MS = 7;
 const MAX_RETRIES = 30;
-/** After a loss that the voter cannot detect, all voters respond within this time: well within the wait after a start. */
+/**
+ * After a loss that the voter cannot detect, all voters respond within this time: well within the
+ * wait after a start.
+ */
 const RESPONSIVE_WITHIN_MS = 2000;
 const POLL_MS = 100;
 const LOG_DAMAGE = {
@@ -84,7 +90,10 @@ export class DamageInjector {
     }
   }
 
-  /** An event has thrown a DamageError, and was rolled back. The host aborts the instance and passes the damage to the next one. */
+  /**
+   * An event has thrown a DamageError, and was rolled back. The host aborts the instance and passes
+   * the damage to the next one.
+   */
   onFound(instance: ControllerInstance, error: DamageError): void {
     const world = this.#world;
     const { host } = instance;
@@ -98,7 +107,10 @@ export class DamageInjector {
       host.restartAfter(world.hostPrng.below(50), error);
   }
 
-  /** Counts the damage that a controller reports, whether an event or the opening of its stores has found it. */
+  /**
+   * Counts the damage that a controller reports, whether an event or the opening of its stores has
+   * found it.
+   */
   onLogLine(event: string, { detail }: LogFields): void {
     if (!["state-damaged", "log-damaged", "storage-lost", "storage-copied"].includes(event)) return;
     const part = /^(\w+): /.exec(String(detail))?.[1];
@@ -116,7 +128,10 @@ export class DamageInjector {
     if (what === "all") this.#beforeLoss(host, damaged, true);
   }
 
-  /** Corrects the clocks, and restarts the damaged voters: the scrub after a start finds what no request reads. */
+  /**
+   * Corrects the clocks, and restarts the damaged voters: the scrub after a start finds what no
+   * request reads.
+   */
   end(): void {
     this.clocks.end();
     for (const host of this.#damaged.keys()) host.crash("restarts");
@@ -124,8 +139,8 @@ export class DamageInjector {
   }
 
   /**
-   * A start without a log begins no scrub, and the periodic one is beyond the end of a run. Restarts such controllers once more
-   * if they are still damaged. Returns whether there are any.
+   * A start without a log begins no scrub, and the periodic one is beyond the end of a run.
+   * Restarts such controllers once more if they are still damaged. Returns whether there are any.
    */
   restartUnscrubbed(): boolean {
     const hosts = this.#unscrubbed.splice(0).filter((host) => this.#damaged.has(host));
@@ -173,7 +188,10 @@ export class DamageInjector {
     return [...this.#damaged.keys()];
   }
 
-  /** Stops a voter and damages its disk, also beyond the minority. A "copy" needs an earlier `Disk.takeCopy`. */
+  /**
+   * Stops a voter and damages its disk, also beyond the minority. A "copy" needs an earlier
+   * `Disk.takeCopy`.
+   */
   strike(host: ControllerHost, mishap: Mishap): void {
     const { disk } = host;
     host.crash("crashes");
@@ -222,8 +240,8 @@ export class DamageInjector {
   }
 
   /**
-   * After a loss without a trace, a voter waits only for the voters of its log. The result tells whether those of now are still
-   * the only ones.
+   * After a loss without a trace, a voter waits only for the voters of its log. The result tells
+   * whether those of now are still the only ones.
    */
   #watchVoters({ disk }: ControllerHost): () => boolean {
     const world = this.#world;
@@ -241,7 +259,8 @@ export class DamageInjector {
     const tables = database.tables().filter((name) => rowCount(sql, name) > 0);
     if (tables.length === 0) return;
     const table = tables.find((name) => name === fault.table) ?? pick(prng, tables);
-    // Without a log, this can leave an empty database. That is `lose-database`, which only the host can report.
+    // Without a log, this can leave an empty database. That is `lose-database`, which only the host
+    // can report.
     if (fault.kind === "lose-rows" && table === "format" && !tables.includes("raft_batch")) return;
     const place = disk.durably(() => {
       if (fault.kind === "flip-bit") return flipBit(sql, table, prng, fault.column);
@@ -258,7 +277,8 @@ export class DamageInjector {
     this.#stop(host, damaged, kind);
     host.disk.restoreCopy();
     if (othersDownMs !== null) {
-      // The voter with the longest log returns last, so that the others could elect a leader without it.
+      // The voter with the longest log returns last, so that the others could elect a leader
+      // without it.
       const others = world.hosts.filter((other) => other !== host);
       others.sort((a, b) => b.disk.log.endOffset - a.disk.log.endOffset);
       for (const [i, other] of others.entries()) {

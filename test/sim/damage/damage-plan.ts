@@ -1,4 +1,7 @@
-/** Draws the faults of a world with damage. They have their own random stream, so the rest of the plan stays as it is. */
+/**
+ * Draws the faults of a world with damage. They have their own random stream, so the rest of the
+ * plan stays as it is.
+ */
 
 import { Prng } from "../../../src/base/prng.ts";
 import type { DamageFault, Fault, ScheduledFault, Target } from "../fault.ts";
@@ -40,7 +43,8 @@ export function isDamage(fault: Fault): fault is DamageFault {
 /** The same plan on SQL stores, with damage in addition to its faults. */
 export function withDamage(plan: Plan): Plan {
   const { seed, controllers } = plan;
-  // Of three voters, one that has lost its disk would be the whole minority for the rest of the run.
+  // Of three voters, one that has lost its disk would be the whole minority for the rest of the
+  // run.
   const others = plan.faults.filter(({ kind }) => kind !== "lose-disk" || controllers > 3);
   const faults = [...others, ...drawDamage(seed, controllers, LONGEST_FAULTY_MS)];
   // The clocks agree at first, so that a step makes one of them the exception.

@@ -1,6 +1,7 @@
 /**
- * Strikes a majority of the voters at once, and checks `progress-or-reason`: commits resume where that is known to be safe, and
- * otherwise a controller reports why they do not. The other invariants check safety meanwhile.
+ * Strikes a majority of the voters at once, and checks `progress-or-reason`: commits resume where
+ * that is known to be safe, and otherwise a controller reports why they do not. The other
+ * invariants check safety meanwhile.
  */
 
 import type { DoubleFault, Mishap } from "../fault.ts";
@@ -10,7 +11,10 @@ import type { World } from "../world/world.ts";
 
 const RULE = "progress-or-reason";
 const RESUMED_WITHIN_MS = 25_000;
-/** Followers learn within this time what the others have acknowledged, and so recognize an older copy. */
+/**
+ * Followers learn within this time what the others have acknowledged, and so recognize an older
+ * copy.
+ */
 const SHARED_WITHIN_MS = 6000;
 
 /** Returns false if the quorum needs an operator, which ends the run. */
@@ -54,7 +58,10 @@ function prepare(world: World, { mishaps, survivor }: DoubleFault): ControllerHo
   return victims;
 }
 
-/** The last leader has every record. It needs one more voter with its vote, or the responses of all older copies. */
+/**
+ * The last leader has every record. It needs one more voter with its vote, or the responses of all
+ * older copies.
+ */
 function mustResume({ mishaps, survivor }: DoubleFault): boolean {
   const hasVote = mishaps.includes("records") || mishaps.includes("index");
   return survivor === "leader" && (hasVote || mishaps.every((mishap) => mishap === "copy"));

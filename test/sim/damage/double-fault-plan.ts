@@ -9,7 +9,10 @@ import { withFewerRequests } from "../smaller-plans.ts";
 const DOUBLE_FAULT_STREAM = 17;
 const MISHAPS: readonly Mishap[] = ["down", "records", "index", "copy", "copy", "database"];
 
-/** The same plan on SQL stores, in which a bare majority of the controllers fails once the other faults have ended. */
+/**
+ * The same plan on SQL stores, in which a bare majority of the controllers fails once the other
+ * faults have ended.
+ */
 export function withDoubleFault(plan: Plan): Plan {
   const prng = Prng.fromNumber(plan.seed * 4096 + DOUBLE_FAULT_STREAM);
   const mishaps = Array.from({ length: (plan.controllers + 1) / 2 }, () => pick(prng, MISHAPS));

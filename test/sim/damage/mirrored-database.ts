@@ -1,6 +1,7 @@
 /**
- * The SQL stores of one instance. Each write also goes to the stores in memory, which no fault damages. The invariants read
- * those, and each read of a SQL store must give the same result or throw a DamageError (`reads-verified`).
+ * The SQL stores of one instance. Each write also goes to the stores in memory, which no fault
+ * damages. The invariants read those, and each read of a SQL store must give the same result or
+ * throw a DamageError (`reads-verified`).
  */
 
 import type { Sql } from "../../../src/base/sql.ts";
@@ -59,11 +60,13 @@ export class MirroredDatabase implements Database {
 
   stores(): NodeStores {
     const real = this.#real.stores();
-    // The buffered rows of the previous instance are lost, and this one applies their records again.
+    // The buffered rows of the previous instance are lost, and this one applies their records
+    // again.
     const { replayFrom = 0 } = real.state;
     if (replayFrom <= this.#disk.state.lastOffset) this.#disk.truncateState(replayFrom);
     const model = this.#model;
-    // A snapshot whose entry is missing is as good as deleted. The invariant `snapshots` checks that the log did not need it.
+    // A snapshot whose entry is missing is as good as deleted. The invariant `snapshots` checks
+    // that the log did not need it.
     const keys = real.snapshots.entries().map(({ key }) => key);
     for (const { key } of this.#disk.retention.rows.entries) {
       if (!keys.includes(key)) model.snapshots.deleteEntry(key);

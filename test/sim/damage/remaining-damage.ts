@@ -11,7 +11,10 @@ import { compare, MirroredDatabase } from "./mirrored-database.ts";
 const EVERYTHING = { start: "", end: KEYS_END };
 const NO_LIMIT = 2 ** 31;
 
-/** Reads all live data with new stores, and compares it with what was written. Returns the first problem, or null. */
+/**
+ * Reads all live data with new stores, and compares it with what was written. Returns the first
+ * problem, or null.
+ */
 export function remainingDamage(world: World, host: ControllerHost): string | null {
   const { disk } = host;
   if (disk.database === null) return null;

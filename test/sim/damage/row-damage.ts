@@ -1,10 +1,16 @@
-/** Damages rows of a database. It reads the schema, so it also covers tables and columns that are added later. */
+/**
+ * Damages rows of a database. It reads the schema, so it also covers tables and columns that are
+ * added later.
+ */
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { Sql, SqlValue } from "../../../src/base/sql.ts";
 import { pick } from "../pick.ts";
 
-/** One in this many flips hits the type of a text or blob: the two differ in one bit of SQLite's record header. */
+/**
+ * One in this many flips hits the type of a text or blob: the two differ in one bit of SQLite's
+ * record header.
+ */
 const TYPE_FLIP_EVERY = 16;
 /** The sizes in which SQLite stores an integer that JavaScript can represent. */
 const INTEGER_BYTES = [1, 2, 3, 4, 6];
@@ -14,7 +20,10 @@ export function rowCount(sql: Sql, table: string): number {
   return Number(sql.all(`SELECT count(*) AS count FROM ${table}`)[0]?.count);
 }
 
-/** Flips one bit in the `wanted` or a random column of a random row. Returns where; null if another row has the resulting key. */
+/**
+ * Flips one bit in the `wanted` or a random column of a random row. Returns where; null if another
+ * row has the resulting key.
+ */
 export function flipBit(sql: Sql, table: string, prng: Prng, wanted?: string): string | null {
   const columns = sql.all(`PRAGMA table_info(${table})`);
   const { name, pk } = columns.find((each) => each.name === wanted) ?? pick(prng, columns);
@@ -35,8 +44,9 @@ export function flipBit(sql: Sql, table: string, prng: Prng, wanted?: string): s
 }
 
 /**
- * Deletes up to `rows` adjacent rows, as the loss of a page does. Returns where; null if it has deleted none. The last row of
- * the log stays: without it the log has a lost tail, which only other voters can reveal.
+ * Deletes up to `rows` adjacent rows, as the loss of a page does. Returns where; null if it has
+ * deleted none. The last row of the log stays: without it the log has a lost tail, which only other
+ * voters can reveal.
  */
 export function deleteRows(sql: Sql, table: string, prng: Prng, rows: number): string | null {
   const { where, place } = drawRows(sql, table, prng, rows);
@@ -45,7 +55,10 @@ export function deleteRows(sql: Sql, table: string, prng: Prng, rows: number): s
   return deleted.length === 0 ? null : `${place}, ${deleted.length} rows`;
 }
 
-/** A condition that selects adjacent rows. A quarter of the draws start among the last rows, which determine the end of a log. */
+/**
+ * A condition that selects adjacent rows. A quarter of the draws start among the last rows, which
+ * determine the end of a log.
+ */
 function drawRows(sql: Sql, table: string, prng: Prng, rows: number) {
   const keys = sql.all(`SELECT name FROM pragma_table_info('${table}') WHERE pk > 0 ORDER BY pk`);
   const key = keys.map(({ name }) => name).join() || "rowid";

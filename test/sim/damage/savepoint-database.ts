@@ -1,6 +1,6 @@
 /**
- * A real SQLite database in memory, on a simulated disk. Each transaction that writes is a savepoint, which stays open as
- * long as the disk can lose the transaction.
+ * A real SQLite database in memory, on a simulated disk. Each transaction that writes is a
+ * savepoint, which stays open as long as the disk can lose the transaction.
  */
 
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";

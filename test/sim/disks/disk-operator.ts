@@ -1,4 +1,7 @@
-/** Keeps a topic whose partitions live long enough to lose disks, moves its replicas, and elects leaders for offline partitions. */
+/**
+ * Keeps a topic whose partitions live long enough to lose disks, moves its replicas, and elects
+ * leaders for offline partitions.
+ */
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";

@@ -14,14 +14,17 @@ export function withSwappedDisks(plan: Plan): Plan {
 /** The same plan with more restarts of brokers, many of them with new disks. */
 export function withReplacedDisks(plan: Plan): Plan {
   const prng = Prng.fromNumber(plan.seed * 4096 + DISK_PLAN_STREAM);
-  // Brokers restart only while there is an active controller. A plan with early fencing has few faults already.
+  // Brokers restart only while there is an active controller. A plan with early fencing has few
+  // faults already.
   const faults = plan.faults.filter(() => plan.checksListeners || prng.below(4) === 0);
-  // With short gaps most partitions are offline, and with long ones they replicate and move between the restarts.
+  // With short gaps most partitions are offline, and with long ones they replicate and move between
+  // the restarts.
   const maxGapMs = pick(prng, [2500, 5000, 10_000]);
   for (let atMs = 3000; atMs < LONGEST_FAULTY_MS; atMs += prng.below(maxGapMs)) {
     const broker = FIRST_BROKER_ID + prng.below(plan.brokers);
     const downMs = pick(prng, [100, 1000, 3000]);
-    // After a crash the broker has to wait for the end of its session, which takes a third of a run.
+    // After a crash the broker has to wait for the end of its session, which takes a third of a
+    // run.
     const isCrash = prng.below(8) === 0;
     faults.push(
       isCrash

@@ -1,4 +1,7 @@
-/** After the faults of the controllers, brokers fail in ways whose outcome is known. Each episode checks rules of the failure detector. */
+/**
+ * After the faults of the controllers, brokers fail in ways whose outcome is known. Each episode
+ * checks rules of the failure detector.
+ */
 
 import { ROUTINE_MS } from "../../../src/state/brokers/listener-history.ts";
 import type { MetadataView, PartitionAt } from "../../../src/state/model/metadata-view.ts";
@@ -11,7 +14,10 @@ import { HOLD_MS } from "./fencing-plan.ts";
 const SESSION_END_MS = 11_000;
 /** Some round trips of the slowest network, and the removal in the smallest steps. */
 const EARLY_MS = 3000;
-/** An election, a heartbeat of each other broker, and the removal. Below the session that the next controller grants. */
+/**
+ * An election, a heartbeat of each other broker, and the removal. Below the session that the next
+ * controller grants.
+ */
 const FAILOVER_MS = 8000;
 const PROXY_DOWN_MS = 1500;
 const OWN_PORTS = [PORTS.clients, PORTS.replication];
@@ -56,8 +62,9 @@ export function runFencing(world: World): void {
 }
 
 /**
- * Returns a function that tells whether the controller has removed the broker since now: the broker counts as gone, or has left
- * an ISR. The first is the controller's own judgement, and the second does not show for a broker that is in no ISR.
+ * Returns a function that tells whether the controller has removed the broker since now: the broker
+ * counts as gone, or has left an ISR. The first is the controller's own judgement, and the second
+ * does not show for a broker that is in no ISR.
  */
 function watchRemoval(world: World, broker: Broker): () => boolean {
   const { id } = broker;
@@ -68,7 +75,10 @@ function watchRemoval(world: World, broker: Broker): () => boolean {
   return () => isGone(world, broker) || inSync.some(hasLeft);
 }
 
-/** The connections of a live broker end, and it cannot open new ones for a while. Returns whether it was removed. */
+/**
+ * The connections of a live broker end, and it cannot open new ones for a while. Returns whether it
+ * was removed.
+ */
 function disconnect(world: World, broker: Broker): boolean {
   const isRemoved = watchRemoval(world, broker);
   broker.silence(PROXY_DOWN_MS);
@@ -131,7 +141,10 @@ function refuseOneAndDropOne(world: World, broker: Broker): void {
   refuseOneListener(world, broker);
 }
 
-/** A proxy that carries all listeners looks like a crash, but only the first time for each active controller. */
+/**
+ * A proxy that carries all listeners looks like a crash, but only the first time for each active
+ * controller.
+ */
 function restartSidecarTwice(world: World, broker: Broker): void {
   const refuse = (): void => {
     for (const port of OWN_PORTS) broker.intercepted.set(port, "refused");
@@ -165,7 +178,9 @@ function crashBesideSilent(world: World, broker: Broker): void {
   crashWithoutFencing(world, broker, "while another one is silent");
 }
 
-/** The other broker has crashed without a proof. Its next process fetches, and cannot register yet. */
+/**
+ * The other broker has crashed without a proof. Its next process fetches, and cannot register yet.
+ */
 function crashBesideRestarted(world: World, broker: Broker): void {
   const other = otherThan(world, broker);
   other.intercepted.set(PORTS.clients, "failed");

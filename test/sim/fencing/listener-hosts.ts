@@ -1,4 +1,7 @@
-/** The part of each host that checks the listeners of brokers. Like a real one, it outlasts the instances of its controller. */
+/**
+ * The part of each host that checks the listeners of brokers. Like a real one, it outlasts the
+ * instances of its controller.
+ */
 
 import type {
   ListenerHistory,
@@ -10,14 +13,20 @@ import type { World } from "../world/world.ts";
 export class ListenerHosts {
   readonly #world: World;
   readonly #histories = new Map<string, ListenerHistory>();
-  /** By controller and broker: the first check that no listener has accepted, since the last one that some listener has. */
+  /**
+   * By controller and broker: the first check that no listener has accepted, since the last one
+   * that some listener has.
+   */
   readonly #firstFailures = new Map<string, ListenerRequest>();
 
   constructor(world: World) {
     this.#world = world;
   }
 
-  /** Whether a routine check of this controller was the first to find the broker down. That looks like a new firewall rule. */
+  /**
+   * Whether a routine check of this controller was the first to find the broker down. That looks
+   * like a new firewall rule.
+   */
   hasFailedRoutinely(controllerId: number, brokerId: number): boolean {
     return this.#firstFailures.get(`${controllerId}/${brokerId}`)?.isSuspected === false;
   }

@@ -1,4 +1,7 @@
-/** Builds short histories for the tests of invariants. Defaults describe a follower in epoch 1 of three voters. */
+/**
+ * Builds short histories for the tests of invariants. Defaults describe a follower in epoch 1 of
+ * three voters.
+ */
 
 import {
   decodeRecord,
@@ -85,7 +88,10 @@ export function loggedVoters(offset: number, ids: readonly number[]): LoggedVote
   return { offset, voters: ids.map((id) => ({ id, directoryId: "first" })) };
 }
 
-/** The view of a controller. By default a leader names itself as the leader and a candidate has voted for itself. */
+/**
+ * The view of a controller. By default a leader names itself as the leader and a candidate has
+ * voted for itself.
+ */
 export function view(overrides: Partial<ReplicaView> = {}): ReplicaView {
   const { id = 1, role = "follower", epoch = 1, log = logOf(), voters = [1, 2, 3] } = overrides;
   const others = { leader: id, follower: id === 2 ? 3 : 2 };

@@ -1,11 +1,14 @@
 /**
- * Decides linearizability of short histories by trying every order. It shares no code with the checker, so that neither can
- * hide a bug of the other.
+ * Decides linearizability of short histories by trying every order. It shares no code with the
+ * checker, so that neither can hide a bug of the other.
  */
 
 import type { Model, Operation } from "./history.ts";
 
-/** Whether the model allows some order of the operations; those with unknown outcome may be left out. */
+/**
+ * Whether the model allows some order of the operations; those with unknown outcome may be left
+ * out.
+ */
 export function isLinearizableByBruteForce<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],

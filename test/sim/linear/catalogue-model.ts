@@ -1,6 +1,7 @@
 /**
- * A simple model of all topics at once: the topic of each name, and the ids that were used. A creation with unknown outcome
- * chooses its id from those in the history. Used with brute force, to verify the model of a single name.
+ * A simple model of all topics at once: the topic of each name, and the ids that were used. A
+ * creation with unknown outcome chooses its id from those in the history. Used with brute force, to
+ * verify the model of a single name.
  */
 
 import type { Model } from "./history.ts";

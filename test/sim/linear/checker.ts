@@ -1,8 +1,9 @@
 /**
- * Decides whether a history is linearizable: whether the model allows an order of its operations in which each one takes
- * effect between its call and its return. Uses the algorithm of Wing and Gong with Lowe's cache of visited configurations,
- * but with best-first instead of depth-first search: it continues from the configuration that has placed the most operations
- * with the fewest of unknown outcome.
+ * Decides whether a history is linearizable: whether the model allows an order of its operations in
+ * which each one takes effect between its call and its return. Uses the algorithm of Wing and Gong
+ * with Lowe's cache of visited configurations, but with best-first instead of depth-first search:
+ * it continues from the configuration that has placed the most operations with the fewest of
+ * unknown outcome.
  */
 
 import { present } from "../../../src/base/assert.ts";
@@ -29,7 +30,9 @@ export type CheckResult<State, Input, Output> =
   | {
       readonly verdict: "linearizable";
       readonly visited: number;
-      /** An order that explains the history. Operations that are missing in it never took effect. */
+      /**
+       * An order that explains the history. Operations that are missing in it never took effect.
+       */
       readonly order: readonly Operation<Input, Output>[];
     }
   | {
@@ -42,8 +45,8 @@ export type CheckResult<State, Input, Output> =
 export const DEFAULT_BUDGET = 300_000;
 
 /**
- * The number of known operations that one of unknown outcome must make possible to be worth placing. Affects the duration of
- * a search, never its verdict.
+ * The number of known operations that one of unknown outcome must make possible to be worth
+ * placing. Affects the duration of a search, never its verdict.
  */
 const UNKNOWN_COST = 15;
 
@@ -161,7 +164,10 @@ class Search<State, Input, Output> {
     for (const move of moves) this.#moves.push(costOf(move), move);
   }
 
-  /** The most urgent move last, so that it is tried first: most servers respond in the order of execution. */
+  /**
+   * The most urgent move last, so that it is tried first: most servers respond in the order of
+   * execution.
+   */
   #knownMoves(from: Configuration<State, Input, Output>): Move<State, Input, Output>[] {
     const { frontier, state, used } = from;
     return frontier.pending

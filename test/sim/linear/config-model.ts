@@ -1,6 +1,6 @@
 /**
- * The model of the configs of one topic: they are read together and set or reset together, and a change may be conditional
- * on the values that its client has read (If-Match).
+ * The model of the configs of one topic: they are read together and set or reset together, and a
+ * change may be conditional on the values that its client has read (If-Match).
  */
 
 import { type CheckResult, checkLinearizable, DEFAULT_BUDGET } from "./checker.ts";
@@ -24,7 +24,10 @@ export type ConfigInput =
 export type ConfigOutput =
   | { readonly kind: "values"; readonly values: ConfigValues }
   | { readonly kind: "altered" }
-  /** The values were not the expected ones; `values` are the actual ones, null when the response does not contain them. */
+  /**
+   * The values were not the expected ones; `values` are the actual ones, null when the response
+   * does not contain them.
+   */
   | { readonly kind: "stale"; readonly values: ConfigValues | null };
 
 export type ConfigOperation = Operation<ConfigInput, ConfigOutput>;

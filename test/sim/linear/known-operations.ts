@@ -1,14 +1,15 @@
 /**
- * The operations with known outcome, and the progress of an order of them. Each must be placed between its call and its
- * return, so only overlapping operations can change places.
+ * The operations with known outcome, and the progress of an order of them. Each must be placed
+ * between its call and its return, so only overlapping operations can change places.
  */
 
 import { assert } from "../../../src/base/assert.ts";
 import type { Operation } from "./history.ts";
 
 /**
- * A set of placed operations: the first `invoked` in order of invocation, except those in `pending`. Any of the pending ones
- * may be placed next; all others were called after one of them returned.
+ * A set of placed operations: the first `invoked` in order of invocation, except those in
+ * `pending`. Any of the pending ones may be placed next; all others were called after one of them
+ * returned.
  */
 export interface Frontier {
   readonly invoked: number;
@@ -42,8 +43,8 @@ export class KnownOperations<Input, Output> {
   }
 
   /**
-   * The earliest return of the pending operations: an operation that was called later must be placed later. Infinity if none
-   * is pending.
+   * The earliest return of the pending operations: an operation that was called later must be
+   * placed later. Infinity if none is pending.
    */
   deadline({ pending }: Frontier): number {
     return Math.min(...pending.map((index) => this.at(index).returnedAt));

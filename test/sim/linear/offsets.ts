@@ -1,6 +1,6 @@
 /**
- * Checks the log offsets in responses against time. An operation that was called after another one returned has the same
- * offset or a higher one, and no two writes have the same offset.
+ * Checks the log offsets in responses against time. An operation that was called after another one
+ * returned has the same offset or a higher one, and no two writes have the same offset.
  */
 
 /** An acknowledged operation. */

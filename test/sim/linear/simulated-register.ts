@@ -1,4 +1,6 @@
-/** Short random histories of a register for property tests: simulated, corrupted and arbitrary ones. */
+/**
+ * Short random histories of a register for property tests: simulated, corrupted and arbitrary ones.
+ */
 
 import fc from "fast-check";
 import {
@@ -57,7 +59,10 @@ interface Planned {
 const PLANNED: fc.Arbitrary<Planned> = fc
   .record({
     call: CALL,
-    /** When it takes effect: its position between call and return, or the delay after the call if the outcome is unknown. */
+    /**
+     * When it takes effect: its position between call and return, or the delay after the call if
+     * the outcome is unknown.
+     */
     part: fc.integer({ min: 0, max: 4 }),
     fate: fc.constantFrom("answered", "answered", "answered", "late", "never"),
   })

@@ -1,6 +1,6 @@
 /**
- * Random linearizable histories of topics: every operation takes effect at one time between its call and its return. One
- * with unknown outcome takes effect later, or never.
+ * Random linearizable histories of topics: every operation takes effect at one time between its
+ * call and its return. One with unknown outcome takes effect later, or never.
  */
 
 import type { Prng } from "../../../src/base/prng.ts";

@@ -1,4 +1,7 @@
-/** Draws a history that is not linearizable as text: one line for each operation, one column for each point in time. */
+/**
+ * Draws a history that is not linearizable as text: one line for each operation, one column for
+ * each point in time.
+ */
 
 import type { DeadEnd } from "./checker.ts";
 import type { Operation } from "./history.ts";
@@ -6,7 +9,9 @@ import type { Operation } from "./history.ts";
 /** Number of operations before the dead end that are drawn. */
 const SHOWN_PREFIX = 12;
 
-/** Draws the operations in order of invocation; `note` is the left column, `label` the right one. */
+/**
+ * Draws the operations in order of invocation; `note` is the left column, `label` the right one.
+ */
 function renderTimeline<Input, Output>(
   operations: readonly Operation<Input, Output>[],
   {
@@ -31,8 +36,8 @@ function renderTimeline<Input, Output>(
 }
 
 /**
- * Draws the last operations that could be ordered, with numbers, then the impossible ones marked with "!", and some later
- * ones marked with "later".
+ * Draws the last operations that could be ordered, with numbers, then the impossible ones marked
+ * with "!", and some later ones marked with "later".
  */
 export function renderDeadEnd<State, Input, Output>(
   { prefix, blocked }: DeadEnd<State, Input, Output>,

@@ -1,6 +1,7 @@
 /**
- * The model of a topic name, and the check of a history of topic operations. Names are independent except that a topic id
- * belongs to one creation of one name. The ids are checked over the whole history, the rest by name.
+ * The model of a topic name, and the check of a history of topic operations. Names are independent
+ * except that a topic id belongs to one creation of one name. The ids are checked over the whole
+ * history, the rest by name.
  */
 
 import { checkLinearizable, DEFAULT_BUDGET, type Verdict } from "./checker.ts";
@@ -28,7 +29,10 @@ export type TopicOutput =
       readonly kind: "refused";
       readonly error: "TOPIC_ALREADY_EXISTS" | "UNKNOWN_TOPIC_OR_PARTITION" | "INVALID_PARTITIONS";
     }
-  /** Refused for a reason that does not depend on the topic (no brokers, throttled): it had no effect. */
+  /**
+   * Refused for a reason that does not depend on the topic (no brokers, throttled): it had no
+   * effect.
+   */
   | { readonly kind: "no-effect" };
 
 export type TopicOperation = Operation<TopicInput, TopicOutput>;
@@ -47,8 +51,8 @@ export interface TopicState {
 type TopicModel = Model<TopicState, TopicInput, TopicOutput>;
 
 /**
- * The model of any name in this history. Ids are never reused, so a topic cannot be deleted before all responses with its id
- * have been placed.
+ * The model of any name in this history. Ids are never reused, so a topic cannot be deleted before
+ * all responses with its id have been placed.
  */
 export function topicModel(operations: readonly TopicOperation[]): TopicModel {
   const sightings = countSightings(operations);

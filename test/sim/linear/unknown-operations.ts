@@ -1,6 +1,6 @@
 /**
- * The operations with unknown outcome. They have no deadline, so of several with the same input the earliest can stand for
- * any other: it is enough to count the placed ones for each input.
+ * The operations with unknown outcome. They have no deadline, so of several with the same input the
+ * earliest can stand for any other: it is enough to count the placed ones for each input.
  */
 
 import { isDeepStrictEqual } from "node:util";

@@ -1,6 +1,7 @@
 /**
- * The configurations that a search has visited. Having more operations of unknown outcome left never makes less possible, so
- * a configuration is skipped if an equal one with fewer placed unknown operations was visited.
+ * The configurations that a search has visited. Having more operations of unknown outcome left
+ * never makes less possible, so a configuration is skipped if an equal one with fewer placed
+ * unknown operations was visited.
  */
 
 import type { Used } from "./unknown-operations.ts";

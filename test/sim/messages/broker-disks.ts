@@ -4,7 +4,9 @@ import type { Prng } from "../../../src/base/prng.ts";
 import { randomUuid } from "../../../src/base/uuid.ts";
 import { ReplicaLog } from "./replica-log.ts";
 
-/** DirectoryId.MIGRATING and DirectoryId.UNASSIGNED (KIP-858). They count as online at every broker. */
+/**
+ * DirectoryId.MIGRATING and DirectoryId.UNASSIGNED (KIP-858). They count as online at every broker.
+ */
 export const UNKNOWN_DIRS = ["AAAAAAAAAAAAAAAAAAAAAA", "AAAAAAAAAAAAAAAAAAAAAQ"];
 
 /** The key of a partition in the logs of a broker. */
@@ -44,7 +46,10 @@ export class BrokerDisks {
     return [this.#mounted, this.#unmounted].flatMap((disks) => disks?.logs.get(key) ?? []);
   }
 
-  /** The log of a replica. Like a stock broker, creates a missing one in the assigned directory if it has that. */
+  /**
+   * The log of a replica. Like a stock broker, creates a missing one in the assigned directory if
+   * it has that.
+   */
   open(key: string, assigned: string): ReplicaLog {
     const { directories, logs } = this.#mounted;
     const log =

@@ -24,7 +24,10 @@ export class ReplicaLog {
     this.messages.push({ offset: this.endOffset, leaderEpoch });
   }
 
-  /** Removes the messages that diverge from the leader's, judged by leader epochs alone (KIP-101, KIP-279), and returns them. */
+  /**
+   * Removes the messages that diverge from the leader's, judged by leader epochs alone (KIP-101,
+   * KIP-279), and returns them.
+   */
   truncateTo(leader: ReplicaLog): Message[] {
     const removed: Message[] = [];
     for (let last = this.messages.at(-1); last !== undefined; last = this.messages.at(-1)) {

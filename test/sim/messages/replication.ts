@@ -1,6 +1,7 @@
 /**
- * Kafka's replication of messages between simulated brokers (KIP-497, KIP-903, KIP-966). Each broker acts on its own image of
- * the metadata, which can be outdated. A follower fetches within the event of its leader, so messages cost no events.
+ * Kafka's replication of messages between simulated brokers (KIP-497, KIP-903, KIP-966). Each
+ * broker acts on its own image of the metadata, which can be outdated. A follower fetches within
+ * the event of its leader, so messages cost no events.
  */
 
 import type {
@@ -39,7 +40,10 @@ export class Replication {
   readonly #world: World;
   readonly #broker: Broker;
   readonly #leaderships = new Map<string, Leadership>();
-  /** The controller may accept a proposed ISR until the partition epoch changes, so its members count as in sync. */
+  /**
+   * The controller may accept a proposed ISR until the partition epoch changes, so its members
+   * count as in sync.
+   */
   readonly #proposals = new Map<string, { partitionEpoch: number; members: readonly number[] }>();
 
   constructor(world: World, broker: Broker) {
@@ -47,7 +51,10 @@ export class Replication {
     this.#broker = broker;
   }
 
-  /** The metadata, if the broker runs and has read its own registration. A broker touches no replica before that. */
+  /**
+   * The metadata, if the broker runs and has read its own registration. A broker touches no replica
+   * before that.
+   */
   currentView(): MetadataView | null {
     const { id, epoch, image, disks, isPaused } = this.#broker;
     if (epoch < 0n || isPaused) return null;
@@ -65,8 +72,9 @@ export class Replication {
   }
 
   /**
-   * As the leader of a partition: appends messages, lets the followers fetch, and acknowledges what the whole ISR has, as for
-   * `acks=all`. Returns the broker epochs of the followers that may join the ISR.
+   * As the leader of a partition: appends messages, lets the followers fetch, and acknowledges what
+   * the whole ISR has, as for `acks=all`. Returns the broker epochs of the followers that may join
+   * the ISR.
    */
   lead(view: MetadataView, at: PartitionAt): Map<number, bigint> {
     const { id, prng, disks } = this.#broker;
@@ -131,8 +139,8 @@ export class Replication {
   }
 
   /**
-   * Changes of disks matter most while followers are outside the ISR. A broker with new disks catches up quickly, so that it
-   * overtakes the others.
+   * Changes of disks matter most while followers are outside the ISR. A broker with new disks
+   * catches up quickly, so that it overtakes the others.
    */
   #lags({ isr }: PartitionState): boolean {
     const { id, disks } = this.#broker;

@@ -1,4 +1,7 @@
-/** Planted bugs in administrative requests: ACLs, configs, quotas, credentials, tokens, reassignments and elections. */
+/**
+ * Planted bugs in administrative requests: ACLs, configs, quotas, credentials, tokens,
+ * reassignments and elections.
+ */
 
 import type { Mutant } from "./mutant.ts";
 

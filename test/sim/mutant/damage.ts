@@ -1,11 +1,16 @@
-/** Planted bugs in the verification of stored data, in the repair, and in the use of a wrong clock. */
+/**
+ * Planted bugs in the verification of stored data, in the repair, and in the use of a wrong clock.
+ */
 
 import type { ScheduledFault } from "../fault.ts";
 import type { Plan } from "../plan.ts";
 import { NO_RATES } from "../world/network.ts";
 import type { Mutant } from "./mutant.ts";
 
-/** Three voters with only these faults. Some lists expect controller 3 to lead, as it does in a part of the seeds. */
+/**
+ * Three voters with only these faults. Some lists expect controller 3 to lead, as it does in a part
+ * of the seeds.
+ */
 function only(
   faults: (seed: number) => ScheduledFault[],
   faultyEvents = 5000,

@@ -9,7 +9,10 @@ const CHANGE = "src/state/partitions/partition-change.ts";
 const HISTORY = "src/state/partitions/replica-history.ts";
 
 const LOSES_MESSAGES = { detectedBy: "messages-kept", favour: withReplacedDisks };
-/** Brokers report and move their replicas, but few change their disks, which would justify an offline partition. */
+/**
+ * Brokers report and move their replicas, but few change their disks, which would justify an
+ * offline partition.
+ */
 const STAYS_OFFLINE = {
   detectedBy: "partitions-have-leaders",
   favour: (plan: Plan): Plan => ({ ...plan, replacesDisks: true }),

@@ -1,4 +1,7 @@
-/** Planted bugs between consensus and metadata, and in the decisions on topics, partitions and brokers. */
+/**
+ * Planted bugs between consensus and metadata, and in the decisions on topics, partitions and
+ * brokers.
+ */
 
 import type { Mutant } from "./mutant.ts";
 
@@ -244,7 +247,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
       {
         file: "src/state/brokers/decide-broker-heartbeat.ts",
         find: "return !wantFence && isCaughtUp;",
-        // The brokers without a rack are enough for all requests of the clients, so no other invariant breaks first.
+        // The brokers without a rack are enough for all requests of the clients, so no other
+        // invariant breaks first.
         replace:
           "return !wantFence && isCaughtUp && (broker.rack === null || broker.registrationOffset < 150);",
       },

@@ -1,6 +1,6 @@
 /**
- * A planted bug: a small wrong change of the code that the simulator must detect (mutation testing). Each rule of an
- * invariant has one.
+ * A planted bug: a small wrong change of the code that the simulator must detect (mutation
+ * testing). Each rule of an invariant has one.
  */
 
 import type { Plan } from "../plan.ts";
@@ -11,9 +11,15 @@ export interface Mutant {
   /** The wrong behavior. */
   readonly description: string;
   readonly patches: readonly Patch[];
-  /** The invariant that must detect the bug: seeds in which another invariant breaks first do not count. */
+  /**
+   * The invariant that must detect the bug: seeds in which another invariant breaks first do not
+   * count.
+   */
   readonly detectedBy?: string;
-  /** A seed whose plan favours the bug, for bugs that few seeds detect. The search starts with variations of that plan. */
+  /**
+   * A seed whose plan favours the bug, for bugs that few seeds detect. The search starts with
+   * variations of that plan.
+   */
   readonly knownSeed?: number;
   /** Changes each plan so that it favours the bug. */
   readonly favour?: (plan: Plan) => Plan;

@@ -7,7 +7,10 @@ const CLEANER = "src/controller/storage/cleaner.ts";
 const IMAGE = "src/state/snapshots/image-records.ts";
 const LOG = "src/controller/engine/metadata/applying-log.ts";
 
-/** The log is cleaned at once, and one controller is down for longer and then crashes again while it catches up. */
+/**
+ * The log is cleaned at once, and one controller is down for longer and then crashes again while it
+ * catches up.
+ */
 function withLaggingVoter(plan: Plan): Plan {
   const snapshots = {
     "metadata.log.max.record.bytes.between.snapshots": "1000",

@@ -1,4 +1,7 @@
-/** In a plan that parks, the clients and the brokers stop from time to time, while health checks and strangers continue. */
+/**
+ * In a plan that parks, the clients and the brokers stop from time to time, while health checks and
+ * strangers continue.
+ */
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
@@ -33,7 +36,10 @@ export class Lulls {
     this.#prng = prng;
   }
 
-  /** True while no fault may begin: each election would renew the sessions of the brokers that have stopped. */
+  /**
+   * True while no fault may begin: each election would renew the sessions of the brokers that have
+   * stopped.
+   */
   get isCalm(): boolean {
     return this.#world.scheduler.nowMs < this.#calmUntilMs;
   }
@@ -52,7 +58,10 @@ export class Lulls {
     });
   }
 
-  /** A controller has parked. The lull ends soon, and sometimes so soon that requests meet the others as they park. */
+  /**
+   * A controller has parked. The lull ends soon, and sometimes so soon that requests meet the
+   * others as they park.
+   */
   onParked(controllerId: number): void {
     const { scheduler, coverage, faults } = this.#world;
     this.#calmUntilMs = 0;
@@ -97,7 +106,10 @@ export class Lulls {
     this.#end = scheduler.after(forMs, () => this.end());
   }
 
-  /** Asks all controllers as the gateway does for a health check, and one of them for something else. */
+  /**
+   * Asks all controllers as the gateway does for a health check, and one of them for something
+   * else.
+   */
   #check(): void {
     const world = this.#world;
     const { scheduler, gateway, hosts, committedEndOffset } = world;

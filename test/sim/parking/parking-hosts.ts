@@ -1,4 +1,7 @@
-/** Parks and wakes controllers as their hosts do. The counterpart of workers/controller/parking/parked-object.ts. */
+/**
+ * Parks and wakes controllers as their hosts do. The counterpart of
+ * workers/controller/parking/parked-object.ts.
+ */
 
 import type { ParkedState } from "../../../src/controller/call-data/parked.ts";
 import type { NodeWithParts } from "../../../src/controller/controller-node.ts";
@@ -56,7 +59,10 @@ export class ParkingHosts {
     this.#world.coverage.count("parking: down while parked");
   }
 
-  /** The instance for a message that arrives now, and wakes a parked controller. Null while the controller is down. */
+  /**
+   * The instance for a message that arrives now, and wakes a parked controller. Null while the
+   * controller is down.
+   */
   wake(host: ControllerHost, cause: string): ControllerInstance | null {
     if (!this.isParked(host) || !host.isEvicted) return host.awake();
     this.#parked.delete(host.disk);
@@ -84,7 +90,10 @@ export class ParkingHosts {
     return new host.build.parkingCode.ParkedController(options).reply(request, host.wallMs);
   }
 
-  /** Performs `find-added-controllers`. Where the voters change, all controllers exist from the start. */
+  /**
+   * Performs `find-added-controllers`. Where the voters change, all controllers exist from the
+   * start.
+   */
   findAdded(instance: ControllerInstance): void {
     const { scheduler, network, hosts } = this.#world;
     const { host } = instance;
@@ -127,7 +136,9 @@ export class ParkingHosts {
   }
 }
 
-/** The simulated clients have the rights of the gateway. Those with another sender have no token. */
+/**
+ * The simulated clients have the rights of the gateway. Those with another sender have no token.
+ */
 function isOfClient(event: NodeEvent): boolean {
   if (event.kind !== "api") return event.kind === "bytes";
   const request = event.request as ApiRequest;

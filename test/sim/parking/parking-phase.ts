@@ -1,4 +1,7 @@
-/** The last phase of a plan that parks: without faults and clients, the cluster must park, stay parked, and wake quickly. */
+/**
+ * The last phase of a plan that parks: without faults and clients, the cluster must park, stay
+ * parked, and wake quickly.
+ */
 
 import { holdMsOf } from "../fencing/fencing-plan.ts";
 import type { World } from "../world/world.ts";

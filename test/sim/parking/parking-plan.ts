@@ -14,7 +14,8 @@ const EVENTS_WITH_BROKERS = 5000;
 export function withParking(plan: Plan): Plan {
   const prng = Prng.fromNumber(plan.seed * 4096 + PARKING_PLAN_STREAM);
   const parkIdleMs = pick(prng, [100, 400, 1500]);
-  // Most faults restart a controller or elect one, and the cluster parks only in the gaps between them.
+  // Most faults restart a controller or elect one, and the cluster parks only in the gaps between
+  // them.
   const gapMs = pick(prng, [500, 1500, 3000]);
   const { crashAfterTransaction, crashBetweenSends } = plan.rates;
   const rates = {

@@ -1,7 +1,8 @@
 /**
- * The last phase of a plan with restores. All controllers are lost while brokers restart and replicate messages. The operator
- * then recovers from the newest log of a broker, or restores a backup from a random moment of the run, always the same one.
- * Only the invariants with `onRestored` continue, because the others assume one unbroken log.
+ * The last phase of a plan with restores. All controllers are lost while brokers restart and
+ * replicate messages. The operator then recovers from the newest log of a broker, or restores a
+ * backup from a random moment of the run, always the same one. Only the invariants with
+ * `onRestored` continue, because the others assume one unbroken log.
  */
 
 import { concatBytes } from "../../../src/base/concat-bytes.ts";
@@ -125,7 +126,9 @@ function call(world: World, id: number, request: ApiRequest, expected: ApiReply[
     world.stop(RESUMED, `${id} answers ${request.kind} with ${JSON.stringify(replies[0])}`);
 }
 
-/** Brokers that are ahead keep their metadata until the operator has seen the fault, and removes it. */
+/**
+ * Brokers that are ahead keep their metadata until the operator has seen the fault, and removes it.
+ */
 function discardMetadata(world: World, ahead: readonly Broker[]): void {
   const { startOffset } = world.checker.committedHistory;
   const overwritten = () => ahead.find(({ image }) => image.endOffset >= startOffset);

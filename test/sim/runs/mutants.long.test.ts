@@ -1,4 +1,7 @@
-/** Planted bugs prove that the simulator works: each must break an invariant (`detectedBy`, if given) within some seeds. */
+/**
+ * Planted bugs prove that the simulator works: each must break an invariant (`detectedBy`, if
+ * given) within some seeds.
+ */
 
 import { availableParallelism } from "node:os";
 import { beforeAll, describe, expect, test } from "vitest";
@@ -14,7 +17,8 @@ const detections = new Map<string, Detection>();
 
 beforeAll(async () => {
   const waiting = [...everyMutant];
-  // One thread per bug: most are found by the first seed, and each thread would have to load the build.
+  // One thread per bug: most are found by the first seed, and each thread would have to load the
+  // build.
   const search = async (): Promise<void> => {
     while (waiting.length > 0) {
       const pool = new Pool({ size: 1 });

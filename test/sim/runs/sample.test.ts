@@ -15,7 +15,10 @@ import { Tally } from "../tool/tally.ts";
 import { WORK_EVENTS } from "../world/event-work.ts";
 import { NO_RATES } from "../world/network.ts";
 
-/** Short runs that have each feature and each kind of fault several times, so that a change of the code rarely loses one. */
+/**
+ * Short runs that have each feature and each kind of fault several times, so that a change of the
+ * code rarely loses one.
+ */
 const SEEDS = [
   4, 8, 10, 11, 13, 14, 15, 16, 19, 20, 22, 23, 28, 29, 34, 36, 38, 39, 41, 42, 43, 48, 52, 56,
 ];

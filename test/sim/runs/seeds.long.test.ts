@@ -1,4 +1,6 @@
-/** Runs the seeds of the current commit, each with 10,000 events or more: no invariant may break. */
+/**
+ * Runs the seeds of the current commit, each with 10,000 events or more: no invariant may break.
+ */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { currentCommit } from "../../harness/current-commit.ts";

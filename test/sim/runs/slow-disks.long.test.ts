@@ -1,4 +1,6 @@
-/** A quorum whose disks need seconds for each write is slow, but keeps its leader most of the time. */
+/**
+ * A quorum whose disks need seconds for each write is slow, but keeps its leader most of the time.
+ */
 
 import { expect, test } from "vitest";
 import { drawBasePlan, type Plan } from "../plan.ts";

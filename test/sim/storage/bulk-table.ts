@@ -24,7 +24,10 @@ export class BulkTable extends MemoryVersionedStore {
     return row && rowAtOffset(row, atOffset);
   }
 
-  /** Writes versions beyond the end offset. They are complete when `endOffset` is higher than it, and becomes the new one. */
+  /**
+   * Writes versions beyond the end offset. They are complete when `endOffset` is higher than it,
+   * and becomes the new one.
+   */
   putVersions(rows: readonly RowVersion[], endOffset: number): () => void {
     const before = this.endOffset;
     const isComplete = endOffset > before;
@@ -60,7 +63,10 @@ export class BulkTable extends MemoryVersionedStore {
     return this.#setEnd(endOffset, true);
   }
 
-  /** Deletes the versions and chunks beyond the end offset of some keys from `start` on. `next` is the key where the rest starts. */
+  /**
+   * Deletes the versions and chunks beyond the end offset of some keys from `start` on. `next` is
+   * the key where the rest starts.
+   */
   deleteBeyondEnd(start: RowKey): { readonly next: RowKey | null; readonly undo: () => void } {
     const beyond = [...this.#versions.values()].filter((row) => {
       return row.key >= start && lastOffsetOf(row) >= this.endOffset;

@@ -34,7 +34,9 @@ function formatOf(metadataVersion: number): FormatDocument {
   };
 }
 
-/** One row that is written at every offset, one at every third offset, and an occasional deletion. */
+/**
+ * One row that is written at every offset, one at every third offset, and an occasional deletion.
+ */
 const rowsAt = (offset: number) =>
   ["newest", `third-${offset % 3}`].map((key) => ({
     key,
@@ -230,7 +232,10 @@ test("after any writes, syncs, failures and crashes the disk has the contents of
   fc.assert(
     fc.property(steps, (drawn) => {
       disk = new Disk();
-      /** The possible contents after a crash: without the unsynced transactions, with the first of them, and so on. */
+      /**
+       * The possible contents after a crash: without the unsynced transactions, with the first of
+       * them, and so on.
+       */
       let possible: Contents[] = [{ batches: [], rowOffsets: [], election: null, format: null }];
       for (const { draw, kept, writes: draws } of drawn) {
         const now = possible.at(-1)!;

@@ -1,8 +1,9 @@
 /**
- * The disk of one controller: five stores in memory, and what a crash does to them. Each transaction can be undone until it
- * is durable. Only the instance that owns the disk may access it. `log` and `state` keep what was cleaned, because the
- * invariants need it. The stores of an instance refuse to read it. On a disk with a database, the controller reads that,
- * and the five stores are the record of what it has written.
+ * The disk of one controller: five stores in memory, and what a crash does to them. Each
+ * transaction can be undone until it is durable. Only the instance that owns the disk may access
+ * it. `log` and `state` keep what was cleaned, because the invariants need it. The stores of an
+ * instance refuse to read it. On a disk with a database, the controller reads that, and the five
+ * stores are the record of what it has written.
  */
 
 import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
@@ -30,7 +31,9 @@ export class DiskFailure extends Error {
 
 interface Transaction {
   readonly undo: (() => void)[];
-  /** End of the log when the transaction was committed, and the lowest offset of its truncations. */
+  /**
+   * End of the log when the transaction was committed, and the lowest offset of its truncations.
+   */
   endOffset: number;
   cutOffset: number;
   hasSavepoint: boolean;
@@ -80,7 +83,9 @@ export class Disk {
   readonly database: SavepointDatabase | null;
   retention = NO_RETENTION;
   readonly log = new IndexedLog();
-  /** The complete state. With write-behind this is the expected state, and only `table` is on disk. */
+  /**
+   * The complete state. With write-behind this is the expected state, and only `table` is on disk.
+   */
   readonly state = new JournaledState();
   readonly table = new BulkTable();
   election: ElectionState | null = null;

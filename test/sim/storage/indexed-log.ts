@@ -1,4 +1,7 @@
-/** The log in memory with an index of its batches, so that invariants can look them up without decoding. */
+/**
+ * The log in memory with an index of its batches, so that invariants can look them up without
+ * decoding.
+ */
 
 import type { Batch } from "../../../src/protocol/record-batch.ts";
 import { MemoryLog } from "../../support/memory-log.ts";

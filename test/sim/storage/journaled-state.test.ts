@@ -1,4 +1,7 @@
-/** The journal must return the written rows, and its digest must tell whether two states were written alike. */
+/**
+ * The journal must return the written rows, and its digest must tell whether two states were
+ * written alike.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import type { NewRow } from "../../../src/state/table/versioned-store.ts";

@@ -1,6 +1,6 @@
 /**
- * The versioned table in memory, with a journal of the rows written at each offset: used to undo truncations, and to compare
- * the states of controllers by a digest.
+ * The versioned table in memory, with a journal of the rows written at each offset: used to undo
+ * truncations, and to compare the states of controllers by a digest.
  */
 
 import { crc32c } from "../../../src/base/crc32c.ts";

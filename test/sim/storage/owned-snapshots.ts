@@ -72,7 +72,10 @@ export class OwnedSnapshots extends MemorySnapshotStore {
   }
 }
 
-/** Replaces the log with the committed batches that a snapshot stands for, so that the invariants of the log still apply. */
+/**
+ * Replaces the log with the committed batches that a snapshot stands for, so that the invariants of
+ * the log still apply.
+ */
 export function installSnapshot(
   disk: Disk,
   { endOffset, epoch }: SnapshotId,
@@ -107,7 +110,10 @@ export function discardOutdatedState(disk: Disk, { count }: Surroundings): void 
   disk.saveRetention({ oldestOffset: 0, isOutdated: false });
 }
 
-/** Breaks an invariant if the state at this offset may be pruned. While a snapshot is loaded, lower offsets are in use. */
+/**
+ * Breaks an invariant if the state at this offset may be pruned. While a snapshot is loaded, lower
+ * offsets are in use.
+ */
 export function checkReadable({ retention: { oldestOffset }, state }: Disk, offset: number): void {
   if (offset >= 0 && offset < oldestOffset && state.lastOffset >= oldestOffset)
     broken(`offset ${offset} is read, the oldest readable one is ${oldestOffset}`);

@@ -1,6 +1,7 @@
 /**
- * The disk as one instance of a controller sees it. Every access checks that the instance still owns the disk, except for
- * values that the real stores keep in memory: the end of the log. A stale instance can read nothing else.
+ * The disk as one instance of a controller sees it. Every access checks that the instance still
+ * owns the disk, except for values that the real stores keep in memory: the end of the log. A stale
+ * instance can read nothing else.
  */
 
 import { WorkBudget, WorkCost } from "../../../src/base/work-budget.ts";

@@ -1,4 +1,7 @@
-/** Options of the write-behind store and the log tail, and the events that must occur to them in some seeds. */
+/**
+ * Options of the write-behind store and the log tail, and the events that must occur to them in
+ * some seeds.
+ */
 
 import type { LogTail } from "../../../src/raft/storage/log-tail.ts";
 import type { BulkStore } from "../../../src/state/table/cached-table.ts";

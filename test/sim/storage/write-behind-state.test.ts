@@ -1,4 +1,7 @@
-/** The write-behind state must equal the applied rows; any difference breaks `write-behind-consistent`. */
+/**
+ * The write-behind state must equal the applied rows; any difference breaks
+ * `write-behind-consistent`.
+ */
 
 import { beforeEach, describe, expect, test } from "vitest";
 import type { VersionedStore } from "../../../src/state/table/versioned-store.ts";

@@ -1,6 +1,7 @@
 /**
- * The state of one instance on the write-behind store, compared with all rows applied in this instance and those before it.
- * Both must read the same after any buffering, flush, loss and replay.
+ * The state of one instance on the write-behind store, compared with all rows applied in this
+ * instance and those before it. Both must read the same after any buffering, flush, loss and
+ * replay.
  */
 
 import { ApplyingLog } from "../../../src/controller/engine/metadata/applying-log.ts";
@@ -18,8 +19,8 @@ import { areEqual, broken, type WriteBehindOptions } from "./write-behind-option
 
 const EVERYTHING = { start: "", end: "~" };
 /**
- * Logs up to this number of batches are replayed from the start at every restart, to compare the result; longer ones take
- * too long.
+ * Logs up to this number of batches are replayed from the start at every restart, to compare the
+ * result; longer ones take too long.
  */
 const CHEAP_BATCHES = 150;
 
@@ -29,7 +30,9 @@ export class WriteBehindState implements VersionedStore {
   readonly #table: OwnedTable;
   readonly #store: WriteBehindStore;
   readonly #count: (what: string) => void;
-  /** Applied batches that were not in the table when the instance started, and are not replayed yet. */
+  /**
+   * Applied batches that were not in the table when the instance started, and are not replayed yet.
+   */
   #missing: JournalEntry[];
   #isInspected = false;
 
@@ -98,7 +101,8 @@ export class WriteBehindState implements VersionedStore {
   }
 
   putAll(offset: number, rows: readonly NewRow[]): void {
-    // A replaced instance still applies batches that it had appended before, but only in its own memory.
+    // A replaced instance still applies batches that it had appended before, but only in its own
+    // memory.
     if (this.#isOwner) this.#expect(offset, rows);
     this.#store.putAll(offset, rows);
   }
@@ -159,7 +163,9 @@ export class WriteBehindState implements VersionedStore {
     return this.#store.prune(start);
   }
 
-  /** The controller has been created. It replays the remaining missing batches in its first events. */
+  /**
+   * The controller has been created. It replays the remaining missing batches in its first events.
+   */
   started(): void {
     if (this.#missing.length > 0) this.#count("replay continues after the start");
     const lastOffset = this.#table.endOffset - 1;
@@ -210,7 +216,9 @@ export class WriteBehindState implements VersionedStore {
     this.#count("whole log replayed at a start");
   }
 
-  /** The offset of the expected rows for a read at `atOffset`: the replay may not have reached it. */
+  /**
+   * The offset of the expected rows for a read at `atOffset`: the replay may not have reached it.
+   */
   #replayedAt(atOffset: number): number {
     checkReadable(this.#disk, atOffset);
     const [first] = this.#missing;
@@ -238,7 +246,10 @@ export class WriteBehindState implements VersionedStore {
   }
 }
 
-/** The table as one instance sees it. Its end offset is in memory; everything else is a storage access. */
+/**
+ * The table as one instance sees it. Its end offset is in memory; everything else is a storage
+ * access.
+ */
 class OwnedTable implements BulkStore {
   accesses = 0;
   flushes = 0;

@@ -1,6 +1,6 @@
 /**
- * Loads patched copies of the controller's code: the older build that runs beside the current one, and planted bugs. Patches
- * apply while modules are loaded; the files stay unchanged.
+ * Loads patched copies of the controller's code: the older build that runs beside the current one,
+ * and planted bugs. Patches apply while modules are loaded; the files stay unchanged.
  */
 
 import { registerHooks, stripTypeScriptTypes } from "node:module";
@@ -29,7 +29,10 @@ const ENTRY_POINT = "src/controller/controller-node.ts";
 const patchesOfBuild = new Map<string, readonly Patch[]>();
 /** The patches that were applied, by build. */
 const applied = new Map<string, Set<Patch>>();
-/** Sources without their types. Most files are the same in all builds, and stripping takes longer than a run. */
+/**
+ * Sources without their types. Most files are the same in all builds, and stripping takes longer
+ * than a run.
+ */
 const scripts = new Map<string, string>();
 
 registerHooks({
@@ -66,7 +69,10 @@ export const CURRENT_BUILD: Build = {
   parkingCode: { ParkingNode, ParkedController, ParkedReplies },
 };
 
-/** Loads another copy of the controller's code with the patches applied. Throws when a patch does not apply. */
+/**
+ * Loads another copy of the controller's code with the patches applied. Throws when a patch does
+ * not apply.
+ */
 export async function loadBuild(name: string, patches: readonly Patch[]): Promise<Build> {
   patchesOfBuild.set(name, patches);
   const fitting = new Set<Patch>();

@@ -1,4 +1,6 @@
-/** Finds the lines of the core that no run in this thread has executed, with V8's precise coverage. */
+/**
+ * Finds the lines of the core that no run in this thread has executed, with V8's precise coverage.
+ */
 
 import { readFileSync } from "node:fs";
 import { type Profiler, Session } from "node:inspector/promises";

@@ -1,4 +1,7 @@
-/** Seeds that differ between commits, so that each long run explores new plans and can still be repeated. */
+/**
+ * Seeds that differ between commits, so that each long run explores new plans and can still be
+ * repeated.
+ */
 
 /** Lower seeds belong to tests with fixed seeds. */
 const FIRST_FREE_SEED = 10_000_000;

@@ -1,4 +1,7 @@
-/** Reports a failed run: the broken invariant, the command that reproduces it, and the end of the timeline. */
+/**
+ * Reports a failed run: the broken invariant, the command that reproduces it, and the end of the
+ * timeline.
+ */
 
 import type { Plan } from "../plan.ts";
 import type { Failure, Run } from "../simulate.ts";

@@ -9,7 +9,9 @@ function named(prefix: string, events: readonly (string | number)[]): string[] {
   return events.map((event) => `${prefix}: ${event}`);
 }
 
-/** The few seeds of CI must reach the first event of each feature, and a large number of seeds all. */
+/**
+ * The few seeds of CI must reach the first event of each feature, and a large number of seeds all.
+ */
 export const FEATURE_EVENTS: Readonly<Record<FeatureName, readonly string[]>> = {
   snapshots: SNAPSHOT_EVENTS,
   noOpRecords: ["NoOpRecords in a row"],

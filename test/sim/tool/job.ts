@@ -24,7 +24,8 @@ const loaded = new Map<string, Promise<Build>>();
 export async function runJob({ plan, mutant, keepLines }: Job): Promise<Run> {
   const builds = await buildsFor(mutant);
   const drawn = typeof plan === "number" ? drawPlan(plan) : plan;
-  // Several invariants can break in the same step. The one that is to detect the planted bug gets the first look.
+  // Several invariants can break in the same step. The one that is to detect the planted bug gets
+  // the first look.
   const { detectedBy } = everyMutant.find(({ name }) => name === mutant) ?? {};
   const isFirst = ({ name }: Invariant) => Number(name === detectedBy);
   const invariants = everyInvariant().sort((a, b) => isFirst(b) - isFirst(a));

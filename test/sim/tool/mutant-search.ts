@@ -25,8 +25,9 @@ export interface Detection {
 }
 
 /**
- * The plans of the seeds from 1 on. Before them, the plan of the known seed with other random streams: a change of the code
- * changes every run, but the same faults and speeds still favour the bug.
+ * The plans of the seeds from 1 on. Before them, the plan of the known seed with other random
+ * streams: a change of the code changes every run, but the same faults and speeds still favour the
+ * bug.
  */
 function* plansFor(mutant: Mutant, maxSeeds: number): Generator<Plan> {
   if (mutant.knownSeed !== undefined) {
@@ -49,8 +50,9 @@ function canShow(mutant: Mutant, plan: Plan): boolean {
 }
 
 /**
- * Runs the known seed and then seeds from 1 to `maxSeeds` until one detects the bug. A plan counts only if it passes without the
- * bug: otherwise a mistake of a check, or another bug, would prove every planted one.
+ * Runs the known seed and then seeds from 1 to `maxSeeds` until one detects the bug. A plan counts
+ * only if it passes without the bug: otherwise a mistake of a check, or another bug, would prove
+ * every planted one.
  */
 export async function findDetectingSeed(
   runner: Pick<Pool, "run">,
@@ -75,8 +77,8 @@ function isDetection({ detectedBy }: Mutant, { invariant }: Failure): boolean {
 }
 
 /**
- * Removes administrators, idempotency keys, snapshots, write-behind and work limits from the plan unless the bug needs them: it is
- * found sooner without them.
+ * Removes administrators, idempotency keys, snapshots, write-behind and work limits from the plan
+ * unless the bug needs them: it is found sooner without them.
  */
 function worldFor(mutant: Mutant, seed: number): Plan {
   const {

@@ -1,6 +1,7 @@
 /**
- * The older build, which may still run on some controllers for minutes after a deployment: it uses older versions of the
- * peer requests, fetches little at a time, and fences and unfences brokers in small batches.
+ * The older build, which may still run on some controllers for minutes after a deployment: it uses
+ * older versions of the peer requests, fetches little at a time, and fences and unfences brokers in
+ * small batches.
  */
 
 import type { Patch } from "./build.ts";

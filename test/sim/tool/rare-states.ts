@@ -31,7 +31,9 @@ function withFailingFlushes(plan: Plan): Plan {
   return { ...withoutWorkLimits(plan), administrators: 0, writeBehind, faults };
 }
 
-/** Only plans with both snapshots and damage have such rows, and a fault picks one of many tables. */
+/**
+ * Only plans with both snapshots and damage have such rows, and a fault picks one of many tables.
+ */
 function withDamagedSnapshots(kind: "flip-bit" | "lose-rows", table: string) {
   const favour = (plan: Plan): Plan => {
     const damaged = drawPlan(plan.seed, ["snapshots", "damage"]);

@@ -1,6 +1,6 @@
 /**
- * All states that a large number of seeds must reach: roles, faults, record types, and every error code that an API can
- * return. States that cannot be reached are listed with the reason.
+ * All states that a large number of seeds must reach: roles, faults, record types, and every error
+ * code that an API can return. States that cannot be reached are listed with the reason.
  */
 
 import { EXTENSION_RECORDS } from "../../../src/protocol/extension-record.ts";

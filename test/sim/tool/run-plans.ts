@@ -6,7 +6,9 @@ import type { Run } from "../simulate.ts";
 import type { Job } from "./job.ts";
 import type { Pool } from "./pool.ts";
 
-/** Runs each plan once and passes the result to `onRun`. A number stands for the plan of that seed. */
+/**
+ * Runs each plan once and passes the result to `onRun`. A number stands for the plan of that seed.
+ */
 export async function runPlans(
   pool: Pool,
   plans: Iterable<number | Plan>,

@@ -1,6 +1,7 @@
 /**
- * `npm run sim -- soak`: runs new seeds for some minutes, and reports the injected faults, the reached and the unreached
- * states. Each failing seed is printed with the command that reproduces it.
+ * `npm run sim -- soak`: runs new seeds for some minutes, and reports the injected faults, the
+ * reached and the unreached states. Each failing seed is printed with the command that reproduces
+ * it.
  */
 
 import { parseArgs } from "node:util";

@@ -1,6 +1,7 @@
 /**
- * Adds and removes voters at random, the leader too, without waiting for earlier requests. It knows which voter sets can still
- * take effect, and requests no change after which half of the voters or more could be damaged. It upgrades a static quorum.
+ * Adds and removes voters at random, the leader too, without waiting for earlier requests. It knows
+ * which voter sets can still take effect, and requests no change after which half of the voters or
+ * more could be damaged. It upgrades a static quorum.
  */
 
 import { ErrorCode } from "../../../src/base/error-code.ts";
@@ -16,7 +17,10 @@ import { nameOf, voterSetsOf } from "./voter-sets.ts";
 
 const ADMINISTRATOR_ID = 2002;
 const MAX_PENDING = 3;
-/** A controller that has crashed may have sent the record of a change. The network delays it at most this long. */
+/**
+ * A controller that has crashed may have sent the record of a change. The network delays it at most
+ * this long.
+ */
 const IN_TRANSIT_MS = 7000;
 const ADDED_WITHIN_MS = 40_000;
 const RETRY_MS = 200;
@@ -54,7 +58,10 @@ export class VoterAdministrator {
     });
   }
 
-  /** After the faults, makes every controller a voter. Parking needs that, and a double fault has its victims among all. */
+  /**
+   * After the faults, makes every controller a voter. Parking needs that, and a double fault has
+   * its victims among all.
+   */
   addAll(): void {
     const world = this.#world;
     const { voterChanges, parkIdleMs, doubleFault } = world.plan;
@@ -82,7 +89,10 @@ export class VoterAdministrator {
     return this.#setsInLogs()[0] ?? [];
   }
 
-  /** Whether `faulty` and the voters whose disks are lost are a minority of each set that can still take effect. */
+  /**
+   * Whether `faulty` and the voters whose disks are lost are a minority of each set that can still
+   * take effect.
+   */
   isMinority(faulty: readonly ControllerHost[], further: readonly Change[] = []): boolean {
     const intact = this.#world.hosts.filter((host) => !faulty.includes(host)).map(nameOf);
     return this.#possibleSets(further).every(
@@ -91,7 +101,10 @@ export class VoterAdministrator {
     );
   }
 
-  /** Whether a controller can take a replaced disk for the former one, because it may lack the upgrade of a static quorum. */
+  /**
+   * Whether a controller can take a replaced disk for the former one, because it may lack the
+   * upgrade of a static quorum.
+   */
   get hasStaticVoters(): boolean {
     const world = this.#world;
     const { startsStatic = false, initialVoters } = world.plan.voterChanges ?? {};

@@ -13,8 +13,8 @@ export function withStaticQuorum(plan: Plan): Plan {
 }
 
 /**
- * The same plan with controllers that are formatted alone, and an administrator that adds and removes them. It upgrades a
- * static quorum first.
+ * The same plan with controllers that are formatted alone, and an administrator that adds and
+ * removes them. It upgrades a static quorum first.
  */
 export function withVoterChanges({ isStatic, ...plan }: Plan): Plan {
   const prng = Prng.fromNumber(plan.seed * 4096 + VOTER_PLAN_STREAM);

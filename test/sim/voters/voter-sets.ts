@@ -8,7 +8,10 @@ import type { World } from "../world/world.ts";
 
 const decoded = new WeakMap<Entry, readonly ReplicaKey[] | null>();
 
-/** The initial voters at offset -1, and in a plan with changes the voter sets of `log`, oldest first. */
+/**
+ * The initial voters at offset -1, and in a plan with changes the voter sets of `log`, oldest
+ * first.
+ */
 export function voterSetsOf({ plan, document }: World, log: IndexedLog): LoggedVoters[] {
   const { voterChanges } = plan;
   const initial = document.controllers.slice(0, voterChanges?.initialVoters);

@@ -6,7 +6,10 @@ import { snapshotImage, stateImage } from "../../support/state-image.ts";
 import type { WrittenSnapshot } from "../storage/disk.ts";
 import type { IndexedLog } from "../storage/indexed-log.ts";
 
-/** Checks the snapshots of a run, and one more of its final state. `replayed` is the state that `log` results in. */
+/**
+ * Checks the snapshots of a run, and one more of its final state. `replayed` is the state that
+ * `log` results in.
+ */
 export function wrongSnapshots(
   written: readonly WrittenSnapshot[],
   log: IndexedLog,

@@ -1,6 +1,7 @@
 /**
- * Hosts one controller as the platform does: handles events in transactions, holds outputs until earlier writes are on disk,
- * and may crash at any moment. The counterpart of workers/controller/runtime/runtime.ts, with crash points.
+ * Hosts one controller as the platform does: handles events in transactions, holds outputs until
+ * earlier writes are on disk, and may crash at any moment. The counterpart of
+ * workers/controller/runtime/runtime.ts, with crash points.
  */
 
 import { inspect } from "node:util";
@@ -60,7 +61,10 @@ export class ControllerHost {
     return Math.floor(this.#world.scheduler.nowMs + this.skewMs);
   }
 
-  /** Sets the wall clock. If the time of an instance would stand still for long, the host restarts the process. */
+  /**
+   * Sets the wall clock. If the time of an instance would stand still for long, the host restarts
+   * the process.
+   */
   setClock(byMs: number): void {
     const instances = [this.instance, this.stale];
     const clockMs = Math.max(...instances.map((instance) => instance?.clockMs ?? 0));
@@ -192,7 +196,8 @@ export class ControllerHost {
   }
 
   /**
-   * Starts a second instance while the first one continues from memory. Returns the first one, or null when it had to end.
+   * Starts a second instance while the first one continues from memory. Returns the first one, or
+   * null when it had to end.
    */
   startSecondInstance(): ControllerInstance | null {
     const old = this.instance;
@@ -287,7 +292,10 @@ export class ControllerHost {
     if (instance.queue.length > 0) this.#handleSoon(instance);
   }
 
-  /** All earlier writes are on disk, so these outputs may leave; the writes of the current transaction may still be lost. */
+  /**
+   * All earlier writes are on disk, so these outputs may leave; the writes of the current
+   * transaction may still be lost.
+   */
   #sendBeforeWrite(instance: ControllerInstance, effects: readonly NodeEffect[]): void {
     const world = this.#world;
     this.#world.coverage.count("sent before stored");
@@ -298,8 +306,8 @@ export class ControllerHost {
   }
 
   /**
-   * In production every exception rolls back and ends the instance. In the simulator only exceptions caused by a fault are
-   * allowed.
+   * In production every exception rolls back and ends the instance. In the simulator only
+   * exceptions caused by a fault are allowed.
    */
   #onThrow(instance: ControllerInstance, error: unknown): void {
     rollBack(this.#world, this.disk);
@@ -374,7 +382,8 @@ export class ControllerHost {
   #perform(instance: ControllerInstance, { effects, view }: Output): void {
     const world = this.#world;
     if (view !== null) world.checker.released(this, view);
-    // Its own writes from before the replacement may still be committed by followers that fetch from it.
+    // Its own writes from before the replacement may still be committed by followers that fetch
+    // from it.
     else if (instance === this.stale) world.observeStaleInstance(this, instance);
     for (const effect of effects) {
       if (instance.ended) return;
@@ -388,7 +397,10 @@ export class ControllerHost {
     }
   }
 
-  /** Timers run in virtual time and check the wall clock, which may have been set, only when they fire. */
+  /**
+   * Timers run in virtual time and check the wall clock, which may have been set, only when they
+   * fire.
+   */
   #arm(instance: ControllerInstance): void {
     const { scheduler } = this.#world;
     const deadlineMs = instance.node.nextDeadlineMs();

@@ -42,7 +42,9 @@ export interface Build {
 export interface Output {
   readonly wrote: boolean;
   readonly effects: readonly NodeEffect[];
-  /** The controller right after the transaction: not visible to others before this output leaves. */
+  /**
+   * The controller right after the transaction: not visible to others before this output leaves.
+   */
   readonly view: ReplicaView | null;
 }
 
@@ -67,7 +69,9 @@ export class ControllerInstance {
   readonly writeBehind: WriteBehindState | null;
   /** Counts the accesses of the log and the state in the current event. */
   readonly work: WorkBudget;
-  /** End offset of the table before the last transaction, and whether that transaction wrote to it. */
+  /**
+   * End offset of the table before the last transaction, and whether that transaction wrote to it.
+   */
   tableEndOffset: number;
   hasFlushed = false;
 
@@ -100,7 +104,10 @@ export class ControllerInstance {
     this.busyUntilMs = Math.max(this.busyUntilMs, scheduler.nowMs) + this.work.spent * accessMs;
   }
 
-  /** The time that the controller gets. After a step back it stands still until the wall clock has caught up. */
+  /**
+   * The time that the controller gets. After a step back it stands still until the wall clock has
+   * caught up.
+   */
   get clockMs(): number {
     this.#clockMs = Math.max(this.#clockMs, this.host.wallMs);
     return this.#clockMs;

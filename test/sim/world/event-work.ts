@@ -1,4 +1,7 @@
-/** The work that an event leaves for later ones: which situations it causes, and the events that must occur in some seeds. */
+/**
+ * The work that an event leaves for later ones: which situations it causes, and the events that
+ * must occur in some seeds.
+ */
 
 import type { Disk, LogChange } from "../storage/disk.ts";
 import type { ControllerInstance } from "./controller-instance.ts";

@@ -46,7 +46,9 @@ import { TopicIdentity } from "../invariant/metadata/topic-identity.ts";
 import { BoundedWork } from "../invariant/work/bounded-work.ts";
 import type { Invariant } from "./observation.ts";
 
-/** Basic invariants come first, so that the cause of a failure is reported and not a consequence. */
+/**
+ * Basic invariants come first, so that the cause of a failure is reported and not a consequence.
+ */
 export function everyInvariant(): Invariant[] {
   return [
     new EpochMonotonic(),

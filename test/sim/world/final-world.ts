@@ -72,8 +72,8 @@ export function finalWorld(world: World): FinalWorld {
 }
 
 /**
- * The skews of the plan and the faults `clock-jump` are never corrected, and the directory of a survivor can stay failed. Every
- * other fault must have ended.
+ * The skews of the plan and the faults `clock-jump` are never corrected, and the directory of a
+ * survivor can stay failed. Every other fault must have ended.
  */
 function outdatedFaults({ hosts }: World, { instance, skewMs }: ControllerHost): string[] {
   const offlineCount = () => instance?.node.parts?.metadata.view().markedCounts().offlinePartitions;

@@ -1,4 +1,7 @@
-/** Creates a controller on the disk of a host: on the stores in memory, or on the SQL stores if the disk has a database. */
+/**
+ * Creates a controller on the disk of a host: on the stores in memory, or on the SQL stores if the
+ * disk has a database.
+ */
 
 import type { WorkBudget } from "../../../src/base/work-budget.ts";
 import type { NodeWithParts } from "../../../src/controller/controller-node.ts";

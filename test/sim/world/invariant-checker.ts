@@ -1,4 +1,7 @@
-/** Passes everything that happens in a run to the invariants, and keeps the history that is checked at the end. */
+/**
+ * Passes everything that happens in a run to the invariants, and keeps the history that is checked
+ * at the end.
+ */
 
 import { decodeRecord, type MetadataRecord } from "../../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";

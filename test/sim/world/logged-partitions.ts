@@ -1,4 +1,7 @@
-/** Follows the committed records for the invariants that need the partitions, and which brokers have changed their disks. */
+/**
+ * Follows the committed records for the invariants that need the partitions, and which brokers have
+ * changed their disks.
+ */
 
 import { partitionKey } from "../messages/broker-disks.ts";
 import type { CommittedEntry } from "./observation.ts";
@@ -15,7 +18,10 @@ export interface LoggedPartition {
   readonly adding: readonly number[];
   readonly leader: number;
   readonly leaderEpoch: number;
-  /** The replicas whose brokers have lost or retired any directory since the replica last joined the ISR, or assigned it to a failed one. */
+  /**
+   * The replicas whose brokers have lost or retired any directory since the replica last joined the
+   * ISR, or assigned it to a failed one.
+   */
   readonly doubted: readonly number[];
 }
 

@@ -44,7 +44,9 @@ export interface LogOfEntries {
   readonly endOffset: number;
   /** The batch that starts at `baseOffset`. */
   entryAt(baseOffset: number): Entry | null;
-  /** The batch before the one that starts at `baseOffset`, or the last one if the log ends there. */
+  /**
+   * The batch before the one that starts at `baseOffset`, or the last one if the log ends there.
+   */
   entryBefore(baseOffset: number): Entry | null;
 }
 
@@ -82,7 +84,10 @@ export interface ReplicaView {
   readonly stateLastOffset: number;
   readonly stateEpoch: number;
   readonly stateDigest: number;
-  /** End of the snapshot from which the state was built; 0 for none. Only states of the same origin have equal digests. */
+  /**
+   * End of the snapshot from which the state was built; 0 for none. Only states of the same origin
+   * have equal digests.
+   */
   readonly stateOrigin: number;
   readonly logStartOffset: number;
   /** End of the oldest snapshot; null without one. */
@@ -91,7 +96,10 @@ export interface ReplicaView {
   readonly snapshotExpiryMs: number;
   /** False while appended records wait to be applied. */
   readonly isApplied: boolean;
-  /** The accesses of the log and the state in this event, and the budget of the controller, in units of `WorkBudget`. */
+  /**
+   * The accesses of the log and the state in this event, and the budget of the controller, in units
+   * of `WorkBudget`.
+   */
   readonly work: number;
   readonly workBudget: number;
   /** Peer calls in flight. */
@@ -101,11 +109,19 @@ export interface ReplicaView {
   readonly clockMs: number;
   /** The time that the controller writes into batches, minus that of its clock. */
   readonly quorumOffsetMs: number;
-  /** The latest time that the clock of any controller has shown, without the faults `clock-step`. */
+  /**
+   * The latest time that the clock of any controller has shown, without the faults `clock-step`.
+   */
   readonly latestRightTimeMs: number;
-  /** By voter: time on this controller's clock when it last handled a request of the voter in this instance. */
+  /**
+   * By voter: time on this controller's clock when it last handled a request of the voter in this
+   * instance.
+   */
   readonly lastRequestMs: ReadonlyMap<number, number>;
-  /** The last voter set has the id of this controller with the directory id of a disk that it has lost. */
+  /**
+   * The last voter set has the id of this controller with the directory id of a disk that it has
+   * lost.
+   */
   readonly hasLostDisk: boolean;
 }
 
@@ -161,7 +177,8 @@ export interface Probe {
   readonly resourceType: number;
   readonly resourceName: string;
   /**
-   * All ACLs that apply to the principal. They were acknowledged before the request was sent, and no change was in flight.
+   * All ACLs that apply to the principal. They were acknowledged before the request was sent, and
+   * no change was in flight.
    */
   readonly rules: readonly AclText[];
   readonly allowed: boolean;
@@ -284,7 +301,10 @@ export interface Invariant {
   onReplica?(view: ReplicaView): void;
   /** After the transaction is on disk: from now on its effects are visible to others. */
   onReleased?(view: ReplicaView): void;
-  /** Each committed batch once, in offset order. `by` is the controller that first reported it as committed. */
+  /**
+   * Each committed batch once, in offset order. `by` is the controller that first reported it as
+   * committed.
+   */
   onCommitted?(entry: CommittedEntry, by: ReplicaView, all: readonly ReplicaView[]): void;
   onVote?(vote: Vote): void;
   /** A controller has lost its disk. */

@@ -139,7 +139,8 @@ export class PeerCalls {
     const from = call.caller.host.id;
     const sentMs = world.scheduler.nowMs;
     world.scheduler.after(world.network.delayMs(from, call.to), () => {
-      // A controller without a format document calls the sender that a request names, which may be forged.
+      // A controller without a format document calls the sender that a request names, which may be
+      // forged.
       const exists = world.hosts.some(({ id }) => id === call.to);
       // Only a machine calls its own address, and a machine has no stale instance.
       const own = call.to === from && !call.caller.ended ? call.caller : null;
@@ -152,7 +153,8 @@ export class PeerCalls {
       const callId = this.#callId++;
       const requested = { call, request: bytes };
       this.#received.set(callId, requested);
-      // When the callee dies, its pending calls fail at once: this is how a follower notices the death of the leader.
+      // When the callee dies, its pending calls fail at once: this is how a follower notices the
+      // death of the leader.
       callee.onEnd.set(requested, () => {
         this.#received.delete(callId);
         if (world.network.cutBetween(call.to, from) !== null || world.shouldInject("loss")) return;

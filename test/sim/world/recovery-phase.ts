@@ -1,6 +1,6 @@
 /**
- * The phase after the faults: all faults end, a leader must be elected, writes must succeed, and the idle quorum must be
- * stable.
+ * The phase after the faults: all faults end, a leader must be elected, writes must succeed, and
+ * the idle quorum must be stable.
  */
 
 import { runFencing } from "../fencing/fencing-phase.ts";
@@ -11,7 +11,10 @@ import type { World } from "./world.ts";
 const LEADER_WITHIN_MS = 10_000;
 /** Maximum time after that until all brokers are back and all controllers have the whole log. */
 const SETTLED_WITHIN_MS = 40_000;
-/** Maximum time until the scrub has found all damage, and it is repaired. Each check reads a whole database. */
+/**
+ * Maximum time until the scrub has found all damage, and it is repaired. Each check reads a whole
+ * database.
+ */
 const HEALED_WITHIN_MS = 60_000;
 const HEALED_POLL_MS = 2000;
 const IDLE_MS = 5000;
@@ -47,7 +50,8 @@ export function runRecovery(world: World): void {
   world.mover.finish();
   world.maintainer.finish();
   world.undisturbedSinceMs = scheduler.nowMs;
-  // Controllers and brokers that do not get there are reported by the invariants that check the end.
+  // Controllers and brokers that do not get there are reported by the invariants that check the
+  // end.
   runUntilIntact(world);
   runUntil(world, SETTLED_WITHIN_MS + extraMs, () => isSettled(world), null);
   checkIdle(world);
@@ -112,7 +116,8 @@ function hasWorkingLeader(world: World): boolean {
 function isSettled(world: World): boolean {
   const leader = world.leader?.instance?.node.parts;
   if (leader === undefined || leader === null) return false;
-  // With a small work budget, all controllers can have the whole log between two steps of an election.
+  // With a small work budget, all controllers can have the whole log between two steps of an
+  // election.
   if (leader.leadership.active?.scope.sessions.hasUnfinishedWork === true) return false;
   const { endOffset } = leader.log;
   for (const { instance } of world.hosts) {
@@ -131,7 +136,8 @@ function checkIdle(world: World): void {
   const { hosts, brokers, plan } = world;
   const most = MAX_IDLE_EVENTS_PER_SECOND * (hosts.length + brokers.length);
   let perSecond = runIdle(world);
-  // With a small work budget each step of the last snapshots or scrubs is an event. Unlike a busy loop, that work ends.
+  // With a small work budget each step of the last snapshots or scrubs is an event. Unlike a busy
+  // loop, that work ends.
   const hasSmallSteps =
     plan.work !== undefined && (plan.snapshots !== undefined || plan.usesSql === true);
   if (perSecond > most && hasSmallSteps) perSecond = runIdle(world);
@@ -140,8 +146,8 @@ function checkIdle(world: World): void {
 }
 
 /**
- * Runs for `IDLE_MS`, in which the epoch must not change. Returns the events per second. A leader may learn only now that its
- * clock is skewed, and hand over; the time then begins again, once.
+ * Runs for `IDLE_MS`, in which the epoch must not change. Returns the events per second. A leader
+ * may learn only now that its clock is skewed, and hand over; the time then begins again, once.
  */
 function runIdle(world: World, mayHandOver = true): number {
   const { scheduler, leader } = world;

@@ -54,7 +54,10 @@ export class Scheduler {
     item.run = null;
   }
 
-  /** Runs the next item; false when there is none. An endless loop without delay breaks `idle-is-stable`. */
+  /**
+   * Runs the next item; false when there is none. An endless loop without delay breaks
+   * `idle-is-stable`.
+   */
   step(): boolean {
     for (;;) {
       const next = this.#take();

@@ -1,4 +1,7 @@
-/** The history of settings must follow from the records alone, and match the state after applying them. */
+/**
+ * The history of settings must follow from the records alone, and match the state after applying
+ * them.
+ */
 
 import { beforeEach, describe, expect, test } from "vitest";
 import {

@@ -1,5 +1,6 @@
 /**
- * The value of each setting at each offset, from the records alone: independent of the code that writes and applies them.
+ * The value of each setting at each offset, from the records alone: independent of the code that
+ * writes and applies them.
  */
 
 import type { MetadataRecord } from "../../../src/protocol/metadata-record.ts";

@@ -50,7 +50,9 @@ export function featureKey(name: string): string {
   return `feature ${name}`;
 }
 
-/** The value lists the replicas of the partition in order. A request sets the beginning of the list. */
+/**
+ * The value lists the replicas of the partition in order. A request sets the beginning of the list.
+ */
 export function replicasKey(topic: string, partitionIndex: number): string {
   return `replicas ${topic} ${partitionIndex}`;
 }

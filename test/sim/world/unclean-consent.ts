@@ -1,4 +1,7 @@
-/** Follows where unclean elections are allowed: by the config of a topic or the cluster, or by a request in flight. */
+/**
+ * Follows where unclean elections are allowed: by the config of a topic or the cluster, or by a
+ * request in flight.
+ */
 
 import type { CommittedEntry, UncleanElection } from "./observation.ts";
 import { configKey, type SettingChange } from "./setting.ts";

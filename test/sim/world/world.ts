@@ -1,4 +1,7 @@
-/** A simulated world, built from a plan: controllers with their disks, the network, brokers, clients and the invariants. */
+/**
+ * A simulated world, built from a plan: controllers with their disks, the network, brokers, clients
+ * and the invariants.
+ */
 
 import { errorName } from "../../../src/base/error-code.ts";
 import { Prng } from "../../../src/base/prng.ts";
@@ -51,7 +54,9 @@ const START_MS = 1_700_000_000_000;
 const FIRST_CLIENT_ID = 1000;
 const FIRST_ADMINISTRATOR_ID = 4000;
 
-/** Independent random streams, so that removing a fault from a plan does not change other decisions. */
+/**
+ * Independent random streams, so that removing a fault from a plan does not change other decisions.
+ */
 const STREAMS = {
   identity: 1,
   hosts: 2,
@@ -229,7 +234,10 @@ export class World {
     return host;
   }
 
-  /** The instance that a call reaches. While a controller has two instances, callers may still reach the older one. */
+  /**
+   * The instance that a call reaches. While a controller has two instances, callers may still reach
+   * the older one.
+   */
   calleeAt(id: number, cause: "a peer" | "the gateway"): ControllerInstance | null {
     const host = this.host(id);
     const isLate = host.stale !== null && this.network.below(2) === 0;
@@ -254,7 +262,9 @@ export class World {
     this.coverage.count(`${api}: ${code}`);
   }
 
-  /** A logical timestamp later than all before it, which also orders operations within one event. */
+  /**
+   * A logical timestamp later than all before it, which also orders operations within one event.
+   */
   instant(): number {
     this.#instant += 1;
     return this.#instant;
@@ -345,13 +355,19 @@ export class World {
     return view;
   }
 
-  /** A replaced instance may still report records that it wrote earlier as committed. They count as committed. */
+  /**
+   * A replaced instance may still report records that it wrote earlier as committed. They count as
+   * committed.
+   */
   observeStaleInstance(host: ControllerHost, instance: ControllerInstance): void {
     const view = viewOf(this, instance, []);
     if (view !== null) this.checker.reportedCommitted(host, view);
   }
 
-  /** A leader, or a follower that becomes one, must decide on the stored state, not on outdated decoded metadata. */
+  /**
+   * A leader, or a follower that becomes one, must decide on the stored state, not on outdated
+   * decoded metadata.
+   */
   #compareViews({ id, disk }: ControllerHost, { node, writeBehind }: ControllerInstance): void {
     const { parts } = node;
     // An inspection of SQL stores could find damage before the controller does.
@@ -371,7 +387,9 @@ export class World {
     );
   }
 
-  /** Replaces the disk of a controller with an empty one, and formats it with another directory id. */
+  /**
+   * Replaces the disk of a controller with an empty one, and formats it with another directory id.
+   */
   loseDisk(host: ControllerHost): void {
     host.loseDisk();
     this.checker.diskLost(host.id);

@@ -1,4 +1,7 @@
-/** A cluster that stores every kind of metadata. Only the API is used, so its controllers can be of any build. */
+/**
+ * A cluster that stores every kind of metadata. Only the API is used, so its controllers can be of
+ * any build.
+ */
 
 import type { QuorateClient } from "../../../client/quorate-client.ts";
 import { present } from "../../../src/base/assert.ts";
@@ -10,7 +13,9 @@ import { createTokenForAlice } from "../every-record.ts";
 const WAIT_MS = 60_000;
 const CENTURY_MS = String(100 * 365 * 86_400_000);
 
-/** The brokers send no periodic heartbeats, and the delegation token must stay valid in a fixture. */
+/**
+ * The brokers send no periodic heartbeats, and the delegation token must stay valid in a fixture.
+ */
 export const FEATURE_PROPERTIES = {
   "broker.session.timeout.ms": "900000",
   "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -22,7 +27,10 @@ export const FEATURE_PROPERTIES = {
 
 export const FEATURE_TOPICS = ["emptied", "moving", "prod.exempt", "prod.orders"];
 
-/** Afterwards an operation moves the two partitions of "moving" from broker 201 to 202, one at a time. */
+/**
+ * Afterwards an operation moves the two partitions of "moving" from broker 201 to 202, one at a
+ * time.
+ */
 export async function useEveryFeature(quorate: Quorate): Promise<void> {
   const client = quorate.client();
   for (const id of [201, 202, 204, 205]) await join(client, id, [randomKafkaId()]);
@@ -120,7 +128,9 @@ async function addPolicy(client: QuorateClient): Promise<void> {
   await client.topics.unprotect("prod.exempt");
 }
 
-/** The last leader of "emptied", broker 204, returns with a new disk while the survivor 205 is down. */
+/**
+ * The last leader of "emptied", broker 204, returns with a new disk while the survivor 205 is down.
+ */
 async function emptyReplica(client: QuorateClient): Promise<void> {
   const { value } = await client.topics.create({
     topic_name: "emptied",

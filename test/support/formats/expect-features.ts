@@ -1,4 +1,7 @@
-/** What clients see of the metadata of `useEveryFeature`, whichever build has written it and whichever serves it. */
+/**
+ * What clients see of the metadata of `useEveryFeature`, whichever build has written it and
+ * whichever serves it.
+ */
 
 import { expect } from "vitest";
 import type { QuorateClient } from "../../../client/quorate-client.ts";

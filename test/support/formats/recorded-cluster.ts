@@ -1,4 +1,7 @@
-/** The backup and the database of a cluster with every feature, as the build of one revision has written them. */
+/**
+ * The backup and the database of a cluster with every feature, as the build of one revision has
+ * written them.
+ */
 
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -14,7 +17,10 @@ export function recordedRevisions(): string[] {
   return readdirSync(FIXTURES).filter((name) => name !== "records.jsonl");
 }
 
-/** The bytes of the backup file. The fixture has its first line as it is, and the snapshot in hexadecimal. */
+/**
+ * The bytes of the backup file. The fixture has its first line as it is, and the snapshot in
+ * hexadecimal.
+ */
 export function recordedBackup(revision: string): Buffer {
   const [header, ...lines] = readFileSync(join(FIXTURES, revision, "backup.txt"), "utf8").split(
     "\n",

@@ -1,4 +1,7 @@
-/** The frozen formats of records: the fields of each type and version, and the bytes of an example that sets all of them. */
+/**
+ * The frozen formats of records: the fields of each type and version, and the bytes of an example
+ * that sets all of them.
+ */
 
 import { appendFileSync, readFileSync } from "node:fs";
 import { type BatchCause, causeCarrier, causeRecord } from "../../../src/protocol/batch-cause.ts";
@@ -82,7 +85,10 @@ export function unrecordedRecords(): RecordedRecord[] {
   return [...currentRecords()].filter((record) => !recorded.has(keyOf(record)));
 }
 
-/** Appends the missing lines, and changes no other. Throws unless `STATE_LAYOUT` is higher than in all of those. */
+/**
+ * Appends the missing lines, and changes no other. Throws unless `STATE_LAYOUT` is higher than in
+ * all of those.
+ */
 export function recordNewRecords(): void {
   const added = unrecordedRecords();
   if (added.length > 0 && recordedRecords().some(({ layout }) => layout >= STATE_LAYOUT)) {
@@ -110,7 +116,10 @@ function* currentRecords(): Generator<RecordedRecord> {
   }
 }
 
-/** See `RecordedRecord.fields`. It shows the changes that leave the example as it is, such as another default. */
+/**
+ * See `RecordedRecord.fields`. It shows the changes that leave the example as it is, such as
+ * another default.
+ */
 export function describeFields(fields: Fields, version: number, prefix = ""): string[] {
   return fieldsIn(fields, version).flatMap(([name, field]) => {
     const content = contentOf(field);

@@ -1,4 +1,7 @@
-/** The commands as a user runs them, against real quorums. The last test checks that each has run with `--json`. */
+/**
+ * The commands as a user runs them, against real quorums. The last test checks that each has run
+ * with `--json`.
+ */
 
 import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";

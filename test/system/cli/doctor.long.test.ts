@@ -1,4 +1,7 @@
-/** `quorate doctor` against three `quorate controller` processes with TLS, and against a deployment under Miniflare. */
+/**
+ * `quorate doctor` against three `quorate controller` processes with TLS, and against a deployment
+ * under Miniflare.
+ */
 
 import { join } from "node:path";
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";

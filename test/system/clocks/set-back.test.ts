@@ -1,4 +1,5 @@
-// The system clock of real processes is set back. workerd then stops the timers of its Durable Objects.
+// The system clock of real processes is set back. workerd then stops the timers of its Durable
+// Objects.
 
 import { expect, test } from "vitest";
 import {

@@ -1,4 +1,7 @@
-/** A cluster of three voters that requires tokens, under Miniflare or on machines. It ends with the test. */
+/**
+ * A cluster of three voters that requires tokens, under Miniflare or on machines. It ends with the
+ * test.
+ */
 
 import { onTestFinished, vi } from "vitest";
 import { freePorts } from "../../../host/ports.ts";
@@ -18,7 +21,10 @@ export interface HostedQuorum {
   readonly token: string;
   /** The number of log lines with this event. */
   count(event: string): number;
-  /** An upper bound of the live heap of the largest isolate with a voter. Under Miniflare it has all voters and the first gateway. */
+  /**
+   * An upper bound of the live heap of the largest isolate with a voter. Under Miniflare it has all
+   * voters and the first gateway.
+   */
   heapBytes(): Promise<number>;
 }
 

@@ -26,7 +26,10 @@ export function startNginx(target: string, directives = ""): Promise<string> {
   );
 }
 
-/** Returns the URL of an HAProxy with Debian's timeouts, which uses the first of the `targets` that is ready. */
+/**
+ * Returns the URL of an HAProxy with Debian's timeouts, which uses the first of the `targets` that
+ * is ready.
+ */
 export function startHaproxy(mode: string, targets: readonly string[]): Promise<string> {
   const servers = targets.map(
     (url, index) => `server s${index} ${new URL(url).host} check ${index > 0 ? "backup" : ""}`,

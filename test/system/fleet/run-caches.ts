@@ -1,6 +1,6 @@
 /**
- * A program that starts one `MetadataCache` for each URL in its arguments, and prints a `CacheReport`. In the process of the test,
- * their work would delay the heartbeats of the brokers.
+ * A program that starts one `MetadataCache` for each URL in its arguments, and prints a
+ * `CacheReport`. In the process of the test, their work would delay the heartbeats of the brokers.
  */
 
 import { subscribe } from "node:diagnostics_channel";
@@ -17,7 +17,8 @@ export interface CacheReport {
   readonly failedCount: number;
 }
 
-// Real clients do not take the CPU of the gateways, whose threads have a lowered priority on machines.
+// Real clients do not take the CPU of the gateways, whose threads have a lowered priority on
+// machines.
 setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
 
 const sockets: Socket[] = [];

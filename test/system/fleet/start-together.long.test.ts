@@ -1,4 +1,7 @@
-/** Many readers of a large cluster start at the same time. All finish, and the quorum and its brokers notice nothing. */
+/**
+ * Many readers of a large cluster start at the same time. All finish, and the quorum and its
+ * brokers notice nothing.
+ */
 
 import { execFile } from "node:child_process";
 import { join } from "node:path";
@@ -32,7 +35,10 @@ async function fill({ urls, token }: HostedQuorum, partitions: number): Promise<
   return admin;
 }
 
-/** Checks that `load` causes no fencing and no election, and that the heap stays within the limit of Cloudflare. */
+/**
+ * Checks that `load` causes no fencing and no election, and that the heap stays within the limit of
+ * Cloudflare.
+ */
 async function unharmed<T>(
   { annotate }: TestContext,
   { count, heapBytes }: HostedQuorum,
@@ -76,7 +82,10 @@ async function admittedResponse(url: string, token: string): Promise<Response> {
   }
 }
 
-/** The number of partitions before the line that completes an image; null if the response ends without that line. */
+/**
+ * The number of partitions before the line that completes an image; null if the response ends
+ * without that line.
+ */
 async function partitionsInLines({ body }: Response): Promise<number | null> {
   const input = Readable.fromWeb(body as never);
   let count = 0;

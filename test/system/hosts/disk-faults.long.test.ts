@@ -1,4 +1,7 @@
-/** A follower on a real file system that fills up or becomes read-only, and a controller that cannot start. */
+/**
+ * A follower on a real file system that fills up or becomes read-only, and a controller that cannot
+ * start.
+ */
 
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

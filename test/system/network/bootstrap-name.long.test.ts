@@ -1,4 +1,7 @@
-/** One bootstrap name with the addresses of all controllers, as a headless service of Kubernetes has them. */
+/**
+ * One bootstrap name with the addresses of all controllers, as a headless service of Kubernetes has
+ * them.
+ */
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,7 @@
-/** The test network itself: a fault that it does not inject would let the tests on it pass without a reason. */
+/**
+ * The test network itself: a fault that it does not inject would let the tests on it pass without a
+ * reason.
+ */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

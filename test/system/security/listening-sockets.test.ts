@@ -1,4 +1,7 @@
-/** Each way to start Quorate listens on exactly the sockets that docs/reference/ports.md lists. Reads /proc, so it needs Linux. */
+/**
+ * Each way to start Quorate listens on exactly the sockets that docs/reference/ports.md lists.
+ * Reads /proc, so it needs Linux.
+ */
 
 import { copyFileSync, readdirSync, readFileSync, readlinkSync, symlinkSync } from "node:fs";
 import { join } from "node:path";

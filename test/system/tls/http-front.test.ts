@@ -59,7 +59,10 @@ async function started(options: Partial<HttpFrontOptions> = {}) {
     ...options,
   });
   onTestFinished(() => front.close());
-  /** Sends raw bytes from 127.0.0.2, and returns all that the front responds until it closes the connection. */
+  /**
+   * Sends raw bytes from 127.0.0.2, and returns all that the front responds until it closes the
+   * connection.
+   */
   const send = (request: string): Promise<string> => {
     const client = tcpClient(front.port, "127.0.0.2");
     client.write(request);

@@ -1,4 +1,7 @@
-/** `quorate migrate check` and `--adopt` name the certificates that a controller would refuse, before anything is changed. */
+/**
+ * `quorate migrate check` and `--adopt` name the certificates that a controller would refuse,
+ * before anything is changed.
+ */
 
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,6 @@
-/** The formats of key stores and trust stores, and the messages for mistakes in `ssl.*` properties. */
+/**
+ * The formats of key stores and trust stores, and the messages for mistakes in `ssl.*` properties.
+ */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -8,7 +8,10 @@ import { formatControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 
 const ATTEMPTS = 100;
-/** The attempts that can run at the same time, each with two sockets, and a margin for the other work of the host. */
+/**
+ * The attempts that can run at the same time, each with two sockets, and a margin for the other
+ * work of the host.
+ */
 const MAX_FURTHER_FILES = 30;
 
 test("failed attempts to connect leave no sockets open", async () => {

@@ -1,4 +1,7 @@
-/** The Kafka connections between controllers, from the transport through the dialer to the listener of a peer. */
+/**
+ * The Kafka connections between controllers, from the transport through the dialer to the listener
+ * of a peer.
+ */
 
 import { appendFileSync } from "node:fs";
 import { expect, test } from "vitest";

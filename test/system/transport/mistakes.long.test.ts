@@ -1,4 +1,6 @@
-/** What `quorate controller` prints for the most likely mistakes in the setup of another controller. */
+/**
+ * What `quorate controller` prints for the most likely mistakes in the setup of another controller.
+ */
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +10,10 @@ import { Authority } from "../../harness/certificates.ts";
 import { type Controllers, formatControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 
-/** Two voters with TLS. The certificate of the second is from `issuer`, by default from the authority that both trust. */
+/**
+ * Two voters with TLS. The certificate of the second is from `issuer`, by default from the
+ * authority that both trust.
+ */
 async function twoVoters(issuer?: Authority): Promise<Controllers> {
   const folder = testFolder();
   const authority = new Authority(join(folder, "authority"));
@@ -29,7 +34,10 @@ async function twoVoters(issuer?: Authority): Promise<Controllers> {
   return quorum;
 }
 
-/** Starts the first voter beside the running second one, and expects one line about it after many attempts. */
+/**
+ * Starts the first voter beside the running second one, and expects one line about it after many
+ * attempts.
+ */
 async function expectOneLine(
   { clusterId, controllers: [first, second] }: Controllers,
   cause: string,
@@ -66,7 +74,8 @@ test("a controller at another address than the quorum knows is reported by itsel
     cause: "unreachable",
     detail: `connect ECONNREFUSED ${second.address}`,
   });
-  // Only the moved voter can collect both votes. As the leader, it announces its advertised address.
+  // Only the moved voter can collect both votes. As the leader, it announces its advertised
+  // address.
   const url = `${first.baseUrl}/kafka/v3/clusters/${quorum.clusterId}/topics`;
   await expect.poll(async () => (await fetch(url)).status, { timeout: 60_000 }).toBe(200);
 });

@@ -1,4 +1,7 @@
-/** Controllers that reach each other with TLS and SASL, one of which has no usable database or no vote. */
+/**
+ * Controllers that reach each other with TLS and SASL, one of which has no usable database or no
+ * vote.
+ */
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,7 @@
-/** The current build runs on the data of a newer one, which has used a record that the current one does not know. */
+/**
+ * The current build runs on the data of a newer one, which has used a record that the current one
+ * does not know.
+ */
 
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";

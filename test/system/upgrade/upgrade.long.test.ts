@@ -1,4 +1,7 @@
-/** Three real processes change their build one at a time while a client creates topics and an operation moves replicas. */
+/**
+ * Three real processes change their build one at a time while a client creates topics and an
+ * operation moves replicas.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { metricByController } from "../../../cli/command/controllers.ts";
@@ -35,7 +38,9 @@ const properties = {
 };
 const TEN_PARTITIONS = Object.fromEntries(Array.from({ length: 10 }, (_, id) => [id, [101]]));
 
-/** Creates topics through the gateway of `gatewayId`. The client retries; any error fails the test. */
+/**
+ * Creates topics through the gateway of `gatewayId`. The client retries; any error fails the test.
+ */
 function startLoad(quorate: Quorate) {
   const load = { gatewayId: 1, created: [] as string[], isRunning: true };
   const run = async (): Promise<void> => {
@@ -78,7 +83,10 @@ async function startQuorum(program: string, onLine: (id: number, line: string) =
   return started;
 }
 
-/** The build that all controllers run now has the metadata of the other one, and finishes the move that the other has begun. */
+/**
+ * The build that all controllers run now has the metadata of the other one, and finishes the move
+ * that the other has begun.
+ */
 async function expectTakeover(quorate: Quorate, operation: object): Promise<void> {
   const client = quorate.client();
   await expectFeatures(client);

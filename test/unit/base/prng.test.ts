@@ -1,4 +1,7 @@
-/** The generator depends only on its seed, so that runs can be repeated, and its numbers are uniform. */
+/**
+ * The generator depends only on its seed, so that runs can be repeated, and its numbers are
+ * uniform.
+ */
 
 import { expect, test } from "vitest";
 import { AssertionError } from "../../../src/base/assert.ts";

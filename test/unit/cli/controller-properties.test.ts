@@ -1,4 +1,7 @@
-/** What `quorate format` and `quorate controller` make of the properties file: config providers, and properties without effect. */
+/**
+ * What `quorate format` and `quorate controller` make of the properties file: config providers, and
+ * properties without effect.
+ */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -15,7 +15,9 @@ function request(api: ApiName, body = {}, version = APIS[api].request.maxVersion
   return encodeRequest({ api, version, correlationId: 1, clientId: "test", body } as never);
 }
 
-/** Writes the request byte by byte. Returns whether all of it has come out; expects all or nothing. */
+/**
+ * Writes the request byte by byte. Returns whether all of it has come out; expects all or nothing.
+ */
 async function passes(message: Uint8Array): Promise<boolean> {
   const frame = Buffer.from(withLengthPrefix(message));
   const filter = readOnlyFilter();

@@ -91,7 +91,8 @@ test("only the module that implements --json writes to the standard output", () 
       readFileSync(join(ROOT, file), "utf8"),
     ),
   );
-  // The health check is a program of its own, and the output of the thread is a pipe to the main one.
+  // The health check is a program of its own, and the output of the thread is a pipe to the main
+  // one.
   expect(writers.sort()).toEqual([
     "cli/command/output.ts",
     "host/controller/container/health-check.ts",

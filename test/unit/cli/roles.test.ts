@@ -1,4 +1,7 @@
-/** What the roles of `quorate acl` allow, and what the commands for tokens and the bridge say about permissions. */
+/**
+ * What the roles of `quorate acl` allow, and what the commands for tokens and the bridge say about
+ * permissions.
+ */
 
 import { expect, test, vi } from "vitest";
 import { allowRoles, listAcls, removeRoles } from "../../../cli/access/acl.ts";

@@ -1,4 +1,7 @@
-/** `BrokerSession` with prepared responses: its deadline, and its heartbeats while requests fail or stall. Time is virtual. */
+/**
+ * `BrokerSession` with prepared responses: its deadline, and its heartbeats while requests fail or
+ * stall. Time is virtual.
+ */
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { sleep } from "../../../client/http/backoff.ts";

@@ -1,4 +1,6 @@
-/** Which brokers count as stuck, and what that means for the stop of the others. Time is virtual. */
+/**
+ * Which brokers count as stuck, and what that means for the stop of the others. Time is virtual.
+ */
 
 import { expect, test } from "vitest";
 import { heartbeat } from "../controller/kafka/requests.ts";

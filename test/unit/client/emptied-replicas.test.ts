@@ -1,4 +1,7 @@
-/** Brokers on HTTP whose replicas change their disks: which leaders the controller elects without an operator. */
+/**
+ * Brokers on HTTP whose replicas change their disks: which leaders the controller elects without an
+ * operator.
+ */
 
 import { describe, expect, test } from "vitest";
 import { logLines } from "../../../cli/inspection/log.ts";

@@ -1,4 +1,6 @@
-/** A client with several addresses, of which some are down, hang or have no quorum. Time is virtual. */
+/**
+ * A client with several addresses, of which some are down, hang or have no quorum. Time is virtual.
+ */
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { urlOption } from "../../../cli/command/arguments.ts";
@@ -25,7 +27,10 @@ const DOWN: Host = { probe: lost, call: lost };
 const HANGING: Host = { probe: silent, call: silent };
 const NO_QUORUM: Host = { probe: failure(503, 50003), call: failure(503, 50003) };
 
-/** A client of the hosts, which a test may replace later. `calls` has the requests other than probes. */
+/**
+ * A client of the hosts, which a test may replace later. `calls` has the requests other than
+ * probes.
+ */
 function cluster(hosts: Record<string, Host>, options: Partial<QuorateClientOptions> = {}) {
   const calls: { host: string; headers: Headers; atMs: number }[] = [];
   const probes: string[] = [];

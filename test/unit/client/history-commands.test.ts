@@ -1,4 +1,7 @@
-/** The output of `quorate log`, `why`, `diff`, `status --at` and `status --watch` after the failure of a broker. */
+/**
+ * The output of `quorate log`, `why`, `diff`, `status --at` and `status --watch` after the failure
+ * of a broker.
+ */
 
 import { beforeAll, expect, test } from "vitest";
 import { firstOffsetFrom, momentOf } from "../../../cli/command/moment.ts";

@@ -3,7 +3,9 @@
 import { expect, test } from "vitest";
 import { chooseLeader, type Replica } from "../../../cli/elections/leader-choice.ts";
 
-/** The brokers 1, 2, ... in the order in which they left the ISR. "together" joins the one before. */
+/**
+ * The brokers 1, 2, ... in the order in which they left the ISR. "together" joins the one before.
+ */
 function replicasOf(text: string): Replica[] {
   return text.split(", ").map((words, i) => {
     const [digits] = /\d+/.exec(words) ?? [];

@@ -1,4 +1,7 @@
-/** Brokers on HTTP that lose disks: the elections, what the commands say, and the remedies that they print. */
+/**
+ * Brokers on HTTP that lose disks: the elections, what the commands say, and the remedies that they
+ * print.
+ */
 
 import { describe, expect, test } from "vitest";
 import { NO_RETENTION } from "../controller/storage/snapshot-cluster.ts";
@@ -22,7 +25,10 @@ async function startWithTopic(replicas: number[], { elr = false, properties = {}
   };
 }
 
-/** The replicas have left the ISR in the order 12, 13, 11. Broker 11 runs with a new disk, and broker 12 with its old one. */
+/**
+ * The replicas have left the ISR in the order 12, 13, 11. Broker 11 runs with a new disk, and
+ * broker 12 with its old one.
+ */
 async function withEmptiedLeader(properties = {}) {
   const started = await startWithTopic([11, 12, 13], { properties });
   await started.stop(12, 13, 11);

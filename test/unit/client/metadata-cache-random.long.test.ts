@@ -1,4 +1,7 @@
-/** `MetadataCache` compared with the image, after random changes, broken and stalled responses, failovers and log cleaning. */
+/**
+ * `MetadataCache` compared with the image, after random changes, broken and stalled responses,
+ * failovers and log cleaning.
+ */
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { abortable } from "../../../client/http/abort-timer.ts";
@@ -30,7 +33,10 @@ const properties = {
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
 afterEach(() => void vi.useRealTimers());
 
-/** A cache that gets responses only while the test waits for it, so that it falls behind in between. Some break or stall. */
+/**
+ * A cache that gets responses only while the test waits for it, so that it falls behind in between.
+ * Some break or stall.
+ */
 function heldCache(gateway: LiveGateway, filter: WatchFilter, random: Prng) {
   let target = 0;
   let gate = Promise.withResolvers<void>();

@@ -1,4 +1,7 @@
-/** `MetadataCache` with prepared responses: what it reports, when it reconnects, and how it ends. Time is virtual. */
+/**
+ * `MetadataCache` with prepared responses: what it reports, when it reconnects, and how it ends.
+ * Time is virtual.
+ */
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { sleep } from "../../../client/http/backoff.ts";
@@ -25,7 +28,10 @@ const partition = (topic_name: string, partition_id: number) => ({
 });
 const broker = (broker_id: number) => ({ type: "BROKER", broker_id });
 
-/** A response with these events. A number is a COMMIT of that offset, and more follows unless that is the last event. */
+/**
+ * A response with these events. A number is a COMMIT of that offset, and more follows unless that
+ * is the last event.
+ */
 function part(...list: (object | number)[]) {
   const events = list.map((one) =>
     typeof one === "number" ? { type: "COMMIT", offset: one, position: `${one}-7` } : one,

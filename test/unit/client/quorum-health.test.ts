@@ -1,4 +1,6 @@
-/** Faults of real controllers in `quorate status`, the list of members, the metrics and `/readyz`. */
+/**
+ * Faults of real controllers in `quorate status`, the list of members, the metrics and `/readyz`.
+ */
 
 import { expect, test } from "vitest";
 import { collectFacts } from "../../../cli/doctor/collect-facts.ts";

@@ -1,4 +1,7 @@
-/** Each refusal and wait of the operations, the stop check and maintenance: its reason, and that its printed remedy ends it. */
+/**
+ * Each refusal and wait of the operations, the stop check and maintenance: its reason, and that its
+ * printed remedy ends it.
+ */
 
 import { describe, expect, test } from "vitest";
 import { liveClient } from "./live-client.ts";
@@ -56,7 +59,10 @@ async function startWith(minIsr: number, ...replicas: number[][]) {
       if (cluster.running.has(id)) await self.stop(id);
       await cluster.register(id, id === 14 ? [FIRST_DISK, SECOND_DISK] : undefined);
     },
-    /** The second directory of broker 14 fails, with its replica of the first partition if there is one. */
+    /**
+     * The second directory of broker 14 fails, with its replica of the first partition if there is
+     * one.
+     */
     async failDisk() {
       await client.brokers.assignDirectories(14, {
         broker_epoch: cluster.running.get(14)!,
@@ -73,7 +79,10 @@ async function startWith(minIsr: number, ...replicas: number[][]) {
       await client.operations.start({ goal: "assignments", assignments });
       await cluster.run(0);
     },
-    /** Lets the replicas on running brokers join their ISRs until nothing changes. Returns the state of the operation. */
+    /**
+     * Lets the replicas on running brokers join their ISRs until nothing changes. Returns the state
+     * of the operation.
+     */
     async catchUp(exceptIds: number[] = []) {
       for (let isChanged = true; isChanged; ) {
         await cluster.run(2);

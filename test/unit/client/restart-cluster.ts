@@ -1,4 +1,7 @@
-/** Three brokers in virtual time whose heartbeats and ISRs a test controls, and the commands that use them. */
+/**
+ * Three brokers in virtual time whose heartbeats and ISRs a test controls, and the commands that
+ * use them.
+ */
 
 import { onTestFinished, vi } from "vitest";
 import { createProgram } from "../../../cli/program.ts";
@@ -27,7 +30,10 @@ export class RestartCluster {
     this.client = liveClient(gateway).client;
   }
 
-  /** Creates the topic orders with min ISR 2. Broker 11 leads its first partition, and broker 12 the second. */
+  /**
+   * Creates the topic orders with min ISR 2. Broker 11 leads its first partition, and broker 12 the
+   * second.
+   */
   static async start(options: LiveOptions = {}, racks = RACKS): Promise<RestartCluster> {
     const properties = {
       ...WITH_AUTHORIZER,
@@ -133,7 +139,10 @@ export class RestartCluster {
     return (await this.client.brokers.get(id)).value.maintenance?.state;
   }
 
-  /** Runs a command in this process. Returns its exit status, followed by the lines of its standard output. */
+  /**
+   * Runs a command in this process. Returns its exit status, followed by the lines of its standard
+   * output.
+   */
   async command(line: string): Promise<(string | number)[]> {
     const lines: string[] = [];
     this.notes.length = 0;

@@ -1,4 +1,7 @@
-/** The sentences for records, histories and differences, from the log of a cluster in which broker 101 has failed. */
+/**
+ * The sentences for records, histories and differences, from the log of a cluster in which broker
+ * 101 has failed.
+ */
 
 import { beforeAll, expect, test } from "vitest";
 import type { LogRecord, UntypedLogRecord } from "../../../client/quorate-client.ts";
@@ -116,7 +119,9 @@ test.each([
   expect(configText(name, value)).toBe(text);
 });
 
-/** A batch of an Apache controller: it has no cause, and can have the records of several decisions. */
+/**
+ * A batch of an Apache controller: it has no cause, and can have the records of several decisions.
+ */
 function apacheBatch(
   ...records: readonly Pick<UntypedLogRecord, "type" | "data">[]
 ): UntypedLogRecord[] {

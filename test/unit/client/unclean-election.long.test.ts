@@ -88,7 +88,8 @@ describe.each([false, true])("with ELR %s", (elr) => {
 test("one command elects thousands of partitions with different leaders", async () => {
   const replicas = Array.from({ length: 1500 }, (_, i) => [11, i % 2 ? 12 : 13]);
   const { cluster, start } = await startOffline({ a: replicas, b: replicas });
-  // With this many partitions, one heartbeat does not complete a shutdown, so the sessions have to expire.
+  // With this many partitions, one heartbeat does not complete a shutdown, so the sessions have to
+  // expire.
   await cluster.run(12);
   for (const [id, bytes] of [
     [11, 0],

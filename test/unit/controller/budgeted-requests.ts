@@ -1,4 +1,7 @@
-/** A large request for each Kafka API, for a cluster of 100,000 leaderless topics in which only broker 4 is alive. */
+/**
+ * A large request for each Kafka API, for a cluster of 100,000 leaderless topics in which only
+ * broker 4 is alive.
+ */
 
 import type { ApiName, RequestInit } from "../../../src/protocol/apis.ts";
 import type { TopicState } from "../../../src/state/model/metadata-view.ts";

@@ -1,6 +1,7 @@
 /**
- * Programs such as MirrorMaker and kafka-topics send all their topics in one request, and do not retry. They need no permission
- * on the cluster for that. test/kafka/bulk-changes.long.test.ts compares the results with Apache's.
+ * Programs such as MirrorMaker and kafka-topics send all their topics in one request, and do not
+ * retry. They need no permission on the cluster for that. test/kafka/bulk-changes.long.test.ts
+ * compares the results with Apache's.
  */
 
 import { expect, test } from "vitest";

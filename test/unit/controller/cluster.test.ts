@@ -1,4 +1,6 @@
-/** Clusters of controllers in virtual time: formatting, brokers, topics, leadership and restarts. */
+/**
+ * Clusters of controllers in virtual time: formatting, brokers, topics, leadership and restarts.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";

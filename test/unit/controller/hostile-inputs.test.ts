@@ -1,6 +1,7 @@
 /**
- * The known hostile inputs of the parties that SECURITY.md does not trust: ordinary clients, and anonymous connections to a
- * controller listener. None may crash a controller, cause an election or get a broker fenced. Add new ones to the table.
+ * The known hostile inputs of the parties that SECURITY.md does not trust: ordinary clients, and
+ * anonymous connections to a controller listener. None may crash a controller, cause an election or
+ * get a broker fenced. Add new ones to the table.
  */
 
 import { expect, test } from "vitest";
@@ -26,7 +27,10 @@ import {
   TenantCluster,
 } from "./tenant-cluster.ts";
 
-/** Sends an input. Returns the distinct errors of its response, or what has happened instead of a response. */
+/**
+ * Sends an input. Returns the distinct errors of its response, or what has happened instead of a
+ * response.
+ */
 type Send = (tenant: TenantCluster) => string[];
 
 interface HostileInput {
@@ -37,7 +41,10 @@ interface HostileInput {
   readonly outcome: readonly string[];
 }
 
-/** Decoding a request and appending its records are single steps, so the largest ones exceed the budget of an event. */
+/**
+ * Decoding a request and appending its records are single steps, so the largest ones exceed the
+ * budget of an event.
+ */
 const MAX_EVENT_UNITS = 6 * DEFAULT_UNITS;
 const CLOSED = ["connection closed"];
 const MALFORMED = ["Envelope: UNSUPPORTED_VERSION"];
@@ -56,7 +63,10 @@ const names = (count: number) => many(count, (i) => `app-${i}`);
 /** Names that spell their index in binary, with two given digits. */
 const binaryNames = (count: number, zero: string, one: string) =>
   many(count, (i) => `app${(2 ** 15 + i).toString(2).replaceAll("0", zero).replaceAll("1", one)}`);
-/** "Aa" and "BB" have the same hash code in Java, whose hash tables decide the order of Kafka's responses. */
+/**
+ * "Aa" and "BB" have the same hash code in Java, whose hash tables decide the order of Kafka's
+ * responses.
+ */
 const COLLIDING = binaryNames(SIZE.arrayElements, "Aa", "BB");
 
 function errorsOf(api: ApiName, response: Uint8Array): string[] {

@@ -1,4 +1,7 @@
-/** A restart of a broker that has a replica of each of 200,000 partitions keeps every event within the work budget. */
+/**
+ * A restart of a broker that has a replica of each of 200,000 partitions keeps every event within
+ * the work budget.
+ */
 
 import { expect, test } from "vitest";
 import { DEFAULT_UNITS } from "../../../src/base/work-budget.ts";

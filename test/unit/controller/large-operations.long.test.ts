@@ -1,6 +1,7 @@
 /**
- * The cost of operations on thousands of partitions: records and bytes per batch, SQL statements and rows read per event.
- * The limits are slightly above the minimum for the pages that an operation must change.
+ * The cost of operations on thousands of partitions: records and bytes per batch, SQL statements
+ * and rows read per event. The limits are slightly above the minimum for the pages that an
+ * operation must change.
  */
 
 import { beforeEach, describe, expect, it } from "vitest";
@@ -50,7 +51,10 @@ function expectPaged(cost: Cost, pages: number, perPage: number): void {
   expect(cost.rowsRead).toBeLessThanOrEqual(pages * perPage + FIXED);
 }
 
-/** Moves the first replica of each partition to the end of its list, so that its leader is no longer the preferred one. */
+/**
+ * Moves the first replica of each partition to the end of its list, so that its leader is no longer
+ * the preferred one.
+ */
 function rotateReplicas(cluster: LargeCluster, topics: readonly TopicState[]): void {
   const { responses } = cluster.call("alterPartitionReassignments", {
     timeoutMs: 5000,

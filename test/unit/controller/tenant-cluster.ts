@@ -1,6 +1,7 @@
 /**
- * A secured cluster with a live broker and a tenant, whose only ACL allows everything on the topics with the prefix `app`.
- * The work of the active controller takes virtual time, so a controller that neglects its peers or heartbeats loses them.
+ * A secured cluster with a live broker and a tenant, whose only ACL allows everything on the topics
+ * with the prefix `app`. The work of the active controller takes virtual time, so a controller that
+ * neglects its peers or heartbeats loses them.
  */
 
 import { expect } from "vitest";

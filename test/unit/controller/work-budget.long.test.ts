@@ -1,6 +1,6 @@
 /**
- * No request, periodic task or read makes an event of the controller longer than its work budget, in a cluster of 100,000
- * topics whose brokers are dead. New ones without a row do not compile.
+ * No request, periodic task or read makes an event of the controller longer than its work budget,
+ * in a cluster of 100,000 topics whose brokers are dead. New ones without a row do not compile.
  */
 
 import { beforeAll, describe, expect, test } from "vitest";
@@ -22,8 +22,9 @@ const TOPICS = 100_000;
 /** The work of the step with which the budget is exceeded; the largest is one part of a flush. */
 const MAX_STEP = 1000;
 /**
- * The rows that the records of one batch change enter the buffer in one step, so an event can exceed the budget by their cost.
- * Only atomic requests have large batches, of 10,000 records at most.
+ * The rows that the records of one batch change enter the buffer in one step, so an event can
+ * exceed the budget by their cost. Only atomic requests have large batches, of 10,000 records at
+ * most.
  */
 const ROWS_OF_BATCH: { readonly [N in ApiName]?: number } = {
   createTopics: 11_000,

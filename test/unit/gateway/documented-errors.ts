@@ -6,7 +6,10 @@ import { ROUTES } from "../../../workers/gateway/route-table.ts";
 /** The messages for which the common meaning of 404 is right. */
 const UNKNOWN_CLUSTER = /^(Cluster |No cluster )/;
 
-/** Throws if the route does not declare the error of its response. `path` is the pattern of the route, as in the log. */
+/**
+ * Throws if the route does not declare the error of its response. `path` is the pattern of the
+ * route, as in the log.
+ */
 export async function requireDocumented(
   response: Response,
   method: unknown,

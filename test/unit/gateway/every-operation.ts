@@ -1,4 +1,7 @@
-/** One valid request for every endpoint, in an order in which each finds the resources that it needs. */
+/**
+ * One valid request for every endpoint, in an order in which each finds the resources that it
+ * needs.
+ */
 
 import { ROUTES } from "../../../workers/gateway/route-table.ts";
 

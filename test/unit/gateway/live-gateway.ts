@@ -79,7 +79,9 @@ export class LiveGateway implements ControllerDirectory {
     this.#app = createApp(() => this, { timers, writeLine, accessOf: () => access });
   }
 
-  /** Returns a gateway that requires authentication, with the access token of the cluster's creator. */
+  /**
+   * Returns a gateway that requires authentication, with the access token of the cluster's creator.
+   */
   static async secured(seed?: number, options: LiveOptions = {}): Promise<LiveGateway> {
     const properties = { ...REQUIRED, ...options.properties };
     const gateway = new LiveGateway(seed, {
@@ -216,7 +218,10 @@ export class LiveGateway implements ControllerDirectory {
   }
 }
 
-/** Passes a request through the codec between machines, so that all tests of the gateway check that its schema accepts them. */
+/**
+ * Passes a request through the codec between machines, so that all tests of the gateway check that
+ * its schema accepts them.
+ */
 function asReceived(request: ApiRequest): ApiRequest {
   const bytes = encodeCall({ method: "api", request: withSecret(request) });
   return (decodeCall(bytes) as { request: ApiRequest }).request;

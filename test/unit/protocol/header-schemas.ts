@@ -1,4 +1,7 @@
-/** RequestHeader and ResponseHeader, as Apache Kafka 4.4.0 defines them. The hand-written codec must agree with them. */
+/**
+ * RequestHeader and ResponseHeader, as Apache Kafka 4.4.0 defines them. The hand-written codec must
+ * agree with them.
+ */
 
 import { int16, int32, schema, string } from "../../../src/protocol/schema/schema.ts";
 

@@ -1,4 +1,6 @@
-/** The hand-written codecs of partition records agree with those that are derived from the schemas. */
+/**
+ * The hand-written codecs of partition records agree with those that are derived from the schemas.
+ */
 
 import { expect, test } from "vitest";
 import { Prng } from "../../../src/base/prng.ts";

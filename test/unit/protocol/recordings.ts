@@ -1,4 +1,7 @@
-/** Recordings of a real Kafka 4.3.1 quorum: its requests, responses and log, as bytes and as Kafka's JSON. */
+/**
+ * Recordings of a real Kafka 4.3.1 quorum: its requests, responses and log, as bytes and as Kafka's
+ * JSON.
+ */
 
 import { readFileSync } from "node:fs";
 

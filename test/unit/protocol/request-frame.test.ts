@@ -1,4 +1,7 @@
-/** Frames and headers: unsupported requests still have a readable header, and extra bytes are malformed. */
+/**
+ * Frames and headers: unsupported requests still have a readable header, and extra bytes are
+ * malformed.
+ */
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -125,7 +128,9 @@ function headerBySchema({ api, version }: (typeof HEADED)[number], header: Heade
   });
 }
 
-/** The header according to the schema, and the start of the body; null if the header is malformed. */
+/**
+ * The header according to the schema, and the start of the body; null if the header is malformed.
+ */
 function readBySchema(frame: Uint8Array) {
   try {
     const peek = new ByteReader(frame);

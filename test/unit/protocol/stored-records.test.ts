@@ -1,4 +1,7 @@
-/** Each build reads the records of all earlier ones. After a failure, see "Change a stored format" in CONTRIBUTING.md. */
+/**
+ * Each build reads the records of all earlier ones. After a failure, see "Change a stored format"
+ * in CONTRIBUTING.md.
+ */
 
 import { describe, expect, test } from "vitest";
 import { present } from "../../../src/base/assert.ts";

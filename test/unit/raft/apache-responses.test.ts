@@ -1,4 +1,7 @@
-/** An Apache voter accepts the requests of voters from any broker, and repeats their content in its responses. */
+/**
+ * An Apache voter accepts the requests of voters from any broker, and repeats their content in its
+ * responses.
+ */
 
 import { expect, test } from "vitest";
 import { MAX_EPOCH } from "../../../src/raft/epoch-limits.ts";

@@ -1,4 +1,7 @@
-/** Random faults under load: the invariants hold after every event, and the quorum converges after the faults end. */
+/**
+ * Random faults under load: the invariants hold after every event, and the quorum converges after
+ * the faults end.
+ */
 
 import { expect, test } from "vitest";
 import { Cluster } from "./cluster.ts";

@@ -1,6 +1,7 @@
 /**
- * Several replicas in virtual time. Messages pass through the real codec with a delay and may be lost or duplicated; links
- * can be cut; replicas crash and restart from their stores. A seed determines the whole run.
+ * Several replicas in virtual time. Messages pass through the real codec with a delay and may be
+ * lost or duplicated; links can be cut; replicas crash and restart from their stores. A seed
+ * determines the whole run.
  */
 
 import { Prng } from "../../../src/base/prng.ts";
@@ -62,7 +63,10 @@ export class Cluster {
   readonly nodes: Node[] = [];
   readonly invariants = new Invariants();
   nowMs = START_MS;
-  /** Probability, in thousandths, that a message is lost or duplicated, or that a node crashes after its transaction. */
+  /**
+   * Probability, in thousandths, that a message is lost or duplicated, or that a node crashes after
+   * its transaction.
+   */
   lossPerMille = 0;
   doublePerMille = 0;
   crashPerMille = 0;
@@ -234,7 +238,9 @@ export class Cluster {
     return first;
   }
 
-  /** After the transaction: checks the invariants, then crashes the node or performs the effects. */
+  /**
+   * After the transaction: checks the invariants, then crashes the node or performs the effects.
+   */
   #after(node: Node): void {
     const replica = node.replica!;
     const effects = replica.takeEffects();

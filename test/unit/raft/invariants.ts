@@ -1,4 +1,7 @@
-/** The invariants of all replicas, which are checked after every event. A violation throws an error with the details. */
+/**
+ * The invariants of all replicas, which are checked after every event. A violation throws an error
+ * with the details.
+ */
 
 import type { Replica } from "../../../src/raft/replica.ts";
 import type { Entry, RecordedLog } from "./recorded-log.ts";
@@ -75,7 +78,10 @@ export class Invariants {
     });
   }
 
-  /** Log matching: batches with the same offset and epoch are equal and have the same predecessor, hence the same prefix. */
+  /**
+   * Log matching: batches with the same offset and epoch are equal and have the same predecessor,
+   * hence the same prefix.
+   */
   #checkLog({ id, log }: Observed, last: Entry | undefined): void {
     for (let i = log.entries.length - 1; i >= 0; i--) {
       const entry = log.entries[i]!;

@@ -1,4 +1,7 @@
-/** Runs a single replica. Requests pass through the real codec, and the test acts as all other replicas. */
+/**
+ * Runs a single replica. Requests pass through the real codec, and the test acts as all other
+ * replicas.
+ */
 
 import { Prng } from "../../../src/base/prng.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
@@ -124,7 +127,10 @@ export class LoneReplica {
     });
   }
 
-  /** Sends a request and returns the response, or null if there is none yet. `lastToken` is its token. */
+  /**
+   * Sends a request and returns the response, or null if there is none yet. `lastToken` is its
+   * token.
+   */
   request<N extends RaftApi>(api: N, version: number, init: RequestInit<N>): ResponseOf<N> | null {
     this.#tokens += 1;
     const token = `request ${this.#tokens}`;
@@ -158,7 +164,10 @@ export class LoneReplica {
     return calls;
   }
 
-  /** Responds to a ConfirmLeader request. By default the voter follows this replica in its current epoch. */
+  /**
+   * Responds to a ConfirmLeader request. By default the voter follows this replica in its current
+   * epoch.
+   */
   confirm(
     { correlationId, request }: ConfirmLeaderCall,
     response: Partial<ConfirmLeaderResponse> = {},

@@ -68,7 +68,8 @@ test("an idle quorum and an isolated voter send only a few messages per second (
   const cluster = ledCluster(5, 3, 1);
   const eventsBefore = cluster.events;
   cluster.run(60_000);
-  // Three replicas fetch twice a second. Each fetch causes four events: request, expiry, response and an obsolete timeout.
+  // Three replicas fetch twice a second. Each fetch causes four events: request, expiry, response
+  // and an obsolete timeout.
   expect((cluster.events - eventsBefore) / 60).toBeLessThan(3 * 2 * 6);
   cluster.isolate(cluster.leader!.id);
   cluster.run(5000);

@@ -1,4 +1,7 @@
-/** Read barriers: which voters are asked, which confirmations count, and what happens without a response. */
+/**
+ * Read barriers: which voters are asked, which confirmations count, and what happens without a
+ * response.
+ */
 
 import { expect, test } from "vitest";
 import { Ballot } from "../../../src/raft/ballot.ts";

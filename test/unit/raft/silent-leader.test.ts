@@ -1,4 +1,7 @@
-/** A leader that falls silent without closing its connections is replaced soon, and one that is alive is not. */
+/**
+ * A leader that falls silent without closing its connections is replaced soon, and one that is
+ * alive is not.
+ */
 
 import { expect, test } from "vitest";
 import { Cluster } from "./cluster.ts";

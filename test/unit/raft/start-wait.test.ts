@@ -1,4 +1,7 @@
-/** After a start, a voter may have lost its last records and votes. The reports of the other voters stand in for them. */
+/**
+ * After a start, a voter may have lost its last records and votes. The reports of the other voters
+ * stand in for them.
+ */
 
 import { expect, test } from "vitest";
 import type { VoterPosition } from "../../../src/raft/eligibility.ts";
@@ -75,7 +78,10 @@ test("a restarted candidate does not lead an epoch that it may have led before",
 
 const LONGER = { logEnd: { epoch: 1, endOffset: 7 } };
 
-/** Whether the replica votes for a shorter log 1 ms before and at `afterMs`. A vote request changes the epoch, so each gets its own replica. */
+/**
+ * Whether the replica votes for a shorter log 1 ms before and at `afterMs`. A vote request changes
+ * the epoch, so each gets its own replica.
+ */
 function votesAround(afterMs: number, prepare: () => LoneReplica): boolean[] {
   return [afterMs - 1, afterMs].map((ms) => {
     const lone = prepare();

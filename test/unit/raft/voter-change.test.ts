@@ -1,4 +1,7 @@
-/** Changes of the voters in Raft: their checks, their effect on majorities, and random faults during them. */
+/**
+ * Changes of the voters in Raft: their checks, their effect on majorities, and random faults during
+ * them.
+ */
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
@@ -11,7 +14,10 @@ function settled(voters: number, observers: number): Cluster {
   return cluster;
 }
 
-/** The error code of a change at a leader. It hands over for its own removal, as the controller makes it do. */
+/**
+ * The error code of a change at a leader. It hands over for its own removal, as the controller
+ * makes it do.
+ */
 function change(cluster: Cluster, kind: VoterChange["kind"], id: number, at = cluster.leader!.id) {
   const endpoints = [{ name: "CONTROLLER", host: `controller-${id}`, port: 9090 + id }];
   const voter = { id, directoryId: cluster.node(id).directoryId, endpoints };
@@ -120,7 +126,10 @@ test("an observer can be added while the leader always has uncommitted records",
   expect(change(cluster, "add", 4)).toBe(ErrorCode.NONE);
 });
 
-/** Random faults, and a client that appends and changes voters at every replica in the role of leader. Returns the changes. */
+/**
+ * Random faults, and a client that appends and changes voters at every replica in the role of
+ * leader. Returns the changes.
+ */
 function runWithFaults(cluster: Cluster): number {
   const { prng, nodes } = cluster;
   const anyone = () => 1 + prng.below(nodes.length);

@@ -48,7 +48,9 @@ function allow(...creations: readonly Creation[]): void {
   expect(results.map(({ errorCode }) => errorCode)).toEqual(creations.map(() => 0));
 }
 
-/** Whether the caller may alter a topic. The topic does not exist, so the request changes nothing. */
+/**
+ * Whether the caller may alter a topic. The topic does not exist, so the request changes nothing.
+ */
 function mayAlter(name: string): boolean {
   const topics = [{ name, count: 2, assignments: null }];
   const { results } = stream.call("createPartitions", { topics, timeoutMs: 5000 });

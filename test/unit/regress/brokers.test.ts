@@ -1,4 +1,6 @@
-/** Brokers: registration, session timeout, shutdown and restart, also during a controller failover. */
+/**
+ * Brokers: registration, session timeout, shutdown and restart, also during a controller failover.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";

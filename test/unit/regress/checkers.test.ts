@@ -32,7 +32,10 @@ function logOf(...epochs: readonly number[]): RecordedLog {
   return log;
 }
 
-/** Three replicas in epoch 2 with the same three records, two of them committed. The first replica is the leader. */
+/**
+ * Three replicas in epoch 2 with the same three records, two of them committed. The first replica
+ * is the leader.
+ */
 beforeEach(() => {
   invariants = new Invariants();
   replicas = new Map();

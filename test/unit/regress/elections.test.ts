@@ -1,4 +1,7 @@
-/** Elections: which replica may lead an epoch, when a leader resigns, and which requests must not change the epoch. */
+/**
+ * Elections: which replica may lead an epoch, when a leader resigns, and which requests must not
+ * change the epoch.
+ */
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";

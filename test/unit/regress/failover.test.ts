@@ -1,4 +1,7 @@
-/** Controller failover: the state of a new active controller, and what the previous one must discard. */
+/**
+ * Controller failover: the state of a new active controller, and what the previous one must
+ * discard.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";

@@ -19,7 +19,8 @@ import { acl, aclFilter } from "../state/acls/acls.ts";
 test("a follower truncates batches of an epoch that the leader does not have, batch by batch", () => {
   const lone = new LoneReplica(1, 3);
   for (const offset of [0, 1, 2]) lone.log.append(readBatch(dataBatch(offset, 1))!);
-  // Batches that it appended as the leader of epoch 2 and could not replicate, before it also led epoch 4.
+  // Batches that it appended as the leader of epoch 2 and could not replicate, before it also led
+  // epoch 4.
   lone.log.append(readBatch(dataBatch(3, 2, 6))!);
   lone.log.append(readBatch(dataBatch(9, 4, 2))!);
   lone.restart();

@@ -26,7 +26,10 @@ function upgrade(cluster: Cluster, feature: string, maxVersionLevel: number): nu
   return cluster.connect(cluster.leader()).call("updateFeatures", { featureUpdates }).errorCode;
 }
 
-/** Replica 1 of three voters, and a function that answers its fetch as controller 2, the leader of `epoch`. */
+/**
+ * Replica 1 of three voters, and a function that answers its fetch as controller 2, the leader of
+ * `epoch`.
+ */
 function follower() {
   const lone = new LoneReplica(1, 3);
   const respond = (epoch: number, partition: Parameters<typeof fetchResponse>[1]): void => {

@@ -1,4 +1,7 @@
-/** Observers: how they find a leader. And for every role: the number of calls and deadlines while idle. */
+/**
+ * Observers: how they find a leader. And for every role: the number of calls and deadlines while
+ * idle.
+ */
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
@@ -23,7 +26,10 @@ function targets(lone: LoneReplica): unknown[] {
   return lone.takeCalls().map(({ api, to }) => [api, to]);
 }
 
-/** Replica 4, an observer of voters 1 to 3, with its first fetch in flight to voter 3, the leader of epoch 2. */
+/**
+ * Replica 4, an observer of voters 1 to 3, with its first fetch in flight to voter 3, the leader of
+ * epoch 2.
+ */
 function observer(): LoneReplica {
   const lone = new LoneReplica(4, 3);
   lone.advance(20);
@@ -195,7 +201,8 @@ test.each(
       lone.act((replica) => replica.onDeadline(nextMs));
       wakes += 1;
     }
-    // At most one call every 20 ms if calls fail at once; otherwise a few deadlines and the steps of a check of the leader.
+    // At most one call every 20 ms if calls fail at once; otherwise a few deadlines and the steps
+    // of a check of the leader.
     expect(wakes).toBeLessThan(fails ? 3010 : 300);
   },
 );

@@ -1,4 +1,7 @@
-/** Replication: when a record is committed, that it is never truncated, and when a parked fetch gets its response. */
+/**
+ * Replication: when a record is committed, that it is never truncated, and when a parked fetch gets
+ * its response.
+ */
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
@@ -141,7 +144,8 @@ test("KAFKA-13959: every replica gets a new high watermark within one fetch, als
     const leader = cluster.leader!;
     for (let record = 0; record < 20; record++) {
       cluster.append(leader.id);
-      // Three one-way delays of at most 3 ms until the commit, 20 ms of linger time, and the response.
+      // Three one-way delays of at most 3 ms until the commit, 20 ms of linger time, and the
+      // response.
       cluster.run(40);
       const known = cluster.nodes.map(({ replica }) => replica!.highWatermark);
       expect(known).toEqual(cluster.nodes.map(() => leader.log.endOffset));

@@ -64,7 +64,10 @@ class SoleController {
     return reply.kind === "status" ? reply.status.faults[0]?.detail : undefined;
   }
 
-  /** Handles an event and returns the response. If it throws, the transaction is rolled back and the controller stops. */
+  /**
+   * Handles an event and returns the response. If it throws, the transaction is rolled back and the
+   * controller stops.
+   */
   api(request: ApiRequest): ApiReply {
     const node = this.#node!;
     const callId = this.#calls++;

@@ -1,4 +1,7 @@
-/** Restarted brokers with eligible leader replicas (KIP-966), after a clean and after an unclean shutdown. */
+/**
+ * Restarted brokers with eligible leader replicas (KIP-966), after a clean and after an unclean
+ * shutdown.
+ */
 
 import { expect, test } from "vitest";
 import { WorkBudget } from "../../../src/base/work-budget.ts";
@@ -6,7 +9,10 @@ import { BrokerSessions } from "../../../src/state/brokers/broker-sessions.ts";
 import { decideBrokerRegistration } from "../../../src/state/brokers/decide-broker-registration.ts";
 import { addTopic, clusterState, epochOf, uuid } from "../state/cluster-state.ts";
 
-/** Registers a new incarnation of broker 1 in a cluster with ELR. Returns the partition that the broker led. */
+/**
+ * Registers a new incarnation of broker 1 in a cluster with ELR. Returns the partition that the
+ * broker led.
+ */
 function registerAgain(isr: number[], previousBrokerEpoch: bigint) {
   const topicId = uuid(9);
   const state = clusterState([{ id: 1 }, { id: 2 }], { elr: true });

@@ -1,4 +1,7 @@
-/** A small cluster for tests of decisions: brokers with racks and directories, topics with partitions. */
+/**
+ * A small cluster for tests of decisions: brokers with racks and directories, topics with
+ * partitions.
+ */
 
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
@@ -57,7 +60,9 @@ export function clusterState(
   return state;
 }
 
-/** Adds a topic. By default the first replica leads each partition, and all replicas are in sync. */
+/**
+ * Adds a topic. By default the first replica leads each partition, and all replicas are in sync.
+ */
 export function addTopic(
   state: StateUnderTest,
   { name, topicId, configs = {} }: TopicInTest,

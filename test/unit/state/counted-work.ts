@@ -1,4 +1,7 @@
-/** Counts the work of a decision or read as the scheduler does: its steps, and the rows that it reads. */
+/**
+ * Counts the work of a decision or read as the scheduler does: its steps, and the rows that it
+ * reads.
+ */
 
 import type { Steps } from "../../../src/base/steps.ts";
 import { WorkBudget, WorkCost } from "../../../src/base/work-budget.ts";

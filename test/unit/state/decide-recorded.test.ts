@@ -148,7 +148,8 @@ it("BrokerHeartbeat completes the controlled shutdown of broker 13 as recorded",
     budget: new WorkBudget(),
   });
   sessions.apply(entered);
-  // Two of these topics share a slot of Kafka's hash table, where the order depends on the table's history.
+  // Two of these topics share a slot of Kafka's hash table, where the order depends on the table's
+  // history.
   expect(comparable(entered.records).sort()).toEqual(recorded(473, 519).sort());
   expect(comparable(entered.records)[0]).toBe(recorded(473, 519)[0]);
   expect(entered.response).toEqual({ isCaughtUp: true, isFenced: false, shouldShutDown: false });

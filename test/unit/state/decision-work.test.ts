@@ -1,4 +1,7 @@
-/** Decisions and reads count the work that grows with the cluster or the request, and can pause in it. */
+/**
+ * Decisions and reads count the work that grows with the cluster or the request, and can pause in
+ * it.
+ */
 
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
@@ -32,7 +35,10 @@ const allowed = () => true;
 const many = <T>(length: number, create: (i: number) => T): T[] =>
   Array.from({ length }, (_, i) => create(i));
 
-/** `units` pay for `count` items. Below `min` for each, work goes uncounted; above `max`, requests pause without need. */
+/**
+ * `units` pay for `count` items. Below `min` for each, work goes uncounted; above `max`, requests
+ * pause without need.
+ */
 function expectUnitsEach(units: number, count: number, bounds: { min: number; max: number }): void {
   expect(units / count).toBeGreaterThanOrEqual(bounds.min);
   expect(units / count).toBeLessThanOrEqual(bounds.max);

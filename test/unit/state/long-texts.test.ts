@@ -1,4 +1,7 @@
-/** Names and values of 32 KB, which clients can choose, count towards the work of an event and the size of caches. */
+/**
+ * Names and values of 32 KB, which clients can choose, count towards the work of an event and the
+ * size of caches.
+ */
 
 import { expect, test } from "vitest";
 import { WorkBudget } from "../../../src/base/work-budget.ts";

@@ -16,7 +16,8 @@ import { dumpView } from "./view-dump.ts";
 const EVERYTHING = { start: " ", end: "~" };
 
 /**
- * All live rows as bytes. Snapshots do not contain the offsets of registrations and chunks, so these are set to 0.
+ * All live rows as bytes. Snapshots do not contain the offsets of registrations and chunks, so
+ * these are set to 0.
  */
 function rowsAt(store: VersionedStore, offset: number): Map<string, string> {
   const rows = store.scan(EVERYTHING, offset, 100_000).map(({ key, value }) => {

@@ -11,7 +11,10 @@ import { EVERY_PERMISSION } from "./topics/topic-permissions.ts";
 
 const EXCEEDED = ErrorCode.THROTTLING_QUOTA_EXCEEDED;
 
-/** A strict quota that gains one token per second. It is frozen, so a decision that changes it throws. */
+/**
+ * A strict quota that gains one token per second. It is frozen, so a decision that changes it
+ * throws.
+ */
 function quotaOf(tokens: number): MutationQuota {
   return Object.freeze({ bucketKey: "alice", tokens, partitionsPerSecond: 1, strict: true });
 }

@@ -1,4 +1,7 @@
-/** No value in a message of another controller causes an exception in the node, which would abort its object. */
+/**
+ * No value in a message of another controller causes an exception in the node, which would abort
+ * its object.
+ */
 
 import { expect, test } from "vitest";
 import type { ApiRequest } from "../../../src/controller/node/call-table.ts";

@@ -1,4 +1,7 @@
-/** A Kafka transport with the real dialer, and real listeners in front of the controllers of a cluster in virtual time. */
+/**
+ * A Kafka transport with the real dialer, and real listeners in front of the controllers of a
+ * cluster in virtual time.
+ */
 
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
@@ -47,7 +50,10 @@ export class Server {
   /** The controller that new connections reach. */
   controllerId: number;
   port = 0;
-  /** The connections that were ever accepted, and those that are open with the function that sends their responses. */
+  /**
+   * The connections that were ever accepted, and those that are open with the function that sends
+   * their responses.
+   */
   accepted = 0;
   readonly open = new Map<Socket, () => void>();
   /** The API key at the start of each chunk that has arrived. */
@@ -55,7 +61,10 @@ export class Server {
   /** Connections whose bytes are dropped. */
   readonly silent = new Set<Socket>();
 
-  /** Whether new connections are closed without a response, as by a controller that cannot open its database. */
+  /**
+   * Whether new connections are closed without a response, as by a controller that cannot open its
+   * database.
+   */
   isClosing = false;
 
   private constructor(properties: Properties) {
@@ -208,7 +217,10 @@ function workerSocket(socket: Socket): ReturnType<Dialer["connect"]> {
   } as never;
 }
 
-/** Resolves when `isDone` holds. Unlike `expect.poll`, it does not advance the timers of the transport. */
+/**
+ * Resolves when `isDone` holds. Unlike `expect.poll`, it does not advance the timers of the
+ * transport.
+ */
 export async function until(isDone: () => boolean): Promise<void> {
   while (!isDone()) await new Promise((resolve) => setTimeout(resolve, 1));
 }

@@ -1,6 +1,7 @@
 /**
- * A model of the clock and the timers of Cloudflare's hosted platform, in virtual time. The clock never passes the earliest pending
- * timer, a timer is pending until its callback has returned, and a delay is truncated to whole milliseconds.
+ * A model of the clock and the timers of Cloudflare's hosted platform, in virtual time. The clock
+ * never passes the earliest pending timer, a timer is pending until its callback has returned, and
+ * a delay is truncated to whole milliseconds.
  */
 
 import { setImmediate as turn } from "node:timers/promises";

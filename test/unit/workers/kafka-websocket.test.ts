@@ -1,4 +1,7 @@
-/** Kafka connections over WebSocket: only authorized upgrades at /controllers/<id>/kafka reach a Durable Object. */
+/**
+ * Kafka connections over WebSocket: only authorized upgrades at /controllers/<id>/kafka reach a
+ * Durable Object.
+ */
 
 import { createHash } from "node:crypto";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -40,7 +43,10 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-/** An environment whose Durable Objects record their requests. They respond with 200: Node rejects the status 101. */
+/**
+ * An environment whose Durable Objects record their requests. They respond with 200: Node rejects
+ * the status 101.
+ */
 function envWith(properties: Record<string, string>): Env {
   const getByName = (name: string) => {
     names.push(name);

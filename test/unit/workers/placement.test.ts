@@ -1,4 +1,7 @@
-/** The location hints and the creation gate. Miniflare ignores hints and retries, so the bindings are recorded here. */
+/**
+ * The location hints and the creation gate. Miniflare ignores hints and retries, so the bindings
+ * are recorded here.
+ */
 
 import { expect, test } from "vitest";
 import { controllerStub } from "../../../workers/bindings/controller-stub.ts";

@@ -1,4 +1,7 @@
-/** Writes the pages to dist/pages, from which VitePress builds dist/site. Only this folder imports the packages of the site. */
+/**
+ * Writes the pages to dist/pages, from which VitePress builds dist/site. Only this folder imports
+ * the packages of the site.
+ */
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

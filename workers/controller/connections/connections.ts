@@ -1,4 +1,5 @@
-// The Kafka connections of one controller, by id. Limits their number and their unsent bytes, for TCP and WebSocket alike.
+// The Kafka connections of one controller, by id. Limits their number and their unsent bytes, for
+// TCP and WebSocket alike.
 
 import type { ControllerConfig } from "../../../src/controller/config/controller-config.ts";
 import { BufferLimit, UNCOUNTED_BYTES } from "../../../src/limits/buffer-limit.ts";
@@ -48,18 +49,27 @@ class Entry {
 type Limits = Pick<ControllerConfig, "clientBufferBytes" | "connections">;
 type OnEvicted = (connectionId: number, limit: LimitName) => void;
 
-/** Large parts fill at most this much of the memory for unsent responses. The rest is for the smallest parts and other responses. */
+/**
+ * Large parts fill at most this much of the memory for unsent responses. The rest is for the
+ * smallest parts and other responses.
+ */
 const SHARE_OF_PARTS = 1 / 2;
 /** One part takes this much of what is left of that. */
 const SHARE_OF_ONE_PART = 1 / 8;
-/** A broker gives up a fetch after 2 s. Older unsent bytes do not slow down other clients: they are the first to be evicted. */
+/**
+ * A broker gives up a fetch after 2 s. Older unsent bytes do not slow down other clients: they are
+ * the first to be evicted.
+ */
 const STALLED_AFTER_MS = 5000;
 
 /** A bounded table of open connections. */
 export class Connections {
   readonly #entries = new Map<number, Entry>();
   readonly #clients: ConnectionLimit<Entry>;
-  /** Separate from `#clients`, so that a broker can log in while clients occupy all their connections. */
+  /**
+   * Separate from `#clients`, so that a broker can log in while clients occupy all their
+   * connections.
+   */
   readonly #logins: ConnectionLimit<Entry>;
   readonly #voters = new ConnectionLimit<Entry>(CONNECTIONS.ofVoters);
   readonly #unsent: BufferLimit<Entry>;
@@ -95,7 +105,10 @@ export class Connections {
     return entry.id;
   }
 
-  /** Sets the `ConnectionRank` of a connection, which decides what it can evict and what can evict it. */
+  /**
+   * Sets the `ConnectionRank` of a connection, which decides what it can evict and what can evict
+   * it.
+   */
   setRank(connectionId: number, rank: number): void {
     const entry = this.#entries.get(connectionId);
     if (entry === undefined) return;
@@ -131,7 +144,10 @@ export class Connections {
     return this.#entries.has(connectionId);
   }
 
-  /** Removes and returns a connection; null when it was removed before. Its unsent bytes count until they are sent. */
+  /**
+   * Removes and returns a connection; null when it was removed before. Its unsent bytes count until
+   * they are sent.
+   */
   remove(connectionId: number): Connection | null {
     const entry = this.#entries.get(connectionId);
     if (entry === undefined) return null;
@@ -154,7 +170,10 @@ export class Connections {
     this.#entries.get(connectionId)?.connection.requestCheck?.(request);
   }
 
-  /** Asks each waiting request to wake the controller. Returns false, and asks none, if some connection needs it awake. */
+  /**
+   * Asks each waiting request to wake the controller. Returns false, and asks none, if some
+   * connection needs it awake.
+   */
   askForWakes(): boolean {
     const wakes = Array.from(this.#entries.values(), ({ connection }) => connection.wake);
     if (wakes.some((wake) => wake === undefined || wake.isSpent)) return false;
@@ -187,7 +206,10 @@ export class Connections {
     return Math.max(Math.floor(freeBytes * SHARE_OF_ONE_PART), 0);
   }
 
-  /** To be called after each batch of events. Frees memory that other controllers of the isolate need. */
+  /**
+   * To be called after each batch of events. Frees memory that other controllers of the isolate
+   * need.
+   */
   settle(): void {
     for (const slow of this.#unsent.settle()) this.#evict(slow, "unsent-bytes");
   }

@@ -1,6 +1,7 @@
-// Kafka connections over TCP and over WebSocket. Both are byte streams for the node; WebSocket message boundaries have no
-// meaning. Over TCP, received bytes reach the node one chunk at a time, so that a client that floods a controller only slows
-// its own connection. Over WebSocket `message-limits.ts` applies instead. `connections.ts` limits the unsent bytes of both.
+// Kafka connections over TCP and over WebSocket. Both are byte streams for the node; WebSocket
+// message boundaries have no meaning. Over TCP, received bytes reach the node one chunk at a time,
+// so that a client that floods a controller only slows its own connection. Over WebSocket
+// `message-limits.ts` applies instead. `connections.ts` limits the unsent bytes of both.
 
 import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import { copyOf } from "../../../src/base/byte-slab.ts";
@@ -23,12 +24,21 @@ const UNSUPPORTED_DATA = 1003;
 
 /** The path of Kafka connections over WebSocket; its group is the controller id. */
 export const KAFKA_PATH = /^\/controllers\/(0|[1-9]\d{0,9})\/kafka$/;
-/** The verified access token of a connection, from the gateway to a controller. The gateway drops it from client requests. */
+/**
+ * The verified access token of a connection, from the gateway to a controller. The gateway drops it
+ * from client requests.
+ */
 export const CREDENTIALS_HEADER = "Quorate-Credentials";
-/** The address of the client, from the gateway to a controller. The gateway overwrites it in client requests. */
+/**
+ * The address of the client, from the gateway to a controller. The gateway overwrites it in client
+ * requests.
+ */
 export const HOST_HEADER = "Quorate-Client-Host";
 
-/** Stands for the client's address if the connection begins with a `ConnectionHeader`. No TCP client has a name as its address. */
+/**
+ * Stands for the client's address if the connection begins with a `ConnectionHeader`. No TCP client
+ * has a name as its address.
+ */
 export const FRONT_ADDRESS = "front:1";
 
 /** Receives the events of connections. */
@@ -72,15 +82,22 @@ export async function serveTcp(socket: Socket, handler: ConnectionHandler): Prom
   }
 }
 
-/** Copies the bytes in both directions, with backpressure, until the controller closes or one side fails. */
+/**
+ * Copies the bytes in both directions, with backpressure, until the controller closes or one side
+ * fails.
+ */
 export async function pipe(socket: Socket, controller: Socket): Promise<void> {
   const toController = socket.readable.pipeTo(controller.writable);
   const toClient = controller.readable.pipeTo(socket.writable);
-  // The client still gets its responses after it has closed its side, but cannot keep a connection that the controller ends.
+  // The client still gets its responses after it has closed its side, but cannot keep a connection
+  // that the controller ends.
   await Promise.race([toClient, toController.then(() => toClient)]);
 }
 
-/** Accepts one WebSocket upgrade and serves it until it ends. With `hibernatable`, the client must answer `WAKE`. */
+/**
+ * Accepts one WebSocket upgrade and serves it until it ends. With `hibernatable`, the client must
+ * answer `WAKE`.
+ */
 export function serveWebSocket(
   request: Request,
   handler: ConnectionHandler,
@@ -132,7 +149,8 @@ function listenerOf(
   return {
     onMessage(data) {
       if (connection.isClosed) {
-        // The platform reads until the client closes its side too. Only an exception of a listener stops it.
+        // The platform reads until the client closes its side too. Only an exception of a listener
+        // stops it.
         if (++lateMessages > MAX_LATE_MESSAGES)
           throw new Error("A client sends on a closed WebSocket");
         return;
@@ -150,7 +168,8 @@ async function tcpSourceOf(
   socket: Socket,
   reader: ReadableStreamBYOBReader,
 ): Promise<ConnectionSource> {
-  // `tcp-listener.ts` passes the client's address as the address to connect to, so it arrives as the local one.
+  // `tcp-listener.ts` passes the client's address as the address to connect to, so it arrives as
+  // the local one.
   const { localAddress: clientAddress } = await socket.opened;
   if (clientAddress !== FRONT_ADDRESS) {
     const host = hostOf(clientAddress);
@@ -228,7 +247,10 @@ class TcpConnection implements Connection {
       this.#closeTimer = setTimeout(() => this.abort("the client does not read"), CLOSE_TIMEOUT_MS);
   }
 
-  /** Resolves when all bytes are sent. As in Kafka's server, the connection is not read before, which applies backpressure. */
+  /**
+   * Resolves when all bytes are sent. As in Kafka's server, the connection is not read before,
+   * which applies backpressure.
+   */
   whenWritten(): Promise<void> | undefined {
     if (!this.#isWriting) return undefined;
     return new Promise((resolve) => {

@@ -1,5 +1,5 @@
-// Performs the effect `check-listeners`. A Worker cannot reach the listeners of a broker, so it asks
-// the bridge of that broker, or a service of the local host.
+// Performs the effect `check-listeners`. A Worker cannot reach the listeners of a broker, so it
+// asks the bridge of that broker, or a service of the local host.
 
 import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
 import type { ListenerCheck } from "../../../src/state/brokers/listener-checks.ts";

@@ -1,5 +1,6 @@
-// Limits what a client sends on a Kafka connection over WebSocket. A Worker cannot pause a WebSocket, and each message is an event
-// in the thread of the controller, whatever its size. So a client that exceeds a limit loses its connection.
+// Limits what a client sends on a Kafka connection over WebSocket. A Worker cannot pause a
+// WebSocket, and each message is an event in the thread of the controller, whatever its size. So a
+// client that exceeds a limit loses its connection.
 
 /** The bridge sends at most 64 KiB in a message. */
 export const MAX_MESSAGE_BYTES = 1024 * 1024;
@@ -11,7 +12,10 @@ const MIN_MESSAGE_BYTES = 256;
 export const MAX_SMALL_MESSAGES = 256;
 /** A request can arrive in this many small pieces without counting. */
 export const SMALL_MESSAGES_PER_RESPONSE = 4;
-/** workerd runs no timer and reads no message of a voter while a connection has more messages. The largest request needs fewer. */
+/**
+ * workerd runs no timer and reads no message of a voter while a connection has more messages. The
+ * largest request needs fewer.
+ */
 export const MAX_MESSAGES_PER_TURN = 2048;
 /** Only one in this many messages starts a timer. */
 const MESSAGES_PER_TIMER = 64;

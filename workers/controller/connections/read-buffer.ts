@@ -1,5 +1,6 @@
-// The read buffer of a TCP connection. During a read the platform allocates as much memory again, and most connections are
-// idle or send small requests. So only a connection that has just filled its buffer gets a large one.
+// The read buffer of a TCP connection. During a read the platform allocates as much memory again,
+// and most connections are idle or send small requests. So only a connection that has just filled
+// its buffer gets a large one.
 
 /** More than most requests need. */
 const SMALL_BYTES = 4096;
@@ -10,7 +11,10 @@ export function firstBuffer(): Uint8Array {
   return new Uint8Array(SMALL_BYTES);
 }
 
-/** The buffer for the next read. `received` is the filled part of the previous buffer, which is reused if its size fits. */
+/**
+ * The buffer for the next read. `received` is the filled part of the previous buffer, which is
+ * reused if its size fits.
+ */
 export function nextBuffer(received: Uint8Array): Uint8Array {
   const size = received.length < SMALL_BYTES ? SMALL_BYTES : LARGE_BYTES;
   const { buffer } = received;

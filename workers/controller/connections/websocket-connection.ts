@@ -1,6 +1,7 @@
-// The sending side of a Kafka connection over WebSocket. The platform queues messages without a limit and does not tell how
-// many are sent: `bufferedAmount` exists in its types only. So bytes count as unsent until the client confirms them. The
-// controller sends a random text message after them, which the client can echo only when it has read that far.
+// The sending side of a Kafka connection over WebSocket. The platform queues messages without a
+// limit and does not tell how many are sent: `bufferedAmount` exists in its types only. So bytes
+// count as unsent until the client confirms them. The controller sends a random text message after
+// them, which the client can echo only when it has read that far.
 
 import { UNCOUNTED_BYTES } from "../../../src/limits/buffer-limit.ts";
 import { PREFIX_BYTES } from "../../../src/protocol/frame-splitter.ts";
@@ -13,12 +14,21 @@ import type { Connection } from "./connections.ts";
 import { WakeRequest } from "./hibernation.ts";
 import { MessageLimits } from "./message-limits.ts";
 
-/** A client sends this header, with any value, if it echoes text messages. Other clients get none, and confirm nothing. */
+/**
+ * A client sends this header, with any value, if it echoes text messages. Other clients get none,
+ * and confirm nothing.
+ */
 export const ECHO_HEADER = "Quorate-Echo";
-/** A client with this header, with any value, also gets the text `VOTERS_CHANGED`. It must not echo that one. */
+/**
+ * A client with this header, with any value, also gets the text `VOTERS_CHANGED`. It must not echo
+ * that one.
+ */
 export const VOTERS_HEADER = "Quorate-Voters";
 export const VOTERS_CHANGED = "voters-changed";
-/** A client with this header, with any value, also gets texts of `CHECK_PREFIX` and a `ListenerRequest`, and answers with `reportText`. */
+/**
+ * A client with this header, with any value, also gets texts of `CHECK_PREFIX` and a
+ * `ListenerRequest`, and answers with `reportText`.
+ */
 export const CHECKS_HEADER = "Quorate-Checks";
 export const CHECK_PREFIX = "check ";
 
@@ -74,7 +84,10 @@ export class WebSocketConnection implements Connection {
     if (this.#bytesWithoutReceipt > UNCOUNTED_BYTES) this.#sendReceipt();
   }
 
-  /** Answers an empty message, by which a bridge checks that the controller runs. A text that is still on its way is answer enough. */
+  /**
+   * Answers an empty message, by which a bridge checks that the controller runs. A text that is
+   * still on its way is answer enough.
+   */
   answerProbe(): void {
     if (this.#receipts.length === 0) this.#sendReceipt();
   }
@@ -114,7 +127,9 @@ export class WebSocketConnection implements Connection {
     }
   }
 
-  /** The platform keeps the queued messages until the client reads them or its TCP connection ends. */
+  /**
+   * The platform keeps the queued messages until the client reads them or its TCP connection ends.
+   */
   abort(reason: string): void {
     this.close(reason, POLICY_VIOLATION);
   }

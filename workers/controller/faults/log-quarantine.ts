@@ -1,12 +1,15 @@
-// A voter repairs a log with committed records that its leader lacks by discarding it. That log may be their only copy, so on a
-// local host the repair waits: the host ends the process, copies the database, and passes the damage to the next process
-// (`host/workerd/storage-guard.ts`).
+// A voter repairs a log with committed records that its leader lacks by discarding it. That log may
+// be their only copy, so on a local host the repair waits: the host ends the process, copies the
+// database, and passes the damage to the next process (`host/workerd/storage-guard.ts`).
 
 import type { Damage } from "../../../src/base/damage-error.ts";
 import type { Env } from "../../bindings/env.ts";
 import { hostOf, localStorageOf } from "../../bindings/host.ts";
 
-/** The damage for which the host has copied the database before it started this process; undefined without one. */
+/**
+ * The damage for which the host has copied the database before it started this process; undefined
+ * without one.
+ */
 export function quarantinedDamage(env: Env, controllerId: number): Damage | undefined {
   const loss = localStorageOf(env)?.quarantined[controllerId];
   return loss && { part: "committed-records", ...loss };

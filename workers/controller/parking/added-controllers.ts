@@ -1,5 +1,6 @@
-// The ids of all controllers that were ever added to the cluster. A sole voter cannot tell from its own storage whether that is
-// an older copy from before others were added, so the list is in an object of its own.
+// The ids of all controllers that were ever added to the cluster. A sole voter cannot tell from its
+// own storage whether that is an older copy from before others were added, so the list is in an
+// object of its own.
 
 import { UNFORMATTED_MEMBER } from "../../../src/controller/call-data/controller-facts.ts";
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
@@ -30,7 +31,10 @@ export async function listAsAdded(env: Env, controllerId: number): Promise<void>
   await listOf(env).addedIds(controllerId);
 }
 
-/** The added controllers besides `ownId`, without those that reply that they are deleted or empty. Null without the list. */
+/**
+ * The added controllers besides `ownId`, without those that reply that they are deleted or empty.
+ * Null without the list.
+ */
 export async function findAddedControllers(
   env: Env,
   ownId: number,

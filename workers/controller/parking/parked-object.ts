@@ -1,4 +1,5 @@
-// The Durable Object of a controller while it is parked. It has one stored value, and no timer, alarm or socket.
+// The Durable Object of a controller while it is parked. It has one stored value, and no timer,
+// alarm or socket.
 
 import type { ParkedState } from "../../../src/controller/call-data/parked.ts";
 import { controllerConfig } from "../../../src/controller/config/controller-config.ts";
@@ -63,7 +64,8 @@ export class ParkedObject {
     }
     const { controllerId, voters, epoch } = state.status;
     const isVerified = controller === this.#verified;
-    // A sole voter is a majority, so no other reply would reveal an older copy. A status must not wait: that check asks for it.
+    // A sole voter is a majority, so no other reply would reveal an older copy. A status must not
+    // wait: that check asks for it.
     if (!isVerified && voters.length === 1) {
       if (replies.every(({ kind }) => kind === "status")) return replies;
       if ((await findAddedControllers(this.#env, controllerId))?.length !== 0) return null;

@@ -1,5 +1,6 @@
-// A link to one peer controller: a WebSocket for requests and responses, each prefixed with a four-byte correlation id. A
-// message costs a third of an RPC between two processes. When the link closes, all its pending requests fail.
+// A link to one peer controller: a WebSocket for requests and responses, each prefixed with a
+// four-byte correlation id. A message costs a third of an RPC between two processes. When the link
+// closes, all its pending requests fail.
 
 import { assert } from "../../../src/base/assert.ts";
 import { allocateBytes } from "../../../src/base/byte-slab.ts";
@@ -15,12 +16,18 @@ import {
   type Resolvers,
 } from "./peer-transport.ts";
 
-/** The path at which a controller accepts links of its peers. The gateway never forwards client requests to it. */
+/**
+ * The path at which a controller accepts links of its peers. The gateway never forwards client
+ * requests to it.
+ */
 export const PEER_PATH = "/peer";
 
 const ID_BYTES = 4;
 
-/** Reaches the controllers that the bindings of the Worker name, over one link each. It needs no endpoints. */
+/**
+ * Reaches the controllers that the bindings of the Worker name, over one link each. It needs no
+ * endpoints.
+ */
 export const linkPeers: ConnectPeers = (env) => ({
   transport: new LinkTransport(env),
   // A link opens with its first request.
@@ -94,8 +101,9 @@ class PeerLink {
   }
 
   /**
-   * Sends a request over an open link. The request resolves in the turn in which the response arrives, or rejects when
-   * the link closes first; never before this returns. `id` must not be that of a pending request.
+   * Sends a request over an open link. The request resolves in the turn in which the response
+   * arrives, or rejects when the link closes first; never before this returns. `id` must not be
+   * that of a pending request.
    */
   call(id: number, bytes: Uint8Array, resolvers: Resolvers): void {
     this.#pending.set(id, resolvers);
@@ -106,7 +114,10 @@ class PeerLink {
     else this.#send(state.socket, framed);
   }
 
-  /** Closes the link, for example after a timeout: a link that silently drops packets never closes by itself. */
+  /**
+   * Closes the link, for example after a timeout: a link that silently drops packets never closes
+   * by itself.
+   */
   close(reason: string): void {
     const state = this.#state;
     this.#end(new Error(reason));
@@ -159,7 +170,10 @@ class PeerLink {
   }
 }
 
-/** The responding side: accepts a link and passes its requests to `handle`. A response is sent in the turn that gives it. */
+/**
+ * The responding side: accepts a link and passes its requests to `handle`. A response is sent in
+ * the turn that gives it.
+ */
 export function servePeerLink(handle: (bytes: Uint8Array, resolvers: Resolvers) => void): Response {
   const { 0: client, 1: server } = new WebSocketPair();
   server.binaryType = "arraybuffer";
@@ -170,7 +184,8 @@ export function servePeerLink(handle: (bytes: Uint8Array, resolvers: Resolvers) 
       return;
     }
     const bytes = new Uint8Array(data);
-    // Closing the link makes the peer retry at once; without a response it would wait for its timeout.
+    // Closing the link makes the peer retry at once; without a response it would wait for its
+    // timeout.
     const reject = (): void => quietly(() => server.close(1011, "a request failed"));
     const resolve = (response: Uint8Array): void => {
       quietly(() => server.send(frame(idOf(bytes), response)));

@@ -1,5 +1,6 @@
-// How a controller reaches the others. The entry point chooses the implementation: a WebSocket link to another Durable Object
-// (`workers/controller/peers/peer-link.ts`), or Kafka connections to its advertised endpoint (`workers/machine/dial-peers.ts`).
+// How a controller reaches the others. The entry point chooses the implementation: a WebSocket link
+// to another Durable Object (`workers/controller/peers/peer-link.ts`), or Kafka connections to its
+// advertised endpoint (`workers/machine/dial-peers.ts`).
 
 import type { RelayedCallEffect } from "../../../src/controller/call-data/relayed-call.ts";
 import type { LogFields } from "../../../src/controller/engine/reporting/event-lines.ts";
@@ -15,18 +16,24 @@ export interface Resolvers<T = Uint8Array> {
 }
 
 export interface CallResolvers {
-  /** `version` is that of the response, if the transport has negotiated an older one than that of the request. */
+  /**
+   * `version` is that of the response, if the transport has negotiated an older one than that of
+   * the request.
+   */
   resolve(response: Uint8Array, version?: number): void;
   reject(error: Error): void;
 }
 
 export interface PeerTransport {
   /**
-   * Sends a request, or throws. A broken connection rejects its calls at once. The call is never settled before this
-   * returns.
+   * Sends a request, or throws. A broken connection rejects its calls at once. The call is never
+   * settled before this returns.
    */
   call(call: PeerCall, resolvers: CallResolvers): void;
-  /** A call got no response in time. Its connection may drop packets silently, so the next call uses a new one. */
+  /**
+   * A call got no response in time. Its connection may drop packets silently, so the next call uses
+   * a new one.
+   */
   onTimeout(call: PeerCall): void;
   /** Closes all connections. Only a controller that parks needs that. */
   close?(): void;

@@ -1,5 +1,6 @@
-// Requests to peer controllers. Each one results in exactly one event: a response, a failure reported by the platform (at
-// once when the peer's process is dead), or a timeout (when packets are dropped silently).
+// Requests to peer controllers. Each one results in exactly one event: a response, a failure
+// reported by the platform (at once when the peer's process is dead), or a timeout (when packets
+// are dropped silently).
 
 import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
 import type { PeerCall } from "../../../src/controller/quorum/peers/peer-messages.ts";
@@ -27,7 +28,10 @@ export class Peers {
   readonly #nowMs: () => number;
   /** By correlation id. */
   readonly #pending = new Map<number, PendingCall>();
-  /** The time of the one timer for all requests. It is not moved when the request for which it was set completes. */
+  /**
+   * The time of the one timer for all requests. It is not moved when the request for which it was
+   * set completes.
+   */
   #timerMs = Number.POSITIVE_INFINITY;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -74,7 +78,8 @@ export class Peers {
   #startTimer(atMs: number): void {
     clearTimeout(this.#timer);
     this.#timerMs = atMs;
-    // Rounded up: on Cloudflare a timer that fires early is set again for the same time, for ever (`deadline.ts`).
+    // Rounded up: on Cloudflare a timer that fires early is set again for the same time, for ever
+    // (`deadline.ts`).
     this.#timer = setTimeout(() => this.#onTimer(), Math.ceil(Math.max(atMs - this.#nowMs(), 0)));
   }
 

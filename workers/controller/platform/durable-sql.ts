@@ -4,7 +4,10 @@ import type { Row, Sql, SqlValue } from "../../../src/base/sql.ts";
 import { errorText, logLine } from "./log.ts";
 import { checkSqlLimits } from "./sql-limits.ts";
 
-/** The SQL interface of an object's database. It logs each error, from which a local host learns of a damaged file. */
+/**
+ * The SQL interface of an object's database. It logs each error, from which a local host learns of
+ * a damaged file.
+ */
 export function durableSql(
   storage: SqlStorage,
   controllerId: number,
@@ -46,8 +49,8 @@ export function durableSql(
 }
 
 /**
- * Resolves when a write is durable that leaves nothing behind, and needs no new page in a database that has reached its size
- * limit. Throws at once if the database refuses it.
+ * Resolves when a write is durable that leaves nothing behind, and needs no new page in a database
+ * that has reached its size limit. Throws at once if the database refuses it.
  */
 export function writeProbe(storage: DurableObjectStorage, controllerId: number): Promise<void> {
   const sql = durableSql(storage.sql, controllerId);

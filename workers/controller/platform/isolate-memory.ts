@@ -1,4 +1,5 @@
-// Divides the shares in `MEMORY` among the controllers of an isolate. On Cloudflare those of many clusters can share its 128 MB.
+// Divides the shares in `MEMORY` among the controllers of an isolate. On Cloudflare those of many
+// clusters can share its 128 MB.
 
 import { assert } from "../../../src/base/assert.ts";
 import { type MeasuredCache, observeCaches } from "../../../src/base/cache-memory.ts";
@@ -18,7 +19,10 @@ assert(
   "The shares in MEMORY exceed the memory of an isolate",
 );
 
-/** The platform evicts an object without notice, so its last report expires. Longer than any long poll. */
+/**
+ * The platform evicts an object without notice, so its last report expires. Longer than any long
+ * poll.
+ */
 const REPORT_LIFETIME_MS = 60_000;
 
 interface Report {
@@ -27,8 +31,9 @@ interface Report {
 }
 
 /**
- * A controller can use what the others leave free, and always an equal part of the share. One object cannot close the connections
- * of another, so a controller that has more than its part frees the excess itself, in its next event.
+ * A controller can use what the others leave free, and always an equal part of the share. One
+ * object cannot close the connections of another, so a controller that has more than its part frees
+ * the excess itself, in its next event.
  */
 export class IsolateShares {
   readonly #reports = new Map<ShareName, Map<string, Report>>();

@@ -6,7 +6,10 @@ import { clusterField, type Env } from "../../bindings/env.ts";
 
 export type Log = (event: string, fields?: LogFields) => void;
 
-/** Writes one line, which has left the process when the call returns. Values must not contain secrets or message contents. */
+/**
+ * Writes one line, which has left the process when the call returns. Values must not contain
+ * secrets or message contents.
+ */
 export function logLine(event: string, fields: LogFields): void {
   console.log(withTime(logJson({ event, ...fields })));
 }

@@ -1,5 +1,5 @@
-// The limits of SQLite in Durable Objects, which the local runtime does not enforce. With this check, a statement that
-// would fail in production also fails in local hosts and in the simulator.
+// The limits of SQLite in Durable Objects, which the local runtime does not enforce. With this
+// check, a statement that would fail in production also fails in local hosts and in the simulator.
 
 import type { SqlValue } from "../../../src/base/sql.ts";
 

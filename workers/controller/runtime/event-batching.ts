@@ -1,21 +1,33 @@
-// Decides when a controller handles the queued requests of its clients. The requests of a batch share one transaction, one
-// flush to disk and one round trip to the followers, which cost far more than a single change. A batch therefore waits until
-// as many requests have arrived as there were concurrent ones lately, but only for a few milliseconds. A single client never
-// waits.
+// Decides when a controller handles the queued requests of its clients. The requests of a batch
+// share one transaction, one flush to disk and one round trip to the followers, which cost far more
+// than a single change. A batch therefore waits until as many requests have arrived as there were
+// concurrent ones lately, but only for a few milliseconds. A single client never waits.
 
 import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
 
-// More concurrent requests than this form two batches that alternate: one is written to disk while the followers
-// write the other.
+// More concurrent requests than this form two batches that alternate: one is written to disk while
+// the followers write the other.
 const MIN_ALTERNATING_BATCH = 16;
-/** The maximum number of events in one transaction. This many small changes fit into the work budget. */
+/**
+ * The maximum number of events in one transaction. This many small changes fit into the work
+ * budget.
+ */
 export const MAX_BATCH_SIZE = 128;
-/** The wait while a round trip to the followers is in flight, which cannot commit the queued changes anyway. */
+/**
+ * The wait while a round trip to the followers is in flight, which cannot commit the queued changes
+ * anyway.
+ */
 const MAX_WAIT_DURING_COMMIT_MS = 10;
 const MAX_WAIT_MS = 2;
-/** The estimate of concurrent requests shrinks by this factor per batch, so that it follows clients that have left. */
+/**
+ * The estimate of concurrent requests shrinks by this factor per batch, so that it follows clients
+ * that have left.
+ */
 const DECAY = 7 / 8;
-/** The gateway has batched its reads already. The others report faults, which must not depend on a timer. */
+/**
+ * The gateway has batched its reads already. The others report faults, which must not depend on a
+ * timer.
+ */
 const URGENT_CALLS: ReadonlySet<unknown> = new Set(["read", "member", "metrics"]);
 
 /** The requests that are queued, and those that are handled and wait for a commit. */
@@ -29,7 +41,10 @@ export class EventBatching {
   #concurrency = 0;
   #sinceMs = 0;
 
-  /** To be called for the first event of a batch, and when clients got responses and may send their next requests. */
+  /**
+   * To be called for the first event of a batch, and when clients got responses and may send their
+   * next requests.
+   */
   restartTimer(nowMs: number): void {
     this.#sinceMs = nowMs;
   }

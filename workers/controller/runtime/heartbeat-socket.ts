@@ -1,6 +1,7 @@
-// The heartbeats of an HTTP broker over WebSocket, which Cloudflare bills at a fraction of plain requests. For the node, the socket
-// is a Kafka connection without requests: it has the limits of one and ends with its token, but its end says nothing about a broker.
-// Each message becomes a call like that of the gateway, which the node authenticates and authorizes.
+// The heartbeats of an HTTP broker over WebSocket, which Cloudflare bills at a fraction of plain
+// requests. For the node, the socket is a Kafka connection without requests: it has the limits of
+// one and ends with its token, but its end says nothing about a broker. Each message becomes a call
+// like that of the gateway, which the node authenticates and authorizes.
 
 import type { RequestIdentity } from "../../../src/controller/call-data/request-identity.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
@@ -18,13 +19,19 @@ export interface HeartbeatSource extends Pick<RequestIdentity, "host" | "credent
   call(request: ApiRequest): Promise<ApiReply>;
 }
 
-/** Resolves to the JSON response. After null or a rejection, the broker must repeat the heartbeat as a plain request, which explains the problem. */
+/**
+ * Resolves to the JSON response. After null or a rejection, the broker must repeat the heartbeat as
+ * a plain request, which explains the problem.
+ */
 export type AnswerHeartbeat = (
   body: Uint8Array,
   source: HeartbeatSource,
 ) => Promise<Uint8Array | null>;
 
-/** Accepts one WebSocket upgrade, and serves one heartbeat at a time. Anything else closes the socket. */
+/**
+ * Accepts one WebSocket upgrade, and serves one heartbeat at a time. Anything else closes the
+ * socket.
+ */
 export function serveHeartbeats(
   request: Request,
   calls: GatewayCalls,

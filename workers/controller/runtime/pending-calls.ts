@@ -3,7 +3,8 @@
 import { WORK } from "../../../src/limits/limits.ts";
 import type { Resolvers } from "../peers/peer-transport.ts";
 
-// Longer than any long poll. Without this limit, a call to which the node never responds would occupy memory forever.
+// Longer than any long poll. Without this limit, a call to which the node never responds would
+// occupy memory forever.
 const MAX_CALL_MS = 120_000;
 /** As many as the node lets wait. They must not keep out the calls that have work. */
 const MAX_POLLS = WORK.waitingLogReads + WORK.waitingBrokerReads;
@@ -25,7 +26,10 @@ export class PendingCalls {
     return this.#calls.size === 0;
   }
 
-  /** Throws when `count` more calls would exceed `maxPending`, and after `close`. Up to `MAX_POLLS` polls do not count. */
+  /**
+   * Throws when `count` more calls would exceed `maxPending`, and after `close`. Up to `MAX_POLLS`
+   * polls do not count.
+   */
   requireCapacity(count: number, maxPending: number, nowMs: number): void {
     if (this.#closeReason !== null) throw new Error(`Cannot handle call: ${this.#closeReason}`);
     this.#reject(nowMs - MAX_CALL_MS, `no response in ${MAX_CALL_MS} ms`);

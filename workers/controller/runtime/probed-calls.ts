@@ -1,4 +1,5 @@
-// Adds the measurements for `quorate doctor` to the replies of a controller. They change neither the log nor the state.
+// Adds the measurements for `quorate doctor` to the replies of a controller. They change neither
+// the log nor the state.
 
 import type {
   Measurements,
@@ -18,9 +19,14 @@ import type { GatewayCalls } from "./incoming-calls.ts";
 const SAMPLES = 5;
 /** For the location, and for all samples of one kind. The gateway waits for the sum. */
 const TIMEOUT_MS = 2000;
-/** Callers share a result for this time, so that a client with DESCRIBE cannot keep the disk busy. */
+/**
+ * Callers share a result for this time, so that a client with DESCRIBE cannot keep the disk busy.
+ */
 const SHARED_MS = 1000;
-/** A Durable Object has no API for its location. This page names the data centre that serves a request. */
+/**
+ * A Durable Object has no API for its location. This page names the data centre that serves a
+ * request.
+ */
 const TRACE_URL = "https://cloudflare.com/cdn-cgi/trace";
 
 /** Drawn at its first use, because the platform has no random source while it loads a module. */

@@ -1,13 +1,15 @@
 /**
- * The access tokens that a controller has accepted lately. They bypass the limits that anonymous clients can exhaust. This grants
- * no access: a controller still verifies the token of every call.
+ * The access tokens that a controller has accepted lately. They bypass the limits that anonymous
+ * clients can exhaust. This grants no access: a controller still verifies the token of every call.
  */
 
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import type { Credentials } from "../../../src/controller/call-data/request-identity.ts";
 
 export class AcceptedTokens {
-  /** Whether a token is known to be that of a broker. Each of a thousand brokers can have its own. */
+  /**
+   * Whether a token is known to be that of a broker. Each of a thousand brokers can have its own.
+   */
   readonly #keys = new BoundedCache<string, boolean>(4000);
 
   has(credentials: Credentials): boolean {

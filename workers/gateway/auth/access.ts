@@ -8,19 +8,28 @@ import { HttpError } from "../http/kafka-error.ts";
 import { hostnameOf, originOf } from "../http/origin.ts";
 
 export interface Access {
-  /** Whether requests without an access token are refused. The controllers read the same property. */
+  /**
+   * Whether requests without an access token are refused. The controllers read the same property.
+   */
   readonly isRequired: boolean;
   /** Whether the controllers enforce ACLs; false when absent. */
   readonly hasAuthorizer?: boolean;
   /** Whether the gateway serves the read-only copy of `quorate follow`; false when absent. */
   readonly isFollower?: boolean;
-  /** The secret that authorizes creating and managing clusters; null when the deployment has none. */
+  /**
+   * The secret that authorizes creating and managing clusters; null when the deployment has none.
+   */
   readonly bootstrapToken: string | null;
-  /** Makes the first access token differ between clusters with the same id; empty or absent where there is one cluster. */
+  /**
+   * Makes the first access token differ between clusters with the same id; empty or absent where
+   * there is one cluster.
+   */
   readonly clusterKey?: string;
   /** Absent without a registry, and for a request that names no active cluster. */
   readonly clusterName?: string | undefined;
-  /** The header in which a trusted proxy passes the client's address; null when there is no proxy. */
+  /**
+   * The header in which a trusted proxy passes the client's address; null when there is no proxy.
+   */
   readonly addressHeader: string | null;
 }
 
@@ -33,7 +42,10 @@ export const MIN_BOOTSTRAP_TOKEN_LENGTH = 32;
 
 const LOOPBACK_NAMES = ["127.0.0.1", "[::1]", "localhost"];
 
-/** Whether a gateway without authentication serves this host name. An IPv6 address needs no brackets. */
+/**
+ * Whether a gateway without authentication serves this host name. An IPv6 address needs no
+ * brackets.
+ */
 export function isLoopbackName(host: string): boolean {
   return LOOPBACK_NAMES.includes(host) || LOOPBACK_NAMES.includes(`[${host}]`);
 }
@@ -43,16 +55,19 @@ export function isAuthenticationRequired(properties: Readonly<Record<string, str
   return properties[AUTHENTICATION_REQUIRED]?.trim().toLowerCase() !== "false";
 }
 
-/** The header with the client's address: Cloudflare's by default, none when the property is empty. */
+/**
+ * The header with the client's address: Cloudflare's by default, none when the property is empty.
+ */
 export function addressHeaderIn(properties: Readonly<Record<string, string>>): string | null {
   const name = properties[ADDRESS_HEADER]?.trim() ?? CLOUDFLARE_ADDRESS_HEADER;
   return name === "" ? null : name;
 }
 
 /**
- * Throws 403 unless the host name of the URL is a loopback name. This protects a gateway without authentication from DNS
- * rebinding: a web page can point a name of its own site to this machine and would then have the same origin. Clients of a proxy
- * can send any host name, so requests with the header of a proxy are refused too, and so are those of pages on other origins.
+ * Throws 403 unless the host name of the URL is a loopback name. This protects a gateway without
+ * authentication from DNS rebinding: a web page can point a name of its own site to this machine
+ * and would then have the same origin. Clients of a proxy can send any host name, so requests with
+ * the header of a proxy are refused too, and so are those of pages on other origins.
  */
 export function requireLocalClient({
   url,
@@ -80,7 +95,8 @@ export function requireLocalClient({
 function isCrossOrigin(url: string, headers: Headers): boolean {
   const origin = headers.get("Origin");
   if (origin === null || origin === originOf(url)) return false;
-  // Under `Referrer-Policy: no-referrer`, the gateway's own pages may send the origin "null". A page cannot set this header.
+  // Under `Referrer-Policy: no-referrer`, the gateway's own pages may send the origin "null". A
+  // page cannot set this header.
   return headers.get("Sec-Fetch-Site") !== "same-origin";
 }
 

@@ -1,4 +1,7 @@
-/** Parses the header `Authorization`, with the scheme Bearer or Basic. Only the controllers know whether a token is valid. */
+/**
+ * Parses the header `Authorization`, with the scheme Bearer or Basic. Only the controllers know
+ * whether a token is valid.
+ */
 
 import { parseToken } from "../../../src/controller/call-data/access-token-text.ts";
 import type {
@@ -15,7 +18,10 @@ export function isBearerText(text: string): boolean {
   return BEARER.exec(`Bearer ${text}`)?.[1] === text;
 }
 
-/** The password in an Authorization header with the scheme Basic (RFC 7617); null for any other header. The user name has no meaning. */
+/**
+ * The password in an Authorization header with the scheme Basic (RFC 7617); null for any other
+ * header. The user name has no meaning.
+ */
 export function basicPassword(header: string): string | null {
   const [, encoded = ""] = /^Basic +([A-Za-z0-9+/]+=*) *$/i.exec(header) ?? [];
   try {
@@ -26,20 +32,27 @@ export function basicPassword(header: string): string | null {
 }
 
 /**
- * A browser that has once sent Basic credentials adds them to requests that other sites cause, so none with one of these headers
- * may use them. A request of another site has neither only if it is a GET whose response that site cannot read.
+ * A browser that has once sent Basic credentials adds them to requests that other sites cause, so
+ * none with one of these headers may use them. A request of another site has neither only if it is
+ * a GET whose response that site cannot read.
  */
 export const BROWSER_HEADERS = ["origin", "sec-fetch-site"];
 
 const FORM = "Expected: Authorization: Bearer kr_<id>_<secret>.";
 
-/** A 401 response with the challenge `Bearer`. With `Basic`, a browser would ask for a password and keep it. */
+/**
+ * A 401 response with the challenge `Bearer`. With `Basic`, a browser would ask for a password and
+ * keep it.
+ */
 export function unauthenticated(message: string, reason?: ErrorReason): HttpError {
   const headers = { "WWW-Authenticate": "Bearer", ...(reason && reasonHeader(reason)) };
   return new HttpError(401, 40101, message, headers);
 }
 
-/** Returns the token of a request, null without an Authorization header. Throws 401 for a malformed header. */
+/**
+ * Returns the token of a request, null without an Authorization header. Throws 401 for a malformed
+ * header.
+ */
 export function bearerText(headers: Headers): string | null {
   const header = headers.get("Authorization");
   if (header === null) return null;
@@ -56,7 +69,8 @@ export function bearerText(headers: Headers): string | null {
     if (password !== null) return password;
     throw unauthenticated(`Malformed Basic credentials: the password must be the token. ${FORM}`);
   }
-  // A shell variable that is not set. It may be that of the bootstrap token, which has another form.
+  // A shell variable that is not set. It may be that of the bootstrap token, which has another
+  // form.
   if (/^Bearer\s*$/i.test(header))
     throw unauthenticated("The bearer token in the Authorization header is empty.");
   const isBearer = /^Bearer\s/i.test(header);
@@ -67,10 +81,15 @@ export function bearerText(headers: Headers): string | null {
   );
 }
 
-/** By the array of the hash. No request contains a secret, so none can be logged or sent by mistake. */
+/**
+ * By the array of the hash. No request contains a secret, so none can be logged or sent by mistake.
+ */
 const secrets = new WeakMap<Uint8Array, string>();
 
-/** The SHA-256 of a secret. Controllers get this hash instead of the secret, except on other machines. */
+/**
+ * The SHA-256 of a secret. Controllers get this hash instead of the secret, except on other
+ * machines.
+ */
 export async function secretHash(secret: string): Promise<Uint8Array> {
   const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(secret));
   const hash = new Uint8Array(digest);
@@ -79,8 +98,8 @@ export async function secretHash(secret: string): Promise<Uint8Array> {
 }
 
 /**
- * A request as it is relayed to another machine: with the secret of its access token instead of the hash. The hash would prove
- * nothing there, because brokers read it in the log.
+ * A request as it is relayed to another machine: with the secret of its access token instead of the
+ * hash. The hash would prove nothing there, because brokers read it in the log.
  */
 export function withSecret(request: unknown): unknown {
   const { sender } = request as { readonly sender?: RequestIdentity | null };
@@ -90,7 +109,10 @@ export function withSecret(request: unknown): unknown {
   return { ...(request as object), sender: { ...sender, credentials } };
 }
 
-/** The credentials of a request, null without an Authorization header. Throws 401 unless the header has an access token. */
+/**
+ * The credentials of a request, null without an Authorization header. Throws 401 unless the header
+ * has an access token.
+ */
 export async function credentialsOf(headers: Headers): Promise<Credentials | null> {
   const text = bearerText(headers);
   if (text === null) return null;

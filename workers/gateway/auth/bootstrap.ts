@@ -1,7 +1,8 @@
 /**
- * Authentication for creating the cluster, when no access token exists yet. The Worker's secret BOOTSTRAP_TOKEN authorizes
- * that, and the management of clusters. The first access token is derived from the secret and the cluster id, so that a retry of an
- * interrupted request returns the same token.
+ * Authentication for creating the cluster, when no access token exists yet. The Worker's secret
+ * BOOTSTRAP_TOKEN authorizes that, and the management of clusters. The first access token is
+ * derived from the secret and the cluster id, so that a retry of an interrupted request returns the
+ * same token.
  */
 
 import { timingSafeEqual } from "hono/utils/buffer";
@@ -20,12 +21,16 @@ export async function isBootstrapToken(text: string, access: Access): Promise<bo
   return secret !== null && (await timingSafeEqual(text, secret));
 }
 
-/** The 401 response to a request that needs the bootstrap token, and has none or an access token. */
+/**
+ * The 401 response to a request that needs the bootstrap token, and has none or an access token.
+ */
 export function bootstrapTokenError(access: Access): HttpError {
   return tokenError(access, "The bootstrap token is required to create the cluster.");
 }
 
-/** The 401 response to a request whose bearer token is neither an access token nor the right one. */
+/**
+ * The 401 response to a request whose bearer token is neither an access token nor the right one.
+ */
 export function wrongBootstrapTokenError(access: Access): HttpError {
   return tokenError(access, "The token is not the bootstrap token of this deployment.");
 }
@@ -66,7 +71,9 @@ export function firstTokenSecret({ bootstrapToken, clusterKey }: Access): string
   return `${bootstrapToken ?? ""}${clusterKey ? ` ${clusterKey}` : ""}`;
 }
 
-/** Encodes a token id. It never begins with a dash, which command lines would parse as an option. */
+/**
+ * Encodes a token id. It never begins with a dash, which command lines would parse as an option.
+ */
 export function tokenIdOf(bytes: Uint8Array): string {
   return base64url(bytes).replace(/^-/, "A");
 }

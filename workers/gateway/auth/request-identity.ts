@@ -8,8 +8,8 @@ import { credentialsOf, missingToken } from "./bearer.ts";
 const LOOPBACK = "127.0.0.1";
 
 /**
- * The client's address in the trusted header of the deployment; null when there is none. Other headers are ignored, because
- * clients can forge them.
+ * The client's address in the trusted header of the deployment; null when there is none. Other
+ * headers are ignored, because clients can forge them.
  */
 export function clientAddress(
   headers: Headers,
@@ -28,8 +28,8 @@ export function hostOrLoopback(address: string | null): string {
 type RequestSource = Pick<RequestIdentity, "requestId" | "host">;
 
 /**
- * Returns the claimed identity of a request. Throws 401 for a malformed token, and for a missing one when authentication is
- * required.
+ * Returns the claimed identity of a request. Throws 401 for a malformed token, and for a missing
+ * one when authentication is required.
  */
 export async function requestIdentity(
   headers: Headers,

@@ -1,4 +1,6 @@
-/** Salts SCRAM passwords (RFC 5802). Controllers get the salted password, never the password itself. */
+/**
+ * Salts SCRAM passwords (RFC 5802). Controllers get the salted password, never the password itself.
+ */
 
 import { passwordHash } from "./password-hash.ts";
 

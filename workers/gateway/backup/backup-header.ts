@@ -4,7 +4,10 @@ import * as v from "valibot";
 import { crc32c } from "../../../src/base/crc32c.ts";
 import { count } from "../schemas/common-schemas.ts";
 
-/** The highest offset at which a restored log may start. Topic ids begin with an offset below 2^47, so half of them remain. */
+/**
+ * The highest offset at which a restored log may start. Topic ids begin with an offset below 2^47,
+ * so half of them remain.
+ */
 export const MAX_END_OFFSET = 2 ** 46;
 /** The last time that a Date can represent. */
 const MAX_TIMESTAMP_MS = 8.64e15;
@@ -29,7 +32,10 @@ export type BackupHeader = v.InferOutput<typeof BACKUP_HEADER>;
 
 type HeaderFields = Omit<BackupHeader, "format" | "version" | "checksum">;
 
-/** The CRC-32C of the other fields, as JSON without spaces and with sorted names. Later versions must keep this rule. */
+/**
+ * The CRC-32C of the other fields, as JSON without spaces and with sorted names. Later versions
+ * must keep this rule.
+ */
 export function headerChecksum(header: object): number {
   const names = Object.keys(header).filter((name) => name !== "checksum");
   return crc32c(new TextEncoder().encode(JSON.stringify(header, names.sort())));
@@ -41,7 +47,10 @@ const ANY_HEADER = v.pipe(
   v.looseObject({ format: BACKUP_HEADER.entries.format, version: count, checksum: count }),
 );
 
-/** Whether the line has a later version or an unknown field. Its checksum tells that from a flipped bit. */
+/**
+ * Whether the line has a later version or an unknown field. Its checksum tells that from a flipped
+ * bit.
+ */
 export function isNewerHeader(line: string): boolean {
   const parsed = v.safeParse(ANY_HEADER, line);
   if (!parsed.success || parsed.output.checksum !== headerChecksum(parsed.output)) return false;

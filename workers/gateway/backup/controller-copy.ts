@@ -1,4 +1,7 @@
-/** The copy of one controller's log: one line of JSON, its latest snapshot as a checkpoint file, and the batches after it. */
+/**
+ * The copy of one controller's log: one line of JSON, its latest snapshot as a checkpoint file, and
+ * the batches after it.
+ */
 
 import * as v from "valibot";
 import { present } from "../../../src/base/assert.ts";
@@ -30,7 +33,10 @@ export const COPY_HEADER = v.object({
 
 const TIMEOUT_MS = 10_000;
 
-/** Throws the refusal of the controller, or 503. The parts throw if its log changes, unless it only grows in one epoch. */
+/**
+ * Throws the refusal of the controller, or 503. The parts throw if its log changes, unless it only
+ * grows in one epoch.
+ */
 export async function openCopy(
   quorumClient: QuorumClient,
   { clusterId, controllerId }: { readonly clusterId: string; readonly controllerId: number },

@@ -19,8 +19,8 @@ export interface Backup {
 const MAX_WAIT_MS = 300_000;
 
 /**
- * The backup has every record that was committed before the call. The caller has to authorize the request; the controller checks
- * its identity again for each part. A scheduled backup has none.
+ * The backup has every record that was committed before the call. The caller has to authorize the
+ * request; the controller checks its identity again for each part. A scheduled backup has none.
  */
 export async function openBackup(quorumClient: QuorumClient): Promise<Backup> {
   const { clusterId } = await quorumClient.readAsGateway({ what: "cluster" });

@@ -1,6 +1,7 @@
 /**
- * Creates the cluster from a snapshot. All controllers receive the whole snapshot before the first one is formatted. The
- * same requests finish an interrupted restore, with the format document that some controllers already have.
+ * Creates the cluster from a snapshot. All controllers receive the whole snapshot before the first
+ * one is formatted. The same requests finish an interrupted restore, with the format document that
+ * some controllers already have.
  */
 
 import type { FirstAccessToken } from "../../../src/controller/call-data/access-tokens.ts";
@@ -30,7 +31,10 @@ type Deployment = Pick<QuorumClient, "directory" | "timers">;
 interface RestoreRequest extends Pick<RestoreOrigin, "restoreId" | "snapshotId"> {
   readonly clusterId: string;
   readonly sizeBytes: number;
-  /** The epoch of the records that follow the snapshot, unless the restore has begun with another one. */
+  /**
+   * The epoch of the records that follow the snapshot, unless the restore has begun with another
+   * one.
+   */
   readonly firstEpoch: number;
   readonly isComplete: boolean;
   readonly controllers: readonly ControllerEndpoint[];
@@ -46,7 +50,10 @@ interface RestoreProgress {
   readonly hadLeader: boolean;
 }
 
-/** Throws 409 if a controller belongs to a cluster with another origin, and 503 if one does not respond. */
+/**
+ * Throws 409 if a controller belongs to a cluster with another origin, and 503 if one does not
+ * respond.
+ */
 export async function readProgress(
   { directory, timers }: Deployment,
   restoreId: string,
@@ -55,7 +62,8 @@ export async function readProgress(
   const read = async (id: number): Promise<void> => {
     const reply = await timedCall(directory, timers)(id, { kind: "status" }).catch(() => null);
     if (reply === null) throw noResponse(id);
-    // Other replies come from the gateway before the controllers exist, and from removed controllers.
+    // Other replies come from the gateway before the controllers exist, and from removed
+    // controllers.
     if (reply.kind === "status") statuses.push(reply.status);
   };
   await askVoters(directory, read);
@@ -80,7 +88,10 @@ export async function readProgress(
   };
 }
 
-/** Sends a part to all empty controllers. Throws 400 for invalid bytes and for a part that leaves a gap. */
+/**
+ * Sends a part to all empty controllers. Throws 400 for invalid bytes and for a part that leaves a
+ * gap.
+ */
 export async function uploadPart(deployment: Deployment, part: SnapshotPart): Promise<void> {
   const { emptyIds } = await readProgress(deployment, part.restoreId);
   await sendPart(deployment, emptyIds, part);
@@ -103,7 +114,10 @@ function sendPart(
   );
 }
 
-/** Formats all controllers with the uploaded snapshot; returns the epoch that follows the snapshot, and whether the cluster ran before. */
+/**
+ * Formats all controllers with the uploaded snapshot; returns the epoch that follows the snapshot,
+ * and whether the cluster ran before.
+ */
 export async function finishRestore(
   deployment: Deployment,
   request: RestoreRequest,
@@ -135,7 +149,10 @@ export async function finishRestore(
   return { epoch, hadLeader };
 }
 
-/** The format document of a restored cluster, with new directory ids. Its feature levels are in the snapshot. */
+/**
+ * The format document of a restored cluster, with new directory ids. Its feature levels are in the
+ * snapshot.
+ */
 export function restoredDocument(
   fields: Pick<RestoreRequest, "clusterId" | "controllers"> &
     Required<Pick<FormatDocument, "accessToken" | "restore">>,

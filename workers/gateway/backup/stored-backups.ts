@@ -13,7 +13,10 @@ export function backupKey(folder: string, scheduledMs: number): string {
   return `${folder}/${time}.backup`;
 }
 
-/** The key of an empty object. Its time is that of the last run that has found the whole log in the newest backup. */
+/**
+ * The key of an empty object. Its time is that of the last run that has found the whole log in the
+ * newest backup.
+ */
 export function unchangedKey(folder: string): string {
   return `${folder}/unchanged`;
 }
@@ -28,8 +31,8 @@ export async function storedBackups(bucket: R2Bucket, folder: string) {
 }
 
 /**
- * The clusters in another order for each run. Cloudflare ends a run at its limit on subrequests or time, which must not always
- * leave out the same ones.
+ * The clusters in another order for each run. Cloudflare ends a run at its limit on subrequests or
+ * time, which must not always leave out the same ones.
  */
 export function backupOrder<T>(clusters: readonly T[], scheduledMs: number): T[] {
   const shuffled = [...clusters];

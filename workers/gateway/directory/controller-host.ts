@@ -34,7 +34,10 @@ export function controllerHostOf(env: Env): ControllerHost | undefined {
   };
 }
 
-/** Stores the known voters, so that a new isolate does not depend on removed ones. They are a hint, so a failure is ignored. */
+/**
+ * Stores the known voters, so that a new isolate does not depend on removed ones. They are a hint,
+ * so a failure is ignored.
+ */
 async function recordVoters(env: Env): Promise<void> {
   const record = env.CLUSTER?.record;
   const voters = newestView(env)?.endpoints;
@@ -50,7 +53,10 @@ function backupFolderOf(env: Env): string | undefined {
   return record ? `${record.name}@${record.key}` : undefined;
 }
 
-/** The registry must know each object of a cluster, to change and to purge it. Null unless it refuses. */
+/**
+ * The registry must know each object of a cluster, to change and to purge it. Null unless it
+ * refuses.
+ */
 async function register(
   env: Env,
   id: number,

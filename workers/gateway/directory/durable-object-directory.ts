@@ -1,4 +1,5 @@
-// Calls the controllers of this deployment: frequent reads in batches, everything else in calls of its own.
+// Calls the controllers of this deployment: frequent reads in batches, everything else in calls of
+// its own.
 
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import {
@@ -61,7 +62,10 @@ export function batchingCalls(
   };
 }
 
-/** The voters among the Durable Objects of a deployment, as far as this isolate knows them (`voter-view.ts`). */
+/**
+ * The voters among the Durable Objects of a deployment, as far as this isolate knows them
+ * (`voter-view.ts`).
+ */
 export function directoryOf(env: Env): ControllerDirectory {
   const send = batchingCalls((id) => {
     const stub = controllerStub(env, id);

@@ -1,7 +1,8 @@
 /**
- * Coalesces reads that wait for the next records of the log, as those of feeds and watches nearly always do. All send their
- * next read shortly after a commit. Reads with the same query go to the controller in one call, which serializes their
- * common reply once, and a batch waits for `BATCH_WINDOW_MS` to collect them.
+ * Coalesces reads that wait for the next records of the log, as those of feeds and watches nearly
+ * always do. All send their next read shortly after a commit. Reads with the same query go to the
+ * controller in one call, which serializes their common reply once, and a batch waits for
+ * `BATCH_WINDOW_MS` to collect them.
  */
 
 import { MAX_BATCH_SIZE } from "../../bindings/batched-reads.ts";
@@ -22,7 +23,10 @@ export class LogReadCoalescer<Read, Reply> {
     this.#options = options;
   }
 
-  /** Equal reads of different callers have the same `query`. Resolves to the reply; rejects when the call fails. */
+  /**
+   * Equal reads of different callers have the same `query`. Resolves to the reply; rejects when the
+   * call fails.
+   */
   read(query: string, request: Read): Promise<Reply> {
     const batch = this.#open.get(query) ?? this.#openBatch(query);
     const reply = batch.add(request);

@@ -1,8 +1,8 @@
 /** Reads that are sent to a controller in one call. */
 
 /**
- * Sends reads to a controller and resolves to one reply for each, in order. Replies that exceed the size of a
- * response are missing at the end.
+ * Sends reads to a controller and resolves to one reply for each, in order. Replies that exceed the
+ * size of a response are missing at the end.
  */
 type SendReads<Read, Reply> = (reads: readonly Read[]) => Promise<readonly Reply[]>;
 
@@ -10,7 +10,10 @@ type SendReads<Read, Reply> = (reads: readonly Read[]) => Promise<readonly Reply
 export interface BatchingOptions<Read, Reply> {
   readonly send: SendReads<Read, Reply>;
   readonly nowMs: () => number;
-  /** Keeps the work of a request going after its client has disconnected, because other requests depend on it. */
+  /**
+   * Keeps the work of a request going after its client has disconnected, because other requests
+   * depend on it.
+   */
   readonly waitUntil: (work: Promise<unknown>) => void;
 }
 
@@ -29,13 +32,17 @@ export class ReadBatch<Read, Reply> {
 
   /** Resolves to the reply; rejects when the call fails. */
   add(request: Read): Promise<Reply> {
-    // One promise for each read: workerd resumes a request in the I/O context in which its promise was created.
+    // One promise for each read: workerd resumes a request in the I/O context in which its promise
+    // was created.
     const { promise, resolve, reject } = Promise.withResolvers<Reply>();
     this.#reads.push({ request, resolve, reject });
     return promise;
   }
 
-  /** Sends all reads, in another call those that got no reply. Never rejects: an error rejects the reads without a reply. */
+  /**
+   * Sends all reads, in another call those that got no reply. Never rejects: an error rejects the
+   * reads without a reply.
+   */
   async send(send: SendReads<Read, Reply>): Promise<void> {
     const reads = this.#reads;
     try {

@@ -1,15 +1,17 @@
 /**
- * Batches the metadata reads that a gateway sends to one controller. A call costs about as much as everything else about a
- * read, and one read barrier serves all reads of a call.
+ * Batches the metadata reads that a gateway sends to one controller. A call costs about as much as
+ * everything else about a read, and one read barrier serves all reads of a call.
  *
- * A read is sent at once when no call is in flight. Otherwise reads collect until that call returns, the batch is full or the
- * call has taken `MAX_CALL_MS`.
+ * A read is sent at once when no call is in flight. Otherwise reads collect until that call
+ * returns, the batch is full or the call has taken `MAX_CALL_MS`.
  */
 
 import { MAX_BATCH_SIZE } from "../../bindings/batched-reads.ts";
 import { type BatchingOptions, ReadBatch } from "./read-batch.ts";
 
-/** After this time the open batch no longer waits for the call in flight, which may never return. */
+/**
+ * After this time the open batch no longer waits for the call in flight, which may never return.
+ */
 const MAX_CALL_MS = 20;
 
 interface Batch<Read, Reply> {
@@ -23,8 +25,8 @@ export class ReadBatcher<Read, Reply> {
   /** The batch that takes new reads. Null when none has arrived since the last batch was sent. */
   #open: Batch<Read, Reply> | null = null;
   /**
-   * The batch that was sent last; null once its call has returned. Earlier calls may still be in flight after `MAX_CALL_MS`;
-   * their return changes nothing.
+   * The batch that was sent last; null once its call has returned. Earlier calls may still be in
+   * flight after `MAX_CALL_MS`; their return changes nothing.
    */
   #inFlight: Batch<Read, Reply> | null = null;
   #sentMs = 0;

@@ -1,4 +1,7 @@
-/** The error codes of each operation: those that its route declares, and those that follow from the rest of the declaration. */
+/**
+ * The error codes of each operation: those that its route declares, and those that follow from the
+ * rest of the declaration.
+ */
 
 import { IF_MATCH } from "../routing/etags.ts";
 import { isClusterScoped, type Route, type RouteErrors } from "../routing/route.ts";

@@ -1,4 +1,7 @@
-/** What the OpenAPI document says about a field or parameter by its name, unless its schema has a description or a maximum. */
+/**
+ * What the OpenAPI document says about a field or parameter by its name, unless its schema has a
+ * description or a maximum.
+ */
 
 /** The integers that have 32 bits in Kafka's protocol, and the lists of them. */
 export const INT32_FIELDS: ReadonlySet<string> = new Set(
@@ -10,7 +13,10 @@ export const INT32_FIELDS: ReadonlySet<string> = new Set(
   voter_ids`.split(/\s+/),
 );
 
-/** `path` has the name of a schema or operation, and the fields that lead to the one in question. Empty for an unknown field. */
+/**
+ * `path` has the name of a schema or operation, and the fields that lead to the one in question.
+ * Empty for an unknown field.
+ */
 export function describeField(path: readonly string[]): { description?: string } {
   const known = DESCRIPTIONS[path.at(-1) ?? ""] ?? {};
   if (typeof known === "string") return { description: known };
@@ -20,7 +26,10 @@ export function describeField(path: readonly string[]): { description?: string }
   return description === undefined ? {} : { description };
 }
 
-/** A name with several meanings has a description for each place: the first key that is a part of the path applies, or else "*". */
+/**
+ * A name with several meanings has a description for each place: the first key that is a part of
+ * the path applies, or else "*".
+ */
 const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, string>>>> = {
   active_brokers: "The number of brokers that are neither fenced nor shutting down.",
   added_ids: "The ids of the new voters.",

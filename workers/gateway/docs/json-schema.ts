@@ -1,4 +1,7 @@
-/** Converts the schemas of the routes to JSON Schema in the form that generators of typed clients need. */
+/**
+ * Converts the schemas of the routes to JSON Schema in the form that generators of typed clients
+ * need.
+ */
 
 import { type ConversionConfig, toJsonSchema, toJsonSchemaDefs } from "@valibot/to-json-schema";
 import type * as v from "valibot";
@@ -99,7 +102,10 @@ export class SchemaComponents {
     return converted as JsonSchema;
   }
 
-  /** Adds types, widths and descriptions in place. `path` has the name of the outermost schema, and the fields that lead here. */
+  /**
+   * Adds types, widths and descriptions in place. `path` has the name of the outermost schema, and
+   * the fields that lead here.
+   */
   #complete(schema: JsonSchema, path: readonly string[]): void {
     addTypeAndWidth(schema, path);
     if (schema.oneOf !== undefined) this.#nameAlternatives(schema, path);
@@ -117,7 +123,10 @@ export class SchemaComponents {
     }
   }
 
-  /** A generated client tells alternatives apart only if each has a name, and none is a union itself. */
+  /**
+   * A generated client tells alternatives apart only if each has a name, and none is a union
+   * itself.
+   */
   #nameAlternatives(union: JsonSchema, path: readonly string[]): void {
     const alternatives = (schema: JsonSchema): JsonSchema[] =>
       this.#resolved(schema).oneOf?.flatMap(alternatives) ?? [schema];

@@ -61,8 +61,9 @@ function headersOf(own: RouteResponse["headers"] = {}): JsonObject {
 }
 
 /**
- * A generated client would decode a string as text, and take the first item of a stream for the whole body. So both are declared
- * as binary, and the schema of the items is in an extension, because only OpenAPI 3.2 has a field for it.
+ * A generated client would decode a string as text, and take the first item of a stream for the
+ * whole body. So both are declared as binary, and the schema of the items is in an extension,
+ * because only OpenAPI 3.2 has a field for it.
  */
 function mediaOf(mediaType: string, schema: JsonSchema): JsonObject {
   if (mediaType === JSON_TYPE || mediaType === "text/plain") return { schema };
@@ -150,7 +151,9 @@ function operationOf(route: Route, components: SchemaComponents): JsonObject {
   };
 }
 
-/** Returns the OpenAPI document of these routes. Members that are undefined disappear in its JSON. */
+/**
+ * Returns the OpenAPI document of these routes. Members that are undefined disappear in its JSON.
+ */
 export function openApiDocument(routes: readonly Route[]): JsonObject {
   const components = new SchemaComponents();
   const paths: Record<string, JsonObject> = {};

@@ -1,6 +1,7 @@
 /**
- * Buffers the request lines on local hosts, where a write to the log takes a fifth of the time of a read. They are written up
- * to 20 ms late, and those in the buffer are lost when the process is killed. Audit lines must therefore not pass through it.
+ * Buffers the request lines on local hosts, where a write to the log takes a fifth of the time of a
+ * read. They are written up to 20 ms late, and those in the buffer are lost when the process is
+ * killed. Audit lines must therefore not pass through it.
  */
 
 import { realTimers, wait } from "../../bindings/timers.ts";
@@ -12,7 +13,10 @@ const MAX_DELAY_MS = 20;
 export class BufferedLog {
   #lines: string[] = [];
 
-  /** Adds a line during a request. Without waitUntil, which keeps a later write alive, it is written at once. */
+  /**
+   * Adds a line during a request. Without waitUntil, which keeps a later write alive, it is written
+   * at once.
+   */
   write(line: string): void {
     this.#lines.push(line);
     const { waitUntil } = executionContext;

@@ -1,4 +1,5 @@
-// The Cron Trigger of the gateway: stores a backup in the R2 bucket BACKUPS, and deletes the oldest ones.
+// The Cron Trigger of the gateway: stores a backup in the R2 bucket BACKUPS, and deletes the oldest
+// ones.
 
 import { clusterEnv, registryOf } from "../../bindings/cluster-env.ts";
 import { clusterField, type Env } from "../../bindings/env.ts";
@@ -49,8 +50,8 @@ async function clustersOf(env: Env): Promise<Env[]> {
 }
 
 /**
- * Does nothing before the cluster exists. Logs `backup-stored`, or `backup-skipped` if the newest backup has the whole log, or
- * logs `backup-failed` and fails the invocation.
+ * Does nothing before the cluster exists. Logs `backup-stored`, or `backup-skipped` if the newest
+ * backup has the whole log, or logs `backup-failed` and fails the invocation.
  */
 async function storeBackup(scheduledTime: number, env: Env): Promise<void> {
   try {

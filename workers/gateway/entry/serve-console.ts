@@ -1,4 +1,7 @@
-/** Serves the files of the web console. They contain no data of the cluster, so they need no authentication. */
+/**
+ * Serves the files of the web console. They contain no data of the cluster, so they need no
+ * authentication.
+ */
 
 import type { Env } from "../../bindings/env.ts";
 import { rootPathOf } from "../http/base-path.ts";
@@ -26,7 +29,10 @@ const MEDIA_TYPES: Readonly<Record<string, string>> = {
   svg: "image/svg+xml",
 };
 
-/** Returns a function that finds the page, for the path of any screen, or one of its files; null for all other requests. */
+/**
+ * Returns a function that finds the page, for the path of any screen, or one of its files; null for
+ * all other requests.
+ */
 export function consoleOf(
   texts: Readonly<Record<string, string>>,
 ): (request: Request, env: Env) => PublicFile | null {
@@ -49,7 +55,10 @@ export function consoleOf(
   };
 }
 
-/** Such a client has mistaken a screen such as /topics for a path of the API, and needs an error instead of HTML. */
+/**
+ * Such a client has mistaken a screen such as /topics for a path of the API, and needs an error
+ * instead of HTML.
+ */
 function isApiClient(headers: Headers): boolean {
   return headers.has("Authorization") && !headers.get("Accept")?.includes("text/html");
 }

@@ -28,7 +28,10 @@ import { addKafkaWebSocket } from "./kafka-websocket.ts";
 /** The paths that need no cluster. */
 const OF_DEPLOYMENT = /^\/(?:registry\/|livez$|openapi\.json$)/;
 const CREATION = /^(?:\/kafka)?\/v3\/clusters$/;
-/** Calls no controller, so only the registry can reveal that the name belongs to a new cluster. Clients keep the id that it returns. */
+/**
+ * Calls no controller, so only the registry can reveal that the name belongs to a new cluster.
+ * Clients keep the id that it returns.
+ */
 const FROM_CACHE = /^\/v1\/metadata\/id/;
 const MAX_REPEATED_BYTES = 16_384;
 
@@ -56,14 +59,16 @@ export interface GatewayOptions {
 /** Returns the `fetch` handler of the Worker. */
 export function createFetchHandler(fileOf: FileOf, options: GatewayOptions): Serve {
   const { hasRegistry, isRunning = () => true } = options;
-  // Cloudflare's Free plan allows 10 ms of CPU time for a request, and 1 s for loading the module. Some local processes get no request.
+  // Cloudflare's Free plan allows 10 ms of CPU time for a request, and 1 s for loading the module.
+  // Some local processes get no request.
   let app = hasRegistry ? createGateway(options, fileOf) : undefined;
   if (hasRegistry) DEPLOYMENT_DOCUMENT.encode();
   return (received, env, ctx) => {
     const problem = hasRegistry ? bindingProblem(env) : null;
     if (problem !== null) return errorResponse(bindingError(problem));
     const request = withoutRootPath(received, env);
-    // On a local host each line of the output is one log entry, so several requests can be logged with one write.
+    // On a local host each line of the output is one log entry, so several requests can be logged
+    // with one write.
     isLogBuffered = !isCloudflare(env);
     app ??= createGateway(options, fileOf);
     // The console loads even while the controllers or the registry are down.
@@ -120,7 +125,10 @@ function routeLocally(
   );
 }
 
-/** The bindings that the URL selects are all that a request gets, so it cannot reach another cluster. */
+/**
+ * The bindings that the URL selects are all that a request gets, so it cannot reach another
+ * cluster.
+ */
 async function routeToCluster(
   app: Gateway,
   request: Request,
@@ -144,7 +152,8 @@ async function routeToCluster(
   const again = repeatable(request);
   const response = await app.fetch(request, cluster, ctx);
   if (again === null || !cluster.CLUSTER?.isStale) return response;
-  // The objects have replied that their cluster is gone. Its name may belong to a new one, which this isolate has not met yet.
+  // The objects have replied that their cluster is gone. Its name may belong to a new one, which
+  // this isolate has not met yet.
   const current = await resolver.resolve(name ?? DEFAULT_CLUSTER).catch(() => cluster);
   const isReplaced = ![clusterKeyOf(cluster), ""].includes(clusterKeyOf(current));
   if (!isReplaced) return response;

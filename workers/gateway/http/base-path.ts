@@ -14,12 +14,18 @@ export function basePathOf(name: string | null): string {
   return name === null ? "" : `/clusters/${name}`;
 }
 
-/** The path below which another Worker serves the whole deployment; empty by default. Only links contain it. */
+/**
+ * The path below which another Worker serves the whole deployment; empty by default. Only links
+ * contain it.
+ */
 export function rootPathOf(env: unknown): string {
   return (env as Env | undefined)?.QUORATE_BASE_PATH ?? "";
 }
 
-/** The request as if the deployment were at the root. The caller, such as a router, may have removed the path already. */
+/**
+ * The request as if the deployment were at the root. The caller, such as a router, may have removed
+ * the path already.
+ */
 export function withoutRootPath(request: Request, env: Env): Request {
   const rootPath = rootPathOf(env);
   if (rootPath === "") return request;

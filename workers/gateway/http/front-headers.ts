@@ -1,11 +1,17 @@
-/** The headers between the HTTP front of a host and the gateway. The front overwrites those of the client. */
+/**
+ * The headers between the HTTP front of a host and the gateway. The front overwrites those of the
+ * client.
+ */
 
-/** The client's IP address. The gateway trusts it only if `quorate.http.client.address.header` names it. */
+/**
+ * The client's IP address. The gateway trusts it only if `quorate.http.client.address.header` names
+ * it.
+ */
 export const CLIENT_ADDRESS_HEADER = "Quorate-Client-Address";
 
 /**
- * On requests for `/metrics`: a JSON array of `CertificateExpiry`. It needs no trust: without a front, a client that forges it
- * only changes its own response.
+ * On requests for `/metrics`: a JSON array of `CertificateExpiry`. It needs no trust: without a
+ * front, a client that forges it only changes its own response.
  */
 export const CERTIFICATES_HEADER = "Quorate-Certificates";
 
@@ -27,5 +33,7 @@ export const NOT_RUNNING = {
   }),
 };
 
-/** The `error_code` for a client that is not local or is a web page. No access token would help it. */
+/**
+ * The `error_code` for a client that is not local or is a web page. No access token would help it.
+ */
 export const NOT_LOCAL_CLIENT = 40302;

@@ -44,7 +44,10 @@ export class HttpError extends Error {
 /** A 403 response in Kafka's words, which do not name the missing permission. */
 export class KafkaDenial extends HttpError {}
 
-/** The header that tells apart errors with the same error code, so that clients need not read the message. */
+/**
+ * The header that tells apart errors with the same error code, so that clients need not read the
+ * message.
+ */
 export function reasonHeader(reason: ErrorReason): Readonly<Record<string, string>> {
   return { "Quorate-Error-Reason": reason };
 }
@@ -141,7 +144,10 @@ export function kafkaError(name: ErrorName, message: string | null): HttpError {
   return new HttpError(status, errorCode, text, headers);
 }
 
-/** The error response for a Kafka error with a message of Quorate, which neither the gateway nor a command rewords. */
+/**
+ * The error response for a Kafka error with a message of Quorate, which neither the gateway nor a
+ * command rewords.
+ */
 export function explainedError(name: ErrorName, message: string): HttpError {
   const { status, errorCode, message: text } = errorFacts(name, message);
   return new HttpError(status, errorCode, text, retryAfter(status));

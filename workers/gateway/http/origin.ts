@@ -1,6 +1,6 @@
 /**
- * The origin and host name of URLs. Both are cached, because parsing a URL costs more than a lookup and requests have few
- * origins.
+ * The origin and host name of URLs. Both are cached, because parsing a URL costs more than a lookup
+ * and requests have few origins.
  */
 
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
@@ -9,7 +9,10 @@ import { badRequest, type HttpError } from "./kafka-error.ts";
 /** Not a URL, whose getters are calls of the platform. */
 type Root = Pick<URL, "origin" | "hostname">;
 
-/** A name of DNS or an IP address, and a port. Responses repeat it in each link, thousands of times in a page. */
+/**
+ * A name of DNS or an IP address, and a port. Responses repeat it in each link, thousands of times
+ * in a page.
+ */
 const HOST = /^[\w.:[\]-]{1,260}$/;
 
 const cache = new BoundedCache<string, Root>(100);
@@ -24,14 +27,19 @@ export function hostnameOf(url: string): string {
   return rootOf(url).hostname;
 }
 
-/** Throws 400 for an invalid host. The URL is built from the header, so a slash in it would replace the path. */
+/**
+ * Throws 400 for an invalid host. The URL is built from the header, so a slash in it would replace
+ * the path.
+ */
 export function checkHost({ url, headers }: Pick<Request, "url" | "headers">): void {
   const header = headers.get("Host");
   if (header !== null && !HOST.test(header)) throw invalidHost();
   rootOf(url);
 }
 
-/** Parses the URL up to the first slash after the authority, on which origin and host name depend. */
+/**
+ * Parses the URL up to the first slash after the authority, on which origin and host name depend.
+ */
 function rootOf(url: string): Root {
   const pathStart = url.indexOf("/", url.indexOf("//") + 2);
   const root = pathStart < 0 ? url : url.slice(0, pathStart);

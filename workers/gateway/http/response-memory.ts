@@ -1,4 +1,7 @@
-/** The memory of the large responses of an isolate. A response reserves it before it computes a part, and keeps it until the part is sent. */
+/**
+ * The memory of the large responses of an isolate. A response reserves it before it computes a
+ * part, and keeps it until the part is sent.
+ */
 
 import { CONNECTIONS, MEMORY } from "../../../src/limits/limits.ts";
 import type { Timers } from "../../bindings/timers.ts";
@@ -12,7 +15,10 @@ const QUARTER_BYTES = MEMORY.httpResponseBytes / 4;
 export class ResponseMemory {
   readonly admitted: Semaphore;
   readonly brokers: Semaphore;
-  /** For parts that can neither wait nor be computed again, such as the response to a change. They displace only each other. */
+  /**
+   * For parts that can neither wait nor be computed again, such as the response to a change. They
+   * displace only each other.
+   */
   readonly overflow: Semaphore;
 
   constructor(timers: Timers) {
@@ -24,7 +30,10 @@ export class ResponseMemory {
 
 /** The memory of one response, for one part at a time. */
 export class Reservation {
-  /** Called when the current part has to be freed. It runs in the context of another request, so it must not do IO. */
+  /**
+   * Called when the current part has to be freed. It runs in the context of another request, so it
+   * must not do IO.
+   */
   onLost = (): void => {};
   readonly #memory: ResponseMemory;
   readonly #owner: string;
@@ -37,7 +46,9 @@ export class Reservation {
     this.#owner = owner;
   }
 
-  /** Sets the size of the current part. False if the part has no memory yet, and would have to wait. */
+  /**
+   * Sets the size of the current part. False if the part has no memory yet, and would have to wait.
+   */
   tryHold(sizeBytes: number, owner = this.#owner): boolean {
     if (this.#held === null) return this.#keep(this.#memory.admitted.tryAcquire(sizeBytes, owner));
     this.#held.permit.amount = sizeBytes;

@@ -16,8 +16,8 @@ export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Sets the security headers. There are no CORS headers: pages of other origins cannot read responses, and a preflight gets
- * 405.
+ * Sets the security headers. There are no CORS headers: pages of other origins cannot read
+ * responses, and a preflight gets 405.
  */
 export function setSecurityHeaders(headers: Headers): void {
   for (const [name, value] of Object.entries(HEADERS)) headers.set(name, value);

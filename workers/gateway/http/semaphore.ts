@@ -1,8 +1,9 @@
 /**
- * A weighted semaphore whose waiting owners take turns. It implements the gateway's limits on calls and on memory.
+ * A weighted semaphore whose waiting owners take turns. It implements the gateway's limits on calls
+ * and on memory.
  *
- * The platform can drop a request without notice, and a client can stall. A permit is therefore a lease: once it has expired, a
- * waiting request can take its place.
+ * The platform can drop a request without notice, and a client can stall. A permit is therefore a
+ * lease: once it has expired, a waiting request can take its place.
  */
 
 import { WORK } from "../../../src/limits/limits.ts";
@@ -10,7 +11,10 @@ import type { Timers } from "../../bindings/timers.ts";
 
 /** How often a waiting request looks for expired leases. */
 const CHECK_MS = 1000;
-/** A waiting request that has not looked for this long gets no turn, because the platform has probably dropped it. */
+/**
+ * A waiting request that has not looked for this long gets no turn, because the platform has
+ * probably dropped it.
+ */
 const SILENT_MS = 2 * CHECK_MS;
 
 /** Identifies the holder of a part of the capacity. */
@@ -18,7 +22,10 @@ export interface Permit {
   readonly owner: string;
   /** A change takes effect with `renew`. */
   amount: number;
-  /** Called when another request takes that part. It runs in the context of the other request, so it must not do IO. */
+  /**
+   * Called when another request takes that part. It runs in the context of the other request, so it
+   * must not do IO.
+   */
   onRevoked?: () => void;
 }
 
@@ -41,7 +48,10 @@ export class Semaphore {
   readonly #usedByOwner = new Map<string, number>();
   #used = 0;
 
-  /** A request starts while any capacity is free, so the last one can exceed both capacities by its own amount. */
+  /**
+   * A request starts while any capacity is free, so the last one can exceed both capacities by its
+   * own amount.
+   */
   constructor(capacity: number, leaseMs: number, timers: Timers, ownerCapacity = capacity) {
     this.#capacity = capacity;
     this.#ownerCapacity = ownerCapacity;
@@ -71,7 +81,10 @@ export class Semaphore {
     return this.#hold({ owner: "", amount });
   }
 
-  /** Restarts a lease, also one that was revoked. It displaces no other holder, even beyond the capacity. */
+  /**
+   * Restarts a lease, also one that was revoked. It displaces no other holder, even beyond the
+   * capacity.
+   */
   renew(permit: Permit): void {
     this.#remove(permit);
     this.#hold(permit);

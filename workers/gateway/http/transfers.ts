@@ -1,6 +1,6 @@
 /**
- * Keeps the large request bodies and responses of an isolate within their shares of its memory. Only authenticated clients use
- * these shares.
+ * Keeps the large request bodies and responses of an isolate within their shares of its memory.
+ * Only authenticated clients use these shares.
  */
 
 import { ByteWriter } from "../../../src/base/byte-writer.ts";
@@ -11,9 +11,15 @@ import { badRequest, HttpError } from "./kafka-error.ts";
 import { Reservation, ResponseMemory } from "./response-memory.ts";
 import { type Permit, Semaphore } from "./semaphore.ts";
 
-/** A body up to this size is not counted. Parsing it costs about as much as asking a controller about the access token. */
+/**
+ * A body up to this size is not counted. Parsing it costs about as much as asking a controller
+ * about the access token.
+ */
 const SMALL_BODY_BYTES = 8192;
-/** The platform gets a response in pieces of this size. workerd queues up to 16 pieces or about 400 KB for each connection. */
+/**
+ * The platform gets a response in pieces of this size. workerd queues up to 16 pieces or about
+ * 400 KB for each connection.
+ */
 export const PIECE_BYTES = 65_536;
 /** A client that needs longer for a request body loses its memory to a waiting request. */
 const LEASE_MS = 2000;
@@ -46,8 +52,8 @@ export class Transfers {
   }
 
   /**
-   * Reads a body, and counts its memory until `use` has finished. Throws 413 as soon as the body is too large, 400 if it breaks
-   * off, and 429 if it gets no memory or loses it.
+   * Reads a body, and counts its memory until `use` has finished. Throws 413 as soon as the body is
+   * too large, 400 if it breaks off, and 429 if it gets no memory or loses it.
    */
   async receive<T>(
     request: Request,
@@ -83,15 +89,18 @@ export class Transfers {
   }
 
   /**
-   * Returns a response body that requests each part when the client has read the previous one. It fails if it loses its memory.
-   * `disconnect` ends the request of a client that does not read, which an error of a stalled stream does not.
+   * Returns a response body that requests each part when the client has read the previous one. It
+   * fails if it loses its memory. `disconnect` ends the request of a client that does not read,
+   * which an error of a stalled stream does not.
    */
   send(
     nextPart: NextPart,
     disconnect: () => void,
     reservation: Reservation,
   ): ReadableStream<Uint8Array> {
-    /** The unsent bytes of the current part; null once the response has ended or lost its memory. */
+    /**
+     * The unsent bytes of the current part; null once the response has ended or lost its memory.
+     */
     let rest: Uint8Array | null = NO_BYTES;
     let isCancelled = false;
     const end = (): void => {
@@ -165,7 +174,10 @@ const NO_BYTES = new Uint8Array(0);
 
 class IncomingBody {
   readonly #reader: ReadableStreamDefaultReader<Uint8Array> | undefined;
-  /** A copy of the bytes: each chunk of the platform keeps a buffer of several KB, even for a single byte. */
+  /**
+   * A copy of the bytes: each chunk of the platform keeps a buffer of several KB, even for a single
+   * byte.
+   */
   #buffer: ByteWriter | null = new ByteWriter();
   #sizeBytes = 0;
 
@@ -173,7 +185,10 @@ class IncomingBody {
     this.#reader = request.body?.getReader();
   }
 
-  /** Resolves to true at the end of the body, and to false as soon as it exceeds `maxBytes`. Throws 400 if it breaks off. */
+  /**
+   * Resolves to true at the end of the body, and to false as soon as it exceeds `maxBytes`. Throws
+   * 400 if it breaks off.
+   */
   async readUpTo(maxBytes: number): Promise<boolean> {
     while (this.#sizeBytes <= maxBytes) {
       const chunk = await this.#reader?.read().catch(() => {
@@ -198,7 +213,10 @@ class IncomingBody {
   }
 }
 
-/** Detects a client that has stopped reading. It uses one timer for the whole response, because a feed has many small pieces. */
+/**
+ * Detects a client that has stopped reading. It uses one timer for the whole response, because a
+ * feed has many small pieces.
+ */
 class SendWatchdog {
   readonly #onTimeout: () => void;
   #timer: ReturnType<typeof setInterval> | undefined;

@@ -1,6 +1,6 @@
 /**
- * The metrics of a controller. Metrics that Apache's KRaft controllers have in JMX have the names that the usual rules of
- * the JMX exporter give them; other names begin with `quorate_`.
+ * The metrics of a controller. Metrics that Apache's KRaft controllers have in JMX have the names
+ * that the usual rules of the JMX exporter give them; other names begin with `quorate_`.
  */
 
 import type {
@@ -63,7 +63,8 @@ const KAFKA_CONTROLLER: readonly ControllerFamily[] = [
       "1 if this controller is active, else 0. The sum over all controllers must be 1.",
       ({ isActive }) => (isActive ? 1 : 0),
     ),
-    // Without a leader no controller accepts a token, and an alert on a missing sum would never fire.
+    // Without a leader no controller accepts a token, and an alert on a missing sum would never
+    // fire.
     whileBehind: 0,
   },
   gauge(

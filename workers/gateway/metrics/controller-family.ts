@@ -11,7 +11,10 @@ export interface ControllerFamily {
   readonly isOfEveryVoter?: true;
   /** The value of a controller that cannot authenticate the client. Every client can read it. */
   readonly whileBehind?: number;
-  /** Returns one value, or a sample for each set of additional labels; null when the controller has no value. */
+  /**
+   * Returns one value, or a sample for each set of additional labels; null when the controller has
+   * no value.
+   */
   read(facts: ControllerFacts): number | readonly Sample[] | null;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Metrics of the requests that this isolate has served. A gateway runs in many isolates, and each counts from its own start,
- * so the metrics do not add up to totals of a deployment on Cloudflare.
+ * Metrics of the requests that this isolate has served. A gateway runs in many isolates, and each
+ * counts from its own start, so the metrics do not add up to totals of a deployment on Cloudflare.
  */
 
 import { LatencyHistogram } from "../../../src/base/latency-histogram.ts";

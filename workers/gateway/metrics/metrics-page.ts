@@ -17,7 +17,10 @@ export interface Scraped {
   /** False when the controller did not reply in time. */
   readonly isUp: boolean;
   readonly isParked?: boolean;
-  /** True when the controller runs and is not active, but cannot authenticate the client, for example without a leader. */
+  /**
+   * True when the controller runs and is not active, but cannot authenticate the client, for
+   * example without a leader.
+   */
   readonly isBehind?: boolean;
   /** Null when the controller is parked, or cannot authenticate the client yet. */
   readonly facts: ControllerFacts | null;
@@ -27,8 +30,9 @@ export interface Scraped {
 }
 
 /**
- * `ownId` is the controller of this machine; null for a gateway that serves all. Each machine is a target of Prometheus, and sums
- * over the targets must count each controller once. Of the other controllers, the page therefore shows only whether they work.
+ * `ownId` is the controller of this machine; null for a gateway that serves all. Each machine is a
+ * target of Prometheus, and sums over the targets must count each controller once. Of the other
+ * controllers, the page therefore shows only whether they work.
  */
 export function metricsPage(scraped: readonly Scraped[], ownId: number | null = null): string {
   const up = family(
@@ -75,7 +79,10 @@ export function metricsPage(scraped: readonly Scraped[], ownId: number | null = 
   return [up, parked, ...faultFamilies(scraped), ...families, commits].join("");
 }
 
-/** Every fault has a sample, also with the value 0: `increase` does not see the first value of a new series. */
+/**
+ * Every fault has a sample, also with the value 0: `increase` does not see the first value of a new
+ * series.
+ */
 function faultFamilies(scraped: readonly Scraped[]): string[] {
   const samples = (controllerId: number, read: (fault: FaultName) => number): Sample[] =>
     FAULT_NAMES.map((fault) => ({

@@ -1,4 +1,7 @@
-/** Reads the credentials of a request. The controllers verify access tokens, and the gateway verifies the bootstrap token. */
+/**
+ * Reads the credentials of a request. The controllers verify access tokens, and the gateway
+ * verifies the bootstrap token.
+ */
 
 import { parseToken } from "../../../src/controller/call-data/access-token-text.ts";
 import { bearerText } from "../auth/bearer.ts";
@@ -11,13 +14,19 @@ import { hostOrLoopback, requestIdentity } from "../auth/request-identity.ts";
 import type { Middleware } from "../routing/gateway-context.ts";
 import { addressOf, type GatewayContext } from "../routing/gateway-context.ts";
 
-/** Sets the identity that is sent to the controllers. Throws 401 for a malformed token, and for a missing one that is required. */
+/**
+ * Sets the identity that is sent to the controllers. Throws 401 for a malformed token, and for a
+ * missing one that is required.
+ */
 export const identify: Middleware = async (context, next) => {
   await setIdentity(context);
   await next();
 };
 
-/** Also accepts the bootstrap token. An access token is passed on: on an existing cluster its client learns of the conflict. */
+/**
+ * Also accepts the bootstrap token. An access token is passed on: on an existing cluster its client
+ * learns of the conflict.
+ */
 export const identifyCreator: Middleware = async (context, next) => {
   const { access, request } = context.get("quorumClient");
   if (!access.isRequired) return identify(context, next);

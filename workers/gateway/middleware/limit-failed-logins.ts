@@ -1,6 +1,7 @@
 /**
- * Limits the addresses that keep sending invalid tokens. Honest clients can share such an address, and access tokens are too long
- * to guess, so a valid one still passes. The bootstrap token does not pass, because an operator may have chosen a weak one.
+ * Limits the addresses that keep sending invalid tokens. Honest clients can share such an address,
+ * and access tokens are too long to guess, so a valid one still passes. The bootstrap token does
+ * not pass, because an operator may have chosen a weak one.
  */
 
 import { networkOf } from "../../../src/base/ip-address.ts";
@@ -20,12 +21,16 @@ const LEASE_MS = 1000;
 /** The calls that verify the tokens of blocked addresses. */
 const byCluster = new WeakMap<ControllerDirectory, Semaphore>();
 
-/** Counts 401 responses by address and cluster, and throws 429 beyond the limit. Each isolate counts on its own. */
+/**
+ * Counts 401 responses by address and cluster, and throws 429 beyond the limit. Each isolate counts
+ * on its own.
+ */
 export function limitFailedLogins(): Middleware {
   const failures = new FailedLogins();
   return async (context, next) => {
     const address = addressOf(context);
-    // Without addresses, one client with an old token would slow down all others. A request without a token costs no call.
+    // Without addresses, one client with an old token would slow down all others. A request without
+    // a token costs no call.
     if (address === null || context.req.header("Authorization") === undefined) return next();
     const quorumClient = context.get("quorumClient");
     const {
@@ -49,7 +54,10 @@ export function limitFailedLogins(): Middleware {
   };
 }
 
-/** Asks a controller in the turn of `network`, unless one has accepted the token before. False if that fails for any reason. */
+/**
+ * Asks a controller in the turn of `network`, unless one has accepted the token before. False if
+ * that fails for any reason.
+ */
 async function hasValidToken(context: GatewayContext, network: string): Promise<boolean> {
   const quorumClient = context.get("quorumClient");
   const verifications = verificationsOf(quorumClient);

@@ -3,7 +3,10 @@
 import { requestLogLine } from "../quorum/request-log-line.ts";
 import type { Middleware } from "../routing/gateway-context.ts";
 
-/** Measures the time until the response begins. The creation of a cluster is reported for the cluster that its URL names. */
+/**
+ * Measures the time until the response begins. The creation of a cluster is reported for the
+ * cluster that its URL names.
+ */
 export const recordRequest: Middleware = async (context, next) => {
   const { timers, request } = context.get("quorumClient");
   const metrics = context.get("metrics");
@@ -20,7 +23,10 @@ export const recordRequest: Middleware = async (context, next) => {
   context.get("writeLine")(requestLogLine(completed, request));
 };
 
-/** Reports the request under `route`. The path itself could contain secrets, and would create a series for each name. */
+/**
+ * Reports the request under `route`. The path itself could contain secrets, and would create a
+ * series for each name.
+ */
 export function recordAs(route: string): Middleware {
   return (context, next) => {
     context.get("request").route = route;

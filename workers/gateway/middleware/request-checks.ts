@@ -7,7 +7,10 @@ import { HttpError } from "../http/kafka-error.ts";
 import { checkHost } from "../http/origin.ts";
 import type { Middleware } from "../routing/gateway-context.ts";
 
-/** Throws 414 for a URL that is too long, and 400 for an invalid host. A URL is ASCII, so characters are bytes. */
+/**
+ * Throws 414 for a URL that is too long, and 400 for an invalid host. A URL is ASCII, so characters
+ * are bytes.
+ */
 export const checkUrl: Middleware = ({ req }, next) => {
   if (req.url.length > SIZE.httpUrlBytes)
     throw new HttpError(414, 414, `The URL exceeds ${SIZE.httpUrlBytes} bytes.`);
@@ -15,13 +18,18 @@ export const checkUrl: Middleware = ({ req }, next) => {
   return next();
 };
 
-/** Without authentication, throws 403 for clients on other machines and for pages of other origins. */
+/**
+ * Without authentication, throws 403 for clients on other machines and for pages of other origins.
+ */
 export const checkLocalClient: Middleware = (context, next) => {
   if (!context.get("quorumClient").access.isRequired) requireLocalClient(context.req.raw);
   return next();
 };
 
-/** Under `quorate follow`, throws 405 for a change, and 501 for a read that needs the voters themselves. */
+/**
+ * Under `quorate follow`, throws 405 for a change, and 501 for a read that needs the voters
+ * themselves.
+ */
 export function refuseOnFollower(advice: string | undefined): Middleware {
   return (context, next) => {
     if (context.get("quorumClient").access.isFollower !== true) return next();

@@ -3,7 +3,10 @@
 import { setSecurityHeaders } from "../http/security-headers.ts";
 import type { Middleware } from "../routing/gateway-context.ts";
 
-/** Sets the request id, the security headers, the offset and epoch of the response, and whether it is a stored one. */
+/**
+ * Sets the request id, the security headers, the offset and epoch of the response, and whether it
+ * is a stored one.
+ */
 export const responseHeaders: Middleware = async (context, next) => {
   await next();
   if (context.get("hasOwnHeaders")) return;

@@ -23,16 +23,22 @@ export interface ControllerDirectory {
   readonly host?: ControllerHost | undefined;
   /** The ids of the known voters, ascending. Any reply can change them. */
   ids(): readonly number[];
-  /** The controller in the gateway's own process, which has the lowest latency; null or absent when there is none. */
+  /**
+   * The controller in the gateway's own process, which has the lowest latency; null or absent when
+   * there is none.
+   */
   readonly nearestId?: number | null;
   /**
-   * Calls a controller. After a rejection, the request may or may not have been applied. A call that has to wait for its turn
-   * is not sent once `isAbandoned` is true.
+   * Calls a controller. After a rejection, the request may or may not have been applied. A call
+   * that has to wait for its turn is not sent once `isAbandoned` is true.
    */
   call(id: number, request: ApiRequest, isAbandoned?: () => boolean): Promise<ApiReply>;
 }
 
-/** Asks all voters at once, and then those that the replies have made known. The results are in the order of the final ids. */
+/**
+ * Asks all voters at once, and then those that the replies have made known. The results are in the
+ * order of the final ids.
+ */
 export async function askVoters<T>(
   directory: ControllerDirectory,
   ask: (id: number) => Promise<T>,

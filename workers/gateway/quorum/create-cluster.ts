@@ -1,7 +1,8 @@
 /**
- * Creates the cluster by sending one format document to all controllers. The next request finishes an interrupted creation,
- * with the document that some controllers already have. A retry after completion returns the same response if the request
- * makes an access token, which could have been lost with the first response.
+ * Creates the cluster by sending one format document to all controllers. The next request finishes
+ * an interrupted creation, with the document that some controllers already have. A retry after
+ * completion returns the same response if the request makes an access token, which could have been
+ * lost with the first response.
  */
 
 import type { FirstAccessToken } from "../../../src/controller/call-data/access-tokens.ts";
@@ -26,7 +27,9 @@ interface CreateRequest {
   readonly release: string | null;
   readonly features: Readonly<Record<string, number>>;
   readonly controllers: readonly ControllerEndpoint[];
-  /** Derives the first access token from the cluster id; null when the cluster starts without one. */
+  /**
+   * Derives the first access token from the cluster id; null when the cluster starts without one.
+   */
   readonly firstToken: ((clusterId: string) => Promise<FirstAccessToken>) | null;
 }
 
@@ -40,7 +43,10 @@ interface Creation {
 
 const CALL_TIMEOUT_MS = 4000;
 
-/** Whether a text has only the characters of host names and IP addresses. A restore refuses controllers with other hosts. */
+/**
+ * Whether a text has only the characters of host names and IP addresses. A restore refuses
+ * controllers with other hosts.
+ */
 export function isHost(text: string): boolean {
   return /^[\w.:%[\]-]*$/.test(text);
 }
@@ -89,8 +95,8 @@ export async function createCluster(
 }
 
 /**
- * Whether the creation was interrupted: some controllers are formatted, others are not, and none has a log. Throws as
- * `checkLostStorage` does.
+ * Whether the creation was interrupted: some controllers are formatted, others are not, and none
+ * has a log. Throws as `checkLostStorage` does.
  */
 export async function isPartiallyCreated(
   directory: ControllerDirectory,
@@ -109,8 +115,8 @@ export async function isPartiallyCreated(
 }
 
 /**
- * Throws 409 while a controller recovers. It may have lost its format document, but it is not empty: it belongs to a
- * cluster, and rejoins without formatting.
+ * Throws 409 while a controller recovers. It may have lost its format document, but it is not
+ * empty: it belongs to a cluster, and rejoins without formatting.
  */
 export function checkNotRecovering(statuses: readonly ControllerStatus[]): void {
   const recovering = statuses.find(({ role }) => role === RECOVERING);
@@ -120,7 +126,10 @@ export function checkNotRecovering(statuses: readonly ControllerStatus[]): void 
   );
 }
 
-/** Throws 409 once the voters have changed. The shared document would bring a removed directory back. */
+/**
+ * Throws 409 once the voters have changed. The shared document would bring a removed directory
+ * back.
+ */
 export function checkFirstVoters(statuses: readonly ControllerStatus[]): void {
   for (const { document, voters } of statuses) {
     if (document === null) continue;
@@ -182,9 +191,9 @@ export function hasLog({ logEndOffset, role }: ControllerStatus): boolean {
 }
 
 /**
- * Empty voters of a cluster with a log may only be formatted while the others have a leader. Otherwise they could elect one
- * that lacks committed records, which then deletes them everywhere. Returns whether there are such voters; throws 409 if no
- * majority is left.
+ * Empty voters of a cluster with a log may only be formatted while the others have a leader.
+ * Otherwise they could elect one that lacks committed records, which then deletes them everywhere.
+ * Returns whether there are such voters; throws 409 if no majority is left.
  */
 function checkLostStorage(statuses: readonly ControllerStatus[]): boolean {
   const [longest] = statuses.filter(hasLog).toSorted((a, b) => b.logEndOffset - a.logEndOffset);
@@ -204,8 +213,9 @@ function checkLostStorage(statuses: readonly ControllerStatus[]): boolean {
 }
 
 /**
- * Returns the document of a cluster that an identical request has created, so that a client that lost the response gets the
- * first access token again. This is safe because the token is derived from the bootstrap token, which the request has.
+ * Returns the document of a cluster that an identical request has created, so that a client that
+ * lost the response gets the first access token again. This is safe because the token is derived
+ * from the bootstrap token, which the request has.
  */
 async function findCompletedCreate(
   documents: ReadonlyMap<number, FormatDocument | null>,
@@ -229,7 +239,8 @@ function isComplete(
 }
 
 /**
- * Returns the document of an interrupted creation, null when no controller is formatted; throws 409 for a complete cluster.
+ * Returns the document of an interrupted creation, null when no controller is formatted; throws 409
+ * for a complete cluster.
  */
 function unfinishedDocument(
   documents: ReadonlyMap<number, FormatDocument | null>,
@@ -325,7 +336,8 @@ function sortedJson(features: Readonly<Record<string, number>>): string {
 }
 
 /**
- * Formats the controller with the lowest id first, so that of two concurrent requests one fails before it changes anything.
+ * Formats the controller with the lowest id first, so that of two concurrent requests one fails
+ * before it changes anything.
  */
 export async function formatAll(request: FormatRequest, call: Call): Promise<void> {
   const [first, ...others] = request.document.controllers.map(({ id }) => id);

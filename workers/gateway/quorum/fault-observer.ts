@@ -1,4 +1,7 @@
-/** Asks all controllers at once, and finds the faults of each: those that it reports, or the reason why it does not reply. */
+/**
+ * Asks all controllers at once, and finds the faults of each: those that it reports, or the reason
+ * why it does not reply.
+ */
 
 import { logJson } from "../../../src/base/log-json.ts";
 import {

@@ -1,4 +1,7 @@
-/** Creates the controller for a new voter of a hosted quorum, and deletes that of a former one. Each step can be repeated. */
+/**
+ * Creates the controller for a new voter of a hosted quorum, and deletes that of a former one. Each
+ * step can be repeated.
+ */
 
 import type { Uuid } from "../../../src/base/uuid.ts";
 import type { ControllerEndpoint } from "../../../src/controller/call-data/controller-facts.ts";
@@ -52,7 +55,9 @@ export class HostedVoters {
     return new HostedVoters(client, host);
   }
 
-  /** The observer with this id, which is created if necessary. Null if the id is that of a voter. */
+  /**
+   * The observer with this id, which is created if necessary. Null if the id is that of a voter.
+   */
   async create(wanted: NewController): Promise<JoiningController | null> {
     const { id, region, port } = wanted;
     const quorum = await this.#committedQuorum();
@@ -81,8 +86,8 @@ export class HostedVoters {
   }
 
   /**
-   * Deletes a controller unless it is a voter; returns whether it had storage. `removedDirectoryId` is the directory that this
-   * request has removed from the voters.
+   * Deletes a controller unless it is a voter; returns whether it had storage. `removedDirectoryId`
+   * is the directory that this request has removed from the voters.
    */
   async deleteUnlessVoter(id: number, removedDirectoryId: Uuid | undefined): Promise<boolean> {
     const quorum = await this.#committedQuorum();
@@ -180,8 +185,8 @@ function directoryOf({ voters }: QuorumDescription, id: number): Uuid | undefine
 }
 
 /**
- * Only the creator of a cluster chooses its ports. With any other one, its administrator could lead its brokers to the bridge of
- * another cluster, or have its own bridge take that port.
+ * Only the creator of a cluster chooses its ports. With any other one, its administrator could lead
+ * its brokers to the bridge of another cluster, or have its own bridge take that port.
  */
 function checkPort(port: number, { bootstrapEndpoints }: QuorumDescription): void {
   const firstPorts = bootstrapEndpoints.map((endpoint) => endpoint.port);

@@ -1,6 +1,7 @@
 /**
- * The header `Idempotency-Key`, with which a client can retry a change safely. The controllers store the response with the
- * change. The gateway reads the key and computes the fingerprint of the request.
+ * The header `Idempotency-Key`, with which a client can retry a change safely. The controllers
+ * store the response with the change. The gateway reads the key and computes the fingerprint of the
+ * request.
  */
 
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
@@ -44,8 +45,8 @@ export async function clientIdempotency(
 }
 
 /**
- * The idempotency of a request without a client's key, for the gateway's own retries. The key is unique, so the fingerprint
- * is constant.
+ * The idempotency of a request without a client's key, for the gateway's own retries. The key is
+ * unique, so the fingerprint is constant.
  */
 export function gatewayIdempotency(): Idempotency {
   const fingerprint = new Uint8Array(FINGERPRINT_BYTES);
@@ -64,7 +65,8 @@ export async function uuidOf({ key, fingerprint }: Idempotency, label: string): 
   const name = new TextEncoder().encode(`${label}\n${key}\n${fingerprint.join(".")}`);
   const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", name));
   const bytes = digest.subarray(0, 16);
-  // The form of version 4. The first bit is cleared because command lines parse a leading dash as an option.
+  // The form of version 4. The first bit is cleared because command lines parse a leading dash as
+  // an option.
   bytes[0] = (bytes[0] ?? 0) & 0x7f;
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40;
   bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80;
@@ -80,8 +82,8 @@ async function fingerprint(key: string, request: FingerprintedRequest): Promise<
 }
 
 /**
- * Replaces secrets by PBKDF2 hashes: the fingerprint is in the log and must not be easier to guess than the salted passwords
- * beside it.
+ * Replaces secrets by PBKDF2 hashes: the fingerprint is in the log and must not be easier to guess
+ * than the salted passwords beside it.
  */
 async function withoutSecrets(
   key: string,

@@ -38,23 +38,26 @@ export const DEFAULT_CALL_LIMITS: LeaderCallLimits = {
 };
 
 /**
- * How long a change may be retried, even if this process was suspended in between: later, its stored response has expired
- * and the retry would apply the change again.
+ * How long a change may be retried, even if this process was suspended in between: later, its
+ * stored response has expired and the retry would apply the change again.
  */
 const REPEAT_MS = GATEWAY_RETENTION_MS - 5000;
 
 /**
- * Added once to the time of a call that meets a waking cluster. If a voter is down, the others wait 5 s for it before their election.
- * The sum is below the 10 s after which the client repeats a request.
+ * Added once to the time of a call that meets a waking cluster. If a voter is down, the others wait
+ * 5 s for it before their election. The sum is below the 10 s after which the client repeats a
+ * request.
  */
 const WAKE_MS = 4000;
 
-/** A timer that is later shows that the process was suspended, or that its clock was set forward. */
+/**
+ * A timer that is later shows that the process was suspended, or that its clock was set forward.
+ */
 const MAX_LATE_MS = 500;
 
 /**
- * For all calls together, so that the load of the controllers does not grow with the requests that wait for a leader. The calls
- * beyond these rates use the leader that another one finds.
+ * For all calls together, so that the load of the controllers does not grow with the requests that
+ * wait for a leader. The calls beyond these rates use the leader that another one finds.
  */
 export const PER_SECOND = { rounds: 100, probes: 20 };
 
@@ -65,7 +68,10 @@ export type LeaderOutcome =
   | { readonly kind: "not-formatted" }
   /** No active controller was found in time. Nothing was changed. */
   | { readonly kind: "no-leader" }
-  /** The platform has refused a read because a controller has too many calls, and no other one is active. */
+  /**
+   * The platform has refused a read because a controller has too many calls, and no other one is
+   * active.
+   */
   | { readonly kind: "overloaded" }
   /** The write was sent and its reply was lost. */
   | { readonly kind: "unknown" };
@@ -84,7 +90,9 @@ interface Search {
   /** Whether a write was sent that may have taken effect. */
   isUncertain: boolean;
   hasMetWake: boolean;
-  /** Retries would add to the overload of a Durable Object, so the current round is the last one. */
+  /**
+   * Retries would add to the overload of a Durable Object, so the current round is the last one.
+   */
   hasMetOverload: boolean;
   /** Null until an attempt has failed. */
   parked: ParkedReplies | null;
@@ -111,8 +119,8 @@ export class LeaderClient {
   }
 
   /**
-   * Calls the active controller and retries while the reply is lost and time remains. The request must be idempotent, by its
-   * nature or by an idempotency key.
+   * Calls the active controller and retries while the reply is lost and time remains. The request
+   * must be idempotent, by its nature or by an idempotency key.
    */
   async call(first: ApiRequest): Promise<LeaderOutcome> {
     const { totalMs, perTryMs, minBackoffMs } = this.#limits;
@@ -146,7 +154,8 @@ export class LeaderClient {
       const reply = await this.#try(id, request, timeoutMs, search);
       const elapsedMs = Math.max(this.#timers.nowMs() - sentMs, 0);
       const waitedMs = Math.min(elapsedMs, maxWaitMs);
-      // Neither a wait for a change counts, nor the time for which this process was suspended, which has delayed its timer.
+      // Neither a wait for a change counts, nor the time for which this process was suspended,
+      // which has delayed its timer.
       search.deadlineMs += waitedMs + Math.max(elapsedMs - timeoutMs, 0);
       const final = this.#learn(id, reply, search) ? reply : this.#parkedReply(id, reply, search);
       if (final !== null) return { kind: "answered", reply: final, isRepeated: search.isUncertain };
@@ -159,7 +168,10 @@ export class LeaderClient {
     }
   }
 
-  /** The reply of a parked cluster, once a majority has given it. Wakes a controller that finds no such majority. */
+  /**
+   * The reply of a parked cluster, once a majority has given it. Wakes a controller that finds no
+   * such majority.
+   */
   #parkedReply(id: number, reply: ApiReply | null, search: Search): ApiReply | null {
     const nowMs = this.#timers.nowMs();
     search.parked ??= new ParkedReplies();
@@ -169,7 +181,10 @@ export class LeaderClient {
     return agreed;
   }
 
-  /** The next controller to try: the named leader, then the cached one, then the others of this round. */
+  /**
+   * The next controller to try: the named leader, then the cached one, then the others of this
+   * round.
+   */
   #next(search: Search): number | null {
     const { hint, tried, unformatted } = search;
     const isFirst = hint === null && tried.size === 0 && unformatted.size === 0;
@@ -198,7 +213,10 @@ export class LeaderClient {
     else if (leaderId !== null) search.tried.delete(leaderId);
   }
 
-  /** Returns null without a reply: it was lost, timed out, or the others have another leader or are parked. */
+  /**
+   * Returns null without a reply: it was lost, timed out, or the others have another leader or are
+   * parked.
+   */
   #try(
     id: number,
     request: ApiRequest,
@@ -232,7 +250,10 @@ export class LeaderClient {
     });
   }
 
-  /** Updates the cached leader from a reply or its absence. Returns whether this controller is the active one. */
+  /**
+   * Updates the cached leader from a reply or its absence. Returns whether this controller is the
+   * active one.
+   */
   #learn(id: number, reply: ApiReply | null, search: Search): boolean {
     if (reply !== null && reply.kind !== "not-controller" && reply.kind !== "not-formatted") {
       if (!isLost(reply)) {
@@ -257,7 +278,10 @@ function mayHaveWritten(request: ApiRequest, reply: ApiReply | null): boolean {
   return isChange(request) && reply?.kind !== "not-controller" && reply?.kind !== "not-formatted";
 }
 
-/** Whether a refusal leaves the outcome open: leadership or time ran out while the write was pending. */
+/**
+ * Whether a refusal leaves the outcome open: leadership or time ran out while the write was
+ * pending.
+ */
 function isLost(reply: ApiReply): boolean {
   return (
     reply.kind === "refused" &&

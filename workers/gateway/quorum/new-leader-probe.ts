@@ -1,6 +1,6 @@
 /**
- * Probes for a new leader while a call is pending. A suspended controller does not report that it was replaced, but the
- * others know long before the call times out.
+ * Probes for a new leader while a call is pending. A suspended controller does not report that it
+ * was replaced, but the others know long before the call times out.
  */
 
 import type { ControllerStatus } from "../../../src/controller/call-data/controller-status.ts";
@@ -22,12 +22,15 @@ interface ProbeOptions {
   readonly canProbe: () => boolean;
 }
 
-/** Why a call is given up: another controller leads, a majority is parked although the call should have woken it, or the time is over. */
+/**
+ * Why a call is given up: another controller leads, a majority is parked although the call should
+ * have woken it, or the time is over.
+ */
 type ProbeResult = { readonly leaderId: number } | "parked" | "late";
 
 /**
- * Calls `onEnd` once: with the new leader, or after `timeoutMs`. The returned function cancels the probe. A call that
- * completes soon costs one timer.
+ * Calls `onEnd` once: with the new leader, or after `timeoutMs`. The returned function cancels the
+ * probe. A call that completes soon costs one timer.
  */
 export function probeForNewLeader(
   id: number,
@@ -90,7 +93,10 @@ async function findNewLeader(id: number, options: ProbeOptions): Promise<ProbeRe
   return newest === null || newest.leaderId === id ? null : { leaderId: newest.leaderId };
 }
 
-/** The statuses that name a leader or are parked. It waits only until a majority agrees, because the former leader may never respond. */
+/**
+ * The statuses that name a leader or are parked. It waits only until a majority agrees, because the
+ * former leader may never respond.
+ */
 function collectStatuses(options: ProbeOptions): Promise<ControllerStatus[]> {
   const ids = options.directory.ids();
   const statuses: ControllerStatus[] = [];

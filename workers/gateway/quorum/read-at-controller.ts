@@ -1,4 +1,7 @@
-/** A read at one controller, which need not be active. It tells a busy controller from one that is down. */
+/**
+ * A read at one controller, which need not be active. It tells a busy controller from one that is
+ * down.
+ */
 
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { WORK } from "../../../src/limits/limits.ts";
@@ -11,7 +14,10 @@ const PROBE_TIMEOUT_MS = 400;
 /** By then a busy controller has answered or refused the read. */
 const BUSY_TIMEOUT_MS = 2 * WORK.readBacklogMs;
 
-/** Returns null when another controller should be tried. While this one still computes the read, that would double the work. */
+/**
+ * Returns null when another controller should be tried. While this one still computes the read,
+ * that would double the work.
+ */
 export async function readAtController(
   { directory, timers }: { readonly directory: ControllerDirectory; readonly timers: Timers },
   id: number,

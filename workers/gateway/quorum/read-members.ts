@@ -1,4 +1,7 @@
-/** Collects the state of each voter from the voter itself, so that a quorum without a leader can be inspected. */
+/**
+ * Collects the state of each voter from the voter itself, so that a quorum without a leader can be
+ * inspected.
+ */
 
 import { present } from "../../../src/base/assert.ts";
 import {
@@ -25,8 +28,8 @@ interface Member {
 const TIMEOUT_MS = 1000;
 
 /**
- * The controller with the newest log authorizes the client: of those that respond it knows the most revocations. Throws its
- * refusal, or 503 when no controller with a complete state responds.
+ * The controller with the newest log authorizes the client: of those that respond it knows the most
+ * revocations. Throws its refusal, or 503 when no controller with a complete state responds.
  */
 export async function readMembers(
   { request, directory }: QuorumClient,

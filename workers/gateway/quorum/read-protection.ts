@@ -1,8 +1,14 @@
-/** Finds out which access control is in force. Controllers can get a new deployment later than the gateway, so its own variables do not tell. */
+/**
+ * Finds out which access control is in force. Controllers can get a new deployment later than the
+ * gateway, so its own variables do not tell.
+ */
 
 import type { QuorumClient } from "./quorum-client.ts";
 
-/** The fields of a response. Each is true only if it holds for the gateway and for every running controller, because any of them can lead next. */
+/**
+ * The fields of a response. Each is true only if it holds for the gateway and for every running
+ * controller, because any of them can lead next.
+ */
 export async function readProtection(quorumClient: QuorumClient) {
   const { isRequired, hasAuthorizer = false } = quorumClient.access;
   const replies = await quorumClient.callEach({ kind: "status" });

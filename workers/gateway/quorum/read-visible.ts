@@ -1,6 +1,7 @@
 /**
- * Reads pages of lists from which items that are not visible to the caller are removed. Page sizes and tokens must not
- * depend on the hidden items: clients can construct page tokens, and could find out what exists between two positions.
+ * Reads pages of lists from which items that are not visible to the caller are removed. Page sizes
+ * and tokens must not depend on the hidden items: clients can construct page tokens, and could find
+ * out what exists between two positions.
  */
 
 import type { Page } from "../../../src/controller/call-data/api.ts";
@@ -16,8 +17,8 @@ interface VisibleItems<P, T> {
 }
 
 /**
- * Reads until the page is full and a further visible item is known to exist, or the list ends. All parts are read at one
- * offset.
+ * Reads until the page is full and a further visible item is known to exist, or the list ends. All
+ * parts are read at one offset.
  */
 export async function readVisible<P extends VisiblePage, T>(
   request: Pick<RequestState, "pinReadOffset">,

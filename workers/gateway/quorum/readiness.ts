@@ -1,4 +1,7 @@
-/** Checks within a short time whether a majority is parked, or confirms an active controller whose changes and timers make progress. */
+/**
+ * Checks within a short time whether a majority is parked, or confirms an active controller whose
+ * changes and timers make progress.
+ */
 
 import type { OffsetAndEpoch } from "../../../src/controller/call-data/offset-and-epoch.ts";
 import { ParkedReplies, WAKE } from "../../../src/controller/call-data/parked.ts";
@@ -32,8 +35,8 @@ const PROBE: ApiRequest = {
 };
 
 /**
- * Asks all controllers in parallel, and repeatedly those that do not lead, so that a hanging controller does not delay the
- * result.
+ * Asks all controllers in parallel, and repeatedly those that do not lead, so that a hanging
+ * controller does not delay the result.
  */
 export function readiness(directory: ControllerDirectory, timers: Timers): Promise<Readiness> {
   const asked = new Set<number>();
@@ -93,8 +96,9 @@ interface Checks {
 const CHECKS = new WeakMap<ControllerDirectory, Checks>();
 
 /**
- * The same for probes without credentials, whose flood must not reach the controllers. A probe polls for the result of another
- * one, because the platform drops the promises of a request whose client disconnects.
+ * The same for probes without credentials, whose flood must not reach the controllers. A probe
+ * polls for the result of another one, because the platform drops the promises of a request whose
+ * client disconnects.
  */
 export async function sharedReadiness(
   directory: ControllerDirectory,

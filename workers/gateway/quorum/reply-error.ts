@@ -40,7 +40,8 @@ export class ClusterExistsError extends HttpError {
 export function replyOf(outcome: LeaderOutcome): ApiReply {
   switch (outcome.kind) {
     case "answered":
-      // An earlier attempt may have been authorized and applied, so this refusal does not decide the outcome.
+      // An earlier attempt may have been authorized and applied, so this refusal does not decide
+      // the outcome.
       if (outcome.isRepeated && isRefusedBeforeKeyCheck(outcome.reply)) throw outcomeUnknown();
       return outcome.reply;
     case "not-formatted":
@@ -55,8 +56,8 @@ export function replyOf(outcome: LeaderOutcome): ApiReply {
 }
 
 /**
- * Whether the request was refused before its idempotency key was checked: by authentication, authorization or the request rate, or
- * because an Apache controller leads.
+ * Whether the request was refused before its idempotency key was checked: by authentication,
+ * authorization or the request rate, or because an Apache controller leads.
  */
 function isRefusedBeforeKeyCheck(reply: ApiReply): boolean {
   if (reply.kind === "refused")

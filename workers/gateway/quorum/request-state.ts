@@ -8,14 +8,20 @@ import type { RequestIdentity } from "../../../src/controller/call-data/request-
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 
-/** The checks of a request set what its calls need; the calls set what its response headers and its log line need. */
+/**
+ * The checks of a request set what its calls need; the calls set what its response headers and its
+ * log line need.
+ */
 export class RequestState {
   readonly id: string = newUuid();
   /** The part of the path that names the cluster; empty without one. */
   basePath = "";
   /** Null before authentication and on routes that need none. */
   identity: RequestIdentity | null = null;
-  /** Whether the request has the bootstrap token, which authorizes only creating and managing clusters. */
+  /**
+   * Whether the request has the bootstrap token, which authorizes only creating and managing
+   * clusters.
+   */
   hasBootstrapToken = false;
   /** The client's idempotency key; null when the request has none. */
   idempotency: Idempotency | null = null;
@@ -29,9 +35,15 @@ export class RequestState {
   isReplayed = false;
   /** The pattern of the route, for the log and the metrics; empty without one. */
   route = "";
-  /** Why a WebSocket was refused, for the log. The messages of other routes can quote the request, so they are not logged. */
+  /**
+   * Why a WebSocket was refused, for the log. The messages of other routes can quote the request,
+   * so they are not logged.
+   */
   refusal: string | undefined;
-  /** Whether a success gets no log line. Clients repeat such a request every few seconds, and Cloudflare bills for logs. */
+  /**
+   * Whether a success gets no log line. Clients repeat such a request every few seconds, and
+   * Cloudflare bills for logs.
+   */
   isRoutine = false;
 
   noteStaleness(reply: ApiReply & Staleness): void {

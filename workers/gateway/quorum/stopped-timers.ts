@@ -1,20 +1,24 @@
 /**
- * Detects a controller whose timers have stopped. It still answers calls, but fences no broker and starts no election. It has
- * no timer with which it could notice that, so the gateway compares the time of its timers with its own clock.
+ * Detects a controller whose timers have stopped. It still answers calls, but fences no broker and
+ * starts no election. It has no timer with which it could notice that, so the gateway compares the
+ * time of its timers with its own clock.
  */
 
 import type { TimerReport } from "../../../src/controller/call-data/faults.ts";
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { type Timers, wait } from "../../bindings/timers.ts";
 
-/** Timers that are closer to the gateway's clock have run lately, so a healthy controller costs no second call. */
+/**
+ * Timers that are closer to the gateway's clock have run lately, so a healthy controller costs no
+ * second call.
+ */
 const MAX_DISTANCE_MS = 2000;
 /** Far longer than one event of a controller, and short enough for a check of readiness. */
 const RECHECK_MS = 250;
 
 /**
- * Calls a controller. Returns its reply, and the time at which its timers have stopped; null while they run. The request must be
- * one whose reply is a `TimerReport`. Rejects if a call fails.
+ * Calls a controller. Returns its reply, and the time at which its timers have stopped; null while
+ * they run. The request must be one whose reply is a `TimerReport`. Rejects if a call fails.
  */
 export async function callCheckingTimers(
   call: () => Promise<ApiReply>,

@@ -1,8 +1,10 @@
-// Finds the bindings of a cluster by its name: in this isolate, and otherwise in the registry. What it finds can be out of date.
-// That gives no access, because the objects of a cluster know themselves whether it is deleted.
+// Finds the bindings of a cluster by its name: in this isolate, and otherwise in the registry. What
+// it finds can be out of date. That gives no access, because the objects of a cluster know
+// themselves whether it is deleted.
 //
-// Any client can invent names, so lookups have a limited rate. Each lookup also returns the names of all clusters. One lookup
-// therefore answers all waiting requests for invented names, and each real name has a rate of its own, which they cannot use up.
+// Any client can invent names, so lookups have a limited rate. Each lookup also returns the names
+// of all clusters. One lookup therefore answers all waiting requests for invented names, and each
+// real name has a rate of its own, which they cannot use up.
 
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import { RATE } from "../../../src/limits/limits.ts";
@@ -18,9 +20,15 @@ import { unavailable } from "../http/kafka-error.ts";
 const MAX_CLUSTERS = 1000;
 const FRESH_MS = 60_000;
 const TIMEOUT_MS = 2000;
-/** How long a request waits for its turn: until the copy has replied in place of a registry that hangs. */
+/**
+ * How long a request waits for its turn: until the copy has replied in place of a registry that
+ * hangs.
+ */
 const MAX_WAIT_MS = 2 * TIMEOUT_MS;
-/** A request polls for the lookup of another one, because the platform ends a request that waits for no event of its own. */
+/**
+ * A request polls for the lookup of another one, because the platform ends a request that waits for
+ * no event of its own.
+ */
 const POLL_MS = 50;
 /** The key of the rate that all unlisted names share. */
 const UNLISTED = "";
@@ -56,8 +64,8 @@ export class ClusterResolver {
   }
 
   /**
-   * With `confirms`, asks the registry even for a fresh entry, as far as the rate allows. Throws 503 if this isolate does not know the
-   * name, and neither the registry nor its copy can tell.
+   * With `confirms`, asks the registry even for a fresh entry, as far as the rate allows. Throws
+   * 503 if this isolate does not know the name, and neither the registry nor its copy can tell.
    */
   async resolve(name: string, confirms = false): Promise<Env> {
     const known = this.#entries.get(name);
@@ -89,7 +97,10 @@ export class ClusterResolver {
     return this.#entries.set(record.name, { env, record, checkedMs: this.#timers.nowMs() }).env;
   }
 
-  /** Only a lookup that begins after the request shows that a name is vacant, so a new cluster is found at once everywhere. */
+  /**
+   * Only a lookup that begins after the request shows that a name is vacant, so a new cluster is
+   * found at once everywhere.
+   */
   async #find(name: string): Promise<Env> {
     const earlierLookups = this.#startedLookups;
     for (let waitedMs = 0; waitedMs <= MAX_WAIT_MS; waitedMs += POLL_MS) {
@@ -118,7 +129,10 @@ export class ClusterResolver {
     return this.vacant;
   }
 
-  /** The copy can lack a new cluster, so it gives real names their own rate, but cannot show that a name is vacant. */
+  /**
+   * The copy can lack a new cluster, so it gives real names their own rate, but cannot show that a
+   * name is vacant.
+   */
   async #askCopy(name: string): Promise<Env> {
     const { record, names } = await this.#timed(registryCopyOf(this.deployment).lookUp(name, -1));
     const listed = new Set([...this.#listing.names, ...(names ?? [])]);
@@ -132,7 +146,10 @@ export class ClusterResolver {
   }
 }
 
-/** Other requests wait for the result of a lookup, so it must arrive even if the client of this one disconnects. */
+/**
+ * Other requests wait for the result of a lookup, so it must arrive even if the client of this one
+ * disconnects.
+ */
 function keptAlive(lookup: Promise<Env>): Promise<Env> {
   executionContext.waitUntil?.(lookup.catch(() => undefined));
   return lookup;

@@ -36,7 +36,9 @@ const OF_DEPLOYMENT = [AUTHENTICATION_REQUIRED, ADDRESS_HEADER];
 const DEFAULT_GRACE_SECONDS = 7 * 24 * 3600;
 /** Each id has an object, which every change of the cluster calls. */
 const MAX_ADDED_IDS = 24;
-/** They run beside the controllers of other clusters, and the limit on voters does not count them. */
+/**
+ * They run beside the controllers of other clusters, and the limit on voters does not count them.
+ */
 const MAX_JOINING_IDS = 3;
 
 /** Returns `record` itself if nothing changes. */

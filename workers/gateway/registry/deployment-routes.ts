@@ -1,4 +1,7 @@
-/** The routes of a deployment with a registry: those of one cluster, of which two register it first, and those of the registry. */
+/**
+ * The routes of a deployment with a registry: those of one cluster, of which two register it first,
+ * and those of the registry.
+ */
 
 import * as v from "valibot";
 import { present } from "../../../src/base/assert.ts";

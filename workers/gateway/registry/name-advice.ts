@@ -1,6 +1,6 @@
 /**
- * In a deployment, a cluster has a name, which selects its controllers, and a cluster id, which Kafka knows. These sentences
- * explain the errors of requests that confuse the two.
+ * In a deployment, a cluster has a name, which selects its controllers, and a cluster id, which
+ * Kafka knows. These sentences explain the errors of requests that confuse the two.
  */
 
 import { DEFAULT_CLUSTER } from "../../bindings/cluster-record.ts";

@@ -1,6 +1,6 @@
-// The Durable Object with the records of all clusters. It stores a change first, and then delivers the record to the objects of
-// the cluster and to a second object of this class, which only keeps copies. Its alarm repeats failed deliveries, deletes expired
-// clusters, and purges deleted ones.
+// The Durable Object with the records of all clusters. It stores a change first, and then delivers
+// the record to the objects of the cluster and to a second object of this class, which only keeps
+// copies. Its alarm repeats failed deliveries, deletes expired clusters, and purges deleted ones.
 
 import { DurableObject } from "cloudflare:workers";
 import { clusterEnv, registryCopyOf } from "../../bindings/cluster-env.ts";
@@ -31,18 +31,24 @@ type Failures = ReadonlyMap<number, string>;
 const LIST_ID = -1;
 
 interface Delivery {
-  /** For the objects that it creates. Null once it has begun: a later change needs another delivery. */
+  /**
+   * For the objects that it creates. Null once it has begun: a later change needs another delivery.
+   */
   regions: Map<number, string | undefined> | null;
   failures: Promise<Failures>;
 }
 
 export class RegistryObject extends DurableObject<Env> implements RegistryRpc, RegistryCopyRpc {
-  /** The last delivery of each cluster. They run in order, so that the copy ends with the newest record. */
+  /**
+   * The last delivery of each cluster. They run in order, so that the copy ends with the newest
+   * record.
+   */
   readonly #deliveries = new Map<string, Delivery>();
 
   constructor(ctx: DurableObjectState, env: Env) {
     super(ctx, env);
-    // `alarm_ms` is the time of the next attempt while a record is not delivered, and its `dueMs` afterwards.
+    // `alarm_ms` is the time of the next attempt while a record is not delivered, and its `dueMs`
+    // afterwards.
     ctx.storage.sql.exec(`
       CREATE TABLE IF NOT EXISTS clusters (name TEXT PRIMARY KEY, record TEXT NOT NULL, alarm_ms INTEGER) WITHOUT ROWID;
       CREATE INDEX IF NOT EXISTS by_alarm ON clusters (alarm_ms) WHERE alarm_ms IS NOT NULL`);
@@ -130,7 +136,8 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc, R
   /** Returns why a controller may lack the newest record; null if all have it. */
   async #deliver(name: string, change: RegistryChange | null): Promise<string | null> {
     const last = this.#deliveries.get(name);
-    // Changes share the waiting delivery, or one cluster could keep the alarm from the expiries of others.
+    // Changes share the waiting delivery, or one cluster could keep the alarm from the expiries of
+    // others.
     const { regions, failures } = last?.regions ? last : this.#enqueue(name, last);
     const added = change?.kind === "add-controller" ? change : null;
     if (added !== null && !regions?.has(added.id)) regions?.set(added.id, added.region);
@@ -181,7 +188,8 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc, R
   #configure(record: ClusterRecord, id: number, region: string | undefined): Promise<void> {
     const env = clusterEnv(this.env, record);
     const send = () => (localController(env, id, region) as unknown as RecordRpc).configure(record);
-    // A controller that restarts for the record ends the call with an error. Its next instance confirms it.
+    // A controller that restarts for the record ends the call with an error. Its next instance
+    // confirms it.
     return send().catch(send);
   }
 

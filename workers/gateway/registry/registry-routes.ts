@@ -1,4 +1,7 @@
-/** The routes that manage the clusters of a deployment. All need its token; no access token of a cluster is accepted. */
+/**
+ * The routes that manage the clusters of a deployment. All need its token; no access token of a
+ * cluster is accepted.
+ */
 
 import * as v from "valibot";
 import { registryOf } from "../../bindings/cluster-env.ts";

@@ -1,4 +1,7 @@
-/** Routes that download a backup or the log of one controller, and that create the cluster from a snapshot. */
+/**
+ * Routes that download a backup or the log of one controller, and that create the cluster from a
+ * snapshot.
+ */
 
 import * as v from "valibot";
 import { tokenText } from "../../../src/controller/call-data/access-token-text.ts";
@@ -209,7 +212,8 @@ const finish = route({
     const secret = quorumClient.request.hasBootstrapToken
       ? firstTokenSecret(quorumClient.access)
       : null;
-    // Without the epoch, the bootstrap token of the source would bring back its revoked first token.
+    // Without the epoch, the bootstrap token of the source would bring back its revoked first
+    // token.
     const tokenOf = (epoch: number) =>
       firstAccessToken(secret ?? "", `${body.cluster_id} ${epoch}`, body.admin_principal);
     const { epoch, hadLeader } = await finishRestore(quorumClient, {

@@ -1,6 +1,6 @@
 /**
- * Routes for the dynamic configs of one broker and of all brokers. Static configs in a broker's properties file are not in
- * the metadata.
+ * Routes for the dynamic configs of one broker and of all brokers. Static configs in a broker's
+ * properties file are not in the metadata.
  */
 
 import { CLUSTER } from "../routing/cluster-path.ts";

@@ -1,6 +1,7 @@
 /**
- * The other requests of a broker on HTTP: AlterPartition (KIP-497, KIP-903), AssignReplicasToDirs (KIP-858) and
- * AllocateProducerIds (KIP-730). None stores its response, because the limit on stored responses must not delay a broker.
+ * The other requests of a broker on HTTP: AlterPartition (KIP-497, KIP-903), AssignReplicasToDirs
+ * (KIP-858) and AllocateProducerIds (KIP-730). None stores its response, because the limit on
+ * stored responses must not delay a broker.
  */
 
 import * as v from "valibot";

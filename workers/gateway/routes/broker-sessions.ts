@@ -1,4 +1,7 @@
-/** The route with which a broker on HTTP registers (BrokerRegistration, KIP-631), and the check of its epoch in later requests. */
+/**
+ * The route with which a broker on HTTP registers (BrokerRegistration, KIP-631), and the check of
+ * its epoch in later requests.
+ */
 
 import * as v from "valibot";
 import { ErrorCode } from "../../../src/base/error-code.ts";
@@ -40,13 +43,19 @@ export const STALE_EPOCH = {
     "The cluster was restored to a time before this registration. The process keeps serving, and repeats the request.",
 };
 
-/** The registration of a broker; null without one. Throws 403 unless the caller has the permission of brokers. */
+/**
+ * The registration of a broker; null without one. Throws 403 unless the caller has the permission
+ * of brokers.
+ */
 export async function registrationOf(quorumClient: QuorumClient, id: number) {
   return (await quorumClient.read({ what: "broker-session", brokerId: id, metadataOffset: -1 }))
     .broker;
 }
 
-/** Throws the error of a broker's request as a whole. For a stale epoch, the message says what is registered. */
+/**
+ * Throws the error of a broker's request as a whole. For a stale epoch, the message says what is
+ * registered.
+ */
 export async function requireAccepted(
   quorumClient: QuorumClient,
   { id, epoch }: { readonly id: number; readonly epoch: number },
@@ -135,8 +144,9 @@ const registration = fields({
 });
 
 /**
- * The features of a broker that registers without any. The JSON that it reads is the same at all levels, and its registration
- * can outlast this build. The names are for controllers that do not know `ANY_FEATURE`, such as Apache's.
+ * The features of a broker that registers without any. The JSON that it reads is the same at all
+ * levels, and its registration can outlast this build. The names are for controllers that do not
+ * know `ANY_FEATURE`, such as Apache's.
  */
 const ALL_FEATURES = [ANY_FEATURE, ...SUPPORTED_FEATURES.map(({ name }) => name)].map((name) => ({
   name,
@@ -144,7 +154,10 @@ const ALL_FEATURES = [ANY_FEATURE, ...SUPPORTED_FEATURES.map(({ name }) => name)
   maxSupportedVersion: MAX_LEVEL,
 }));
 
-/** The directory of a broker that names none. It depends only on the id, so that it also outlasts an unregistration. */
+/**
+ * The directory of a broker that names none. It depends only on the id, so that it also outlasts an
+ * unregistration.
+ */
 function defaultDirectory(id: number): Uuid {
   const bytes = new TextEncoder().encode("http-broker-....");
   new DataView(bytes.buffer).setInt32(12, id);
@@ -152,7 +165,8 @@ function defaultDirectory(id: number): Uuid {
 }
 
 async function currentDirectories(quorumClient: QuorumClient, id: number): Promise<Uuid[]> {
-  // As the gateway, so that a caller without permission is refused by the registration, which is audited.
+  // As the gateway, so that a caller without permission is refused by the registration, which is
+  // audited.
   const { broker } = await quorumClient.readAsGateway({ what: "broker", brokerId: id });
   const logDirs = broker?.logDirs ?? [];
   return logDirs.length > 0 ? [...logDirs] : [defaultDirectory(id)];
@@ -184,7 +198,8 @@ const register = route({
   permission: CLUSTER_ACTION,
   async handle(call) {
     const { body, clusterId, links } = call;
-    // A broker refuses such an id in its own properties. The controller does not check it, because a combined node has both roles.
+    // A broker refuses such an id in its own properties. The controller does not check it, because
+    // a combined node has both roles.
     if (call.quorumClient.directory.ids().includes(body.broker_id)) {
       throw badRequest(
         `Field "broker_id" is ${body.broker_id}, the node id of a controller. Each broker needs an id that no controller has.`,

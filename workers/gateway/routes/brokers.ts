@@ -32,7 +32,10 @@ const brokerQuery = {
   ),
 };
 
-/** Returns the function that converts brokers to JSON, with the age of their heartbeat if the query asks for it. */
+/**
+ * Returns the function that converts brokers to JSON, with the age of their heartbeat if the query
+ * asks for it.
+ */
 async function brokerPresenter({
   query,
   quorumClient,

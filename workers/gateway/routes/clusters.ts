@@ -29,8 +29,8 @@ import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route } from "../routing/r
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
 
 /**
- * Authorizes creating the cluster: by the bootstrap token, or by ALTER on an existing cluster. Other callers do not learn
- * whether a cluster exists.
+ * Authorizes creating the cluster: by the bootstrap token, or by ALTER on an existing cluster.
+ * Other callers do not learn whether a cluster exists.
  */
 export async function authorizeCreation(quorumClient: QuorumClient): Promise<void> {
   if (quorumClient.request.hasBootstrapToken || !quorumClient.access.isRequired) return;
@@ -200,8 +200,8 @@ const create = route({
 });
 
 /**
- * Whether an error means that no cluster exists. An interrupted creation counts as no cluster, so that clients send the
- * request again.
+ * Whether an error means that no cluster exists. An interrupted creation counts as no cluster, so
+ * that clients send the request again.
  */
 async function meansNoCluster(
   error: unknown,

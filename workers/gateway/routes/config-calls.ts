@@ -16,7 +16,9 @@ type AnyCall = Call<unknown, unknown, unknown>;
 
 const OPERATIONS = ["SET", "DELETE", "APPEND", "SUBTRACT"] as const;
 
-/** No Kafka config has other characters. Brokers do not validate the names of dynamic configs here. */
+/**
+ * No Kafka config has other characters. Brokers do not validate the names of dynamic configs here.
+ */
 export const configName = v.pipe(
   v.string("must be a string"),
   v.regex(
@@ -42,7 +44,10 @@ const changeEntry = v.pipe(
   ),
 );
 
-/** Refuses duplicate names: of two changes to one config only one could be applied, and the client would not know which. */
+/**
+ * Refuses duplicate names: of two changes to one config only one could be applied, and the client
+ * would not know which.
+ */
 export function withoutDuplicateNames<T extends { readonly name: string }>() {
   const areOnce = (entries: T[]) => areDistinct(entries, ({ name }) => name);
   return v.check<T[], string>(areOnce, "must not have duplicate config names");
@@ -61,7 +66,10 @@ export const alterBody = fields({
 
 export type ConfigChange = v.InferOutput<typeof changeEntry>;
 
-/** Reads the configs of a resource and sets the ETag of the response. Throws 404 for an unknown resource. */
+/**
+ * Reads the configs of a resource and sets the ETag of the response. Throws 404 for an unknown
+ * resource.
+ */
 export async function readConfigs(
   call: AnyCall,
   resource: ConfigResourceRef,
@@ -104,8 +112,8 @@ function configNotFound(
 }
 
 /**
- * Returns the error for the first change to an unknown config, null when all are known. Not for brokers, of which only the
- * configured ones are known.
+ * Returns the error for the first change to an unknown config, null when all are known. Not for
+ * brokers, of which only the configured ones are known.
  */
 async function findUnknownConfig(
   call: AnyCall,
@@ -120,8 +128,8 @@ async function findUnknownConfig(
 }
 
 /**
- * Alters configs and refuses unknown ones. A retry with an idempotency key must return the stored response even if the
- * resource was deleted since.
+ * Alters configs and refuses unknown ones. A retry with an idempotency key must return the stored
+ * response even if the resource was deleted since.
  */
 export async function alterExistingConfigs(
   call: AnyCall,
@@ -136,7 +144,8 @@ export async function alterExistingConfigs(
   });
   if (problem === null) return alterConfigs(call, resource, changes, options);
   if (call.request.idempotency === null) throw problem;
-  // Only the controller knows whether a response is stored. A validation changes nothing and is not stored itself.
+  // Only the controller knows whether a response is stored. A validation changes nothing and is not
+  // stored itself.
   const validation = alterConfigs(call, resource, changes, { validateOnly: true });
   const response = await validation.catch((error: unknown) => {
     const isRefusal = error instanceof HttpError && (error.status === 400 || error.status === 404);
@@ -171,8 +180,9 @@ export function alteration({ type, name }: ConfigResourceRef, changes: readonly 
 }
 
 /**
- * Kafka's tools send the configs of brokers through a broker, which validates them; a controller stores them as they are. No broker
- * sees an HTTP request, so the gateway refuses what brokers would ignore. Removals are always allowed.
+ * Kafka's tools send the configs of brokers through a broker, which validates them; a controller
+ * stores them as they are. No broker sees an HTTP request, so the gateway refuses what brokers
+ * would ignore. Removals are always allowed.
  */
 function requireApplicable(broker: ConfigResourceRef, changes: readonly ConfigChange[]): void {
   for (const { name, value, operation } of changes) {
@@ -182,7 +192,10 @@ function requireApplicable(broker: ConfigResourceRef, changes: readonly ConfigCh
   }
 }
 
-/** The first reason for which a broker may reject these changes. A removal is the way to repair a rejected value. */
+/**
+ * The first reason for which a broker may reject these changes. A removal is the way to repair a
+ * rejected value.
+ */
 function firstRejectionRisk(changes: readonly ConfigChange[]): string | null {
   const risks = changes.map(({ name, value }) =>
     value === null ? null : rejectionRisk(name, value),
@@ -199,7 +212,8 @@ export async function alterConfigs(
 ): Promise<Response> {
   if (resource.type === "broker") requireApplicable(resource, changes);
   const risk = resource.type === "broker" ? firstRejectionRisk(changes) : null;
-  // The controller's refusal comes first: Kafka's tool is no remedy without the permission, or for the id of a controller.
+  // The controller's refusal comes first: Kafka's tool is no remedy without the permission, or for
+  // the id of a controller.
   const validateOnly = options.validateOnly || risk !== null;
   const { responses } = await call.quorumClient.write(
     "incrementalAlterConfigs",

@@ -30,7 +30,9 @@ type AnyCall = Call<unknown, unknown, unknown>;
 
 /** How the config routes of one resource type differ from those of others. */
 export interface ConfigRouteOptions<One extends v.GenericSchema<object> = v.GenericSchema<object>> {
-  /** The noun in operation ids and kinds: "Topic" results in listTopicConfigs and KafkaTopicConfig. */
+  /**
+   * The noun in operation ids and kinds: "Topic" results in listTopicConfigs and KafkaTopicConfig.
+   */
   readonly operationNoun: string;
   /** The resource in summaries, such as "a topic". */
   readonly resourceLabel: string;
@@ -42,7 +44,10 @@ export interface ConfigRouteOptions<One extends v.GenericSchema<object> = v.Gene
   readonly params: v.ObjectEntries;
   readonly schemas: { readonly one: One; readonly list: v.GenericSchema };
   readonly permissionOn: Pick<RoutePermission, "resourceType" | "resource">;
-  /** Whether all configs of the resource type are known, so that changes to others are refused with 404. */
+  /**
+   * Whether all configs of the resource type are known, so that changes to others are refused
+   * with 404.
+   */
   readonly refusesUnknownConfigs: boolean;
   /** A sentence with a further reason to refuse a change. */
   readonly refusal?: string;

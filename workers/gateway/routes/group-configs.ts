@@ -1,6 +1,6 @@
 /**
- * Routes for the configs of groups (KIP-848, KIP-932) and client metrics subscriptions (KIP-714). Controllers know only the
- * groups that have configs; brokers know all groups.
+ * Routes for the configs of groups (KIP-848, KIP-932) and client metrics subscriptions (KIP-714).
+ * Controllers know only the groups that have configs; brokers know all groups.
  */
 
 import * as v from "valibot";

@@ -1,4 +1,7 @@
-/** The route with which a broker on HTTP keeps its session (BrokerHeartbeat, KIP-631), and gets its metadata. */
+/**
+ * The route with which a broker on HTTP keeps its session (BrokerHeartbeat, KIP-631), and gets its
+ * metadata.
+ */
 
 import * as v from "valibot";
 import { ErrorCode } from "../../../src/base/error-code.ts";

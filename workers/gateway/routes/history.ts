@@ -1,4 +1,7 @@
-/** Routes that find offsets in the log, list the changes of a resource, and compare the metadata at two offsets. */
+/**
+ * Routes that find offsets in the log, list the changes of a resource, and compare the metadata at
+ * two offsets.
+ */
 
 import * as v from "valibot";
 import type {

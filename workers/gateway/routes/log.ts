@@ -1,6 +1,6 @@
 /**
- * Routes that read and follow the metadata log, and that read the metadata image. They require the permission of a broker,
- * because the log contains all metadata.
+ * Routes that read and follow the metadata log, and that read the metadata image. They require the
+ * permission of a broker, because the log contains all metadata.
  */
 
 import * as v from "valibot";
@@ -54,7 +54,10 @@ interface FilterQuery {
   readonly broker?: number | undefined;
 }
 
-/** Converts the query to a filter; empty without filter parameters. Throws 400 for an unknown record type. */
+/**
+ * Converts the query to a filter; empty without filter parameters. Throws 400 for an unknown record
+ * type.
+ */
 function filterOf({ type, topic, broker }: FilterQuery): { readonly filter?: LogFilter } {
   if (type === undefined && topic === undefined && broker === undefined) return {};
   const types = type === undefined ? null : type.split(",");
@@ -68,7 +71,8 @@ function filterOf({ type, topic, broker }: FilterQuery): { readonly filter?: Log
 }
 
 /**
- * The end offset of the committed log. The read is linearizable: every record that a client has seen is below this offset.
+ * The end offset of the committed log. The read is linearizable: every record that a client has
+ * seen is below this offset.
  */
 async function endOfLog({ quorumClient }: AnyCall): Promise<number> {
   await quorumClient.readAsGateway({ what: "features" });
@@ -80,8 +84,8 @@ function beyondEnd(offset: number, endOffset: number): HttpError {
 }
 
 /**
- * Throws 400 for an offset beyond the end of the log. A new leader may not know the latest high watermark yet, so the end is
- * read again.
+ * Throws 400 for an offset beyond the end of the log. A new leader may not know the latest high
+ * watermark yet, so the end is read again.
  */
 async function checkWithin(call: AnyCall, offset: number, highWatermark: number): Promise<void> {
   if (offset <= highWatermark) return;

@@ -1,6 +1,6 @@
 /**
- * The route that returns metrics for Prometheus. Metrics matter most during failures, so unreachable controllers do not fail
- * the request.
+ * The route that returns metrics for Prometheus. Metrics matter most during failures, so
+ * unreachable controllers do not fail the request.
  */
 
 import * as v from "valibot";
@@ -38,7 +38,8 @@ const metrics = route({
     const scraped = (await observer.askEach(quorumClient.directory, request, DEADLINE_MS)).map(
       scrapedOf,
     );
-    // Until a controller has authenticated the client, the response shows only which controllers are up, and the names of their faults.
+    // Until a controller has authenticated the client, the response shows only which controllers
+    // are up, and the names of their faults.
     const isLetIn = !quorumClient.access.isRequired || scraped.some(({ facts }) => facts !== null);
     const own = isLetIn
       ? context.get("metrics").text() + certificateFamily(context.req.raw.headers)
@@ -48,7 +49,10 @@ const metrics = route({
   },
 });
 
-/** Throws when the controller refuses the client, which only a controller with the latest permissions does. */
+/**
+ * Throws when the controller refuses the client, which only a controller with the latest
+ * permissions does.
+ */
 function scrapedOf({ reply, ...observed }: Observation): Scraped {
   const error = reply && replyError(reply);
   if (error !== null) throw error;

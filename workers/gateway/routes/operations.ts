@@ -1,4 +1,7 @@
-/** Routes that start, describe and control the operation that moves replicas. A cluster runs one at a time. */
+/**
+ * Routes that start, describe and control the operation that moves replicas. A cluster runs one at
+ * a time.
+ */
 
 import * as v from "valibot";
 import type { RequestedChange } from "../../../src/controller/call-data/operations.ts";

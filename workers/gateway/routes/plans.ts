@@ -107,7 +107,10 @@ const get = route({
   },
 });
 
-/** A page token begins with the offset of the plan, because the moves of two plans do not add up to a valid one. */
+/**
+ * A page token begins with the offset of the plan, because the moves of two plans do not add up to
+ * a valid one.
+ */
 function pinnedPage(request: RequestState, page: Page): Page {
   if (page.after === null) return page;
   const [, offset, after] = /^(\d{1,15}) (.+)$/.exec(page.after) ?? [];
@@ -116,7 +119,9 @@ function pinnedPage(request: RequestState, page: Page): Page {
   return { ...page, after };
 }
 
-/** Repeats the read until the controller has computed all parts of the plan. Throws an HttpError. */
+/**
+ * Repeats the read until the controller has computed all parts of the plan. Throws an HttpError.
+ */
 async function readPlan(quorumClient: QuorumClient, read: ReadOf<"plan">) {
   for (let waitedMs = 0; waitedMs < MAX_WAIT_MS; ) {
     const result = await quorumClient.readAtLeader(read);

@@ -178,7 +178,9 @@ const remove = route({
   },
 });
 
-/** Adds up the parts of the survey, which are read at one offset. Throws 404 for an unknown policy. */
+/**
+ * Adds up the parts of the survey, which are read at one offset. Throws 404 for an unknown policy.
+ */
 async function readViolations(quorumClient: QuorumClient, policyName: string | null) {
   const ofTopics: Violation[] = [];
   let totals: Total[] = [];

@@ -270,8 +270,8 @@ const alter = route({
 });
 
 /**
- * Refuses duplicate partitions: of two changes to one partition only one could be applied, but both would be reported as
- * successful.
+ * Refuses duplicate partitions: of two changes to one partition only one could be applied, but both
+ * would be reported as successful.
  */
 export function withoutDuplicatePartitions<
   T extends { readonly topic_name: string; readonly partition_id: number },

@@ -1,4 +1,7 @@
-/** Routes with which a client keeps a copy of the metadata: one finite read, and a stream that repeats it. */
+/**
+ * Routes with which a client keeps a copy of the metadata: one finite read, and a stream that
+ * repeats it.
+ */
 
 import * as v from "valibot";
 import {

@@ -11,7 +11,10 @@ import { type NextPart, PIECE_BYTES } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import type { GatewayContext } from "./gateway-context.ts";
 
-/** Up to this size a body is not counted. A stream costs more time, and the platform would queue so few pieces anyway. */
+/**
+ * Up to this size a body is not counted. A stream costs more time, and the platform would queue so
+ * few pieces anyway.
+ */
 export const SMALL_RESPONSE_BYTES = 2 * PIECE_BYTES;
 /** A part of a snapshot, or a part of the image with its copy. */
 export const PART_BYTES = 512 * 1024;
@@ -20,7 +23,10 @@ const UNVERIFIED = "";
 const MAX_TRIES = 10;
 
 export interface Admission {
-  /** The read of one broker's metadata can use a reserve, if its client has the permission of brokers. */
+  /**
+   * The read of one broker's metadata can use a reserve, if its client has the permission of
+   * brokers.
+   */
   readonly isOfBroker?: boolean;
   /** The memory that is reserved until the size of the result is known. */
   readonly sizeBytes?: number;
@@ -38,7 +44,10 @@ class NoMemory extends Error {
   }
 }
 
-/** Passes the body of the request to `use`. A controller authenticates the token of a large body first. Throws an HttpError. */
+/**
+ * Passes the body of the request to `use`. A controller authenticates the token of a large body
+ * first. Throws an HttpError.
+ */
 export function withRequestBody(
   context: GatewayContext,
   use: (body: Uint8Array) => Promise<Response>,
@@ -53,9 +62,10 @@ export function withRequestBody(
 }
 
 /**
- * Runs a large read in the turn of its client, once there is memory for the result. Throws 429 if that takes too long. `work` has
- * to make a call with the client's token, and must not wait for changes. The memory stays reserved until the result is sent, as the
- * body of `responseBody` or as the next part of `responseStream`.
+ * Runs a large read in the turn of its client, once there is memory for the result. Throws 429 if
+ * that takes too long. `work` has to make a call with the client's token, and must not wait for
+ * changes. The memory stays reserved until the result is sent, as the body of `responseBody` or as
+ * the next part of `responseStream`.
  */
 export async function admitted<T>(
   context: GatewayContext,
@@ -105,8 +115,9 @@ async function hasBrokerPermission(quorumClient: QuorumClient): Promise<boolean>
 }
 
 /**
- * Runs the handler of a route, with `admission` if its response is expected to be large. An unexpectedly large one would occupy
- * memory while it waited. So a read that then finds no free memory drops its response, and runs once more in its turn. Throws 429.
+ * Runs the handler of a route, with `admission` if its response is expected to be large. An
+ * unexpectedly large one would occupy memory while it waited. So a read that then finds no free
+ * memory drops its response, and runs once more in its turn. Throws 429.
  */
 export async function respondWithinMemory(
   context: GatewayContext,
@@ -124,7 +135,10 @@ export async function respondWithinMemory(
   }
 }
 
-/** For a later part of a response. The status has been sent, so the gateway retries in place of the client. */
+/**
+ * For a later part of a response. The status has been sent, so the gateway retries in place of the
+ * client.
+ */
 export async function withRetries<T>(context: GatewayContext, read: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries += 1) {
     try {
@@ -184,7 +198,10 @@ export function reservationOf(context: GatewayContext): Reservation {
   return reservation;
 }
 
-/** Counts a response that a handler has created without the functions above. Other statuses have small bodies. */
+/**
+ * Counts a response that a handler has created without the functions above. Other statuses have
+ * small bodies.
+ */
 async function counted(context: GatewayContext, response: Response): Promise<Response> {
   if (context.get("isLimited")) return response;
   if (response.status !== 200 && response.status !== 207) {

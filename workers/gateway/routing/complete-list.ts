@@ -1,13 +1,17 @@
 /**
- * Sends a whole list to a client that asks for no page. Confluent's clients cannot ask for one, and do not follow `metadata.next`.
- * The handler of the route runs once for each page, so the list needs no more memory or work at a time than a page.
+ * Sends a whole list to a client that asks for no page. Confluent's clients cannot ask for one, and
+ * do not follow `metadata.next`. The handler of the route runs once for each page, so the list
+ * needs no more memory or work at a time than a page.
  */
 
 import { PART_BYTES, respondWithinMemory, SMALL_RESPONSE_BYTES, withRetries } from "./bodies.ts";
 import type { GatewayContext } from "./gateway-context.ts";
 import type { Route } from "./route.ts";
 
-/** Runs the handler for one page. `rewrite` turns the JSON of the page into the body of the response. */
+/**
+ * Runs the handler for one page. `rewrite` turns the JSON of the page into the body of the
+ * response.
+ */
 type PageResponder = (
   page: { readonly page_token?: string | undefined },
   rewrite?: (json: string) => string,
@@ -34,7 +38,10 @@ export function respondWithList(
     : firstPage(context, route, () => respond({}));
 }
 
-/** Most lists are small, and must not wait behind large responses. The latest response of the route predicts the size. */
+/**
+ * Most lists are small, and must not wait behind large responses. The latest response of the route
+ * predicts the size.
+ */
 async function firstPage(
   context: GatewayContext,
   { operationId }: Route,
@@ -49,8 +56,9 @@ async function firstPage(
 }
 
 /**
- * All pages reflect the offset of the first one. An error of the first page is thrown. A later one breaks the response off, which
- * leaves invalid JSON, so that no client takes a part of the list for the whole.
+ * All pages reflect the offset of the first one. An error of the first page is thrown. A later one
+ * breaks the response off, which leaves invalid JSON, so that no client takes a part of the list
+ * for the whole.
  */
 async function completeList(
   context: GatewayContext,
@@ -59,7 +67,8 @@ async function completeList(
 ): Promise<Response> {
   let next: string | null = null;
   let hasItems = false;
-  // A page is rewritten again if it has to wait for memory, so the result depends only on the arguments.
+  // A page is rewritten again if it has to wait for memory, so the result depends only on the
+  // arguments.
   const respondWith = (pageToken: string | undefined, hadItems: boolean): Promise<Response> =>
     respond({ page_token: pageToken }, (json) => {
       const headEnd = json.indexOf(ITEMS_START);

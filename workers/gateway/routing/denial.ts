@@ -1,4 +1,7 @@
-/** Names the missing permission in the response to a denied request. Kafka's messages for changes leave it out. */
+/**
+ * Names the missing permission in the response to a denied request. Kafka's messages for changes
+ * leave it out.
+ */
 
 import { HttpError, KafkaDenial } from "../http/kafka-error.ts";
 import type { Route, RoutePermission } from "./route.ts";

@@ -1,6 +1,7 @@
 /**
- * Parses the headers of conditional requests (RFC 9110, section 13.1). Unlike that RFC, `If-Match` accepts weak ETags: Cloudflare
- * and nginx add `W/` when they compress a response, and an ETag names a version of the resource, not its bytes.
+ * Parses the headers of conditional requests (RFC 9110, section 13.1). Unlike that RFC, `If-Match`
+ * accepts weak ETags: Cloudflare and nginx add `W/` when they compress a response, and an ETag
+ * names a version of the resource, not its bytes.
  */
 
 import { badRequest } from "../http/kafka-error.ts";

@@ -28,7 +28,10 @@ export interface GatewayVariables {
   reservation?: Reservation;
   /** The size of the last complete body. Absent for a stream. */
   bodyBytes?: number;
-  /** Set for a response that is not part of the API: a file of the console, or an accepted WebSocket. */
+  /**
+   * Set for a response that is not part of the API: a file of the console, or an accepted
+   * WebSocket.
+   */
   hasOwnHeaders?: true;
 }
 
@@ -36,8 +39,8 @@ export type GatewayContext = Context<{ Variables: GatewayVariables }>;
 export type Middleware = MiddlewareHandler<{ Variables: GatewayVariables }>;
 
 /**
- * The URL as the client has requested it from a TLS proxy or another Worker, for links. The header needs no trust: a client that forges it only
- * changes its own response.
+ * The URL as the client has requested it from a TLS proxy or another Worker, for links. The header
+ * needs no trust: a client that forges it only changes its own response.
  */
 export function publicUrl({ req, env }: GatewayContext): string {
   const isTls = req.raw.headers.get("X-Forwarded-Proto") === "https";

@@ -50,7 +50,10 @@ export const brokerIds = v.pipe(
   v.check((ids) => areDistinct(ids, (id) => id), "must not have duplicate brokers"),
 );
 
-/** Throws 400 for a missing field, and for one of another goal: a rebalance that ignored `topic_name` would move all topics. */
+/**
+ * Throws 400 for a missing field, and for one of another goal: a rebalance that ignored
+ * `topic_name` would move all topics.
+ */
 export function goalOf(given: GoalFields<PlanGoal["kind"]>): PlanGoal;
 export function goalOf(given: GoalFields<RequestedGoal["kind"]>): RequestedGoal;
 export function goalOf(given: GoalFields<RequestedGoal["kind"]>): RequestedGoal {

@@ -41,7 +41,10 @@ export const boolean = v.boolean("must be true or false");
 
 const HEX_UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
-/** A UUID in Kafka's form or in that of RFC 9562, which most libraries print. The output has Kafka's form. */
+/**
+ * A UUID in Kafka's form or in that of RFC 9562, which most libraries print. The output has Kafka's
+ * form.
+ */
 export const uuid = v.pipe(
   v.string("must be a string"),
   v.check(
@@ -67,8 +70,9 @@ export function fields<const E extends v.ObjectEntries>(
 }
 
 /**
- * Allows null for an optional list or dictionary without a default. Otherwise a generated Java client sends an empty one when its
- * caller sets none, and that has another meaning: an empty cordoned_log_dirs uncordons all directories.
+ * Allows null for an optional list or dictionary without a default. Otherwise a generated Java
+ * client sends an empty one when its caller sets none, and that has another meaning: an empty
+ * cordoned_log_dirs uncordons all directories.
  */
 function withNullAsAbsent(field: v.ObjectEntries[string]): v.ObjectEntries[string] {
   if (field.type !== "optional" || v.getDefault(field) !== undefined) return field;
@@ -155,8 +159,8 @@ export function listOf<S extends v.GenericSchema>(
 }
 
 /**
- * Whether all items have different keys. Of two changes to one resource only one could be applied, and the client would not
- * know which.
+ * Whether all items have different keys. Of two changes to one resource only one could be applied,
+ * and the client would not know which.
  */
 export function areDistinct<T>(items: readonly T[], keyOf: (item: T) => unknown): boolean {
   return new SeededSet(items.map(keyOf)).size === items.length;

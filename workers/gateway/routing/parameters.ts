@@ -83,7 +83,10 @@ export function consistencyOf(query: {
   return { kind: "committed" };
 }
 
-/** The query parameters of paginated lists. `maxItems` is the maximum of page_size, and the size of the pages of a complete list. */
+/**
+ * The query parameters of paginated lists. `maxItems` is the maximum of page_size, and the size of
+ * the pages of a complete list.
+ */
 export function pageQuery(maxItems: number) {
   return {
     page_size: v.optional(

@@ -1,6 +1,6 @@
 /**
- * Validates the path parameters and the query of URLs. Results are cached, because requests repeat URLs and a lookup costs
- * less than validation.
+ * Validates the path parameters and the query of URLs. Results are cached, because requests repeat
+ * URLs and a lookup costs less than validation.
  */
 
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
@@ -34,7 +34,10 @@ export function parseUrl(route: Route, context: GatewayContext): CheckedUrl {
   return url.length > MAX_CACHED_LENGTH ? checked : cache.set(url, checked);
 }
 
-/** The path parameters, without the custom method that follows the last one in `brokers/11:unregister`. */
+/**
+ * The path parameters, without the custom method that follows the last one in
+ * `brokers/11:unregister`.
+ */
 function paramsOf({ path }: Route, { req }: GatewayContext): Record<string, string> {
   const params: Record<string, string> = req.param();
   const [, name, method] = /\{(\w+)\}(:\w+)$/.exec(path) ?? [];
@@ -43,8 +46,8 @@ function paramsOf({ path }: Route, { req }: GatewayContext): Record<string, stri
 }
 
 /**
- * Throws 400 for invalid percent-encoding. URL parsers keep or replace invalid sequences, which would change the meaning of
- * the request.
+ * Throws 400 for invalid percent-encoding. URL parsers keep or replace invalid sequences, which
+ * would change the meaning of the request.
  */
 function checkEncoding(url: string): void {
   if (!url.includes("%")) return;

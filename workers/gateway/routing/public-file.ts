@@ -1,10 +1,16 @@
-/** A large response that needs no token and never changes. It is encoded and compressed once, because any client can repeat its request. */
+/**
+ * A large response that needs no token and never changes. It is encoded and compressed once,
+ * because any client can repeat its request.
+ */
 
 import { executionContext } from "../../bindings/wait-until.ts";
 import { responseStream } from "./bodies.ts";
 import type { GatewayContext } from "./gateway-context.ts";
 
-/** The platform queues several pieces for each connection, so small ones bound what a client without a token occupies. */
+/**
+ * The platform queues several pieces for each connection, so small ones bound what a client without
+ * a token occupies.
+ */
 const PIECE_BYTES = 4096;
 
 export class PublicFile {
@@ -30,7 +36,8 @@ export class PublicFile {
   async respond(context: GatewayContext): Promise<Response> {
     const bytes = this.encode();
     const wantsGzip = acceptsGzip(context.req.raw);
-    // Concurrent requests get the plain bytes, because in workerd they cannot await the promise of another request.
+    // Concurrent requests get the plain bytes, because in workerd they cannot await the promise of
+    // another request.
     if (wantsGzip && !this.#isCompressionStarted) {
       this.#isCompressionStarted = true;
       const compression = this.#compress(bytes);

@@ -1,4 +1,7 @@
-/** The types by which the compiler checks the body of a response against the schema that its route declares. */
+/**
+ * The types by which the compiler checks the body of a response against the schema that its route
+ * declares.
+ */
 
 import type * as v from "valibot";
 
@@ -13,7 +16,10 @@ export type BodyOf<Responses, Status extends number> =
 /** A body is only serialized, so its arrays may be read-only. */
 type Sent<T> = T extends object ? { readonly [K in keyof T]: Sent<T[K]> } : T;
 
-/** Rejects each field of `T`, at any depth, that `Declared` lacks. TypeScript does so only for the fields of an object literal. A map is not checked. */
+/**
+ * Rejects each field of `T`, at any depth, that `Declared` lacks. TypeScript does so only for the
+ * fields of an object literal. A map is not checked.
+ */
 export type OnlyDeclared<T, Declared> = unknown extends Declared
   ? unknown
   : string extends keyof T

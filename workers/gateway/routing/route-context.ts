@@ -19,7 +19,10 @@ import type { BodyOf, OnlyDeclared } from "./response-body.ts";
 /** A body that has exactly the fields which the route declares for this status. */
 type Checked<T, R, Status extends number> = T & NoInfer<OnlyDeclared<T, BodyOf<R, Status>>>;
 
-/** `P`, `Q` and `B` are the path parameters, the query and the body. `R` is the `responses` of the route. */
+/**
+ * `P`, `Q` and `B` are the path parameters, the query and the body. `R` is the `responses` of the
+ * route.
+ */
 export class Call<P, Q, B, R = unknown> {
   readonly context: GatewayContext;
   readonly params: P;
@@ -74,15 +77,16 @@ export class Call<P, Q, B, R = unknown> {
   }
 
   /**
-   * `ok` with a body that depends only on the URL and on one result of a read. `json` is the cache key of that result; without
-   * it nothing is cached.
+   * `ok` with a body that depends only on the URL and on one result of a read. `json` is the cache
+   * key of that result; without it nothing is cached.
    */
   okCached<T extends BodyOf<R, 200>>(
     json: ResultJson | undefined,
     createBody: () => Checked<T, R, 200>,
   ): Response {
     if (json === undefined) return this.#json(jsonOf(createBody()));
-    // The pages of a complete list have one URL. The length tells most results of callers with other permissions apart.
+    // The pages of a complete list have one URL. The length tells most results of callers with
+    // other permissions apart.
     const { page_token: pageToken } = this.query as { readonly page_token?: string };
     const key = JSON.stringify([publicUrl(this.context), pageToken, json.length]);
     const cached = bodies.get(key);
@@ -126,8 +130,8 @@ export class Call<P, Q, B, R = unknown> {
   }
 
   /**
-   * Returns a 304 response when `If-None-Match` contains the ETag; null otherwise. The body must depend on nothing else than
-   * the tagged resource.
+   * Returns a 304 response when `If-None-Match` contains the ETag; null otherwise. The body must
+   * depend on nothing else than the tagged resource.
    */
   unchanged(): Response | null {
     const header = this.context.req.header(IF_NONE_MATCH);
@@ -151,7 +155,9 @@ export class Call<P, Q, B, R = unknown> {
   }
 }
 
-/** The items of a list come last, so that a complete list can join its pages without parsing them. */
+/**
+ * The items of a list come last, so that a complete list can join its pages without parsing them.
+ */
 function jsonOf(body: unknown): string {
   if (!Array.isArray((body as { data?: unknown }).data)) return JSON.stringify(body);
   const { data, ...rest } = body as { data: unknown };
@@ -163,5 +169,8 @@ interface CachedBody {
   readonly text: string;
 }
 
-/** The last body of a URL, with the result that it was made of. A large result would be too long for a key. */
+/**
+ * The last body of a URL, with the result that it was made of. A large result would be too long for
+ * a key.
+ */
 const bodies = new BoundedCache<string, CachedBody>(MEMORY.httpCacheBytes / 2);

@@ -1,6 +1,6 @@
 /**
- * Routes as data. The router, the validation of requests, 405 responses, the OpenAPI document and authorization are derived
- * from the route table.
+ * Routes as data. The router, the validation of requests, 405 responses, the OpenAPI document and
+ * authorization are derived from the route table.
  */
 
 import * as v from "valibot";
@@ -18,8 +18,8 @@ export interface RoutePermission {
   readonly operation: keyof typeof AclOperation;
   readonly resourceType: keyof typeof ResourceType;
   /**
-   * The parameter that names the resource; "cluster" for the cluster; "each" when the request or response has several
-   * resources that are authorized separately.
+   * The parameter that names the resource; "cluster" for the cluster; "each" when the request or
+   * response has several resources that are authorized separately.
    */
   readonly resource:
     | { readonly in: "path" | "body" | "query"; readonly name: string }
@@ -76,8 +76,8 @@ interface RouteDeclaration {
   readonly path: string;
   readonly operationId: string;
   /**
-   * The area and the name of the method that `npm run generate` adds to the client, such as "topics.create". Null when the
-   * client has a hand-written method or none.
+   * The area and the name of the method that `npm run generate` adds to the client, such as
+   * "topics.create". Null when the client has a hand-written method or none.
    */
   readonly client: `${string}.${string}` | null;
   readonly tag: Tag;
@@ -86,7 +86,10 @@ interface RouteDeclaration {
   /** Request headers that the handler reads, with their descriptions. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly responses: Responses;
-  /** The errors in addition to those that follow from the other fields, such as a missing permission. */
+  /**
+   * The errors in addition to those that follow from the other fields, such as a missing
+   * permission.
+   */
   readonly errors?: RouteErrors;
   /** "token" when any valid access token suffices; null for public routes. */
   readonly permission: RoutePermission | "token" | null;
@@ -104,7 +107,10 @@ interface RouteDeclaration {
   readonly noIdempotencyReason?: string;
   /** The fields of the body that contain secrets. */
   readonly secretFields?: readonly string[];
-  /** Runs before the body is read, and throws for a caller without permission. For routes with expensive work in the gateway. */
+  /**
+   * Runs before the body is read, and throws for a caller without permission. For routes with
+   * expensive work in the gateway.
+   */
   authorizeFirst?(quorumClient: QuorumClient, params: unknown): Promise<void>;
 }
 
@@ -146,7 +152,10 @@ const REPLAYED_HEADER = {
 
 const clusterId = v.pipe(v.string(), v.description("The id of the cluster."));
 
-/** Declares a route. The types of the handler's argument and of its responses follow from the schemas. */
+/**
+ * Declares a route. The types of the handler's argument and of its responses follow from the
+ * schemas.
+ */
 export function route<
   P extends v.ObjectEntries = Record<never, never>,
   Q extends v.ObjectEntries = Record<never, never>,
@@ -191,9 +200,13 @@ function withIdempotencyKey({
   return { headers: { ...headers, ...KEY_HEADER }, responses: Object.fromEntries(replayed) };
 }
 
-/** Returns the path in Hono's notation, and its alias without `/kafka` for clients of Confluent's standalone REST Proxy. */
+/**
+ * Returns the path in Hono's notation, and its alias without `/kafka` for clients of Confluent's
+ * standalone REST Proxy.
+ */
 export function honoPaths({ path }: Pick<Route, "path">): string[] {
-  // A parameter of Hono is a whole segment, so it includes a custom method such as `:unregister`. `parseUrl` removes that.
+  // A parameter of Hono is a whole segment, so it includes a custom method such as `:unregister`.
+  // `parseUrl` removes that.
   const own = path.replaceAll(/\{(\w+)\}(:\w+)?/g, (_, name: string, method?: string) =>
     method === undefined ? `:${name}` : `:${name}{[^/]+${method}}`,
   );

@@ -1,4 +1,7 @@
-/** Suggests configs for an unknown name. Not for responses of the Kafka protocol, whose messages are those of Apache. */
+/**
+ * Suggests configs for an unknown name. Not for responses of the Kafka protocol, whose messages are
+ * those of Apache.
+ */
 
 import { distance } from "fastest-levenshtein";
 
@@ -7,7 +10,10 @@ const MAX_SUGGESTIONS = 3;
 /** A shorter text is a part of too many names. */
 const MIN_PART_LENGTH = 4;
 
-/** " Did you mean retention.ms or retention.bytes?", with the leading space; empty if no known name is similar. */
+/**
+ * " Did you mean retention.ms or retention.bytes?", with the leading space; empty if no known name
+ * is similar.
+ */
 export function suggestion(name: string, known: Iterable<string>): string {
   const given = name.toLowerCase();
   const names = [...known];

@@ -1,4 +1,7 @@
-/** The input and the JSON of the read by which a client watches the metadata, in a request of its own or in a heartbeat. */
+/**
+ * The input and the JSON of the read by which a client watches the metadata, in a request of its
+ * own or in a heartbeat.
+ */
 
 import * as v from "valibot";
 import { concatBytes } from "../../../src/base/concat-bytes.ts";

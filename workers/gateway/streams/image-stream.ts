@@ -6,7 +6,10 @@ import type { NextPart } from "../http/transfers.ts";
 import { admitted, withRetries } from "../routing/bodies.ts";
 import type { GatewayContext } from "../routing/gateway-context.ts";
 
-/** Each part is one call, and the platform allows 1,000 for a request. A million partitions take about 400. */
+/**
+ * Each part is one call, and the platform allows 1,000 for a request. A million partitions take
+ * about 400.
+ */
 const ITEMS_PER_PART = 2500;
 
 const encoder = new TextEncoder();
@@ -15,7 +18,8 @@ const encoder = new TextEncoder();
 export async function imageStream(context: GatewayContext, clusterId: string): Promise<NextPart> {
   const quorumClient = context.get("quorumClient");
   const { request } = quorumClient;
-  // The active controller has the pages of the watches. A client that names an offset needs no leader.
+  // The active controller has the pages of the watches. A client that names an offset needs no
+  // leader.
   const method = request.consistency.kind === "committed" ? "readAtLeader" : "read";
   let after: string | null = null;
   let items = 0;
@@ -31,12 +35,14 @@ export async function imageStream(context: GatewayContext, clusterId: string): P
     after = next;
     return next === null ? concatBytes([lines, line({ type: "END", items })]) : lines;
   };
-  // Requests that arrive together get the same offset before they wait for their turns, and so share their pages.
+  // Requests that arrive together get the same offset before they wait for their turns, and so
+  // share their pages.
   await read(1);
   request.pinReadOffset();
   const start = line({ type: "IMAGE", cluster_id: clusterId, ...request.asOf });
   const ready = [concatBytes([start, await readPart(false)])];
-  // If a read fails here, the stream ends without END, which tells the client that it is incomplete.
+  // If a read fails here, the stream ends without END, which tells the client that it is
+  // incomplete.
   return () => ready.pop() ?? (after === null ? null : withRetries(context, () => readPart(true)));
 }
 

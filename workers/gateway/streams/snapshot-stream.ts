@@ -10,7 +10,10 @@ const MAX_POLL_MS = 500;
 /** A poll that seems to take longer includes a pause of the process or a step of its clock. */
 const MAX_COUNTED_POLL_MS = 5000;
 
-/** Returns a snapshot that reaches the committed `endOffset`; null if it takes longer than `maxWaitMs`. */
+/**
+ * Returns a snapshot that reaches the committed `endOffset`; null if it takes longer than
+ * `maxWaitMs`.
+ */
 export async function createSnapshot(
   quorumClient: SnapshotClient,
   endOffset: number,

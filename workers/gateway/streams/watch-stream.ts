@@ -1,4 +1,7 @@
-/** Streams a watch as Server-Sent Events. Nothing is buffered: the next part is read when the client has received the last one. */
+/**
+ * Streams a watch as Server-Sent Events. Nothing is buffered: the next part is read when the client
+ * has received the last one.
+ */
 
 import {
   EVENT_SEPARATOR,
@@ -40,7 +43,10 @@ export async function watchStream(
   });
 }
 
-/** IMAGE, COMMIT and the end of a part have an id. A client that continues there gets only items again, which is harmless. */
+/**
+ * IMAGE, COMMIT and the end of a part have an id. A client that continues there gets only items
+ * again, which is harmless.
+ */
 function eventText({ events, position }: WatchPart): string {
   const lines = events.length === 0 ? [] : decoder.decode(events).split(EVENT_SEPARATOR);
   const texts = lines.map((json) => {

@@ -1,4 +1,7 @@
-/** Finds the properties that have no effect on a controller, so that its host can report them at the start. */
+/**
+ * Finds the properties that have no effect on a controller, so that its host can report them at the
+ * start.
+ */
 
 import { brokerConfigType } from "../../../state/configs/broker-config.ts";
 import { CLOUDFLARE_PROPERTIES } from "./definitions/quorum-properties.ts";

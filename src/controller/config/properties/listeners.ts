@@ -13,14 +13,22 @@ export type SecurityProtocol = (typeof SECURITY_PROTOCOLS)[number];
 export interface Listener {
   /** In upper case. */
   readonly name: string;
-  /** An IPv6 address has no brackets. Empty means all interfaces, or the machine's host name in an advertised listener. */
+  /**
+   * An IPv6 address has no brackets. Empty means all interfaces, or the machine's host name in an
+   * advertised listener.
+   */
   readonly host: string;
-  /** 0 lets the operating system choose. An advertised listener then has the port that was bound. */
+  /**
+   * 0 lets the operating system choose. An advertised listener then has the port that was bound.
+   */
   readonly port: number;
   readonly securityProtocol: SecurityProtocol;
 }
 
-/** Both lists have the order of `controller.listener.names`. Voters use the first listener to reach each other. */
+/**
+ * Both lists have the order of `controller.listener.names`. Voters use the first listener to reach
+ * each other.
+ */
 export interface ControllerListeners {
   readonly listeners: readonly [Listener, ...Listener[]];
   readonly advertisedListeners: readonly [Listener, ...Listener[]];
@@ -54,8 +62,8 @@ export function listenerProperty(
 }
 
 /**
- * The trimmed value of `listener.name.<listener>.<mechanism>.<key>`, for example of `sasl.jaas.config`. As in Kafka, a
- * server ignores such a key without both prefixes.
+ * The trimmed value of `listener.name.<listener>.<mechanism>.<key>`, for example of
+ * `sasl.jaas.config`. As in Kafka, a server ignores such a key without both prefixes.
  */
 export function mechanismProperty(
   properties: Properties,
@@ -72,8 +80,9 @@ export function listenerPrefix(listener: string): string {
 }
 
 /**
- * Separates the prefixes from the name of a property. Listener and mechanism are in upper case, or null without their prefix.
- * A listener whose name has a dot is recognized only if it is among `listeners`.
+ * Separates the prefixes from the name of a property. Listener and mechanism are in upper case, or
+ * null without their prefix. A listener whose name has a dot is recognized only if it is among
+ * `listeners`.
  */
 export function splitProperty(
   name: string,
@@ -97,8 +106,9 @@ export function controllerListenerNames(properties: Properties): string[] {
 }
 
 /**
- * Throws a RangeError for listeners with which an Apache controller does not start. `voter` is the address of this controller in
- * controller.quorum.voters. The first listener advertises it by default if it listens on all interfaces (KAFKA-20380).
+ * Throws a RangeError for listeners with which an Apache controller does not start. `voter` is the
+ * address of this controller in controller.quorum.voters. The first listener advertises it by
+ * default if it listens on all interfaces (KAFKA-20380).
  */
 export function controllerListeners(
   properties: Properties,
@@ -178,7 +188,10 @@ function parseMapping(entry: string): [string, SecurityProtocol] {
   return [trimJava(entry.slice(0, colon)).toUpperCase(), protocol];
 }
 
-/** Parses `NAME://host:port`; null for other text. The host can be empty, and the port is not checked. */
+/**
+ * Parses `NAME://host:port`; null for other text. The host can be empty, and the port is not
+ * checked.
+ */
 function parseListener(text: string): Omit<Listener, "securityProtocol"> | null {
   const [, name, host = "", digits] = LISTENER.exec(text) ?? [];
   return name === undefined ? null : { name: name.toUpperCase(), host, port: Number(digits) };

@@ -1,6 +1,6 @@
 /**
- * The properties that say which controller a process is, and where it finds its data and its quorum. The rules, defaults
- * and messages are those of Kafka's KafkaConfig and QuorumConfig.
+ * The properties that say which controller a process is, and where it finds its data and its
+ * quorum. The rules, defaults and messages are those of Kafka's KafkaConfig and QuorumConfig.
  */
 
 import { listItems, parseInteger, trimJava } from "../../../state/java/java-text.ts";
@@ -94,7 +94,10 @@ export function bootstrapServersOf(properties: Properties): Address[] {
   );
 }
 
-/** controller.quorum.voters, ordered by id. As in Kafka, the last entry of an id counts. Throws a RangeError. */
+/**
+ * controller.quorum.voters, ordered by id. As in Kafka, the last entry of an id counts. Throws a
+ * RangeError.
+ */
 export function staticVoters(properties: Properties): StaticVoter[] {
   const form = "{id}@{host}:{port}";
   const voters = new Map<number, StaticVoter>();

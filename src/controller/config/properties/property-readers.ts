@@ -73,7 +73,10 @@ function isReadByNode(name: string, node: NodeConfig): boolean {
   return OF_NODE.has(name) || (logsIn && name === "sasl.mechanism.controller.protocol");
 }
 
-/** HTTPS requests certificates only by a property with its prefix. It maps no principals, and opens no connections. */
+/**
+ * HTTPS requests certificates only by a property with its prefix. It maps no principals, and opens
+ * no connections.
+ */
 function isReadByHttps(name: string): boolean {
   const key = name.replace(HTTPS_PREFIX, "");
   if (key === "ssl.client.auth") return key !== name;

@@ -35,7 +35,8 @@ export function quorumTiming(properties: Properties): RaftTiming {
   return {
     ...timing,
     fetchMaxWaitMs: Math.min(fetchMaxWaitMs, Math.ceil(fetchTimeoutMs / FETCHES_PER_TIMEOUT)),
-    // The property says how long a leader may be silent, so the check of the leader must not replace it earlier.
+    // The property says how long a leader may be silent, so the check of the leader must not
+    // replace it earlier.
     leaderCheckTimeoutMs: fetchTimeoutMs,
   };
 }

@@ -1,4 +1,7 @@
-/** The properties with which a controller does not start, because ignoring them would remove a protection. */
+/**
+ * The properties with which a controller does not start, because ignoring them would remove a
+ * protection.
+ */
 
 import { trimJava } from "../../../state/java/java-text.ts";
 import {

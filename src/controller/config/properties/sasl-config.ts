@@ -35,7 +35,10 @@ export interface ListenerSecurity {
 
 export interface MechanismConfig {
   readonly mechanism: SaslMechanism;
-  /** The options of sasl.jaas.config: `user_<name>` for the users of PLAIN, `username` and `password` for this controller. */
+  /**
+   * The options of sasl.jaas.config: `user_<name>` for the users of PLAIN, `username` and
+   * `password` for this controller.
+   */
   readonly options: ReadonlyMap<string, string>;
   /** connections.max.reauth.ms; Infinity when switched off. */
   readonly maxReauthMs: number;
@@ -51,7 +54,10 @@ const DEFAULT_MECHANISM = "GSSAPI";
 const JAAS_FILE_HINT =
   "Without that property, the entry KafkaServer of the file in KAFKA_OPTS=-Djava.security.auth.login.config=<file> applies.";
 
-/** By listener name. Empty without `controller.listener.names`. Throws a RangeError that names the invalid property. */
+/**
+ * By listener name. Empty without `controller.listener.names`. Throws a RangeError that names the
+ * invalid property.
+ */
 export function listenerSecurity(properties: Properties): ReadonlyMap<string, ListenerSecurity> {
   if (!properties.has("controller.listener.names")) return new Map();
   const listeners = controllerListeners(properties).listeners.map(({ name, securityProtocol }) => {
@@ -69,8 +75,8 @@ export function listenerSecurity(properties: Properties): ReadonlyMap<string, Li
 }
 
 /**
- * How this controller authenticates at other voters; null if the first controller listener has no SASL. Throws a RangeError
- * that names the invalid or missing property.
+ * How this controller authenticates at other voters; null if the first controller listener has no
+ * SASL. Throws a RangeError that names the invalid or missing property.
  */
 export function voterLogin(properties: Properties): SaslLogin | null {
   const [{ name, securityProtocol }] = controllerListeners(properties).listeners;
@@ -90,7 +96,10 @@ export function voterMechanism(properties: Properties): string {
   return trimJava(properties.get(VOTER_MECHANISM) ?? DEFAULT_MECHANISM);
 }
 
-/** A sentence for each listener with PLAIN and without a JAAS configuration. Kafka does not start with such a listener. */
+/**
+ * A sentence for each listener with PLAIN and without a JAAS configuration. Kafka does not start
+ * with such a listener.
+ */
 export function missingJaasWarnings(properties: Properties): string[] {
   return [...listenerSecurity(properties).values()]
     .filter(

@@ -1,4 +1,7 @@
-/** Reads properties that are integers or booleans, with the defaults and limits of their definitions. */
+/**
+ * Reads properties that are integers or booleans, with the defaults and limits of their
+ * definitions.
+ */
 
 import { brokerConfigType } from "../../../state/configs/broker-config.ts";
 import { parseInteger, trimJava } from "../../../state/java/java-text.ts";
@@ -26,8 +29,8 @@ export type IntegerName = NameOf<number>;
 export type BooleanName = NameOf<boolean>;
 
 /**
- * An integer within the range of its type in Kafka. Quorate's own properties have the type LONG. Throws a RangeError with
- * the limit that the value violates.
+ * An integer within the range of its type in Kafka. Quorate's own properties have the type LONG.
+ * Throws a RangeError with the limit that the value violates.
  */
 export function longProperty(properties: Properties, name: IntegerName): bigint {
   const { byDefault, min } = DEFINITIONS[name];
@@ -41,7 +44,10 @@ export function longProperty(properties: Properties, name: IntegerName): bigint 
   throw new RangeError(`Invalid ${name}=${text}: expected an integer${limit}`);
 }
 
-/** The same for durations, sizes and counts, which never reach 2^53 - 1: larger values count as that. */
+/**
+ * The same for durations, sizes and counts, which never reach 2^53 - 1: larger values count as
+ * that.
+ */
 export function integerProperty(properties: Properties, name: IntegerName): number {
   return Math.min(Number(longProperty(properties, name)), Number.MAX_SAFE_INTEGER);
 }

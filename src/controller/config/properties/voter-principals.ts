@@ -1,4 +1,6 @@
-/** The property that binds each voter id to a principal, such as `1=User:CN=a,O=x;2=User:CN=b,O=x`. */
+/**
+ * The property that binds each voter id to a principal, such as `1=User:CN=a,O=x;2=User:CN=b,O=x`.
+ */
 
 import { parseInteger } from "../../../state/java/java-text.ts";
 import type { Properties } from "./listeners.ts";
@@ -24,7 +26,10 @@ export function voterPrincipals(properties: Properties): ReadonlyMap<number, str
   return principals;
 }
 
-/** Why the property forbids a principal to act as the voter `voterId`, or as any controller if that is null. Null if it does not. */
+/**
+ * Why the property forbids a principal to act as the voter `voterId`, or as any controller if that
+ * is null. Null if it does not.
+ */
 export function voterPrincipalProblem(
   principals: ReadonlyMap<number, string>,
   principal: string,

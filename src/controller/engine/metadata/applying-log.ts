@@ -1,8 +1,9 @@
 /**
- * The Raft log together with the metadata state: an append also applies the records to the state, and a truncation also
- * reverts them. Raft does not depend on the state, nor the state on Raft. When an event appends more than its work budget
- * allows to apply, the state trails the log and catches up in later events. A state that ends before the start of the log is
- * rebuilt from the snapshot at that offset.
+ * The Raft log together with the metadata state: an append also applies the records to the state,
+ * and a truncation also reverts them. Raft does not depend on the state, nor the state on Raft.
+ * When an event appends more than its work budget allows to apply, the state trails the log and
+ * catches up in later events. A state that ends before the start of the log is rebuilt from the
+ * snapshot at that offset.
  */
 
 import { AssertionError, present } from "../../../base/assert.ts";
@@ -32,10 +33,15 @@ import { SpanningTransactions } from "./spanning-transactions.ts";
 
 /** The size of one read when records are applied that are no longer in memory. */
 const READ_BYTES = 65_536;
-/** Appended batches that are kept in memory until they are applied; further ones are read from the log again. */
+/**
+ * Appended batches that are kept in memory until they are applied; further ones are read from the
+ * log again.
+ */
 const MAX_WAITING = 256;
 
-/** A state that lacks more records after a start counts as being rebuilt. A full buffer has fewer. */
+/**
+ * A state that lacks more records after a start counts as being rebuilt. A full buffer has fewer.
+ */
 const MAX_REPLAYED = 150_000;
 
 /** Decoding a record costs less than applying it. */
@@ -60,7 +66,10 @@ interface ApplyingLogOptions {
   readonly snapshots?: Snapshots;
   /** Unlimited by default. */
   readonly budget?: WorkBudget;
-  /** Whether a metadata transaction may end in a later batch. Only Apache's controllers write such a log. */
+  /**
+   * Whether a metadata transaction may end in a later batch. Only Apache's controllers write such a
+   * log.
+   */
   readonly hasSpanningTransactions?: boolean;
 }
 
@@ -74,9 +83,15 @@ export class ApplyingLog implements RaftLog {
   counter: ClusterCounter;
   /** Called before a snapshot replaces the log and the state, while both can still be read. */
   beforeReset: (() => void) | null = null;
-  /** The counter gets the changes of batches from here on: those that are appended after this object was created. */
+  /**
+   * The counter gets the changes of batches from here on: those that are appended after this object
+   * was created.
+   */
   #firstCountedOffset: number;
-  /** Appended batches that are not applied, from `#appliedEndOffset` on; there may be more in the log. */
+  /**
+   * Appended batches that are not applied, from `#appliedEndOffset` on; there may be more in the
+   * log.
+   */
   #waiting: Batch[] = [];
   #application: Application | null = null;
   #appliedEndOffset: number;
@@ -84,7 +99,10 @@ export class ApplyingLog implements RaftLog {
   /** The last offset of the newest batch that changed a group of rows. */
   readonly #changeOffsets = new Map<RowGroup, number>();
   readonly #brokerChanges = new BrokerChanges();
-  /** Batches up to this offset have not been inspected: they precede the start, or are part of a snapshot. */
+  /**
+   * Batches up to this offset have not been inspected: they precede the start, or are part of a
+   * snapshot.
+   */
   #uninspectedOffset: number;
   #assignmentEndOffset: number;
   #isRebuilding: boolean;
@@ -112,7 +130,8 @@ export class ApplyingLog implements RaftLog {
     this.#appliedEndOffset = store.replayFrom ?? log.endOffset;
     this.#assignmentEndOffset = this.#appliedEndOffset;
     this.#snapshots = snapshots;
-    // Without the snapshot this controller could neither rebuild its state nor serve a new replica (KAFKA-14240).
+    // Without the snapshot this controller could neither rebuild its state nor serve a new replica
+    // (KAFKA-14240).
     if (log.startOffset > 0) this.startSnapshot();
     const missing = log.endOffset - this.#appliedEndOffset;
     this.#isRebuilding = missing > (store.wasOutdated === true ? 0 : MAX_REPLAYED);
@@ -120,7 +139,10 @@ export class ApplyingLog implements RaftLog {
     if (!this.#isRebuilding) this.apply();
   }
 
-  /** A view at `offset`, which must be applied. It reuses the rows that `earlier` has decoded, unless they may have changed. */
+  /**
+   * A view at `offset`, which must be applied. It reuses the rows that `earlier` has decoded,
+   * unless they may have changed.
+   */
   view(offset: number, earlier: LogView | null): LogView {
     const truncations = this.#truncations;
     const isLater = earlier?.truncations === truncations && earlier.reader.offset <= offset;
@@ -147,12 +169,17 @@ export class ApplyingLog implements RaftLog {
     return this.#log.startEpoch;
   }
 
-  /** The lowest offset at which the state can be read. It is independent of the start of the log. */
+  /**
+   * The lowest offset at which the state can be read. It is independent of the start of the log.
+   */
   get oldestOffset(): number {
     return this.#store.oldestOffset;
   }
 
-  /** True until a state that was discarded has caught up with the log. Meanwhile it must not be used. */
+  /**
+   * True until a state that was discarded has caught up with the log. Meanwhile it must not be
+   * used.
+   */
   get isRebuilding(): boolean {
     return this.#isRebuilding;
   }
@@ -194,7 +221,10 @@ export class ApplyingLog implements RaftLog {
     return Math.min(this.#appliedEndOffset, this.#transactions?.openOffset ?? Infinity);
   }
 
-  /** The number of changes of the state since the start: truncations, and applied batches with more than a NoOpRecord. */
+  /**
+   * The number of changes of the state since the start: truncations, and applied batches with more
+   * than a NoOpRecord.
+   */
   get changes(): number {
     return this.#changes;
   }
@@ -204,7 +234,10 @@ export class ApplyingLog implements RaftLog {
     return this.#appliedEndOffset === this.#log.endOffset;
   }
 
-  /** The batch whose records do not fit the state. No further records are applied until it is truncated. */
+  /**
+   * The batch whose records do not fit the state. No further records are applied until it is
+   * truncated.
+   */
   get applyFailure(): ApplyFailure | null {
     return this.#applyFailure;
   }
@@ -245,7 +278,8 @@ export class ApplyingLog implements RaftLog {
     this.#log.onCommit(highWatermark);
     if (this.#appliedEndOffset < this.#log.startOffset) return;
     this.counter.onCommit(Math.min(highWatermark, this.readableEndOffset));
-    // A rebuild precedes the first high watermark. Without the stored one, its rows would pile up to one write that can fill the database.
+    // A rebuild precedes the first high watermark. Without the stored one, its rows would pile up
+    // to one write that can fill the database.
     this.#store.onCommit?.(Math.min(this.committedEndOffset, this.readableEndOffset));
   }
 
@@ -254,7 +288,8 @@ export class ApplyingLog implements RaftLog {
   }
 
   /**
-   * 0 when the state should flush its write-behind rows: that is done between two events, so that no response waits for it.
+   * 0 when the state should flush its write-behind rows: that is done between two events, so that
+   * no response waits for it.
    */
   nextDeadlineMs(): number {
     return this.#store.isWriteDue === true ? 0 : this.counter.nextDeadlineMs();
@@ -262,7 +297,8 @@ export class ApplyingLog implements RaftLog {
 
   onDeadline(nowMs: number): void {
     this.counter.onDeadline(nowMs);
-    // After a crash during a write, the store passes over its whole table. That would double the time of the replay.
+    // After a crash during a write, the store passes over its whole table. That would double the
+    // time of the replay.
     const isReplaying = this.hasWork && this.#appliedEndOffset < this.#firstCountedOffset;
     if (!isReplaying || this.#isRebuilding) this.#store.writeDue?.();
   }
@@ -320,7 +356,10 @@ export class ApplyingLog implements RaftLog {
     return this.#log.controlBatches(beforeOffset);
   }
 
-  /** The snapshot at which the log starts. `startOffset` must not be 0. Throws DamageError if it is missing. */
+  /**
+   * The snapshot at which the log starts. `startOffset` must not be 0. Throws DamageError if it is
+   * missing.
+   */
   startSnapshot(): Snapshot {
     const { startOffset: endOffset, startEpoch: epoch } = this.#log;
     const snapshot = this.#snapshots?.find({ endOffset, epoch }) ?? null;
@@ -409,7 +448,10 @@ export class ApplyingLog implements RaftLog {
     if (lastOffset >= this.#firstCountedOffset) this.counter.onBatch(lastOffset, counts);
   }
 
-  /** Reads the next batches that are not applied: after a restart, or when many were appended at once. */
+  /**
+   * Reads the next batches that are not applied: after a restart, or when many were appended at
+   * once.
+   */
   #readWaiting(): Batch[] {
     const bytes = this.#log.read(this.#appliedEndOffset, READ_BYTES, this.#log.endOffset);
     this.#budget.spend((WorkCost.LOG_KILOBYTE * bytes.length) / 1024);

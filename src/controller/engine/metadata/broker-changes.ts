@@ -1,6 +1,6 @@
 /**
- * Which brokers the latest records have changed. A new view reads only those again. Otherwise each registration would decode all
- * brokers, and the start of a fleet would take quadratic time.
+ * Which brokers the latest records have changed. A new view reads only those again. Otherwise each
+ * registration would decode all brokers, and the start of a fleet would take quadratic time.
  */
 
 import type { MetadataRecord } from "../../../protocol/metadata-record.ts";

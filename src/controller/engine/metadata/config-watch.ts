@@ -1,6 +1,7 @@
 /**
- * Logs the dynamic configs that this controller ignores, although Apache would apply them: once after a start, and when one changes.
- * They cannot be refused if they also serve brokers, or are already in the log.
+ * Logs the dynamic configs that this controller ignores, although Apache would apply them: once
+ * after a start, and when one changes. They cannot be refused if they also serve brokers, or are
+ * already in the log.
  */
 
 import { ignoredConfigs } from "../../../state/configs/controller-configs.ts";

@@ -1,7 +1,8 @@
 /**
- * Apache's controllers write two idle batches a second, each with one NoOpRecord (KIP-835). This index has
- * their offsets, so that they neither slow down reads of the log nor displace the history. It is in memory, and is built again after
- * a start, which takes a few seconds for the log of a week.
+ * Apache's controllers write two idle batches a second, each with one NoOpRecord (KIP-835). This
+ * index has their offsets, so that they neither slow down reads of the log nor displace the
+ * history. It is in memory, and is built again after a start, which takes a few seconds for the log
+ * of a week.
  */
 
 import { type WorkBudget, WorkCost } from "../../../base/work-budget.ts";
@@ -9,7 +10,10 @@ import { encodeRecord, recordTypeOf } from "../../../protocol/metadata-record.ts
 import { type Batch, readBatches, readRecords } from "../../../protocol/record-batch.ts";
 import type { StoredLog } from "../../../raft/storage/raft-log.ts";
 
-/** A read decodes each batch, so the one after skipped batches is small: the next run is likely to begin in it. */
+/**
+ * A read decodes each batch, so the one after skipped batches is small: the next run is likely to
+ * begin in it.
+ */
 const MIN_READ_BYTES = 1024;
 const MAX_READ_BYTES = 65_536;
 const MAX_SKIPPED_BATCHES = 8192;
@@ -116,12 +120,18 @@ export class IdleRuns {
     this.#scannedEndOffset = endOffset;
   }
 
-  /** Whether the log may change the state from `offset` on. The part that waits for its scan is ignored. */
+  /**
+   * Whether the log may change the state from `offset` on. The part that waits for its scan is
+   * ignored.
+   */
   hasChangesFrom(offset: number): boolean {
     return !this.isNeeded || this.rangeFrom(offset).startOffset < this.#scannedEndOffset;
   }
 
-  /** The offset from which `count` records up to `endOffset` are not idle; negative if there are fewer. */
+  /**
+   * The offset from which `count` records up to `endOffset` are not idle; negative if there are
+   * fewer.
+   */
   startOfLast(count: number, endOffset: number): number {
     const next = this.#runs[this.#firstAfter(endOffset)];
     const idleCount = next

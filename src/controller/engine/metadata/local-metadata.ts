@@ -1,4 +1,7 @@
-/** The metadata that this controller has, active or not: its newest state, and the state that it knows to be committed. */
+/**
+ * The metadata that this controller has, active or not: its newest state, and the state that it
+ * knows to be committed.
+ */
 
 import type { Replica } from "../../../raft/replica.ts";
 import type { MetadataView } from "../../../state/model/metadata-view.ts";
@@ -29,7 +32,10 @@ export class LocalMetadata {
     return this.#newest.reader;
   }
 
-  /** End (exclusive) of the committed records that this controller knows and has applied; -1 while unknown. */
+  /**
+   * End (exclusive) of the committed records that this controller knows and has applied; -1 while
+   * unknown.
+   */
   get committedEndOffset(): number {
     const { isRebuilding, readableEndOffset } = this.log;
     return isRebuilding ? -1 : Math.min(this.#replica.highWatermark, readableEndOffset);

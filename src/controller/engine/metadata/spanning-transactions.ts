@@ -1,7 +1,7 @@
 /**
- * Metadata transactions that span batches (KIP-868), as Apache's controllers write them. The first batch of such a transaction
- * waits until the last one is committed. Its outcome is known then, so each batch is applied at its own offset, and no truncation
- * can cut an applied transaction.
+ * Metadata transactions that span batches (KIP-868), as Apache's controllers write them. The first
+ * batch of such a transaction waits until the last one is committed. Its outcome is known then, so
+ * each batch is applied at its own offset, and no truncation can cut an applied transaction.
  */
 
 import type { Steps } from "../../../base/steps.ts";
@@ -45,12 +45,16 @@ export class SpanningTransactions {
     return this.#searchOffset !== null && this.#searchOffset >= this.#log.committedEndOffset;
   }
 
-  /** The offset from which on the state has only a part of a transaction; Infinity if it has none. */
+  /**
+   * The offset from which on the state has only a part of a transaction; Infinity if it has none.
+   */
   get openOffset(): number {
     return this.#open?.startOffset ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The records of the next batch without markers and aborted records. Pauses while `isWaiting`. */
+  /**
+   * The records of the next batch without markers and aborted records. Pauses while `isWaiting`.
+   */
   *resolving(batch: Batch, records: readonly MetadataRecord[]): Steps<MetadataRecord[]> {
     if (!this.#isOpenKnown) {
       this.#open = yield* this.#interrupted(batch.baseOffset);
@@ -81,12 +85,17 @@ export class SpanningTransactions {
     this.#isOpenKnown = true;
   }
 
-  /** To be called when the batch of `resolving` is truncated. It was not committed, so no transaction was open before it. */
+  /**
+   * To be called when the batch of `resolving` is truncated. It was not committed, so no
+   * transaction was open before it.
+   */
   onAbandoned(): void {
     this.#searchOffset = null;
   }
 
-  /** To be called when the state is replaced by a snapshot, which never ends inside a transaction. */
+  /**
+   * To be called when the state is replaced by a snapshot, which never ends inside a transaction.
+   */
   onSnapshot(): void {
     this.#open = null;
     this.#isOpenKnown = true;

@@ -1,6 +1,6 @@
 /**
- * The audit log: one line for each change that a client requests, with its principal and outcome, written with
- * the response. It has the names of resources, but no bodies, values or secrets.
+ * The audit log: one line for each change that a client requests, with its principal and outcome,
+ * written with the response. It has the names of resources, but no bodies, values or secrets.
  */
 
 import type { OffsetAndEpoch } from "../../call-data/offset-and-epoch.ts";
@@ -14,7 +14,10 @@ export interface AuditedRequest {
   /** Empty for a request without valid credentials. */
   readonly principal: string;
   readonly host: string;
-  /** The connection that has sent the Envelope or relayed the HTTP request, which can name any principal and host. */
+  /**
+   * The connection that has sent the Envelope or relayed the HTTP request, which can name any
+   * principal and host.
+   */
   readonly forwardedBy?: { readonly principal: string; readonly host: string } | null;
   /** For example "CreateTopics". */
   readonly request: string;

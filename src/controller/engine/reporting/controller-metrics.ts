@@ -1,6 +1,7 @@
 /**
- * The counters and latencies of one controller since its start, in memory. `observe` derives them from the state of Raft
- * after each event, for the cost of a few comparisons, so that the core needs no calls for metrics.
+ * The counters and latencies of one controller since its start, in memory. `observe` derives them
+ * from the state of Raft after each event, for the cost of a few comparisons, so that the core
+ * needs no calls for metrics.
  */
 
 import { LatencyHistogram } from "../../../base/latency-histogram.ts";

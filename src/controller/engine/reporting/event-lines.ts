@@ -1,4 +1,7 @@
-/** Log lines that are collected while one event is handled. Their number is limited, because clients can cause many. */
+/**
+ * Log lines that are collected while one event is handled. Their number is limited, because clients
+ * can cause many.
+ */
 
 import { escapedWithin } from "../../../base/log-json.ts";
 
@@ -26,7 +29,10 @@ export class EventLines<Entry> {
     else this.#omitted += 1;
   }
 
-  /** Removes and returns the lines. When the limit was exceeded, an additional last line has the number of omitted ones. */
+  /**
+   * Removes and returns the lines. When the limit was exceeded, an additional last line has the
+   * number of omitted ones.
+   */
   take(): readonly LogFields[] {
     if (this.#lines.length === 0) return this.#lines;
     const lines = this.#lines;

@@ -1,4 +1,7 @@
-/** Log lines about the quorum and the cluster, for example a change of role, a fenced broker or a refused connection. */
+/**
+ * Log lines about the quorum and the cluster, for example a change of role, a fenced broker or a
+ * refused connection.
+ */
 
 import { LogThrottle } from "../../../limits/log-throttle.ts";
 import { EventLines, type LogFields } from "./event-lines.ts";
@@ -35,7 +38,9 @@ export class EventLog {
     lines.add(fields);
   }
 
-  /** Adds a line about a refused connection. Any client can cause such lines, so they are throttled. */
+  /**
+   * Adds a line about a refused connection. Any client can cause such lines, so they are throttled.
+   */
   addRefusal(event: string, fields: LogFields & { readonly host: string }, nowMs: number): void {
     const admitted = this.#throttle.admitUnlessRepeated(fields.host, fields, nowMs);
     if (admitted !== null) this.add(event, admitted);

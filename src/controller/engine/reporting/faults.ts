@@ -1,4 +1,7 @@
-/** The current faults of a controller. The start of a fault logs an event with its name, and its end logs "fault-cleared". */
+/**
+ * The current faults of a controller. The start of a fault logs an event with its name, and its end
+ * logs "fault-cleared".
+ */
 
 import type { Fault, FaultCounts, FaultName, FaultReport } from "../../call-data/faults.ts";
 import type { EventLog } from "./event-log.ts";
@@ -9,7 +12,10 @@ export class Faults {
   readonly #raised = new Set<FaultName>();
   readonly #totals: FaultCounts;
 
-  /** Adds to `totals`, which the host keeps across restarts: a repair can end before the next scrape of the metrics. */
+  /**
+   * Adds to `totals`, which the host keeps across restarts: a repair can end before the next scrape
+   * of the metrics.
+   */
   constructor(events: EventLog, totals: FaultCounts = {}) {
     this.#totals = totals;
     this.#events = events;

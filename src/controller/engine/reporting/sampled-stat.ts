@@ -38,7 +38,10 @@ export class SampledStat {
     return max === Number.NEGATIVE_INFINITY ? Number.NaN : max;
   }
 
-  /** The sum of the measurements per second. A period shorter than one window counts as a whole window. */
+  /**
+   * The sum of the measurements per second. A period shorter than one window counts as a whole
+   * window.
+   */
   ratePerSecond(nowMs: number): number {
     const windows = this.#windows(nowMs);
     const sinceMs = Math.min(...windows.map(({ startMs }) => startMs));

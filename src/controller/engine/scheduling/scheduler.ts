@@ -1,6 +1,6 @@
 /**
- * Spends the work budget of each event: first on applying appended records to the state, then on queued tasks. What does
- * not fit continues in later events.
+ * Spends the work budget of each event: first on applying appended records to the state, then on
+ * queued tasks. What does not fit continues in later events.
  */
 
 import type { WorkBudget } from "../../../base/work-budget.ts";
@@ -16,7 +16,9 @@ interface SchedulerParts {
 export class Scheduler {
   readonly #parts: SchedulerParts;
   readonly #tasks: TaskQueue;
-  /** The time of the current event. A task that began earlier appends its records with this time. */
+  /**
+   * The time of the current event. A task that began earlier appends its records with this time.
+   */
   nowMs: number;
   #isWorking = false;
   /** End (exclusive) of the last appended records on which the requests of brokers depend. */
@@ -36,7 +38,9 @@ export class Scheduler {
     this.nowMs = nowMs;
   }
 
-  /** Runs a task now, or in a later event when the work budget is spent or other tasks are waiting. */
+  /**
+   * Runs a task now, or in a later event when the work budget is spent or other tasks are waiting.
+   */
   schedule(task: Task): void {
     this.enqueue(task);
     this.work();
@@ -57,19 +61,25 @@ export class Scheduler {
     return this.#parts.budget.isSpent || this.#tasks.isPaused;
   }
 
-  /** Counts the work of receiving a request until the next deadline, so that requests in separate events share one budget. */
+  /**
+   * Counts the work of receiving a request until the next deadline, so that requests in separate
+   * events share one budget.
+   */
   charge(units: number): void {
     this.#tasks.charge(units);
   }
 
-  /** True while the active controller has not applied its log. A controller that is not active needs no current state. */
+  /**
+   * True while the active controller has not applied its log. A controller that is not active needs
+   * no current state.
+   */
   get isStateBehind(): boolean {
     return this.#parts.leadership.isActive && !this.#parts.log.isApplied;
   }
 
   /**
-   * Runs a short read now, or once the active controller has applied its log: it must authorize requests by every token and
-   * ACL that was acknowledged before.
+   * Runs a short read now, or once the active controller has applied its log: it must authorize
+   * requests by every token and ACL that was acknowledged before.
    */
   whenApplied(read: (nowMs: number) => void): void {
     const run = (nowMs: number): undefined => {
@@ -79,14 +89,17 @@ export class Scheduler {
     else run(this.nowMs);
   }
 
-  /** Notes that the records before `endOffset` change a broker, a feature, an access token or an ACL on the cluster. */
+  /**
+   * Notes that the records before `endOffset` change a broker, a feature, an access token or an ACL
+   * on the cluster.
+   */
   onAdmissionChange(endOffset: number): void {
     this.#admissionEndOffset = endOffset;
   }
 
   /**
-   * True while such a change is not applied. Otherwise a state that trails the log authenticates a connection, authorizes a
-   * broker and answers a heartbeat as the newest state would.
+   * True while such a change is not applied. Otherwise a state that trails the log authenticates a
+   * connection, authorizes a broker and answers a heartbeat as the newest state would.
    */
   get isAdmissionBehind(): boolean {
     return this.isStateBehind && this.#parts.log.appliedEndOffset < this.#admissionEndOffset;
@@ -100,7 +113,8 @@ export class Scheduler {
   /** Applies records and runs tasks until the budget is spent. */
   work(): void {
     const { budget, log, leadership } = this.#parts;
-    // An interrupted change must not continue after leadership was lost. It is aborted at the end of the event.
+    // An interrupted change must not continue after leadership was lost. It is aborted at the end
+    // of the event.
     if (this.#isWorking || leadership.isEnding) return;
     this.#isWorking = true;
     do {
@@ -157,7 +171,10 @@ export class Scheduler {
     this.#tasks.abortChanges();
   }
 
-  /** Completes the queued reads regardless of the work budget, because their state is about to be discarded. */
+  /**
+   * Completes the queued reads regardless of the work budget, because their state is about to be
+   * discarded.
+   */
   finishReads(): void {
     while (this.#tasks.runNext(this.nowMs, false));
   }

@@ -1,10 +1,11 @@
 /**
- * The tasks of a controller on its metadata. Each runs in the event in which it arrives if the work budget allows, and
- * otherwise in a later one. Messages of Raft and heartbeats that change nothing are handled outside of this queue, so they
- * never wait for a task.
+ * The tasks of a controller on its metadata. Each runs in the event in which it arrives if the work
+ * budget allows, and otherwise in a later one. Messages of Raft and heartbeats that change nothing
+ * are handled outside of this queue, so they never wait for a task.
  *
- * Changes run one at a time: while one is interrupted, no other can append records, so it sees the same state as in a single
- * event. Reads use committed metadata and run in between. In each lane the principals take turns.
+ * Changes run one at a time: while one is interrupted, no other can append records, so it sees the
+ * same state as in a single event. Reads use committed metadata and run in between. In each lane
+ * the principals take turns.
  */
 
 import type { Steps } from "../../../base/steps.ts";
@@ -13,24 +14,35 @@ import { FairQueue, type Share } from "../../../limits/fair-queue.ts";
 import { WORK } from "../../../limits/limits.ts";
 
 /**
- * - `broker`: registrations and the other heartbeats, which run first because sessions depend on them. While they take much
- *   work, clients get as much.
+ * - `broker`: registrations and the other heartbeats, which run first because sessions depend on
+ *   them. While they take much work, clients get as much.
  * - `client`: other requests that change metadata.
- * - `background`: fencing, elections and periodic tasks. They take turns with the requests of clients.
+ * - `background`: fencing, elections and periodic tasks. They take turns with the requests of
+ *   clients.
  * - `read`: reads of committed metadata.
- * - `receipt`: the decoding of a request, in one step. It takes turns with the reads, also with an interrupted one.
+ * - `receipt`: the decoding of a request, in one step. It takes turns with the reads, also with an
+ *   interrupted one.
  */
 type Lane = "broker" | "client" | "background" | "read" | "receipt";
 
 export interface Task {
   readonly lane: Lane;
-  /** The principal or access token that is charged for the work. Absent for work of the controller itself. */
+  /**
+   * The principal or access token that is charged for the work. Absent for work of the controller
+   * itself.
+   */
   readonly owner?: string;
   /** Called instead of `run` when the task has waited long behind expensive ones of its owner. */
   readonly onOverload?: (() => void) | undefined;
-  /** Other changes may run whenever this one is interrupted: it appends its records in parts, and each part is consistent. */
+  /**
+   * Other changes may run whenever this one is interrupted: it appends its records in parts, and
+   * each part is consistent.
+   */
   readonly isDivisible?: boolean;
-  /** Returns the remaining steps of a long task. They are ended with `return` when the task is aborted. */
+  /**
+   * Returns the remaining steps of a long task. They are ended with `return` when the task is
+   * aborted.
+   */
   run(nowMs: number): Steps<void> | undefined;
 }
 
@@ -49,7 +61,10 @@ interface Turn {
 const QUANTUM = DEFAULT_UNITS / 4;
 /** Tasks with less work take about as long as their transport. */
 const EXPENSIVE_UNITS = 100;
-/** An owner is overloaded after this much work without a pause, if its tasks wait for `WORK.readBacklogMs`. */
+/**
+ * An owner is overloaded after this much work without a pause, if its tasks wait for
+ * `WORK.readBacklogMs`.
+ */
 const OVERLOAD_UNITS = 10 * DEFAULT_UNITS;
 
 type Kind = "change" | "read";
@@ -72,7 +87,10 @@ export class TaskQueue {
   #brokerLeadUnits = 0;
   /** The work of expensive requests since the last deadline. */
   #expensiveUnits = 0;
-  /** When the last change of a client has got its turn, or the first one of those that wait has arrived. */
+  /**
+   * When the last change of a client has got its turn, or the first one of those that wait has
+   * arrived.
+   */
   #clientTurnMs = 0;
   /** While true, no change starts. */
   holdsChanges = false;
@@ -87,19 +105,26 @@ export class TaskQueue {
   }
 
   /**
-   * True when tasks have to wait for the next deadline. If each arriving request got a budget of its own, a burst would wait
-   * in the queue of the platform, which is not fair and cannot refuse anything.
+   * True when tasks have to wait for the next deadline. If each arriving request got a budget of
+   * its own, a burst would wait in the queue of the platform, which is not fair and cannot refuse
+   * anything.
    */
   get isPaused(): boolean {
     return this.#expensiveUnits >= DEFAULT_UNITS;
   }
 
-  /** Since when changes of clients wait and none of them gets a turn; null if none waits. A long queue that moves is recent. */
+  /**
+   * Since when changes of clients wait and none of them gets a turn; null if none waits. A long
+   * queue that moves is recent.
+   */
   get blockedSinceMs(): number | null {
     return this.#waiting.client.size === 0 ? null : this.#clientTurnMs;
   }
 
-  /** Counts towards `isPaused` the work of a client that is done outside of this queue, or is too small to count by itself. */
+  /**
+   * Counts towards `isPaused` the work of a client that is done outside of this queue, or is too
+   * small to count by itself.
+   */
   charge(units: number): void {
     this.#expensiveUnits += units;
   }
@@ -126,8 +151,8 @@ export class TaskQueue {
   }
 
   /**
-   * Runs the next task until it ends or the budget is spent. Returns false when there is none. Without `allowChanges`
-   * only reads are considered.
+   * Runs the next task until it ends or the budget is spent. Returns false when there is none.
+   * Without `allowChanges` only reads are considered.
    */
   runNext(nowMs: number, allowChanges: boolean): boolean {
     const hasChange = allowChanges && this.#has("change");
@@ -152,7 +177,10 @@ export class TaskQueue {
     return true;
   }
 
-  /** Ends the changes that have started: this controller is no longer active. The others find that out when they run. */
+  /**
+   * Ends the changes that have started: this controller is no longer active. The others find that
+   * out when they run.
+   */
   abortChanges(): void {
     const aborted = [this.#interrupted.change?.item.steps];
     this.#interrupted.change = null;

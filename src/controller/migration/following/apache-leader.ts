@@ -1,6 +1,7 @@
 /**
- * An Apache leader serves no gateway, so its Quorate followers serve the reads (docs/internals/mixed-quorums.md). A read is
- * linearizable if it waits for the high watermark that the leader has after its arrival, and a majority still follows that leader.
+ * An Apache leader serves no gateway, so its Quorate followers serve the reads
+ * (docs/internals/mixed-quorums.md). A read is linearizable if it waits for the high watermark that
+ * the leader has after its arrival, and a majority still follows that leader.
  */
 
 import { type Position, positionIn, positionRequest } from "../../../raft/kafka-substitutes.ts";
@@ -86,13 +87,19 @@ export class ApacheLeader {
     return { kind: "refused", error: "BROKER_NOT_AVAILABLE", message };
   }
 
-  /** Ends the read in a later event, when the committed state has every record that was committed before this call. */
+  /**
+   * Ends the read in a later event, when the committed state has every record that was committed
+   * before this call.
+   */
   awaitCommitted(read: WaitingRead): void {
     if (this.#waiting.length < MAX_WAITING) this.#waiting.push(read);
     else read.onEnd(notControllerReply(this.#parts.replica));
   }
 
-  /** The quorum as the leader has described it for a read with `describes`; null unless that leader is still followed. */
+  /**
+   * The quorum as the leader has described it for a read with `describes`; null unless that leader
+   * is still followed.
+   */
   quorum(): QuorumDescription | null {
     const { replica, metadata, elections } = this.#parts;
     if (this.#described?.leaderEpoch !== replica.epoch) return null;
@@ -127,8 +134,9 @@ export class ApacheLeader {
   }
 
   /**
-   * The leader and this controller were in the epoch after the reads had arrived. If they are no majority, the commit of a later
-   * record shows that one was. An idle Apache leader appends a record twice a second.
+   * The leader and this controller were in the epoch after the reads had arrived. If they are no
+   * majority, the commit of a later record shows that one was. An idle Apache leader appends a
+   * record twice a second.
    */
   #isConfirmed({ leading }: Round): boolean {
     const { replica, metadata } = this.#parts;

@@ -1,6 +1,7 @@
 /**
- * The part of a controller that `quorate follow` runs. A follower copies the log of a quorum to which it does not belong, and
- * serves reads from that copy. This part knows how old the copy is, and asks the leader for the state of the quorum.
+ * The part of a controller that `quorate follow` runs. A follower copies the log of a quorum to
+ * which it does not belong, and serves reads from that copy. This part knows how old the copy is,
+ * and asks the leader for the state of the quorum.
  */
 
 import { DamageError } from "../../../base/damage-error.ts";
@@ -42,12 +43,18 @@ export interface FollowerCall {
 
 export class Following {
   readonly #parts: FollowingParts;
-  /** The last time at which the readable state had every committed record; null until the first one. */
+  /**
+   * The last time at which the readable state had every committed record; null until the first one.
+   */
   #completeMs: number | null = null;
-  /** The next value of `#completeMs`, which is due when the records before `endOffset` are applied. */
+  /**
+   * The next value of `#completeMs`, which is due when the records before `endOffset` are applied.
+   */
   #fetched: { readonly endOffset: number; readonly timeMs: number } | null = null;
   #described: { readonly quorum: Described; readonly timeMs: number } | null = null;
-  /** Infinity during a request. A follower has an event for each fetch, so this needs no deadline. */
+  /**
+   * Infinity during a request. A follower has an event for each fetch, so this needs no deadline.
+   */
   #nextDescribeMs = 0;
 
   constructor(parts: FollowingParts) {
@@ -82,7 +89,10 @@ export class Following {
     return ageMs(this.#sinceMs(), nowMs);
   }
 
-  /** Returns a `reply` that adds the age of the result. A read may take several events, so its start counts. */
+  /**
+   * Returns a `reply` that adds the age of the result. A read may take several events, so its start
+   * counts.
+   */
   withStaleness<Reply extends object>(
     request: FollowerCall,
     reply: (reply: Reply & Staleness) => void,
@@ -168,7 +178,8 @@ export class Following {
       this.#nextDescribeMs = nowMs + DESCRIBE_INTERVAL_MS;
       if (quorum === null) return;
       this.#described = { quorum, timeMs: sentMs };
-      // The log of a static quorum has no voters, and the follower needs them when its bootstrap servers have failed.
+      // The log of a static quorum has no voters, and the follower needs them when its bootstrap
+      // servers have failed.
       replica.fetchState.endpoints.addBootstrapServers(quorum.endpoints);
     });
   }

@@ -20,7 +20,10 @@ interface DescribingParts {
   readonly peerMessages: PeerMessages;
 }
 
-/** Calls `onResult` once, in a later event. Without a description, `isDenied` tells whether this controller lacks DESCRIBE. */
+/**
+ * Calls `onResult` once, in a later event. Without a description, `isDenied` tells whether this
+ * controller lacks DESCRIBE.
+ */
 export function describeAtLeader(
   { settings, replica, peerMessages }: DescribingParts,
   onResult: (result: { quorum: Described | null; isDenied: boolean }, nowMs: number) => void,

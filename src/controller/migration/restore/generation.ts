@@ -1,6 +1,7 @@
 /**
- * Separates the controllers that a recovery or a restore has created from the former ones. Both have the same cluster id, and can
- * have the same node ids and addresses. Former voters that learned the new epoch would elect a leader in the next one.
+ * Separates the controllers that a recovery or a restore has created from the former ones. Both
+ * have the same cluster id, and can have the same node ids and addresses. Former voters that
+ * learned the new epoch would elect a leader in the next one.
  */
 
 import type { ControllerIdentity } from "../../../protocol/controller-call.ts";
@@ -13,7 +14,10 @@ export function generationOf(origin: RestoreOrigin | undefined): number {
   return origin?.excludesFormerVoters === true ? origin.epoch : 0;
 }
 
-/** Whether a log shows that its generation has elected a leader. The first epoch of a generation has none. */
+/**
+ * Whether a log shows that its generation has elected a leader. The first epoch of a generation has
+ * none.
+ */
 export function hasHadLeader(generation: number, logEnd: EpochEnd | undefined): boolean {
   return logEnd !== undefined && logEnd.epoch > generation;
 }
@@ -24,7 +28,10 @@ interface OwnState {
   readonly logEnd?: EpochEnd | undefined;
 }
 
-/** What a controller tells a peer that connects. An empty one that has not learned a generation names none. */
+/**
+ * What a controller tells a peer that connects. An empty one that has not learned a generation
+ * names none.
+ */
 export function identityOf(
   nodeId: number,
   { clusterId, isEmpty, logEnd }: OwnState,
@@ -42,7 +49,10 @@ export function identityOf(
   return { nodeId, clusterId, generation: isEmpty ? null : 0 };
 }
 
-/** The origin of this controller's quorum. A controller that was formatted later learns it from its first peer. */
+/**
+ * The origin of this controller's quorum. A controller that was formatted later learns it from its
+ * first peer.
+ */
 export class QuorumOrigin {
   #learned: RestoreOrigin | undefined;
 
@@ -55,7 +65,10 @@ export class QuorumOrigin {
     if (generationOf(origin) > generationOf(this.of(document))) this.#learned = origin;
   }
 
-  /** Adds a learned origin to the format document. To be called before the log gets its first record. */
+  /**
+   * Adds a learned origin to the format document. To be called before the log gets its first
+   * record.
+   */
   store(formats: { load(): FormatDocument | null; save(document: FormatDocument): void }): void {
     if (this.#learned === undefined) return;
     const document = formats.load();

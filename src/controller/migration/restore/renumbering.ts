@@ -1,10 +1,12 @@
 /**
- * Renumbers the snapshot of a restore or a recovery. The lost quorum has handed out numbers that the snapshot does not know, and
- * others have stored them: leader epochs are in the logs of partitions and in committed offsets, producer ids in messages, and
- * offsets in broker epochs, topic ids and the positions of watchers.
+ * Renumbers the snapshot of a restore or a recovery. The lost quorum has handed out numbers that
+ * the snapshot does not know, and others have stored them: leader epochs are in the logs of
+ * partitions and in committed offsets, producer ids in messages, and offsets in broker epochs,
+ * topic ids and the positions of watchers.
  *
- * All new numbers follow from one epoch, and that follows from the clock, because nothing else distinguishes two restores of
- * one backup. The new log starts beyond the log of every broker, so running brokers load the snapshot too.
+ * All new numbers follow from one epoch, and that follows from the clock, because nothing else
+ * distinguishes two restores of one backup. The new log starts beyond the log of every broker, so
+ * running brokers load the snapshot too.
  */
 
 import { gapRecord } from "../../../protocol/log-gap.ts";
@@ -26,16 +28,23 @@ export interface SourceSnapshot {
   batches(): Iterable<Batch>;
 }
 
-/** With the highest epoch, offsets stay below 2^46, and producer ids below 2^53, the limit of numbers in JSON. */
+/**
+ * With the highest epoch, offsets stay below 2^46, and producer ids below 2^53, the limit of
+ * numbers in JSON.
+ */
 const OFFSETS_PER_EPOCH = 2 ** 15;
 const PRODUCER_IDS_PER_EPOCH = 1_000_000n;
-/** It is small, because the clock must pass the result before the restore of an older backup can rely on the clock. */
+/**
+ * It is small, because the clock must pass the result before the restore of an older backup can
+ * rely on the clock.
+ */
 const MARGIN = 100;
 
 /**
- * The epoch at which the quorum and all partitions continue. It is above `highestSeenEpoch`, the highest epoch of any kind
- * outside the snapshot. It is above the unknown ones if they have grown by at most one a second since the previous restore.
- * The caller refuses a result above `MAX_SOURCE_EPOCH`.
+ * The epoch at which the quorum and all partitions continue. It is above `highestSeenEpoch`, the
+ * highest epoch of any kind outside the snapshot. It is above the unknown ones if they have grown
+ * by at most one a second since the previous restore. The caller refuses a result above
+ * `MAX_SOURCE_EPOCH`.
  */
 export function renumberedEpoch(
   source: { readonly timestampMs: number; readonly highestEpoch: number },

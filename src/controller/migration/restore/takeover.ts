@@ -18,8 +18,8 @@ const CLOCK_START_MS = 1_767_225_600_000;
 export const MS_PER_EPOCH = 1000;
 
 /**
- * A broker that truncates its log does not read voter records at the offsets that it has truncated. This many records precede
- * the new voters, more than the uncommitted tail of a broker has.
+ * A broker that truncates its log does not read voter records at the offsets that it has truncated.
+ * This many records precede the new voters, more than the uncommitted tail of a broker has.
  */
 const PADDING_RECORDS = 1000;
 /** The padding, KRaftVersion and KRaftVoters. */
@@ -31,14 +31,17 @@ export function epochByClock(timeMs: number): number {
 }
 
 /**
- * The first epoch of voters that continue a log without renumbering it. The source knows nothing of an earlier attempt, so a
- * margin alone would reuse the epochs of that attempt for other records.
+ * The first epoch of voters that continue a log without renumbering it. The source knows nothing of
+ * an earlier attempt, so a margin alone would reuse the epochs of that attempt for other records.
  */
 export function takeoverEpoch(highestEpoch: number, nowMs: number): number {
   return Math.max(highestEpoch + EPOCH_MARGIN, Math.min(epochByClock(nowMs), MAX_SOURCE_EPOCH));
 }
 
-/** The batches that follow the snapshot: `records`, padded with NoOpRecords, and then the new voters. */
+/**
+ * The batches that follow the snapshot: `records`, padded with NoOpRecords, and then the new
+ * voters.
+ */
 export function takeoverBatches(
   { snapshotId, epoch, timestampMs }: Omit<RestoreOrigin, "restoreId">,
   controllers: FormatDocument["controllers"],

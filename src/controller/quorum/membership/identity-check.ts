@@ -1,4 +1,7 @@
-/** Asks controllers which replica they are, before the leader counts on them or writes their address to the log. */
+/**
+ * Asks controllers which replica they are, before the leader counts on them or writes their address
+ * to the log.
+ */
 
 import * as v from "valibot";
 import { isUuid, ZERO_UUID } from "../../../base/uuid.ts";
@@ -56,9 +59,9 @@ export function serveIdentity({ settings, peerMessages }: IdentityParts): void {
 }
 
 /**
- * Calls `onResult` in a later event: with the controller at an endpoint or at the address of a voter, or with null if none of this
- * cluster responds. Takes at most half of the request timeout, because the sender of a change may be a controller that waits for
- * the whole one.
+ * Calls `onResult` in a later event: with the controller at an endpoint or at the address of a
+ * voter, or with null if none of this cluster responds. Takes at most half of the request timeout,
+ * because the sender of a change may be a controller that waits for the whole one.
  */
 export function askIdentity(
   { settings, peerMessages }: IdentityParts,
@@ -71,7 +74,9 @@ export function askIdentity(
   peerMessages.requestShared(to, IDENTITY, onResponse, timeoutMs);
 }
 
-/** Leader only: whether `expected` responds at `endpoint`, or without one at its address as a voter. */
+/**
+ * Leader only: whether `expected` responds at `endpoint`, or without one at its address as a voter.
+ */
 export function checkIdentity(
   parts: LeaderParts,
   {
@@ -94,7 +99,10 @@ export function checkIdentity(
   );
 }
 
-/** An Apache controller names neither of its ids, but refuses the announcement of a leader that is meant for other ones. */
+/**
+ * An Apache controller names neither of its ids, but refuses the announcement of a leader that is
+ * meant for other ones.
+ */
 function checkApache(
   { settings, replica, peerMessages }: LeaderParts,
   { expected, to }: { readonly expected: ReplicaKey; readonly to: Receiver },

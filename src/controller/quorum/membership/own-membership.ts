@@ -1,6 +1,7 @@
 /**
- * What a controller asks of the leader for itself. It registers (KIP-919). With listeners, a voter also reports changed endpoints, and
- * with controller.quorum.auto.join.enable an observer becomes a voter (KIP-853). Changes of the voters are logged.
+ * What a controller asks of the leader for itself. It registers (KIP-919). With listeners, a voter
+ * also reports changed endpoints, and with controller.quorum.auto.join.enable an observer becomes a
+ * voter (KIP-853). Changes of the voters are logged.
  */
 
 import { ErrorCode, errorName } from "../../../base/error-code.ts";
@@ -41,7 +42,9 @@ export class OwnMembership {
   readonly #loggedRefusals = new Map<OwnApi, number>();
   #lastRegistrationCheck = { epoch: -1, nowMs: 0 };
   #wasVoter: boolean;
-  /** Infinity during a request. A follower has an event for each fetch, so this needs no deadline. */
+  /**
+   * Infinity during a request. A follower has an event for each fetch, so this needs no deadline.
+   */
   #nextRequestMs = 0;
 
   constructor(parts: OwnMembershipParts) {
@@ -52,7 +55,10 @@ export class OwnMembership {
     this.#wasVoter = parts.replica.isVoter || parts.settings.document.node === undefined;
   }
 
-  /** Whether this controller was a voter, and the newest voters are committed without it. An added one forgets that at a restart. */
+  /**
+   * Whether this controller was a voter, and the newest voters are committed without it. An added
+   * one forgets that at a restart.
+   */
   isRemoved(nowMs: number): boolean {
     const { replica } = this.#parts;
     if (!this.#wasVoter || replica.isVoter || replica.isRefetching) return false;
@@ -75,7 +81,10 @@ export class OwnMembership {
     } else if (!this.#registerIfDue(nowMs) && hasListeners) this.#updateEndpoints(listed);
   }
 
-  /** Returns whether a request was sent. A new leader gets it at once, because its predecessor may have lost the record. */
+  /**
+   * Returns whether a request was sent. A new leader gets it at once, because its predecessor may
+   * have lost the record.
+   */
   #registerIfDue(nowMs: number): boolean {
     const { epoch } = this.#parts.replica;
     const last = this.#lastRegistrationCheck;

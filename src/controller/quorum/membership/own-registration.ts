@@ -1,6 +1,6 @@
 /**
- * The registration of this controller (KIP-919): its endpoints, and the feature levels that its build supports. Unlike in Kafka,
- * a restart writes no record unless one of them has changed.
+ * The registration of this controller (KIP-919): its endpoints, and the feature levels that its
+ * build supports. Unlike in Kafka, a restart writes no record unless one of them has changed.
  */
 
 import type { Prng } from "../../../base/prng.ts";
@@ -13,7 +13,10 @@ import type { MetadataView } from "../../../state/model/metadata-view.ts";
 import { securityProtocolId } from "../../config/membership.ts";
 import type { Settings } from "../../config/settings.ts";
 
-/** How often a controller compares its registration with the log, in which a client can replace or remove it. */
+/**
+ * How often a controller compares its registration with the log, in which a client can replace or
+ * remove it.
+ */
 export const REGISTRATION_CHECK_INTERVAL_MS = 5000;
 
 interface RegistrationParts {
@@ -22,7 +25,10 @@ interface RegistrationParts {
   readonly voters: () => readonly Voter[];
 }
 
-/** The fields of the RegisterControllerRecord of this controller; null if `view` has an equal registration. */
+/**
+ * The fields of the RegisterControllerRecord of this controller; null if `view` has an equal
+ * registration.
+ */
 export function missingRegistration(view: MetadataView, parts: RegistrationParts) {
   const { controllerId } = parts.settings;
   const endPoints = ownEndpoints(parts);

@@ -1,13 +1,17 @@
 /**
- * Prepares the upgrade of a static quorum to kraft.version 1 (KIP-853). Kafka's voters report their directory ids to each leader
- * with UpdateRaftVoter. Here the leader asks for them when it needs them.
+ * Prepares the upgrade of a static quorum to kraft.version 1 (KIP-853). Kafka's voters report their
+ * directory ids to each leader with UpdateRaftVoter. Here the leader asks for them when it needs
+ * them.
  */
 
 import { endpointOn, type Voter } from "../../../raft/membership/voter-set.ts";
 import { askIdentity, type Identity, ownIdentity } from "./identity-check.ts";
 import type { VoterChangeParts } from "./voter-changes.ts";
 
-/** Calls `onResult` once: with the static voters and their directory ids, or with the reason why they are unknown. */
+/**
+ * Calls `onResult` once: with the static voters and their directory ids, or with the reason why
+ * they are unknown.
+ */
 export function identifyStaticVoters(
   parts: VoterChangeParts,
   onResult: (voters: readonly Voter[] | string) => void,
@@ -41,8 +45,8 @@ export function identifyStaticVoters(
 }
 
 /**
- * The known address stays, because the quorum is known to work with it. A voter that advertises another
- * one reports that afterwards. Brokers may use any of the further listeners.
+ * The known address stays, because the quorum is known to work with it. A voter that advertises
+ * another one reports that afterwards. Brokers may use any of the further listeners.
  */
 function withIdentity(voter: Voter, { directoryId, endpoints }: Identity): Voter {
   const further = endpoints.filter(({ name }) => endpointOn(name, voter) === undefined);

@@ -1,7 +1,8 @@
 /**
- * Changes of the voters at the active controller. Raft checks what its safety needs (`src/raft/voter-change.ts`).
- * These checks keep a mistake from stopping the quorum: only a registered controller becomes a voter, it must respond at its
- * address, and so must a majority of the new voters.
+ * Changes of the voters at the active controller. Raft checks what its safety needs
+ * (`src/raft/voter-change.ts`). These checks keep a mistake from stopping the quorum: only a
+ * registered controller becomes a voter, it must respond at its address, and so must a majority of
+ * the new voters.
  */
 
 import { ErrorCode } from "../../../base/error-code.ts";
@@ -27,7 +28,10 @@ export interface VoterChangeParts {
   readonly peerMessages: PeerMessages;
 }
 
-/** Active controller only: fills in the directory id and the endpoints, which a change over HTTP can leave out. */
+/**
+ * Active controller only: fills in the directory id and the endpoints, which a change over HTTP can
+ * leave out.
+ */
 export function completedChange(
   parts: VoterChangeParts,
   change: VoterChange,
@@ -73,9 +77,10 @@ export function plannedVoters(
 }
 
 /**
- * The leader will send its credentials to the address of the new voter, and a broker can forward this request in any name.
- * The address must therefore be one that the new controller has registered. If `quorate.voter.principals` is set, a broker can
- * neither register a controller nor fetch as one.
+ * The leader will send its credentials to the address of the new voter, and a broker can forward
+ * this request in any name. The address must therefore be one that the new controller has
+ * registered. If `quorate.voter.principals` is set, a broker can neither register a controller nor
+ * fetch as one.
  */
 function candidateRefusal(parts: VoterChangeParts, voter: Voter): Refusal | null {
   const { settings, metadata } = parts;
@@ -105,7 +110,10 @@ function candidateRefusal(parts: VoterChangeParts, voter: Voter): Refusal | null
   return invalid(`Controller ${id} advertises ${advertised}, not ${endpointText(unknown)}.`);
 }
 
-/** The gateway has created the controller. A registration with another address is that of an earlier one with this id. */
+/**
+ * The gateway has created the controller. A registration with another address is that of an earlier
+ * one with this id.
+ */
 function hostedRefusal(
   { replica }: VoterChangeParts,
   { id, endpoints: [endpoint] }: Voter,
@@ -119,8 +127,8 @@ function hostedRefusal(
 }
 
 /**
- * Calls `onResult` once, with null when a new or moved voter and a majority of `next` have responded. Their last fetches do not
- * show that: a voter may have stopped since.
+ * Calls `onResult` once, with null when a new or moved voter and a majority of `next` have
+ * responded. Their last fetches do not show that: a voter may have stopped since.
  */
 export function confirmVoters(
   parts: VoterChangeParts,

@@ -3,8 +3,9 @@
 import { majorityOf } from "../../../raft/progress/high-watermark.ts";
 
 /**
- * Clocks that differ by no more agree. The gateway ends the retries of a change this long before its idempotency key expires,
- * so a new leader with a larger difference could execute a change twice.
+ * Clocks that differ by no more agree. The gateway ends the retries of a change this long before
+ * its idempotency key expires, so a new leader with a larger difference could execute a change
+ * twice.
  */
 export const MAX_CLOCK_SKEW_MS = 5000;
 
@@ -12,7 +13,10 @@ export const MAX_CLOCK_SKEW_MS = 5000;
 export interface ClockSample {
   readonly voterId: number;
   readonly offsetMs: number;
-  /** The offset of the time of the quorum, as that voter knows it from an earlier comparison; null if it does not. */
+  /**
+   * The offset of the time of the quorum, as that voter knows it from an earlier comparison; null
+   * if it does not.
+   */
   readonly quorumOffsetMs: number | null;
   /** Half of the round trip. */
   readonly errorMs: number;
@@ -21,7 +25,8 @@ export interface ClockSample {
 export interface Verdict {
   /**
    * - `agreed`: a majority has the time of this controller.
-   * - `attested`: no majority has answered, but a voter that knows the time of the quorum confirms it.
+   * - `attested`: no majority has answered, but a voter that knows the time of the quorum confirms
+   *   it.
    * - `skewed`: the quorum has another time.
    * - `disputed`: the clocks differ, and none of them has a majority.
    */
@@ -52,8 +57,8 @@ export function judgeByWitness(samples: readonly ClockSample[]): Verdict | null 
 }
 
 /**
- * The median, and of two clocks the earlier one: by its time nothing expires early, and no new token lives too long. Null if
- * no clock differs.
+ * The median, and of two clocks the earlier one: by its time nothing expires early, and no new
+ * token lives too long. Null if no clock differs.
  */
 export function judgeByMedian(samples: readonly ClockSample[]): Verdict | null {
   if (samples.every((sample) => isNear(sample.offsetMs, sample))) return null;

@@ -1,6 +1,7 @@
 /**
- * Finds out whether this controller is the clone of a running voter, which would vote twice and acknowledge records for the
- * original. Of two processes with one identity, the voter is the one that responds at the address in the voter set.
+ * Finds out whether this controller is the clone of a running voter, which would vote twice and
+ * acknowledge records for the original. Of two processes with one identity, the voter is the one
+ * that responds at the address in the voter set.
  */
 
 import * as v from "valibot";
@@ -81,7 +82,10 @@ export class CloneWatch {
     return new DamageError("copy", `the original of this controller runs at ${this.#address}`);
   }
 
-  /** Sends a request if one is due. A voter has an event at least twice a second, so this needs no deadline. */
+  /**
+   * Sends a request if one is due. A voter has an event at least twice a second, so this needs no
+   * deadline.
+   */
   check(voters: readonly Voter[], nowMs: number): void {
     const own = this.#own;
     if (own === null) return;

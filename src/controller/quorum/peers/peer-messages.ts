@@ -1,9 +1,11 @@
 /**
- * Rare requests between controllers that are not part of Raft. They also work while a controller has no usable log. A request
- * begins with the API key -2, which is none of Kafka's. On a Kafka connection it is the payload of a ControllerCall.
+ * Rare requests between controllers that are not part of Raft. They also work while a controller
+ * has no usable log. A request begins with the API key -2, which is none of Kafka's. On a Kafka
+ * connection it is the payload of a ControllerCall.
  *
  *     request: API key int16 | JSON { kind, body, attachment }
- *     response: JSON { ...body, attachment }, or no bytes if the receiver does not serve this kind or refuses the request
+ *     response: JSON { ...body, attachment }, or no bytes if the receiver does not serve this
+ *               kind or refuses the request
  */
 
 import * as v from "valibot";
@@ -17,24 +19,39 @@ import { ApachePeers } from "../apache-peers.ts";
 /** A request to another controller. Results in exactly one `peer-response` or `peer-failure`. */
 export interface PeerCall {
   kind: "peer-call";
-  /** The node id. Negative if it is unknown: -1 for a call to an address, less for an entry of controller.quorum.bootstrap.servers. */
+  /**
+   * The node id. Negative if it is unknown: -1 for a call to an address, less for an entry of
+   * controller.quorum.bootstrap.servers.
+   */
   voterId: number;
-  /** The advertised endpoint, which can change between calls. Null if it is unknown: a host that needs it fails the call. */
+  /**
+   * The advertised endpoint, which can change between calls. Null if it is unknown: a host that
+   * needs it fails the call.
+   */
   endpoint: Endpoint | null;
   correlationId: number;
   bytes: Uint8Array;
   timeoutMs: number;
-  /** True for a request that the receiver answers at once, although it may be a fetch. It must not wait for a parked one. */
+  /**
+   * True for a request that the receiver answers at once, although it may be a fetch. It must not
+   * wait for a parked one.
+   */
   isImmediate?: boolean;
 }
 
-/** A call before the node has added the endpoint of its receiver. One to an address has that already. */
+/**
+ * A call before the node has added the endpoint of its receiver. One to an address has that
+ * already.
+ */
 export type UnaddressedCall = Omit<PeerCall, "endpoint"> & { readonly endpoint?: Endpoint };
 
 /** A voter, or a controller at an address. The `voterId` is then as in `PeerCall`. */
 export type Receiver = number | { readonly voterId: number; readonly endpoint: Endpoint };
 
-/** A message, with the schemas of its two bodies. They can come from the network, and handlers rely on their types. */
+/**
+ * A message, with the schemas of its two bodies. They can come from the network, and handlers rely
+ * on their types.
+ */
 export interface MessageKind<Request extends object, Response extends object> {
   readonly name: string;
   readonly request: v.GenericSchema<unknown, Request>;
@@ -89,8 +106,8 @@ export class PeerMessages {
   }
 
   /**
-   * Sets the handler for the requests of a kind. `senderOf` returns the only controller that may send a request, or null if any
-   * may.
+   * Sets the handler for the requests of a kind. `senderOf` returns the only controller that may
+   * send a request, or null if any may.
    */
   serve<Request extends object, Response extends object>(
     kind: MessageKind<Request, Response>,
@@ -103,7 +120,10 @@ export class PeerMessages {
     });
   }
 
-  /** Sets the response to a client that may read the log, but not act as a voter. The body of its request is ignored. */
+  /**
+   * Sets the response to a client that may read the log, but not act as a voter. The body of its
+   * request is ignored.
+   */
   serveObservers<Response extends object>(
     kind: MessageKind<object, Response>,
     response: () => Response,
@@ -120,7 +140,10 @@ export class PeerMessages {
     return response ? new TextEncoder().encode(JSON.stringify(response)) : null;
   }
 
-  /** Adds `own` to every request and response, and passes what other controllers have added to `onReceived`. */
+  /**
+   * Adds `own` to every request and response, and passes what other controllers have added to
+   * `onReceived`.
+   */
   attach<Attachment extends { readonly controllerId: number }>(
     own: Attachment,
     onReceived: Handler<Partial<Attachment>, void>,
@@ -129,7 +152,10 @@ export class PeerMessages {
     this.#onAttachment = onReceived;
   }
 
-  /** Calls `onResult` once, in a later event: with null if the call fails or the receiver does not serve this kind. */
+  /**
+   * Calls `onResult` once, in a later event: with null if the call fails or the receiver does not
+   * serve this kind.
+   */
   request<Request extends object, Response extends object>(
     to: Receiver,
     kind: MessageKind<Request, Response>,
@@ -146,7 +172,10 @@ export class PeerMessages {
     this.#send({ kind: "peer-call", ...receiver, correlationId, bytes, timeoutMs });
   }
 
-  /** The same for a request without a body. It joins an equal one that is pending, so clients cannot multiply the calls. */
+  /**
+   * The same for a request without a body. It joins an equal one that is pending, so clients cannot
+   * multiply the calls.
+   */
   requestShared<Response extends object>(
     to: Receiver,
     kind: MessageKind<object, Response>,
@@ -165,7 +194,9 @@ export class PeerMessages {
     this.request(to, kind, {}, onResponse, timeoutMs);
   }
 
-  /** Like `request`, for a request of Kafka's protocol that is not part of Raft, and is not parked. */
+  /**
+   * Like `request`, for a request of Kafka's protocol that is not part of Raft, and is not parked.
+   */
   requestKafka<N extends ApiName>(
     to: Receiver,
     api: N,
@@ -209,7 +240,9 @@ export class PeerMessages {
     return this.#pending.has(correlationId);
   }
 
-  /** The response to a request of the controller `senderId`. A null `senderId` may send any request. */
+  /**
+   * The response to a request of the controller `senderId`. A null `senderId` may send any request.
+   */
   respond(request: Uint8Array, senderId: number | null, nowMs: number): Uint8Array {
     const message = checked(ENVELOPE, this.#decode(request.subarray(KEY.length), senderId, nowMs));
     const response = message && this.#handlers.get(message.kind)?.(message.body, senderId, nowMs);

@@ -1,6 +1,7 @@
 /**
- * Reports running controllers with which this one cannot work, as the faults `quorum-conflict` and `peer-refused`. Each report is
- * the word of one peer, so nothing is stored, and the report expires when the peer has stopped.
+ * Reports running controllers with which this one cannot work, as the faults `quorum-conflict` and
+ * `peer-refused`. Each report is the word of one peer, so nothing is stored, and the report expires
+ * when the peer has stopped.
  */
 
 import { SeededMap } from "../../../base/seeded-keys.ts";
@@ -57,7 +58,10 @@ export class PeerWatch {
     this.#open = storage;
   }
 
-  /** Whether this quorum has stopped working, and a peer belongs to a newer generation that has elected a leader. */
+  /**
+   * Whether this quorum has stopped working, and a peer belongs to a newer generation that has
+   * elected a leader.
+   */
   isReplaced(nowMs: number): boolean {
     if (nowMs - this.#ledMs < MAX_LEADERLESS_MS) return false;
     return [...this.#reports.values()].some(
@@ -72,7 +76,10 @@ export class PeerWatch {
     this.#updateFaults(nowMs);
   }
 
-  /** Notes a request of a former voter. A recovered quorum does not list that voter, and so never connects to it. */
+  /**
+   * Notes a request of a former voter. A recovered quorum does not list that voter, and so never
+   * connects to it.
+   */
   onFormerVoter(id: number, nowMs: number): void {
     const known = this.#reports.get(id)?.problem;
     // A request must not replace what a response has shown.
@@ -123,7 +130,8 @@ export class PeerWatch {
   #describeLoss(sourceEnd: EpochEnd): string {
     const log = this.#open?.log;
     const own = log?.endOffsetForEpoch(sourceEnd.epoch);
-    // The source can end with uncommitted records that this log has replaced. Epoch 0 stands for a part that is cleaned.
+    // The source can end with uncommitted records that this log has replaced. Epoch 0 stands for a
+    // part that is cleaned.
     const ownEndOffset = own === undefined || own.epoch === 0 ? sourceEnd.endOffset : own.endOffset;
     const firstOffset = Math.min(sourceEnd.endOffset, ownEndOffset);
     const endOffset = Math.max(

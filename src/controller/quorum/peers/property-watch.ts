@@ -1,7 +1,7 @@
 /**
- * Reports other controllers whose protective properties differ from those of this one: after an election the cluster would
- * follow other rules. Digests travel with the messages that controllers exchange after a start and after an election, so the
- * comparison causes no messages of its own.
+ * Reports other controllers whose protective properties differ from those of this one: after an
+ * election the cluster would follow other rules. Digests travel with the messages that controllers
+ * exchange after a start and after an election, so the comparison causes no messages of its own.
  */
 
 import { hmac } from "@noble/hashes/hmac.js";
@@ -30,10 +30,16 @@ interface PropertyWatchParts {
 
 const DIGEST_BYTES = 8;
 const SECRET_NAME = "the value of delegation.token.secret.key";
-/** Misses one difference in 65,536, and that share of all wrong guesses of the secret has the same fingerprint. */
+/**
+ * Misses one difference in 65,536, and that share of all wrong guesses of the secret has the same
+ * fingerprint.
+ */
 const FINGERPRINT_BYTES = 2;
 
-/** Attaches the digests to all messages of `peerMessages`, and raises and clears the fault `properties-differ`. */
+/**
+ * Attaches the digests to all messages of `peerMessages`, and raises and clears the fault
+ * `properties-differ`.
+ */
 export function watchProperties({
   settings,
   replica,
@@ -41,7 +47,8 @@ export function watchProperties({
   peerMessages,
 }: PropertyWatchParts): void {
   const { controllerId, document, config, membership } = settings;
-  // Such a controller takes the voters from the log, where an upgrade may have put those of the others' properties.
+  // Such a controller takes the voters from the log, where an upgrade may have put those of the
+  // others' properties.
   const learnsVoters = membership.bootstrapVoters.length === 0;
   const values = [...protectiveProperties(config)].filter(
     ([name]) => !learnsVoters || name !== "controller.quorum.voters",

@@ -1,7 +1,8 @@
 /**
- * The time of the quorum, for everything that is stored or compared with a stored time. Durations use `nowMs` directly. The
- * controller compares its clock with those of the other voters after its start, after a jump of its clock, when it is elected,
- * and before it deletes by time. An idle quorum whose clocks agree sends no messages.
+ * The time of the quorum, for everything that is stored or compared with a stored time. Durations
+ * use `nowMs` directly. The controller compares its clock with those of the other voters after its
+ * start, after a jump of its clock, when it is elected, and before it deletes by time. An idle
+ * quorum whose clocks agree sends no messages.
  */
 
 import * as v from "valibot";
@@ -40,13 +41,22 @@ const CLOCK: MessageKind<ClockRequest, ClockResponse> = {
   response: v.object({ clockMs: TIME, quorumTimeMs: v.nullable(TIME) }),
 };
 
-/** The pause before a comparison without agreement is repeated, and before a deletion that waits for one is tried again. */
+/**
+ * The pause before a comparison without agreement is repeated, and before a deletion that waits for
+ * one is tried again.
+ */
 export const CLOCK_RETRY_MS = 1000;
-/** A voter fetches or is fetched from twice a second. A longer gap between events is a pause or a step of the clock. */
+/**
+ * A voter fetches or is fetched from twice a second. A longer gap between events is a pause or a
+ * step of the clock.
+ */
 const MAX_GAP_MS = 3000;
 /** A clock that is slewed at the highest rate of NTP moves by 0.3 s in this time. */
 const AGREEMENT_VALID_MS = 600_000;
-/** A skewed voter stands after this time without a leader: no other voter can win, for example because its log is shorter. */
+/**
+ * A skewed voter stands after this time without a leader: no other voter can win, for example
+ * because its log is shorter.
+ */
 const MAX_LEADERLESS_MS = 3000;
 /** A skewed leader that is elected again tries the next handover after this time. */
 const HANDOVER_INTERVAL_MS = 60_000;
@@ -114,19 +124,25 @@ export class QuorumClock {
     if (peers.length === 0) this.#adopt({ kind: "agreed", offsetMs: 0 }, nowMs);
   }
 
-  /** The time of the quorum in ms since 1970. It equals `nowMs` while the clock of this controller is right. */
+  /**
+   * The time of the quorum in ms since 1970. It equals `nowMs` while the clock of this controller
+   * is right.
+   */
   timeMs(nowMs: number): number {
     return nowMs + this.#offsetMs;
   }
 
-  /** Like `timeMs`, but the latest of the clocks while none has a majority. For deadlines that must not pass too early. */
+  /**
+   * Like `timeMs`, but the latest of the clocks while none has a majority. For deadlines that must
+   * not pass too early.
+   */
   latestTimeMs(nowMs: number): number {
     return this.#state === "disputed" ? nowMs + this.#latestOffsetMs : this.timeMs(nowMs);
   }
 
   /**
-   * Whether a majority has lately confirmed the clock, so that data may be deleted by `nowMs`. Otherwise starts a comparison,
-   * and the caller asks again after `CLOCK_RETRY_MS`.
+   * Whether a majority has lately confirmed the clock, so that data may be deleted by `nowMs`.
+   * Otherwise starts a comparison, and the caller asks again after `CLOCK_RETRY_MS`.
    */
   mayDelete(nowMs: number): boolean {
     if (this.#peers.length === 0) return true;
@@ -158,7 +174,8 @@ export class QuorumClock {
     const { role } = replica;
     // Apache's controllers do not report their clocks.
     this.setVoters(this.#parts.peerMessages.apachePeers.quorateVoters, nowMs);
-    // The request precedes those of the new role, so it is answered before this controller leads or has caught up.
+    // The request precedes those of the new role, so it is answered before this controller leads or
+    // has caught up.
     const isNeeded = role !== this.#role && (role === "leader" || this.#state === "unknown");
     if (isNeeded || nowMs >= this.nextDeadlineMs()) this.#compare(nowMs);
     this.#role = role;

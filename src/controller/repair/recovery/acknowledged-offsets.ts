@@ -1,6 +1,7 @@
 /**
- * How much of the committed log each voter is known to have stored. Raft never truncates committed records, so a voter with a
- * shorter log was set back to an older copy of its storage. The offsets are in memory, and the voters pass them on in their reports.
+ * How much of the committed log each voter is known to have stored. Raft never truncates committed
+ * records, so a voter with a shorter log was set back to an older copy of its storage. The offsets
+ * are in memory, and the voters pass them on in their reports.
  */
 
 import { isReplicaOf, type ReplicaKey } from "../../../raft/membership/voter-set.ts";

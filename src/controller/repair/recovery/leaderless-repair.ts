@@ -1,7 +1,7 @@
 /**
- * Decides whether a recovering voter may rejoin although there is no leader, because the election needs its vote. It needs a
- * floor that covers its acknowledgements, and an epoch after all its votes. docs/internals/damage.md#repair-without-a-leader has
- * the argument.
+ * Decides whether a recovering voter may rejoin although there is no leader, because the election
+ * needs its vote. It needs a floor that covers its acknowledgements, and an epoch after all its
+ * votes. docs/internals/damage.md#repair-without-a-leader has the argument.
  */
 
 import { ZERO_UUID } from "../../../base/uuid.ts";
@@ -33,7 +33,10 @@ interface Survey {
   /** The voters that take part in Raft and remember their votes. */
   readonly open: readonly VoterReport[];
   readonly recovering: readonly LossReport[];
-  /** Those of `open` that lack what they have acknowledged. They respond as intact until their start wait shows that. */
+  /**
+   * Those of `open` that lack what they have acknowledged. They respond as intact until their start
+   * wait shows that.
+   */
   readonly unnoticedCopies: readonly VoterReport[];
   readonly isComplete: boolean;
   /** The intact voter with the longest log. */
@@ -90,7 +93,9 @@ export function longestIntact(reports: readonly VoterReport[]): VoterReport | un
     .sort((a, b) => compareEnds(b.logEnd, a.logEnd))[0];
 }
 
-/** The state of a voter that cannot vote in `epoch`: it has voted for a replica that does not exist. */
+/**
+ * The state of a voter that cannot vote in `epoch`: it has voted for a replica that does not exist.
+ */
 export function withUsedVote(ownId: number, epoch: number, floor: EpochEnd): ElectionState {
   return { ...NO_ELECTION, leaderEpoch: epoch, votedId: ownId, votedDirectoryId: ZERO_UUID, floor };
 }
@@ -133,8 +138,9 @@ function decideWithoutVote(survey: Survey): Verdict {
 }
 
 /**
- * The source has every record that the leaders up to this epoch have committed. Raft guarantees that for the epochs before
- * the last one in its log. For the last one, only its leader knows where it ends.
+ * The source has every record that the leaders up to this epoch have committed. Raft guarantees
+ * that for the epochs before the last one in its log. For the last one, only its leader knows where
+ * it ends.
  */
 function completeEpoch(survey: Survey): number {
   const { logEnd } = survey.source;

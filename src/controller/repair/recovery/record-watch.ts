@@ -1,4 +1,7 @@
-/** Reacts to records that cannot be applied or committed. Either this controller's state or the leader's may be wrong, or this build too old. */
+/**
+ * Reacts to records that cannot be applied or committed. Either this controller's state or the
+ * leader's may be wrong, or this build too old.
+ */
 
 import { DamageError } from "../../../base/damage-error.ts";
 import { NewerFormatError } from "../../../base/malformed-error.ts";
@@ -26,7 +29,8 @@ export class RecordWatch {
     const { replica, metadata, faults } = this.#parts;
     const { rejection, stalledOffset } = replica;
     const { applyFailure: failure, startOffset, storedEndOffset } = metadata.log;
-    // The abort discards a record of this leader, so one bad decision does not stop the controller for good.
+    // The abort discards a record of this leader, so one bad decision does not stop the controller
+    // for good.
     if (failure !== null && replica.isLeader && failure.baseOffset >= storedEndOffset)
       throw failure.error;
 

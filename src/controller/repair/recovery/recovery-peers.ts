@@ -1,4 +1,7 @@
-/** The identity of a recovering controller, and the controllers that it asks. It learns both from its remains and from reports. */
+/**
+ * The identity of a recovering controller, and the controllers that it asks. It learns both from
+ * its remains and from reports.
+ */
 
 import { PeerEndpoints } from "../../../raft/membership/peer-endpoints.ts";
 import type { Endpoint, Voter } from "../../../raft/membership/voter-set.ts";
@@ -43,7 +46,10 @@ export class RecoveryPeers {
     return this.#voters;
   }
 
-  /** The other voters and further bootstrap servers. Without a document the leader that has announced itself. */
+  /**
+   * The other voters and further bootstrap servers. Without a document the leader that has
+   * announced itself.
+   */
   get ids(): readonly number[] {
     return this.#ids;
   }
@@ -67,7 +73,10 @@ export class RecoveryPeers {
     else if (!this.#ids.includes(leaderId)) this.#setIds([...this.#ids, leaderId]);
   }
 
-  /** Only in a hosted quorum can a controller lose its document. Its identity is the one that it has among the voters. */
+  /**
+   * Only in a hosted quorum can a controller lose its document. Its identity is the one that it has
+   * among the voters.
+   */
   learnDocument([report]: readonly VoterReport[]): void {
     if (this.#identity !== null || report === undefined) return;
     const own = documentOfVoter(this.#controllerId, report.document, report.voters);
@@ -95,7 +104,10 @@ export class RecoveryPeers {
     this.#setVoters(bootstrapVoters, { isOfLeader: false });
   }
 
-  /** Until a leader has reported, all voters may have been replaced, and the bootstrap servers are asked too. */
+  /**
+   * Until a leader has reported, all voters may have been replaced, and the bootstrap servers are
+   * asked too.
+   */
   #setVoters(voters: readonly Voter[], { isOfLeader }: { readonly isOfLeader: boolean }): void {
     this.#voters = voters;
     const ids = [

@@ -1,6 +1,7 @@
 /**
- * The rules for ending a recovery. `decideRecovery` is the only place that allows a voter to discard its log. Waiting can
- * delay a recovery, but never makes one unsafe. docs/internals/damage.md#recovery has the argument.
+ * The rules for ending a recovery. `decideRecovery` is the only place that allows a voter to
+ * discard its log. Waiting can delay a recovery, but never makes one unsafe.
+ * docs/internals/damage.md#recovery has the argument.
  */
 
 import { isReplicaOf, type ReplicaKey, type Voter } from "../../../raft/membership/voter-set.ts";
@@ -12,7 +13,10 @@ import { endOffsetOf } from "./acknowledged-offsets.ts";
 import { decideRejoin, type Round, withUsedVote } from "./leaderless-repair.ts";
 import type { LossReport, VoterReport } from "./voter-reports.ts";
 
-/** How long the other voters get to elect a leader before a voter with a damaged log takes part again. */
+/**
+ * How long the other voters get to elect a leader before a voter with a damaged log takes part
+ * again.
+ */
 export const MAX_ELECTION_WAIT_MS = 5000;
 
 /** What has survived. */
@@ -22,15 +26,23 @@ export interface Remains {
   readonly isEmpty?: boolean;
   /** Null if it cannot be read. */
   readonly election: ElectionState | null;
-  /** True if the controller may have voted and acknowledged records after `election` and `logEnd`. */
+  /**
+   * True if the controller may have voted and acknowledged records after `election` and `logEnd`.
+   */
   readonly isOutdated?: boolean;
   /** Null if it cannot be read. */
   readonly logEnd: EpochEnd | null;
-  /** True if damage in the log has stopped the controller before. It would probably do so again after a reopening. */
+  /**
+   * True if damage in the log has stopped the controller before. It would probably do so again
+   * after a reopening.
+   */
   readonly isRepeated?: boolean;
   /** True if this recovery has already tried to reopen the storage. */
   readonly wasReopened?: boolean;
-  /** The voters of the log, if it can be read. The format and the bootstrap servers may lack those that were added. */
+  /**
+   * The voters of the log, if it can be read. The format and the bootstrap servers may lack those
+   * that were added.
+   */
   readonly voters?: readonly Voter[];
 }
 
@@ -46,11 +58,15 @@ export interface Situation {
   readonly isRoundComplete: boolean;
   /** The time since the recovery began. */
   readonly elapsedMs: number;
-  /** Whether no other process runs as this voter; null until the caller has consulted its `CloneWatch`. */
+  /**
+   * Whether no other process runs as this voter; null until the caller has consulted its
+   * `CloneWatch`.
+   */
   readonly isAlone: boolean | null;
   /**
-   * True if the round began during the start wait, and the voters differ from the bootstrap voters. With an empty log a replica
-   * waits only for its bootstrap voters, so the recovery has to wait for the others.
+   * True if the round began during the start wait, and the voters differ from the bootstrap voters.
+   * With an empty log a replica waits only for its bootstrap voters, so the recovery has to wait
+   * for the others.
    */
   readonly owesStartWait: boolean;
 }
@@ -62,7 +78,10 @@ type Step =
       readonly reason: "leader-has-records" | "lost-vote-replaced" | "source-has-records";
       readonly election: ElectionState;
     }
-  /** No intact leader is available. Reads verify the log, so the voter can take part with the storage that it has. */
+  /**
+   * No intact leader is available. Reads verify the log, so the voter can take part with the
+   * storage that it has.
+   */
   | { readonly kind: "reopen" }
   | {
       readonly kind: "wait";
@@ -79,7 +98,9 @@ type Step =
 export type RecoveryDecision = Step & {
   /** Why a repair without a leader is unsafe, as a clause for the operator. */
   readonly unsafeReason?: string;
-  /** True if the reports prove that the remains are outdated. The caller notes that in the remains. */
+  /**
+   * True if the reports prove that the remains are outdated. The caller notes that in the remains.
+   */
   readonly isOlderCopy?: true;
 };
 
@@ -95,7 +116,8 @@ export function decideRecovery(
   const canElect = round.reports.length >= majorityOf(round.voters.length);
   if (canElect && situation.elapsedMs < MAX_ELECTION_WAIT_MS)
     return { kind: "wait", reason: "election-possible" };
-  // A log that can still be used is a further copy, and has the credentials and ACLs of the other voters.
+  // A log that can still be used is a further copy, and has the credentials and ACLs of the other
+  // voters.
   if (mayReopen(remains) && remains.isRepeated !== true) return { kind: "reopen" };
   if (!isOlderCopy(lossOf(situation.self, remains), round))
     return decideWithoutLeader(remains, round, situation);
@@ -142,14 +164,15 @@ function decideWithoutLeader(
 function replacementVote(self: Self, leader: VoterReport, round: Round): ElectionState | null {
   const voterCount = round.voters.length;
   const reported = round.reports.filter(({ remembersVotes }) => remembersVotes).length;
-  // Each majority must include a voter that has reported. A newer leader could otherwise count on this controller.
+  // Each majority must include a voter that has reported. A newer leader could otherwise count on
+  // this controller.
   if (reported <= voterCount - majorityOf(voterCount)) return null;
   const isObserver = !round.voters.some((voter) => isReplicaOf(voter, self));
   if (isObserver || reported === voterCount - 1) {
     return { ...NO_ELECTION, floor: leader.logEnd, leaderEpoch: leader.epoch, leaderId: leader.id };
   }
-  // A silent voter may be a candidate with the lost vote. It has needed the pre-votes of a majority, so its epoch is at most
-  // the next one.
+  // A silent voter may be a candidate with the lost vote. It has needed the pre-votes of a
+  // majority, so its epoch is at most the next one.
   return withUsedVote(self.id, leader.epoch + 1, leader.logEnd);
 }
 

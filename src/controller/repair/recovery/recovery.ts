@@ -1,7 +1,8 @@
 /**
- * The recovery of a voter that cannot trust its log or its vote, after the recovery protocol of Viewstamped Replication
- * (Liskov and Cowling, 2012, section 4.3). The voter takes no part in Raft, and asks the other voters for their reports, in
- * rounds. `recovery-rules.ts` decides from each round whether the storage may be discarded.
+ * The recovery of a voter that cannot trust its log or its vote, after the recovery protocol of
+ * Viewstamped Replication (Liskov and Cowling, 2012, section 4.3). The voter takes no part in Raft,
+ * and asks the other voters for their reports, in rounds. `recovery-rules.ts` decides from each
+ * round whether the storage may be discarded.
  */
 
 import { attempt } from "../../../base/malformed-error.ts";
@@ -89,7 +90,10 @@ export class Recovery {
     return this.#remains.isEmpty === true;
   }
 
-  /** Why a long recovery cannot end safely, and what an operator can do; null while it may end by itself. */
+  /**
+   * Why a long recovery cannot end safely, and what an operator can do; null while it may end by
+   * itself.
+   */
   get blockedReason(): string | null {
     return this.#blockedReason;
   }
@@ -115,7 +119,10 @@ export class Recovery {
     return this.#peers.endpointOf(id);
   }
 
-  /** Learns of the leader from its BeginQuorumEpoch requests: a hosted quorum may have replaced all voters of the document. */
+  /**
+   * Learns of the leader from its BeginQuorumEpoch requests: a hosted quorum may have replaced all
+   * voters of the document.
+   */
   onPeerRequest(bytes: Uint8Array): void {
     if (this.document !== null && !isHosted(this.document)) return;
     const leaderId = attempt(() => announcedLeader(bytes));

@@ -1,6 +1,7 @@
 /**
- * The part of an open controller that deals with lost and damaged logs: it exchanges the ends of the logs after a start,
- * recognizes an older copy of its storage, requests a postponed repair once it is possible, and ends the faults of a completed repair.
+ * The part of an open controller that deals with lost and damaged logs: it exchanges the ends of
+ * the logs after a start, recognizes an older copy of its storage, requests a postponed repair once
+ * it is possible, and ends the faults of a completed repair.
  */
 
 import { type Damage, DamageError } from "../../../base/damage-error.ts";
@@ -79,10 +80,12 @@ export class StorageWatch {
     }
     const senderOf = ({ report }: { readonly report: VoterReport | null }) => report?.id ?? null;
     peerMessages.serve(VOTER_REPORT, senderOf, ({ report }, receivedMs) => {
-      // As in Raft, a voter that is far behind learns the epoch from the responses to its own requests.
+      // As in Raft, a voter that is far behind learns the epoch from the responses to its own
+      // requests.
       const isUsable = report != null && isPlausibleEpoch(report.epoch, replica.epoch);
-      // A broker can have the rights of a voter, so only a response starts a repair. A majority has the log up to the high
-      // watermark, so forged offsets below it cannot put a majority in doubt.
+      // A broker can have the rights of a voter, so only a response starts a repair. A majority has
+      // the log up to the high watermark, so forged offsets below it cannot put a majority in
+      // doubt.
       if (isUsable && this.#setBackReason(report) === null)
         this.#onReport(report, replica.highWatermark, receivedMs);
       return { report: this.#report() };
@@ -99,7 +102,10 @@ export class StorageWatch {
     return this.#votersToAsk().length === 0 ? Number.POSITIVE_INFINITY : this.#rounds.nextRoundMs;
   }
 
-  /** To be called after each event. Throws a DamageError for a copy, and the postponed damage when its repair can begin. */
+  /**
+   * To be called after each event. Throws a DamageError for a copy, and the postponed damage when
+   * its repair can begin.
+   */
   settle(nowMs: number): void {
     const { replica, metadata, faults, clones } = this.#parts;
     clones.check(replica.voters(), nowMs);
@@ -129,8 +135,9 @@ export class StorageWatch {
   }
 
   /**
-   * Tells a sole voter which other controllers its host has. They may be parked and silent, so it asks them for their reports.
-   * Without any, no voter was added after this log. A controller that was parked then leads at once, because a request is waiting.
+   * Tells a sole voter which other controllers its host has. They may be parked and silent, so it
+   * asks them for their reports. Without any, no voter was added after this log. A controller that
+   * was parked then leads at once, because a request is waiting.
    */
   onAddedControllers(ids: readonly number[], wasParked: boolean, nowMs: number): void {
     this.#addedIds = ids;

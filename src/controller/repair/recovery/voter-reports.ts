@@ -17,11 +17,19 @@ import {
 import type { Acknowledged } from "./acknowledged-offsets.ts";
 
 export interface VoterReport extends VoterPosition {
-  /** False while the voter knows of damage in its log or its snapshots, or is fetching them again. */
+  /**
+   * False while the voter knows of damage in its log or its snapshots, or is fetching them again.
+   */
   readonly isIntact: boolean;
-  /** False if the disk of the controller may have been replaced, or be an older copy. Its epoch then says nothing about earlier elections. */
+  /**
+   * False if the disk of the controller may have been replaced, or be an older copy. Its epoch then
+   * says nothing about earlier elections.
+   */
   readonly remembersVotes: boolean;
-  /** True while the voters, or the sender's own election, may be uncommitted. Other voters may then elect the next leader. */
+  /**
+   * True while the voters, or the sender's own election, may be uncommitted. Other voters may then
+   * elect the next leader.
+   */
   readonly mayChangeVoters: boolean;
   readonly lastLeader?: EpochLeader | undefined;
   readonly document: FormatDocument;
@@ -49,8 +57,9 @@ interface Body {
 }
 
 /**
- * Validates only the ids. A controller reads the other fields only after it has lost its own format document, and
- * `quorate controller`, whose listeners accept these messages from the network, keeps that document in a file.
+ * Validates only the ids. A controller reads the other fields only after it has lost its own format
+ * document, and `quorate controller`, whose listeners accept these messages from the network, keeps
+ * that document in a file.
  */
 const DOCUMENT = v.object({ clusterId: v.string(), controllers: v.array(v.object({ id: ID })) });
 
@@ -148,13 +157,16 @@ export class ReportRounds {
       if (askIfApache()) continue;
       this.#messages.request(id, VOTER_REPORT, { report: own }, (response) => {
         if (response?.loss?.id === id) this.#losses.push(response.loss);
-        // The first request after a start has opened the connection that reveals an Apache controller.
+        // The first request after a start has opened the connection that reveals an Apache
+        // controller.
         if (response !== null || !askIfApache()) onReport(response?.report ?? null);
       });
     }
   }
 
-  /** An Apache controller does not tell whether it has kept its votes, or is changing the voters. */
+  /**
+   * An Apache controller does not tell whether it has kept its votes, or is changing the voters.
+   */
   #askApache(
     asked: Pick<VoterReport, "id" | "document" | "epoch">,
     onReport: (report: VoterReport | null) => void,

@@ -1,4 +1,7 @@
-/** One comparison at the leader: collects the digests of all voters at one offset, and finds that of the majority. */
+/**
+ * One comparison at the leader: collects the digests of all voters at one offset, and finds that of
+ * the majority.
+ */
 
 import type {
   VerificationReport,
@@ -23,7 +26,10 @@ interface Participant {
   lastWorkedMs: number;
 }
 
-/** The interval between two requests grows with the age of the round, so that a small state is compared at once. */
+/**
+ * The interval between two requests grows with the age of the round, so that a small state is
+ * compared at once.
+ */
 const MIN_POLL_MS = 20;
 const MAX_POLL_MS = 1000;
 /** Long enough for the restart of a voter that has found damage. */

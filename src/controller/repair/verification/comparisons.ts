@@ -1,4 +1,7 @@
-/** The leader's side of the comparison of states: starts one round at a time, and sends its verdict to the voters. */
+/**
+ * The leader's side of the comparison of states: starts one round at a time, and sends its verdict
+ * to the voters.
+ */
 
 import { DIGEST_VERSION } from "../../../state/snapshots/state-digest.ts";
 import type { VerificationReport, VoterProgress } from "../../call-data/verification.ts";
@@ -41,7 +44,10 @@ export class Comparisons {
     return replica.isLeader && metadata.committedEndOffset > replica.epochStartOffset;
   }
 
-  /** Has all voters scrub their storage and compare their states, unless they are doing that. Requires `canStart`. */
+  /**
+   * Has all voters scrub their storage and compare their states, unless they are doing that.
+   * Requires `canStart`.
+   */
   verify(nowMs: number): void {
     if (this.report(nowMs)?.isComplete === false) return;
     this.#requested = this.#start({ scrubs: true, isUrgent: true }, nowMs);

@@ -1,4 +1,7 @@
-/** The work of one voter for one round: computes the digest of its state in steps, once it has the records of the round. */
+/**
+ * The work of one voter for one round: computes the digest of its state in steps, once it has the
+ * records of the round.
+ */
 
 import { AssertionError } from "../../../base/assert.ts";
 import { MalformedError } from "../../../base/malformed-error.ts";
@@ -69,7 +72,8 @@ export class DigestJob {
   step(): void {
     const { budget, metadata, state } = this.#parts;
     const { truncations } = metadata.log;
-    // The installation of a snapshot replaces the rows that were read so far, and a history that is too large loses them.
+    // The installation of a snapshot replaces the rows that were read so far, and a history that is
+    // too large loses them.
     if (this.#computation?.truncations !== truncations || this.#readOffset < state.oldestOffset) {
       this.#computation = { steps: this.#computing(), truncations };
     }
@@ -80,7 +84,8 @@ export class DigestJob {
       if (done === true) this.#end(value);
     } catch (error) {
       if (!(error instanceof AssertionError || error instanceof MalformedError)) throw error;
-      // An abort would repeat after each start. A digest that no other voter has leads to a repair instead.
+      // An abort would repeat after each start. A digest that no other voter has leads to a repair
+      // instead.
       this.#end(`unreadable-${this.#parts.controllerId}`);
     }
   }

@@ -46,7 +46,10 @@ export const REQUEST_ROUND: MessageKind<RoundRequest, object> = {
   request: v.object({ voterId: ID, isUrgent: v.boolean(), last: v.nullable(v.object(ROUND_ID)) }),
   response: NOTHING,
 };
-/** From the leader: starts the computation of a digest. The leader repeats it until the response has the result. */
+/**
+ * From the leader: starts the computation of a digest. The leader repeats it until the response has
+ * the result.
+ */
 export const COMPUTE_DIGEST: MessageKind<DigestRequest, VoterProgress> = {
   name: "compute-digest",
   request: v.object({

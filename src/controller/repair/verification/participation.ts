@@ -1,7 +1,8 @@
 /**
- * A voter's side of the comparison of states: computes digests for the leader, and repairs a state that differs from that of the
- * majority. The first repair rebuilds the state. The second fetches the log and the snapshot again, because the snapshot may
- * have been written from a damaged state. A state that still differs comes from a build that applies records differently.
+ * A voter's side of the comparison of states: computes digests for the leader, and repairs a state
+ * that differs from that of the majority. The first repair rebuilds the state. The second fetches
+ * the log and the snapshot again, because the snapshot may have been written from a damaged state.
+ * A state that still differs comes from a build that applies records differently.
  */
 
 import { DamageError } from "../../../base/damage-error.ts";
@@ -20,9 +21,15 @@ export class Participation {
   readonly #scrub: Scrub;
   /** The job of the last round in this epoch. */
   #job: DigestJob | null = null;
-  /** The latest snapshot at the start, until it is compared with the state. Its checksums do not show what it was written from. */
+  /**
+   * The latest snapshot at the start, until it is compared with the state. Its checksums do not
+   * show what it was written from.
+   */
   #uncheckedSnapshot: Snapshot | null;
-  /** Whether the majority has confirmed the state since the start. A later difference is then new damage. */
+  /**
+   * Whether the majority has confirmed the state since the start. A later difference is then new
+   * damage.
+   */
   #isConfirmed = false;
   #isDiverged = false;
   #judgedEndOffset = 0;
@@ -89,7 +96,8 @@ export class Participation {
   #progress(request: DigestRequest, nowMs: number): Omit<VoterProgress, "repair"> {
     const id = this.#parts.controllerId;
     const { directoryId } = this.#parts.settings.membership;
-    // The leader reaches a voter by its address, where a controller with a new directory also responds. That one has no vote.
+    // The leader reaches a voter by its address, where a controller with a new directory also
+    // responds. That one has no vote.
     const voter = { id, directoryId: request.directoryId ?? directoryId };
     if (!isReplicaOf(voter, { id, directoryId }))
       return { state: "unavailable", detail: replacementAdvice(id), digest: null };
@@ -132,7 +140,10 @@ export class Participation {
     return { snapshot, onResult };
   }
 
-  /** Each repair restarts the controller, so the fault for which it was created tells which one was tried last. */
+  /**
+   * Each repair restarts the controller, so the fault for which it was created tells which one was
+   * tried last.
+   */
   #repair(detail: string, nowMs: number): void {
     const tried = this.#isConfirmed ? null : this.repairedFault;
     if (tried === null) throw new DamageError("state", detail);

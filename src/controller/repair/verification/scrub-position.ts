@@ -6,7 +6,10 @@ import { checksumOf } from "../../../base/verified-table.ts";
 /** The next part of the storage to verify. */
 export type ScrubPosition =
   | { readonly part: "state"; readonly key: string }
-  /** Ends at the end of the log as it was at the beginning, because the log can grow faster than the scrub reads it. */
+  /**
+   * Ends at the end of the log as it was at the beginning, because the log can grow faster than the
+   * scrub reads it.
+   */
   | { readonly part: "log"; readonly offset: number; readonly endOffset: number }
   | { readonly part: "snapshots"; readonly position: number };
 

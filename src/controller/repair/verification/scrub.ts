@@ -1,4 +1,7 @@
-/** A pass that reads everything in the storage of a controller, so that damage in rarely read data is found while it can be repaired. */
+/**
+ * A pass that reads everything in the storage of a controller, so that damage in rarely read data
+ * is found while it can be repaired.
+ */
 
 import { WorkCost } from "../../../base/work-budget.ts";
 import { SCRUB_BYTES } from "../../../raft/storage/raft-log.ts";
@@ -39,7 +42,9 @@ export class Scrub {
     return this.#pass?.isUrgent === true;
   }
 
-  /** How far the pass is, in words. It names no key, because clients may not be allowed to see it. */
+  /**
+   * How far the pass is, in words. It names no key, because clients may not be allowed to see it.
+   */
   get progress(): string {
     const at = this.#pass?.position ?? FIRST_POSITION;
     if (at.part === "state") return `state, part ${(this.#pass?.stepCount ?? 0) + 1}`;
@@ -90,7 +95,10 @@ export class Scrub {
   }
 }
 
-/** Verifies a small part of the storage. Returns the next position; null at the end. Throws DamageError. */
+/**
+ * Verifies a small part of the storage. Returns the next position; null at the end. Throws
+ * DamageError.
+ */
 export function scrubStep(
   { state, stores, snapshots, budget }: ScrubbedStores,
   from: ScrubPosition,

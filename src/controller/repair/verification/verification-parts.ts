@@ -19,7 +19,10 @@ import type { ScrubPositionStore } from "./scrub-position.ts";
 export interface VerificationParts {
   readonly controllerId: number;
   readonly settings: { readonly membership: { readonly directoryId: Uuid } };
-  /** The time between two periodic verifications; Infinity switches them off, and the one after a start. */
+  /**
+   * The time between two periodic verifications; Infinity switches them off, and the one after a
+   * start.
+   */
   readonly intervalMs: number;
   readonly stores: {
     readonly formats: { load(): unknown };
@@ -51,7 +54,10 @@ export const REPAIRED_FAULTS = [
   "state-damaged",
 ] as const;
 
-/** Damage that is known and not repaired yet; null without any. To find it again would only restart the repair. */
+/**
+ * Damage that is known and not repaired yet; null without any. To find it again would only restart
+ * the repair.
+ */
 export function knownDamage(faults: Faults): Fault | null {
   const name = REPAIRED_FAULTS.find((fault) => faults.has(fault));
   return name === undefined ? null : (faults.current.find((fault) => fault.name === name) ?? null);

@@ -1,7 +1,7 @@
 /**
- * Decides when a controller scrubs its storage and has its state compared: soon after a start, after a repair, periodically,
- * and on request. Only the verification after a start has a deadline. The periodic ones begin in an event that occurs anyway, so
- * they never wake an idle controller.
+ * Decides when a controller scrubs its storage and has its state compared: soon after a start,
+ * after a repair, periodically, and on request. Only the verification after a start has a deadline.
+ * The periodic ones begin in an event that occurs anyway, so they never wake an idle controller.
  */
 
 import { isReplicaOf } from "../../../raft/membership/voter-set.ts";
@@ -29,7 +29,10 @@ export class Verification {
   readonly comparisons: Comparisons;
   /** Infinity once the verification after the start has begun. */
   #startMs = Number.POSITIVE_INFINITY;
-  /** The last judged offset when `#startMs` was set. A round that another voter has asked for since then suffices. */
+  /**
+   * The last judged offset when `#startMs` was set. A round that another voter has asked for since
+   * then suffices.
+   */
   #judgedBeforeStart = 0;
   #periodicMs: number;
   /** The epoch in which `#requestMs` and `#retryMs` were reset; -1 before the first event. */
@@ -84,7 +87,9 @@ export class Verification {
     return this.#self.job?.pinnedOffset ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Schedules the verification of data that this controller has not written itself since its start. */
+  /**
+   * Schedules the verification of data that this controller has not written itself since its start.
+   */
   scheduleStart(nowMs: number): void {
     if (Number.isFinite(this.#parts.intervalMs)) this.#startMs = nowMs + START_DELAY_MS;
     this.#judgedBeforeStart = this.#self.judgedEndOffset;

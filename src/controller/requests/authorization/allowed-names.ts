@@ -27,7 +27,10 @@ export class AllowedNames {
     this.#metadata = metadata;
   }
 
-  /** For the caller of an HTTP read, by the committed ACLs. This narrows a search; `Caller.authorize` decides on each topic. */
+  /**
+   * For the caller of an HTTP read, by the committed ACLs. This narrows a search;
+   * `Caller.authorize` decides on each topic.
+   */
   *of(caller: Caller, operation: number): Steps<readonly NameRange[]> {
     const { config } = this.#settings;
     const { principal, host, kind } = caller;

@@ -1,6 +1,6 @@
 /**
- * Authenticates requests of the gateway. This happens in the same event and on the same state as the request itself, so a
- * token that was revoked before is never accepted.
+ * Authenticates requests of the gateway. This happens in the same event and on the same state as
+ * the request itself, so a token that was revoked before is never accepted.
  */
 
 import { RateLimit } from "../../../limits/rate-limit.ts";
@@ -50,7 +50,9 @@ export class ApiAuthentication {
     return new ApiRefusal({ kind: "throttled", retryAfterMs });
   }
 
-  /** Authenticates a request, also again after it has waited. A null `sender` is the gateway itself. */
+  /**
+   * Authenticates a request, also again after it has waited. A null `sender` is the gateway itself.
+   */
   authenticate(
     sender: RequestIdentity | null,
     { request, nowMs, allowsStaleState = false }: RequestContext,
@@ -62,7 +64,8 @@ export class ApiAuthentication {
       if (settings.config.httpAuthenticationRequired) return tokenRefusal(sender);
       return anonymousHttpCaller(sender);
     }
-    // A new leader may not know yet that a revocation is committed, but it has the record in its log.
+    // A new leader may not know yet that a revocation is committed, but it has the record in its
+    // log.
     const view =
       leadership.isActive || allowsStaleState ? metadata.view() : metadata.committedView();
     const token = view.accessToken(credentials.tokenId);

@@ -1,4 +1,6 @@
-/** The permission that each Kafka API requires (KIP-11, KIP-500), checked before its handler runs. */
+/**
+ * The permission that each Kafka API requires (KIP-11, KIP-500), checked before its handler runs.
+ */
 
 import { ErrorCode } from "../../../base/error-code.ts";
 import { Refusal } from "../../../base/refusal.ts";
@@ -14,8 +16,9 @@ import type { Caller } from "./caller.ts";
 const { CLUSTER_ACTION, ALTER, ALTER_CONFIGS, DESCRIBE } = AclOperation;
 
 /**
- * An operation on the cluster; "per-resource" when the handler or its decision checks the permission for each resource,
- * as `src/state/configs/config-resources.ts` does for configs; "none" when no ACL is needed.
+ * An operation on the cluster; "per-resource" when the handler or its decision checks the
+ * permission for each resource, as `src/state/configs/config-resources.ts` does for configs; "none"
+ * when no ACL is needed.
  */
 type RequiredOperation = number | "per-resource" | "none";
 
@@ -56,7 +59,8 @@ const REQUIRED_OPERATIONS: { readonly [N in ApiName]: RequiredOperation } = {
   alterConfigs: "per-resource",
   incrementalAlterConfigs: "per-resource",
   describeUserScramCredentials: "per-resource",
-  // Owners and renewers of a token need no ACL. For the tokens of others the handlers check the permission.
+  // Owners and renewers of a token need no ACL. For the tokens of others the handlers check the
+  // permission.
   createDelegationToken: "none",
   renewDelegationToken: "none",
   expireDelegationToken: "none",
@@ -109,7 +113,10 @@ const TOPIC_OPERATIONS = [
   ALTER_CONFIGS,
 ];
 
-/** The operations on the cluster that the caller has permission for (KIP-430), as a bit field: bit n is operation n. */
+/**
+ * The operations on the cluster that the caller has permission for (KIP-430), as a bit field: bit n
+ * is operation n.
+ */
 export function clusterOperations(caller: Caller): number {
   if (!caller.authorize(onCluster(DESCRIBE))) return 0;
   return bitFieldOf(
@@ -119,7 +126,10 @@ export function clusterOperations(caller: Caller): number {
   );
 }
 
-/** The operations on a topic that the caller has permission for, as a bit field like that of `clusterOperations`. */
+/**
+ * The operations on a topic that the caller has permission for, as a bit field like that of
+ * `clusterOperations`.
+ */
 export function topicOperations(caller: Caller, name: string): number {
   return bitFieldOf(
     TOPIC_OPERATIONS.filter((operation) =>

@@ -1,6 +1,7 @@
 /**
- * Access tokens of the principals `Broker:<name>` are for bridges and brokers on HTTP. They have the permissions that a broker needs and no
- * others, with or without an authorizer. ACLs and super.users do not apply to them.
+ * Access tokens of the principals `Broker:<name>` are for bridges and brokers on HTTP. They have
+ * the permissions that a broker needs and no others, with or without an authorizer. ACLs and
+ * super.users do not apply to them.
  */
 
 import { AclOperation, ResourceType } from "../../../protocol/acl-vocabulary.ts";
@@ -19,7 +20,8 @@ export function isBrokerAction({
   if (resourceType === ResourceType.CLUSTER) {
     return operation === AclOperation.CLUSTER_ACTION || operation === AclOperation.DESCRIBE;
   }
-  // A broker creates these topics itself. It forwards the creation of all others with the principal of its client.
+  // A broker creates these topics itself. It forwards the creation of all others with the principal
+  // of its client.
   const isInternal = resourceType === ResourceType.TOPIC && INTERNAL_TOPICS.includes(resourceName);
   return isInternal && operation === AclOperation.CREATE;
 }

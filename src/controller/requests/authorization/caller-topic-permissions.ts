@@ -1,4 +1,7 @@
-/** The permissions of a caller on topics. CREATE and DELETE can also be granted on the cluster, for all topics. */
+/**
+ * The permissions of a caller on topics. CREATE and DELETE can also be granted on the cluster, for
+ * all topics.
+ */
 
 import { once } from "../../../base/once.ts";
 import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
@@ -21,7 +24,10 @@ export function callerTopicPermissions(caller: Caller): TopicPermissions {
   };
 }
 
-/** Whether messages must not name a topic. Only the HTTP API guarantees that; Kafka clients get Kafka's messages. */
+/**
+ * Whether messages must not name a topic. Only the HTTP API guarantees that; Kafka clients get
+ * Kafka's messages.
+ */
 export function isTopicHidden(caller: Caller, name: string): boolean {
   return (
     caller.kind === "token" &&

@@ -4,11 +4,16 @@ import type { AuthorizedAction } from "../../../state/acls/authorizer.ts";
 
 /** The kinds of callers. */
 export type CallerOrigin =
-  /** Another controller: over the internal link, or with a request of Raft that `voter-rights.ts` allows. */
+  /**
+   * Another controller: over the internal link, or with a request of Raft that `voter-rights.ts`
+   * allows.
+   */
   | { readonly kind: "voter" }
   /** The gateway on its own behalf. */
   | { readonly kind: "gateway" }
-  /** A client of the Kafka protocol, on its own connection or in the Envelope of a broker (KIP-590). */
+  /**
+   * A client of the Kafka protocol, on its own connection or in the Envelope of a broker (KIP-590).
+   */
   | {
       readonly kind: "connection";
       /** Empty when the request has none. */
@@ -24,21 +29,24 @@ export type CallerOrigin =
   | { readonly kind: "anonymous-http"; readonly requestId: string };
 
 export interface CallerIdentity {
-  /** For example "User:alice". For a request inside an Envelope it is the client's principal, not the broker's. */
+  /**
+   * For example "User:alice". For a request inside an Envelope it is the client's principal, not
+   * the broker's.
+   */
   readonly principal: string;
   /** The address of the client, as java.net.InetAddress prints it. */
   readonly host: string;
   /**
-   * Whether the caller may request delegation tokens and see their HMACs: it has authenticated, and not with a delegation
-   * token (KIP-48).
+   * Whether the caller may request delegation tokens and see their HMACs: it has authenticated, and
+   * not with a delegation token (KIP-48).
    */
   readonly mayRequestTokens: boolean;
 }
 
 interface Permissions {
   /**
-   * False while no permission can be checked, because this controller does not know the ACLs yet (Kafka's
-   * AuthorizerNotReadyException), and always for the wildcard principal.
+   * False while no permission can be checked, because this controller does not know the ACLs yet
+   * (Kafka's AuthorizerNotReadyException), and always for the wildcard principal.
    */
   readonly isAuthorizerReady: boolean;
   /** Checks the permission for an action. A denial is logged unless `quiet`. */

@@ -122,7 +122,10 @@ export class Callers {
     return this.#create(identity, request);
   }
 
-  /** The client whose request a broker has forwarded in an Envelope (KIP-590). `address` has been validated. */
+  /**
+   * The client whose request a broker has forwarded in an Envelope (KIP-590). `address` has been
+   * validated.
+   */
   ofEnvelope(
     forwardedBy: Caller,
     {
@@ -152,7 +155,8 @@ export class Callers {
     const isSuperUser = isAdministrator || config.superUsers.has(principal);
     const isForwarded = subject.kind === "connection" && subject.forwardedBy !== null;
     const isBroker = !isForwarded && isBrokerPrincipal(principal);
-    // Until the high watermark is known, no ACL is: with allow.everyone.if.no.acl.found everything would be allowed.
+    // Until the high watermark is known, no ACL is: with allow.everyone.if.no.acl.found everything
+    // would be allowed.
     const areAclsKnown = leadership.isActive || metadata.committedEndOffset > 0;
     const isAuthorizerReady =
       !config.authorizerEnabled ||
@@ -170,7 +174,8 @@ export class Callers {
         }
         if (!config.authorizerEnabled || isAdministrator) return true;
         if (!isAuthorizerReady) return false;
-        // A new leader has every committed revocation in its log, but may not know yet that it is committed.
+        // A new leader has every committed revocation in its log, but may not know yet that it is
+        // committed.
         const view = leadership.isActive ? metadata.view() : metadata.committedView();
         const rule = decidingRule(view, config, subject, action);
         const allowed = allows(rule);

@@ -1,10 +1,12 @@
 /**
- * The secret that a rotation has replaced may have leaked. During the overlap it cannot change access tokens. Its use after
- * the overlap shows that two parties hold the token, and the controller cannot tell which of them has rotated it. It then
- * revokes the token, as OAuth does for refresh tokens (RFC 9700, section 4.14.2).
+ * The secret that a rotation has replaced may have leaked. During the overlap it cannot change
+ * access tokens. Its use after the overlap shows that two parties hold the token, and the
+ * controller cannot tell which of them has rotated it. It then revokes the token, as OAuth does for
+ * refresh tokens (RFC 9700, section 4.14.2).
  *
- * The token of a broker is exempt, because a broker retries for ever, and would lock out the others that share its token. Such
- * a token cannot rotate itself, so its new secret has never gone to a thief of the old one.
+ * The token of a broker is exempt, because a broker retries for ever, and would lock out the others
+ * that share its token. Such a token cannot rotate itself, so its new secret has never gone to a
+ * thief of the old one.
  */
 
 import { hexToBytes } from "@noble/hashes/utils.js";
@@ -35,7 +37,9 @@ const GRACE_MS = 10_000;
 const REPORT_INTERVAL_MS = 60_000;
 const MAX_REPORTED = 1000;
 
-/** Refuses a change of an access token that was requested with a replaced secret; null otherwise. */
+/**
+ * Refuses a change of an access token that was requested with a replaced secret; null otherwise.
+ */
 export function replacedSecretDenial(
   view: MetadataView,
   change: TokenChange,
@@ -86,7 +90,8 @@ export class ReplacedSecrets {
     const { settings, metadata, leadership, events } = this.#parts;
     const { active } = leadership;
     if (active === null || metadata.view().accessToken(tokenId) === null) return;
-    // The first secret follows from the bootstrap token, which must have no power over an existing cluster.
+    // The first secret follows from the bootstrap token, which must have no power over an existing
+    // cluster.
     const isFirstSecret = isReplacedSecret(
       token,
       hexToBytes(settings.document.accessToken?.secretHash ?? ""),

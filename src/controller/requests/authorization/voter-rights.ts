@@ -1,6 +1,7 @@
 /**
- * Decides whether the client of a connection may act as a voter. A forged vote or acknowledgement could break consensus.
- * As in Kafka the client needs CLUSTER_ACTION. Brokers have that too, so `quorate.voter.principals` can restrict it further.
+ * Decides whether the client of a connection may act as a voter. A forged vote or acknowledgement
+ * could break consensus. As in Kafka the client needs CLUSTER_ACTION. Brokers have that too, so
+ * `quorate.voter.principals` can restrict it further.
  */
 
 import { ErrorCode } from "../../../base/error-code.ts";
@@ -27,14 +28,17 @@ export type LocalState = {
   readonly replica: Pick<Replica, "isRefetching">;
 } | null;
 
-/** False while the state is missing, or is built again from old records and may contain what was revoked long ago. */
+/**
+ * False while the state is missing, or is built again from old records and may contain what was
+ * revoked long ago.
+ */
 export function isUsable(state: LocalState): state is NonNullable<LocalState> {
   return state !== null && !state.metadata.log.isRebuilding && !state.replica.isRefetching;
 }
 
 /**
- * Why the client must not act as the voter `voterId`, or null if it may. With a null `voterId` the question is whether it
- * may act as a controller at all. Needs no leader.
+ * Why the client must not act as the voter `voterId`, or null if it may. With a null `voterId` the
+ * question is whether it may act as a controller at all. Needs no leader.
  */
 export function voterRefusal(
   config: ControllerConfig,
@@ -85,8 +89,9 @@ function identityProblem(
 }
 
 /**
- * Why the caller must not change the SCRAM credentials of a user, or null. A broker can forward requests in any name and grant
- * itself any permission. It could otherwise set a password for the principal of a voter, and then vote.
+ * Why the caller must not change the SCRAM credentials of a user, or null. A broker can forward
+ * requests in any name and grant itself any permission. It could otherwise set a password for the
+ * principal of a voter, and then vote.
  */
 export function voterCredentialRefusal(
   { voterPrincipals }: ControllerConfig,
@@ -114,8 +119,9 @@ const HOSTED_CONTROLLERS = new Refusal(
 );
 
 /**
- * Why the caller must not register a controller, or null. Tools connect to the registered endpoints, so a broker could otherwise
- * receive their passwords, also that of a voter, or lead them to the bridge of another cluster.
+ * Why the caller must not register a controller, or null. Tools connect to the registered
+ * endpoints, so a broker could otherwise receive their passwords, also that of a voter, or lead
+ * them to the bridge of another cluster.
  */
 export function controllerRegistrationRefusal(
   { config, document }: Pick<Settings, "config" | "document">,
@@ -132,7 +138,9 @@ export function controllerRegistrationRefusal(
   return problem === null ? null : new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, problem);
 }
 
-/** Why the caller must not change the voters, or null. A broker can forward requests in any name. */
+/**
+ * Why the caller must not change the voters, or null. A broker can forward requests in any name.
+ */
 export function voterChangeRefusal(
   { voterPrincipals }: ControllerConfig,
   caller: Caller,

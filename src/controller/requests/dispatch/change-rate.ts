@@ -1,6 +1,7 @@
 /**
- * Limits how fast each principal fills the log (`quorate.change.bytes.per.second`). The size of a change is known only after its
- * decision, so a principal can exceed its rate. Its further changes then wait, in their order, until the rate covers the excess.
+ * Limits how fast each principal fills the log (`quorate.change.bytes.per.second`). The size of a
+ * change is known only after its decision, so a principal can exceed its rate. Its further changes
+ * then wait, in their order, until the rate covers the excess.
  */
 
 import { SeededMap } from "../../../base/seeded-keys.ts";
@@ -24,7 +25,10 @@ export interface RateParts {
   readonly metrics: ControllerMetrics;
 }
 
-/** A "delayed" change gets another turn later. One that is "timed-out" has waited for `RATE.changeDelayMs`. */
+/**
+ * A "delayed" change gets another turn later. One that is "timed-out" has waited for
+ * `RATE.changeDelayMs`.
+ */
 type Admission = "admitted" | "delayed" | "timed-out";
 
 export class ChangeRate {
@@ -41,7 +45,9 @@ export class ChangeRate {
     });
   }
 
-  /** Whether the records of a request count. Without an authorizer every client is an administrator. */
+  /**
+   * Whether the records of a request count. Without an authorizer every client is an administrator.
+   */
   appliesTo({ scheduling, isEssential }: Request, caller: Caller): boolean {
     const { settings, leadership } = this.#parts;
     if (!settings.config.authorizerEnabled || !leadership.isActive) return false;
@@ -74,7 +80,10 @@ export class ChangeRate {
     return this.#principalOf.has(change);
   }
 
-  /** Runs the steps of a change, and counts the bytes that each one appends. Other changes can append between two steps. */
+  /**
+   * Runs the steps of a change, and counts the bytes that each one appends. Other changes can
+   * append between two steps.
+   */
   *counting({ principal }: Caller, steps: Steps<void>): Steps<void> {
     const { leadership, scheduler } = this.#parts;
     const pipeline = leadership.active?.pipeline;

@@ -69,7 +69,10 @@ export function isAudited(api: ApiName): api is AuditedApi {
   return api in RESOURCES;
 }
 
-/** For example "Topic:orders". `request` is decoded. It has no delegation token id, so that is passed separately. */
+/**
+ * For example "Topic:orders". `request` is decoded. It has no delegation token id, so that is
+ * passed separately.
+ */
 export function changedResources(
   api: ApiName,
   request: object,

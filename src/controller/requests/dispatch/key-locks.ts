@@ -1,7 +1,9 @@
 /**
- * Lets the requests with the same principal and idempotency key run one after the other. The response of a change is stored only
- * with its last records, and other requests can run before that: between the parts of a large change, or while a change of the
- * voters checks the other controllers. Without the lock, a retry would find no stored response then, and be executed as well.
+ * Lets the requests with the same principal and idempotency key run one after the other. The
+ * response of a change is stored only with its last records, and other requests can run before
+ * that: between the parts of a large change, or while a change of the voters checks the other
+ * controllers. Without the lock, a retry would find no stored response then, and be executed as
+ * well.
  */
 
 import type { Scheduler } from "../../engine/scheduling/scheduler.ts";
@@ -18,7 +20,10 @@ export class KeyLocks {
     this.#lines = new WaitingLines(scheduler);
   }
 
-  /** Returns false if the request must wait. Its task then gets another turn when the earlier requests have their responses. */
+  /**
+   * Returns false if the request must wait. Its task then gets another turn when the earlier
+   * requests have their responses.
+   */
   acquire(request: Request, principal: string, task: Task): boolean {
     if (request.idempotencyKey === undefined || this.#lockOf.has(request)) return true;
     const lock = JSON.stringify([principal, request.idempotencyKey]);

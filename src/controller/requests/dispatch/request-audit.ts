@@ -20,8 +20,8 @@ export interface AuditParts {
 }
 
 /**
- * Returns a responder that audits the response before it passes it on. `caller` is null if the authentication has failed. The
- * changes of voters and of the gateway itself are not audited.
+ * Returns a responder that audits the response before it passes it on. `caller` is null if the
+ * authentication has failed. The changes of voters and of the gateway itself are not audited.
  */
 export function auditingResponder(
   parts: AuditParts,

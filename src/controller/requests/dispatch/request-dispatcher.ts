@@ -1,6 +1,7 @@
 /**
- * The path of every Kafka request and of every HTTP change. `submit` puts a request into the queue of the scheduler. In its turn
- * it is authenticated, admitted, authorized and decided. `CommitPipeline` then appends its records, and responds after their commit.
+ * The path of every Kafka request and of every HTTP change. `submit` puts a request into the queue
+ * of the scheduler. In its turn it is authenticated, admitted, authorized and decided.
+ * `CommitPipeline` then appends its records, and responds after their commit.
  */
 
 import { ErrorCode } from "../../../base/error-code.ts";
@@ -49,11 +50,17 @@ interface Queued extends Task {
   isDivisible: boolean;
 }
 
-/** Requests from this size on have a share of their own, so that a few of them cannot exclude all ordinary requests. */
+/**
+ * Requests from this size on have a share of their own, so that a few of them cannot exclude all
+ * ordinary requests.
+ */
 const LARGE_REQUEST_BYTES = 65_536;
 /** The requests that the totals of policies limit. */
 const NEEDS_TOTALS: ReadonlySet<string> = new Set(["CreateTopics", "CreatePartitions"]);
-/** Other decisions can set the count back again and again, so after this time a request counts the rest in its own decision. */
+/**
+ * Other decisions can set the count back again and again, so after this time a request counts the
+ * rest in its own decision.
+ */
 const MAX_COUNTING_MS = 20_000;
 const RETRY_AFTER_MS = 1000;
 const NO_MEMORY = "The memory for waiting requests is exhausted. Retry later.";
@@ -64,7 +71,10 @@ export class RequestDispatcher {
   readonly #parts: DispatcherParts;
   readonly #rate: ChangeRate;
   readonly #keyLocks: KeyLocks;
-  /** By owner: a request that counts totals, and the later ones, which must keep the order of their connection. */
+  /**
+   * By owner: a request that counts totals, and the later ones, which must keep the order of their
+   * connection.
+   */
   readonly #behindCount: WaitingLines;
   readonly #smallRequests: MemoryPool;
   readonly #largeRequests: MemoryPool;
@@ -118,7 +128,10 @@ export class RequestDispatcher {
     this.#keyLocks.release(request);
   }
 
-  /** Submits a heartbeat again when the state shows whether it is routine. In the queue it would wait for the changes of other brokers. */
+  /**
+   * Submits a heartbeat again when the state shows whether it is routine. In the queue it would
+   * wait for the changes of other brokers.
+   */
   #postpone(queued: Queued): void {
     this.#parts.scheduler.afterAdmissionChange(() => {
       this.#release(queued);
@@ -126,7 +139,10 @@ export class RequestDispatcher {
     });
   }
 
-  /** Authenticates and admits a request, and executes it unless its idempotency key or the rate of its principal delays it. */
+  /**
+   * Authenticates and admits a request, and executes it unless its idempotency key or the rate of
+   * its principal delays it.
+   */
   *#takingTurn(queued: Queued): Steps<void> {
     const { request, receivedMs } = queued;
     const rate = this.#rate;
@@ -142,7 +158,8 @@ export class RequestDispatcher {
       if (isDelayed) return;
       const caller = this.#authenticate(request, isRepeated);
       if (caller === null) return;
-      // Before the rate: a change that waits for its key must not hold up the delayed change that has the key.
+      // Before the rate: a change that waits for its key must not hold up the delayed change that
+      // has the key.
       if (!this.#keyLocks.acquire(request, caller.principal, queued)) {
         queued.hasAwaitedKey = true;
         isDelayed = true;
@@ -159,7 +176,10 @@ export class RequestDispatcher {
     }
   }
 
-  /** Counts the totals that a request needs. Returns false if it has to wait for an earlier request, and gets another turn. */
+  /**
+   * Counts the totals that a request needs. Returns false if it has to wait for an earlier request,
+   * and gets another turn.
+   */
   *#awaitingTotals(queued: Queued): Steps<boolean> {
     const { request, owner, lane } = queued;
     if (lane !== "client" || request.isEssential) return true;
@@ -174,7 +194,10 @@ export class RequestDispatcher {
     return true;
   }
 
-  /** The first count after an election takes seconds in a large cluster. Inside a decision it would delay the fencing of brokers. */
+  /**
+   * The first count after an election takes seconds in a large cluster. Inside a decision it would
+   * delay the fencing of brokers.
+   */
   *#countingTotals(queued: Queued): Steps<void> {
     const { isDivisible, receivedMs } = queued;
     queued.isDivisible = true;
@@ -199,8 +222,9 @@ export class RequestDispatcher {
   }
 
   /**
-   * Returns null after refusing the request. A Kafka client is authenticated by its connection. For an HTTP client only the active
-   * controller knows the newest access tokens. A repeated turn does not count towards `quorate.http.requests.per.second`.
+   * Returns null after refusing the request. A Kafka client is authenticated by its connection. For
+   * an HTTP client only the active controller knows the newest access tokens. A repeated turn does
+   * not count towards `quorate.http.requests.per.second`.
    */
   #authenticate(request: Request, isRepeated: boolean): Caller | null {
     const { sender } = request;
@@ -230,8 +254,9 @@ export class RequestDispatcher {
   }
 
   /**
-   * An HTTP change counts only if it is large and its token is valid, so that an anonymous client cannot exhaust the share of
-   * others. The host limits the number of the remaining ones, and the gateway reads no large body without a valid token.
+   * An HTTP change counts only if it is large and its token is valid, so that an anonymous client
+   * cannot exhaust the share of others. The host limits the number of the remaining ones, and the
+   * gateway reads no large body without a valid token.
    */
   #poolOf({ name, sender }: Request, bytes: number): MemoryPool | null {
     const isLarge = bytes >= LARGE_REQUEST_BYTES;
@@ -257,8 +282,9 @@ export class RequestDispatcher {
   }
 
   /**
-   * Whether a request is a heartbeat that changes nothing. An interrupted decision cannot observe it, so it skips the queue,
-   * unless it would overtake another heartbeat of its broker. A controller that is not active refuses every heartbeat.
+   * Whether a request is a heartbeat that changes nothing. An interrupted decision cannot observe
+   * it, so it skips the queue, unless it would overtake another heartbeat of its broker. A
+   * controller that is not active refuses every heartbeat.
    */
   #isRoutineHeartbeat({ heartbeat }: Request, owner: string): boolean {
     if (heartbeat === undefined || this.#queuedHeartbeats.has(heartbeatKey(heartbeat, owner)))
@@ -280,12 +306,18 @@ export class RequestDispatcher {
   }
 }
 
-/** Contains the owner, so that a client cannot delay the heartbeats of a broker by sending some in its name. */
+/**
+ * Contains the owner, so that a client cannot delay the heartbeats of a broker by sending some in
+ * its name.
+ */
 function heartbeatKey({ brokerId }: Heartbeat, owner: string): string {
   return `${brokerId} ${owner}`;
 }
 
-/** Availability depends on the requests of brokers, so they are queued even if clients have exhausted the memory. */
+/**
+ * Availability depends on the requests of brokers, so they are queued even if clients have
+ * exhausted the memory.
+ */
 function isOfBroker({ isEssential, sender }: Request): boolean {
   if (!isEssential || sender.kind === "http") return false;
   return sender.authorize(onCluster(AclOperation.CLUSTER_ACTION), { quiet: true });

@@ -1,4 +1,7 @@
-/** Lets tasks with the same key take their turns one after the other, although the scheduler would mix them. */
+/**
+ * Lets tasks with the same key take their turns one after the other, although the scheduler would
+ * mix them.
+ */
 
 import { SeededMap } from "../../../base/seeded-keys.ts";
 import type { Scheduler } from "../../engine/scheduling/scheduler.ts";
@@ -17,7 +20,9 @@ export class WaitingLines {
     return this.#lines.has(key);
   }
 
-  /** Returns whether the task is the first of its line. Otherwise it gets another turn when it is. */
+  /**
+   * Returns whether the task is the first of its line. Otherwise it gets another turn when it is.
+   */
   join(key: string, task: Task): boolean {
     const line = this.#lines.get(key) ?? [];
     if (line[0] !== task) line.push(task);

@@ -1,4 +1,6 @@
-/** The form of an entry of `call-table.ts`: one call of the gateway, with its input and its handler. */
+/**
+ * The form of an entry of `call-table.ts`: one call of the gateway, with its input and its handler.
+ */
 
 import * as v from "valibot";
 import { type InputOf, shortText } from "../../../limits/call-input.ts";
@@ -30,15 +32,19 @@ export const CHANGE_SENDER: v.GenericSchema<unknown, RequestIdentity | null> = S
 /** To be called once, now or in a later event. */
 export type Send<Reply> = (reply: Reply | ApiFailure) => void;
 
-/** `Parts` are the parts of a formatted controller that the call uses, or the node for `servedBy: "node"`. */
+/**
+ * `Parts` are the parts of a formatted controller that the call uses, or the node for
+ * `servedBy: "node"`.
+ */
 export interface CallEntry<Fields extends v.ObjectEntries, Parts, Reply> {
   /** The fields of the request besides `kind`. */
   readonly input: Fields;
   /** Checks a relayed request beyond its fields. Returns the request to execute, or throws. */
   checkRelayed?(request: InputOf<Fields>): InputOf<Fields>;
   /**
-   * `node`: any controller, also before it is formatted and while it recovers. `member`: any formatted controller, also without a
-   * leader. `reader`: the active controller, or one that serves reads in its place. `leader`: only the active controller.
+   * `node`: any controller, also before it is formatted and while it recovers. `member`: any
+   * formatted controller, also without a leader. `reader`: the active controller, or one that
+   * serves reads in its place. `leader`: only the active controller.
    */
   readonly servedBy: "node" | "member" | "reader" | "leader";
   /** The call can append metadata records, so its outcome is unknown without a reply. */
@@ -49,10 +55,16 @@ export interface CallEntry<Fields extends v.ObjectEntries, Parts, Reply> {
   readonly provesToken?: true;
   /** The reply also has the current faults of the controller. */
   readonly reportsFaults?: true;
-  /** For `leader`: what the sender gets from a follower of an Apache leader, in place of the general refusal. */
+  /**
+   * For `leader`: what the sender gets from a follower of an Apache leader, in place of the general
+   * refusal.
+   */
   readonly underApache?: {
     readonly permission?: AuthorizedAction;
-    /** `at` is null for the gateway itself. Otherwise a read barrier has shown that the Apache controller leads. */
+    /**
+     * `at` is null for the gateway itself. Otherwise a read barrier has shown that the Apache
+     * controller leads.
+     */
     reply(
       leader: ApacheLeader,
       request: InputOf<Fields>,

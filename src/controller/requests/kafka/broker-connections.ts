@@ -1,4 +1,7 @@
-/** Recognizes the connections of registered brokers, which the failure detector watches and a limit on connections evicts last. */
+/**
+ * Recognizes the connections of registered brokers, which the failure detector watches and a limit
+ * on connections evicts last.
+ */
 
 import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
 import type { ContactConnection } from "../../../state/brokers/broker-contacts.ts";
@@ -15,8 +18,9 @@ interface Sender {
 }
 
 /**
- * True when a client with CLUSTER_ACTION sends a request in the name of a registered broker, or forwards one: an Envelope does
- * not name its broker. Only the active controller has connections that brokers depend on.
+ * True when a client with CLUSTER_ACTION sends a request in the name of a registered broker, or
+ * forwards one: an Envelope does not name its broker. Only the active controller has connections
+ * that brokers depend on.
  */
 export function isFromBroker(
   { leadership, metadata, callers }: FrameParts,
@@ -35,7 +39,10 @@ export function mayActAsBroker(callers: FrameParts["callers"], client: Connectio
   return caller.authorize(onCluster(AclOperation.CLUSTER_ACTION), { quiet: true });
 }
 
-/** Shows a request to the failure detector. A client without CLUSTER_ACTION never counts as a broker. */
+/**
+ * Shows a request to the failure detector. A client without CLUSTER_ACTION never counts as a
+ * broker.
+ */
 export function observeContact(
   parts: FrameParts,
   request: DecodedRequest,

@@ -1,6 +1,7 @@
 /**
- * Revalidates the access tokens of Kafka connections: with each request, and once a second for idle connections. A
- * connection is closed when its token has been revoked or rotated out, or has expired.
+ * Revalidates the access tokens of Kafka connections: with each request, and once a second for idle
+ * connections. A connection is closed when its token has been revoked or rotated out, or has
+ * expired.
  */
 
 import { ErrorCode } from "../../../base/error-code.ts";
@@ -58,8 +59,8 @@ export class ConnectionTokens {
 }
 
 /**
- * The owner of the access token of a connection, for one request; null without a token. A refusal closes the connection: its
- * message is the reason, its error code is not sent.
+ * The owner of the access token of a connection, for one request; null without a token. A refusal
+ * closes the connection: its message is the reason, its error code is not sent.
  */
 export function connectionToken(
   parts: TokenParts,
@@ -68,8 +69,9 @@ export function connectionToken(
 ): TokenOwner | Refusal | null {
   if (credentials === null) return null;
   const { metadata, leadership } = parts;
-  // A controller that has lost contact with the quorum misses revocations, so it must not rely on what it knows. A new
-  // connection of the gateway is an exception: the active controller has just validated its token, even if this one lags.
+  // A controller that has lost contact with the quorum misses revocations, so it must not rely on
+  // what it knows. A new connection of the gateway is an exception: the active controller has just
+  // validated its token, even if this one lags.
   const contactMs = client.listener === null ? openedMs : undefined;
   const isRecent = leadership.isActive || metadata.isCaughtUp(nowMs, contactMs);
   if (!isRecent) return new Refusal(ErrorCode.SASL_AUTHENTICATION_FAILED, TOKEN_UNVERIFIABLE);
@@ -80,9 +82,10 @@ export function connectionToken(
 }
 
 /**
- * The principal of a valid token, or null. Reads the newest state, committed or not: the secret of a token is not handed out
- * before its record is committed, and revocations take effect sooner. While this controller is behind the offset at which
- * the active controller validated the token, that result counts.
+ * The principal of a valid token, or null. Reads the newest state, committed or not: the secret of
+ * a token is not handed out before its record is committed, and revocations take effect sooner.
+ * While this controller is behind the offset at which the active controller validated the token,
+ * that result counts.
  */
 function validPrincipal(
   { metadata, clock }: TokenParts,

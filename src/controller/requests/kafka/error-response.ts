@@ -22,7 +22,10 @@ type ErrorBodies = {
   readonly [N in ApiName]?: (request: RequestOf<N>, error: ErrorFields, version: number) => object;
 };
 
-/** The APIs that do not just have an error code, or a code and a message, at the top of the response. */
+/**
+ * The APIs that do not just have an error code, or a code and a message, at the top of the
+ * response.
+ */
 const ERROR_BODIES: ErrorBodies = {
   fetch: (request, { errorCode }, version) => fetchError(request, errorCode, version),
   createTopics: ({ topics }, error) => ({ topics: topics.map(({ name }) => ({ name, ...error })) }),
@@ -104,7 +107,8 @@ export function errorResponse(
     : isInternal
       ? null
       : message;
-  // The message is repeated for each entry, which would make the response many times larger than the request.
+  // The message is repeated for each entry, which would make the response many times larger than
+  // the request.
   const hasManyEntries = itemCount(request) > MAX_REPEATED_MESSAGES;
   const error = { errorCode, errorMessage: hasManyEntries ? null : errorMessage };
   const errorBody = ERROR_BODIES[api];
@@ -144,7 +148,10 @@ function resourceErrors(
   };
 }
 
-/** Fetches with topic names have the error in each partition; fetches with topic ids (KIP-516) have it at the top. */
+/**
+ * Fetches with topic names have the error in each partition; fetches with topic ids (KIP-516) have
+ * it at the top.
+ */
 function fetchError(request: RequestOf<"fetch">, errorCode: number, version: number): object {
   const { sessionId, topics } = request;
   if (version >= FIRST_FETCH_WITH_IDS) return { errorCode, sessionId };

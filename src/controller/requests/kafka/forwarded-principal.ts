@@ -1,4 +1,7 @@
-/** Decodes the principal of the client whose request a broker has forwarded in an Envelope (KIP-590). */
+/**
+ * Decodes the principal of the client whose request a broker has forwarded in an Envelope
+ * (KIP-590).
+ */
 
 import { ByteReader } from "../../../base/byte-reader.ts";
 import { ErrorCode } from "../../../base/error-code.ts";
@@ -11,8 +14,9 @@ import { isLongName, MAX_NAME_BYTES } from "../../../state/model/long-names.ts";
 import type { ForwardedPrincipal } from "../authorization/callers.ts";
 
 /**
- * Reads two bytes of version and DefaultPrincipalData. Like DefaultKafkaPrincipalBuilder, it skips what another builder has
- * added: Strimzi's OAuth library puts the client's whole token into tagged fields.
+ * Reads two bytes of version and DefaultPrincipalData. Like DefaultKafkaPrincipalBuilder, it skips
+ * what another builder has added: Strimzi's OAuth library puts the client's whole token into tagged
+ * fields.
  */
 export function readForwardedPrincipal(bytes: Uint8Array | null): ForwardedPrincipal | Refusal {
   const reader = new ByteReader(bytes ?? new Uint8Array(0));
@@ -23,7 +27,8 @@ export function readForwardedPrincipal(bytes: Uint8Array | null): ForwardedPrinc
       `The broker's principal.builder.class must serialize principals as DefaultKafkaPrincipalBuilder does: ${principal.message}`,
     );
   }
-  // The limits of each principal stay in memory under its name, and a broker can name any principal.
+  // The limits of each principal stay in memory under its name, and a broker can name any
+  // principal.
   if (isLongName(principal.type) || isLongName(principal.name))
     return refusal(`The type and the name of a principal can have ${MAX_NAME_BYTES} bytes each.`);
   return principal;

@@ -1,4 +1,7 @@
-/** A request of a Kafka API, from any transport. Its API selects the permission, the place in the queue and the handler. */
+/**
+ * A request of a Kafka API, from any transport. Its API selects the permission, the place in the
+ * queue and the handler.
+ */
 
 import { ErrorCode } from "../../../base/error-code.ts";
 import { Refusal } from "../../../base/refusal.ts";
@@ -28,7 +31,10 @@ interface Received
   readonly frameBytes: number;
   /** A read that waits is dropped when this connection is closed. */
   readonly connection?: { readonly isClosed: boolean } | undefined;
-  /** Validates the access token of the connection again, if it has one. Returns false after closing the connection. */
+  /**
+   * Validates the access token of the connection again, if it has one. Returns false after closing
+   * the connection.
+   */
   readonly checkToken?: (() => boolean) | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * One Kafka connection: splits the byte stream into requests, and sends the responses in the order of the requests,
- * whichever is ready first (https://kafka.apache.org/protocol#protocol_network).
+ * One Kafka connection: splits the byte stream into requests, and sends the responses in the order
+ * of the requests, whichever is ready first (https://kafka.apache.org/protocol#protocol_network).
  */
 
 import { allocateBytes } from "../../../base/byte-slab.ts";
@@ -43,7 +43,9 @@ export interface ConnectionSource {
   readonly credentials?: VerifiedCredentials | undefined;
   /** The name of the controller listener; absent on hosts without such listeners. */
   readonly listener?: string | undefined;
-  /** The mapped subject of the verified client certificate, such as "User:CN=a"; absent without one. */
+  /**
+   * The mapped subject of the verified client certificate, such as "User:CN=a"; absent without one.
+   */
   readonly certificatePrincipal?: string | undefined;
   /** True for the WebSocket of a bridge that checks the listeners of its brokers. */
   readonly isBridged?: boolean | undefined;
@@ -51,7 +53,10 @@ export interface ConnectionSource {
 
 type Listeners = ControllerConfig["listenerSecurity"];
 
-/** The client of a new connection. As in Kafka, a certificate does not name the principal on a listener with SASL. */
+/**
+ * The client of a new connection. As in Kafka, a certificate does not name the principal on a
+ * listener with SASL.
+ */
 export function initialClient(source: ConnectionSource, listeners: Listeners): ConnectionClient {
   const { host = LOOPBACK, listener = null, credentials, certificatePrincipal } = source;
   const client = { host: clientHost(host), listener, principal: ANONYMOUS };
@@ -115,7 +120,10 @@ export class KafkaConnection {
     this.#splitter = new FrameSplitter(options.maxRequestBytes);
   }
 
-  /** The memory of incomplete requests, of those without a response, and of responses that wait for an earlier one. */
+  /**
+   * The memory of incomplete requests, of those without a response, and of responses that wait for
+   * an earlier one.
+   */
   get bufferedBytes(): number {
     let sum = this.#splitter.bufferedBytes;
     for (const { bytes, requestBytes } of this.#slots) sum += bytes?.length ?? requestBytes;
@@ -158,12 +166,18 @@ export class KafkaConnection {
     return slot;
   }
 
-  /** Removes a slot whose response is sent apart from the others. False if an earlier response is not sent yet. */
+  /**
+   * Removes a slot whose response is sent apart from the others. False if an earlier response is
+   * not sent yet.
+   */
   removeIfFirst(slot: ResponseSlot): boolean {
     return this.#slots[0] === slot && this.#slots.shift() === slot;
   }
 
-  /** Removes and returns the responses that can be sent: those that are ready, up to the first that is not. */
+  /**
+   * Removes and returns the responses that can be sent: those that are ready, up to the first that
+   * is not.
+   */
   takeReady(): Uint8Array | null {
     let count = 0;
     let size = 0;

@@ -1,4 +1,7 @@
-/** Decodes requests, unwraps Envelopes (KIP-590) and encodes responses, for Kafka connections and for peers. */
+/**
+ * Decodes requests, unwraps Envelopes (KIP-590) and encodes responses, for Kafka connections and
+ * for peers.
+ */
 
 import { MessageTooLargeError } from "../../../base/byte-writer.ts";
 import { ErrorCode, errorName } from "../../../base/error-code.ts";
@@ -33,12 +36,16 @@ import { hasUnknownEnumValue } from "./unknown-enum-values.ts";
 import { asObserver, isVoterId } from "./voter-impersonation.ts";
 
 /**
- * Takes the bytes of a response: header and body, with a length prefix on a connection and without it for a peer. The
- * response waits for the writes of the current event unless `sendOrder` is "before-write".
+ * Takes the bytes of a response: header and body, with a length prefix on a connection and without
+ * it for a peer. The response waits for the writes of the current event unless `sendOrder` is
+ * "before-write".
  */
 type Reply = (bytes: Uint8Array, sendOrder?: SendOrder) => void;
 
-/** A decoded request. `body` is null for an ApiVersions request of an unsupported version, which still gets a response. */
+/**
+ * A decoded request. `body` is null for an ApiVersions request of an unsupported version, which
+ * still gets a response.
+ */
 export interface DecodedRequest {
   readonly api: ApiName;
   readonly frame: RequestFrame;
@@ -55,7 +62,10 @@ export interface FrameParts extends ServingParts {
 interface FrameContext {
   /** Another controller over the link between controllers, or the client of a Kafka connection. */
   readonly sender: "voter" | ConnectionClient;
-  /** For a request in the name of a voter on a controller listener: whether the client has the rights of that voter. */
+  /**
+   * For a request in the name of a voter on a controller listener: whether the client has the
+   * rights of that voter.
+   */
   readonly voterClaim?: "granted" | Refusal | undefined;
   /** Absent on the link between controllers. */
   readonly connection?: { readonly isClosed: boolean };
@@ -65,7 +75,10 @@ interface FrameContext {
   readonly reply: Reply;
 }
 
-/** Decodes a request. Throws MalformedError when the connection must be closed without a response, as in Kafka. */
+/**
+ * Decodes a request. Throws MalformedError when the connection must be closed without a response,
+ * as in Kafka.
+ */
 export function readFrame(bytes: Uint8Array): DecodedRequest {
   const frame = readRequest(bytes);
   const { api, version } = frame;
@@ -90,8 +103,8 @@ function readBody(api: ApiName, frame: RequestFrame): object {
 }
 
 /**
- * Handles a request. Returns its responder, by which Raft can cancel a parked fetch when the connection is closed; null when
- * the response needs no cancellation.
+ * Handles a request. Returns its responder, by which Raft can cancel a parked fetch when the
+ * connection is closed; null when the response needs no cancellation.
  */
 export function handleFrame(
   parts: FrameParts,
@@ -144,7 +157,10 @@ export function handleFrame(
   return responder;
 }
 
-/** The response of a controller that is unformatted or recovers. It serves only ApiVersions, so that peers can connect. */
+/**
+ * The response of a controller that is unformatted or recovers. It serves only ApiVersions, so that
+ * peers can connect.
+ */
 export function responseWithoutMetadata({ api, frame, body }: DecodedRequest): Uint8Array | null {
   if (api !== "apiVersions") return null;
   const { version, correlationId } = frame;
@@ -181,7 +197,10 @@ function directResponder(
   };
 }
 
-/** Replaces a response that is too large by an error. That is small enough: the size of requests is limited. */
+/**
+ * Replaces a response that is too large by an error. That is small enough: the size of requests is
+ * limited.
+ */
 function encodeAnswer(
   encode: typeof encodeResponse,
   { name, request, frame: { version, correlationId } }: Omit<ForwardedRequest, "sender">,
@@ -244,7 +263,10 @@ function logRefusal({ events, scheduler }: FrameParts, broker: Caller, refusal: 
   events.addRefusal("forwarded-request-refused", fields, scheduler.nowMs);
 }
 
-/** Wraps the response in an EnvelopeResponse. NOT_CONTROLLER becomes an error of the Envelope itself, for the broker. */
+/**
+ * Wraps the response in an EnvelopeResponse. NOT_CONTROLLER becomes an error of the Envelope
+ * itself, for the broker.
+ */
 function envelopeResponder(
   forwarded: ForwardedRequest,
   finish: (errorCode: number, responseData: Uint8Array | null) => void,
@@ -254,7 +276,8 @@ function envelopeResponder(
     transport: "kafka",
     awaitsBrokers: true,
     respond: (body) => {
-      // The broker must find the new controller and retry, instead of passing the error to its client (KIP-590).
+      // The broker must find the new controller and retry, instead of passing the error to its
+      // client (KIP-590).
       if (name === "describeQuorum" && hasNotLeaderError(body)) {
         finish(ErrorCode.NOT_CONTROLLER, null);
         return;

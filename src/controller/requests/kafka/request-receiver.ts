@@ -1,4 +1,7 @@
-/** Decodes the requests of Kafka connections within the work budget, authenticates their connection, and passes them on. */
+/**
+ * Decodes the requests of Kafka connections within the work budget, authenticates their connection,
+ * and passes them on.
+ */
 
 import { attempt, MalformedError } from "../../../base/malformed-error.ts";
 import { Refusal } from "../../../base/refusal.ts";
@@ -34,7 +37,9 @@ interface ReceiverOptions {
   close(connection: KafkaConnection, reason: string): void;
 }
 
-/** Smaller requests, such as heartbeats and fetches, are decoded even if the work budget is spent. */
+/**
+ * Smaller requests, such as heartbeats and fetches, are decoded even if the work budget is spent.
+ */
 const LARGE_FRAME_BYTES = 1024;
 
 export class RequestReceiver {
@@ -44,7 +49,10 @@ export class RequestReceiver {
     this.#options = options;
   }
 
-  /** Handles a complete frame now or in a later event. The frames of one connection keep their order. */
+  /**
+   * Handles a complete frame now or in a later event. The frames of one connection keep their
+   * order.
+   */
   receive(connection: KafkaConnection, frame: Uint8Array): void {
     const slot = connection.reserve(frame.length);
     if (slot === null) {
@@ -60,7 +68,8 @@ export class RequestReceiver {
     }
     const { scheduler } = parts;
     const isLarge = frame.length >= LARGE_FRAME_BYTES;
-    // The token of a connection, and the permission to send an Envelope, must reflect every acknowledged revocation.
+    // The token of a connection, and the permission to send an Envelope, must reflect every
+    // acknowledged revocation.
     const needsState =
       scheduler.isAdmissionBehind && (connection.credentials !== null || isEnvelope(frame));
     const needsTurn =
@@ -71,7 +80,8 @@ export class RequestReceiver {
       this.#decode(parts, connection, request);
       return;
     }
-    // The connection keeps the frame, so that its memory is counted, and is freed when the connection closes.
+    // The connection keeps the frame, so that its memory is counted, and is freed when the
+    // connection closes.
     connection.undecoded.push(request);
     const run = (): undefined => {
       this.#decodeNext(connection);

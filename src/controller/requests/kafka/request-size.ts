@@ -2,7 +2,10 @@
 
 import { SIZE } from "../../../limits/limits.ts";
 
-/** Applies the decoder's limits on elements to a request of the HTTP API, which arrives as an object. */
+/**
+ * Applies the decoder's limits on elements to a request of the HTTP API, which arrives as an
+ * object.
+ */
 export function isTooLarge(request: object): boolean {
   let elements = 0;
   function exceeds(value: unknown): boolean {

@@ -1,4 +1,7 @@
-/** Runs the SASL sessions of Kafka connections: passes requests to them, enforces their limits, and applies their results. */
+/**
+ * Runs the SASL sessions of Kafka connections: passes requests to them, enforces their limits, and
+ * applies their results.
+ */
 
 import { networkOf } from "../../../base/ip-address.ts";
 import { attempt, MalformedError } from "../../../base/malformed-error.ts";
@@ -31,7 +34,10 @@ interface SaslConnectionsOptions {
   close(connection: KafkaConnection, reason: string): void;
 }
 
-/** For the pending requests before the authentication. So few bytes never cause the eviction of another connection. */
+/**
+ * For the pending requests before the authentication. So few bytes never cause the eviction of
+ * another connection.
+ */
 const MAX_BYTES = UNCOUNTED_BYTES;
 const MAX_REQUESTS = 4;
 
@@ -75,7 +81,10 @@ export class SaslConnections {
     }
   }
 
-  /** Checks the frames that have arrived before the first authentication. Returns false after closing the connection. */
+  /**
+   * Checks the frames that have arrived before the first authentication. Returns false after
+   * closing the connection.
+   */
   admits(connection: KafkaConnection, frames: readonly Uint8Array[], nowMs: number): boolean {
     const bytes = frames.reduce((sum, { length }) => sum + length, connection.bufferedBytes);
     if (bytes <= MAX_BYTES && frames.length <= MAX_REQUESTS) return true;
@@ -84,7 +93,10 @@ export class SaslConnections {
     return false;
   }
 
-  /** Returns true if the request must not go to its handler: it belongs to SASL, or has closed the connection. */
+  /**
+   * Returns true if the request must not go to its handler: it belongs to SASL, or has closed the
+   * connection.
+   */
   intercepts(connection: KafkaConnection, frame: Uint8Array, nowMs: number): boolean {
     const session = this.#sessions.get(connection);
     if (session === undefined) return false;
@@ -156,7 +168,10 @@ export class SaslConnections {
     this.#options.onAuthenticated(connection, success, nowMs);
   }
 
-  /** Closes the connections that have used an outdated credential while this controller could not know that. */
+  /**
+   * Closes the connections that have used an outdated credential while this controller could not
+   * know that.
+   */
   #confirm(nowMs: number): void {
     const parts = this.#options.parts();
     if (parts === null || !isCurrent(parts, nowMs)) return;

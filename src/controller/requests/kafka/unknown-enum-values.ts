@@ -1,4 +1,7 @@
-/** Detects requests that Kafka cannot parse although their bytes are valid: those with UNKNOWN as the value of an enum. */
+/**
+ * Detects requests that Kafka cannot parse although their bytes are valid: those with UNKNOWN as
+ * the value of an enum.
+ */
 
 import type { ApiName, RequestOf } from "../../../protocol/apis.ts";
 
@@ -6,7 +9,10 @@ const UNKNOWN = 0;
 
 type Checks = { readonly [N in ApiName]?: (request: RequestOf<N>) => boolean };
 
-/** A request with UNKNOWN (0) is refused like a malformed one. Values above the known range are accepted. */
+/**
+ * A request with UNKNOWN (0) is refused like a malformed one. Values above the known range are
+ * accepted.
+ */
 const CHECKS: Checks = {
   createAcls: ({ creations }) =>
     creations.some(({ resourceType, resourcePatternType, operation, permissionType }) =>

@@ -1,6 +1,7 @@
 /**
- * The connections that act as voters on a controller listener: checks their rights for each request, and serves ControllerCall.
- * That needs no metadata, so it also works while the controller recovers.
+ * The connections that act as voters on a controller listener: checks their rights for each
+ * request, and serves ControllerCall. That needs no metadata, so it also works while the controller
+ * recovers.
  */
 
 import { ErrorCode } from "../../../base/error-code.ts";
@@ -36,11 +37,14 @@ export interface CallHandlers {
   /** A client with the rights of this voter belongs to an earlier generation. */
   onFormerVoter(id: number, nowMs: number): void;
   /**
-   * The response to a ConfirmLeader request or a peer message of the controller `senderId`, which is empty after a failure. Null
-   * for other bytes: a request of Raft must pass the check of the voter that it names.
+   * The response to a ConfirmLeader request or a peer message of the controller `senderId`, which
+   * is empty after a failure. Null for other bytes: a request of Raft must pass the check of the
+   * voter that it names.
    */
   respondToOwnMessage(request: Uint8Array, senderId: number, nowMs: number): Uint8Array | null;
-  /** The response to a message that needs only the permission to read the log; null for all others. */
+  /**
+   * The response to a message that needs only the permission to read the log; null for all others.
+   */
   respondToObserver(request: Uint8Array): Uint8Array | null;
 }
 
@@ -60,7 +64,10 @@ interface VoterConnectionsOptions {
 
 interface CheckedRequest {
   readonly request: DecodedRequest;
-  /** Absent unless the request is sent on a controller listener, and is refused or in the name of a voter. */
+  /**
+   * Absent unless the request is sent on a controller listener, and is refused or in the name of a
+   * voter.
+   */
   readonly voterClaim?: "granted" | Refusal;
 }
 
@@ -70,7 +77,10 @@ const NO_LEADER_YET = new Refusal(
   "The restored quorum has not elected a leader yet.",
 );
 
-/** Not CLUSTER_AUTHORIZATION_FAILED, which would end an Apache controller whose quorum may still work. */
+/**
+ * Not CLUSTER_AUTHORIZATION_FAILED, which would end an Apache controller whose quorum may still
+ * work.
+ */
 const OTHER_GENERATION = new Refusal(
   ErrorCode.UNKNOWN_SERVER_ERROR,
   "A recovery or a restore has put the two controllers into separate quorums.",
@@ -83,7 +93,10 @@ export class VoterConnections {
     this.#options = options;
   }
 
-  /** Checks a request of Kafka's protocol. Returns it without the fields that its client must not set. */
+  /**
+   * Checks a request of Kafka's protocol. Returns it without the fields that its client must not
+   * set.
+   */
   check(
     replica: Pick<Replica, "voters" | "logEnd" | "waitsAsSoleVoter">,
     connection: KafkaConnection,
@@ -106,14 +119,15 @@ export class VoterConnections {
     const voterClaim = refusal === null ? "granted" : this.#survivable(refusal, voterId);
     const isTrusted = config.voterPrincipals.size === 0 || config.voterPrincipals.has(voterId);
     if (api !== "beginQuorumEpoch" || isTrusted) return { request, voterClaim };
-    // Any listed principal can claim an unlisted id. This controller would present its password at the announced endpoint.
+    // Any listed principal can claim an unlisted id. This controller would present its password at
+    // the announced endpoint.
     const announcement = { ...(body as RequestOf<typeof api>), leaderEndpoints: [] };
     return { request: { ...request, body: announcement }, voterClaim };
   }
 
   /**
-   * A broker stores the highest epoch that it hears of, and could then never follow the former quorum again. It must not learn the
-   * epoch of a generation that may never elect a leader.
+   * A broker stores the highest epoch that it hears of, and could then never follow the former
+   * quorum again. It must not learn the epoch of a generation that may never elect a leader.
    */
   #hidesEpoch(connection: KafkaConnection, replica: Pick<Replica, "logEnd">): boolean {
     const generation = this.#options.calls.generation();
@@ -121,13 +135,19 @@ export class VoterConnections {
     return generation > 0 && !isController && !hasHadLeader(generation, replica.logEnd);
   }
 
-  /** An Apache controller exits after CLUSTER_AUTHORIZATION_FAILED. A mistake in the properties of this one must not stop it. */
+  /**
+   * An Apache controller exits after CLUSTER_AUTHORIZATION_FAILED. A mistake in the properties of
+   * this one must not stop it.
+   */
   #survivable(refusal: Refusal, voterId: number): Refusal {
     if (this.#options.parts()?.peerMessages.apachePeers.has(voterId) !== true) return refusal;
     return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, refusal.message);
   }
 
-  /** The fetch of a controller can show a sole voter that its log is an older copy. That of any other client must not. */
+  /**
+   * The fetch of a controller can show a sole voter that its log is an older copy. That of any
+   * other client must not.
+   */
   #withoutEvidence({ client }: KafkaConnection, request: DecodedRequest): DecodedRequest {
     if (request.api !== "fetch" || request.body === null) return request;
     const { config, parts } = this.#options;
@@ -139,7 +159,10 @@ export class VoterConnections {
     };
   }
 
-  /** Returns the response with its length prefix, or the effect by which the host executes a call of a gateway. */
+  /**
+   * Returns the response with its length prefix, or the effect by which the host executes a call of
+   * a gateway.
+   */
   serve(
     connection: KafkaConnection,
     { correlationId, senderId, kind, payload }: ControllerCall,

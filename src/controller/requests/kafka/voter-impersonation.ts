@@ -1,7 +1,8 @@
 /**
- * Prevents clients on Kafka connections from acting as voters: a forged vote or acknowledgement could break consensus. On a
- * controller listener a request in the name of a voter needs the rights of that voter. Hosts without such listeners have an
- * internal link between controllers, and no connection has these rights.
+ * Prevents clients on Kafka connections from acting as voters: a forged vote or acknowledgement
+ * could break consensus. On a controller listener a request in the name of a voter needs the rights
+ * of that voter. Hosts without such listeners have an internal link between controllers, and no
+ * connection has these rights.
  */
 
 import type { ApiName, RequestOf } from "../../../protocol/apis.ts";
@@ -9,7 +10,10 @@ import { soleMetadataPartition } from "../../../raft/metadata-partition.ts";
 import type { Replica } from "../../../raft/replica.ts";
 import type { ControllerConfig } from "../../config/controller-config.ts";
 
-/** The replica id of an anonymous observer: it gets committed records, and the leader does not track its progress. */
+/**
+ * The replica id of an anonymous observer: it gets committed records, and the leader does not track
+ * its progress.
+ */
 const NO_REPLICA_ID = -1;
 
 /** Whether an id belongs to a voter, or is bound to a principal and may become one. */
@@ -21,7 +25,10 @@ export function isVoterId(
   return voterPrincipals.has(id) || replica.voters().some((voter) => voter.id === id);
 }
 
-/** The id of the voter in whose name a request is sent, or null. An invalid request for an election has the id -1. */
+/**
+ * The id of the voter in whose name a request is sent, or null. An invalid request for an election
+ * has the id -1.
+ */
 export function claimedVoterId(
   api: ApiName,
   body: object,
@@ -49,7 +56,10 @@ export function claimedVoterId(
   }
 }
 
-/** The request with the replica id of a voter removed, or null for the APIs that only voters may use. */
+/**
+ * The request with the replica id of a voter removed, or null for the APIs that only voters may
+ * use.
+ */
 export function asObserver(
   api: ApiName,
   body: object,

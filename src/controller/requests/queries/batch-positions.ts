@@ -1,6 +1,6 @@
 /**
- * The offsets and times of committed batches. The log loads and verifies a whole batch to return its header, so the positions
- * of large ones are cached. A committed batch never changes.
+ * The offsets and times of committed batches. The log loads and verifies a whole batch to return
+ * its header, so the positions of large ones are cached. A committed batch never changes.
  */
 
 import type { Batch } from "../../../protocol/record-batch.ts";
@@ -14,7 +14,10 @@ type Log = Pick<ApplyingLog, "startOffset" | "batchAt">;
 
 const caches = new WeakMap<Log, readonly BatchPosition[]>();
 
-/** The batch that contains a committed offset; null outside the log. `load` reads it if it is not cached. */
+/**
+ * The batch that contains a committed offset; null outside the log. `load` reads it if it is not
+ * cached.
+ */
 export function positionAt(
   log: Log,
   offset: number,

@@ -1,6 +1,6 @@
 /**
- * Caches the newest committed batches in decoded form. Clients that follow the log read the same batches, either in the
- * event of the commit or shortly after it.
+ * Caches the newest committed batches in decoded form. Clients that follow the log read the same
+ * batches, either in the event of the commit or shortly after it.
  */
 
 import { WorkBudget, WorkCost } from "../../../base/work-budget.ts";
@@ -27,7 +27,9 @@ export interface DecodedBatch {
 
 /** The bytes that are read from the log at once. */
 const READ_BYTES = 1024 * 1024;
-/** The encoded size of the cached batches. In decoded form they take several times as much memory. */
+/**
+ * The encoded size of the cached batches. In decoded form they take several times as much memory.
+ */
 const MAX_CACHED_BYTES = 256 * 1024;
 
 export class DecodedBatchCache {
@@ -45,8 +47,8 @@ export class DecodedBatchCache {
   }
 
   /**
-   * Whole batches from the one that contains `fromOffset`, all below `endOffset`: at least one if it exists, and at most as
-   * many as one read of the log returns.
+   * Whole batches from the one that contains `fromOffset`, all below `endOffset`: at least one if
+   * it exists, and at most as many as one read of the log returns.
    */
   read(fromOffset: number, endOffset: number): readonly DecodedBatch[] {
     if (fromOffset >= endOffset) return [];
@@ -66,7 +68,10 @@ export class DecodedBatchCache {
     return batches.filter(({ lastOffset }) => lastOffset >= fromOffset && lastOffset < endOffset);
   }
 
-  /** The batches that end with the one that contains `lastOffset`, back to `firstOffset` as far as one read returns them. */
+  /**
+   * The batches that end with the one that contains `lastOffset`, back to `firstOffset` as far as
+   * one read returns them.
+   */
   readUntil(firstOffset: number, lastOffset: number): readonly DecodedBatch[] {
     const endOffset = (this.#log.batchAt(lastOffset)?.lastOffset ?? lastOffset) + 1;
     for (let from = firstOffset; ; ) {

@@ -1,4 +1,7 @@
-/** ETags: hashes of what the API shows of a resource. All controllers calculate the same ETag for the same state. */
+/**
+ * ETags: hashes of what the API shows of a resource. All controllers calculate the same ETag for
+ * the same state.
+ */
 
 import { sha256 } from "@noble/hashes/sha2.js";
 import { encodeUtf8 } from "../../../base/byte-writer.ts";
@@ -15,7 +18,8 @@ export function topicEtag(topic: TopicState, replicationFactor: number): string 
 }
 
 /**
- * A `TopicState` is immutable, and a view returns the same object for each read. Another object only costs the hash again.
+ * A `TopicState` is immutable, and a view returns the same object for each read. Another object
+ * only costs the hash again.
  */
 const topicEtags = new WeakMap<TopicState, { replicationFactor: number; etag: string }>();
 

@@ -1,4 +1,7 @@
-/** The items of the image in the JSON of the HTTP API. A controller encodes them once for all watchers. */
+/**
+ * The items of the image in the JSON of the HTTP API. A controller encodes them once for all
+ * watchers.
+ */
 
 import {
   AclOperation,
@@ -132,7 +135,10 @@ function listenersJson(endpoints: readonly Endpoint[]) {
   }));
 }
 
-/** Omits the ranges that repeat that of `ANY_FEATURE`, because each broker's watch has the items of all brokers. */
+/**
+ * Omits the ranges that repeat that of `ANY_FEATURE`, because each broker's watch has the items of
+ * all brokers.
+ */
 function featuresJson(features: readonly FeatureRange[]) {
   const any = features.findLast(({ name }) => name === ANY_FEATURE);
   const distinct = features.filter(

@@ -1,4 +1,7 @@
-/** Recognizes the record after which no replica of a partition has its former disk. The record itself has only directory ids. */
+/**
+ * Recognizes the record after which no replica of a partition has its former disk. The record
+ * itself has only directory ids.
+ */
 
 import { NO_LEADER } from "../../../state/model/metadata-view.ts";
 import { isEmptied } from "../../../state/model/survivors.ts";
@@ -6,7 +9,10 @@ import { historyAfter } from "../../../state/partitions/replica-history.ts";
 import type { LogRecordJson } from "../../call-data/log-record.ts";
 import { dataOf, type StateAroundBatch } from "./log-filter.ts";
 
-/** Reads the state only for an assignment of directories. False once the state before the batch is pruned. */
+/**
+ * Reads the state only for an assignment of directories. False once the state before the batch is
+ * pruned.
+ */
 export function emptiesLastReplica(record: LogRecordJson, state: () => StateAroundBatch): boolean {
   if (record.type !== "PARTITION_CHANGE_RECORD") return false;
   const { topicId, partitionId, directories, replicas } = dataOf(record);

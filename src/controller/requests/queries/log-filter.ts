@@ -1,4 +1,7 @@
-/** Matches log records by topic and broker, also those that contain only a topic id or only the changed fields. */
+/**
+ * Matches log records by topic and broker, also those that contain only a topic id or only the
+ * changed fields.
+ */
 
 import type { Json } from "../../../protocol/json-form.ts";
 import { ConfigResource, type MetadataView } from "../../../state/model/metadata-view.ts";
@@ -44,7 +47,8 @@ export function concernsBroker(
   if (BROKER_LISTS.some((list) => includes(data[list], brokerId))) return true;
   const { topicId, partitionId } = data;
   if (typeof topicId !== "string" || typeof partitionId !== "number") return false;
-  // A PartitionChangeRecord contains only the changed fields, so the broker may be a replica that it does not list.
+  // A PartitionChangeRecord contains only the changed fields, so the broker may be a replica that
+  // it does not list.
   return [state.after(), state.before()].some(
     (view) => view.partition(topicId, partitionId)?.replicas.includes(brokerId) ?? false,
   );

@@ -1,9 +1,11 @@
 /**
- * Decides whether the position of a client is from a lost history: from records that this log has never had. A client that
- * continued there would skip changes, and a broker would take its newer replicas for removed ones.
+ * Decides whether the position of a client is from a lost history: from records that this log has
+ * never had. A client that continued there would skip changes, and a broker would take its newer
+ * replicas for removed ones.
  *
- * A restore skips the offsets that the lost records may have had, so the offset alone tells. A cluster that was formatted
- * again uses its offsets again, so an event id also has the time of its batch.
+ * A restore skips the offsets that the lost records may have had, so the offset alone tells. A
+ * cluster that was formatted again uses its offsets again, so an event id also has the time of its
+ * batch.
  */
 
 import { isInGap } from "../../../protocol/log-gap.ts";
@@ -18,13 +20,19 @@ interface ClientPosition {
 
 /** What the caller knows about this log. An absent fact is not checked. */
 interface LogFacts {
-  /** The end of the committed log after a read barrier. Without one, a new or a replaced leader may know less than a client. */
+  /**
+   * The end of the committed log after a read barrier. Without one, a new or a replaced leader may
+   * know less than a client.
+   */
   readonly confirmedEndOffset?: number | undefined;
   /** The time of the batch that this log has at the position. */
   readonly timestampMs?: number | null;
 }
 
-/** Returns the message for a client whose position is from a lost history; null for any other, also one that is cleaned. */
+/**
+ * Returns the message for a client whose position is from a lost history; null for any other, also
+ * one that is cleaned.
+ */
 export function lostPositionMessage(
   metadata: LocalMetadata,
   { endOffset, timestampMs = null }: ClientPosition,

@@ -1,4 +1,7 @@
-/** The numbers of partitions at and under min ISR for the metrics. A scrape starts a count, and does not wait for a long one. */
+/**
+ * The numbers of partitions at and under min ISR for the metrics. A scrape starts a count, and does
+ * not wait for a long one.
+ */
 
 import type { Steps } from "../../../base/steps.ts";
 import {
@@ -25,7 +28,10 @@ export class MinIsrGauge {
     this.#parts = parts;
   }
 
-  /** The result of the last complete count; null before the first one. There must be a committed state. */
+  /**
+   * The result of the last complete count; null before the first one. There must be a committed
+   * state.
+   */
   read(): MinIsrCounts | null {
     const { metadata, scheduler } = this.#parts;
     const marked = metadata.committedView().markedCounts();

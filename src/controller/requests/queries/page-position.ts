@@ -1,4 +1,7 @@
-/** Positions in long lists. Clients send them back in page tokens, so they are validated like any other input. */
+/**
+ * Positions in long lists. Clients send them back in page tokens, so they are validated like any
+ * other input.
+ */
 
 import { parseClientJson } from "../../../base/client-json.ts";
 import { isUuid, type Uuid } from "../../../base/uuid.ts";
@@ -22,7 +25,10 @@ export function positionText(parts: PositionParts): string {
   return JSON.stringify(parts);
 }
 
-/** Reads the parts of a position in order. Throws an InvalidPositionError for a part that is missing or has another type. */
+/**
+ * Reads the parts of a position in order. Throws an InvalidPositionError for a part that is missing
+ * or has another type.
+ */
 export class PositionReader {
   readonly #parts: readonly unknown[];
   #index = 0;
@@ -108,7 +114,10 @@ export function settingPosition(text: string): Pick<ConfigSetting, "resourceName
 
 type QuotaPosition = Pick<ClientQuotaState, "entity" | "key">;
 
-/** The quota key, then the type and name of each entity part. An empty name stands for the default entity. */
+/**
+ * The quota key, then the type and name of each entity part. An empty name stands for the default
+ * entity.
+ */
 export function quotaPosition(text: string): QuotaPosition {
   const reader = new PositionReader(text);
   const key = reader.text();

@@ -1,6 +1,6 @@
 /**
- * Divides long lists into pages. A page costs the controller little, however long the list is. Null among the items is a
- * place where a long search can pause.
+ * Divides long lists into pages. A page costs the controller little, however long the list is. Null
+ * among the items is a place where a long search can pause.
  */
 
 import { encodeUtf8 } from "../../../base/byte-writer.ts";
@@ -11,7 +11,9 @@ import { type PositionParts, positionText } from "./page-position.ts";
 
 /** The items that one page examines when the caller may see the whole list. */
 const MAX_EXAMINED = 20_000;
-/** The same for lists that are filtered by permission. With many ACLs one check takes some 50 us. */
+/**
+ * The same for lists that are filtered by permission. With many ACLs one check takes some 50 us.
+ */
 const MAX_AUTHORIZED = 1000;
 /** A page token is part of a URL, which is limited to 8 KiB. Few names are as long as this. */
 const MAX_POSITION_BYTES = 2048;
@@ -36,8 +38,8 @@ interface Selection<T> {
 }
 
 /**
- * The next matching items. A page may have fewer than `limit` items when many do not match or they have long texts, and more so that its position
- * fits into a URL.
+ * The next matching items. A page may have fewer than `limit` items when many do not match or they
+ * have long texts, and more so that its position fits into a URL.
  */
 export function* takePage<T>(
   items: Iterable<T | null>,
@@ -74,8 +76,8 @@ function fitsIntoUrl(position: string): boolean {
 }
 
 /**
- * The next items that the caller may see. The page does not reveal whether hidden items exist: a full page has a next one
- * only if another visible item follows.
+ * The next items that the caller may see. The page does not reveal whether hidden items exist: a
+ * full page has a next one only if another visible item follows.
  */
 export function* takeVisiblePage<T>(
   items: Iterable<T | null>,
@@ -97,7 +99,8 @@ export function* takeVisiblePage<T>(
   for (const item of items) {
     yield;
     if (item === null) continue;
-    // A page that ends with a visible item has `next` equal to `shown`, which means that more visible items follow.
+    // A page that ends with a visible item has `next` equal to `shown`, which means that more
+    // visible items follow.
     if (examined >= maxExamined && last !== taken.at(-1)) return pageUntil(last);
     last = item;
     examined += 1;

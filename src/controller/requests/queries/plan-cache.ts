@@ -1,7 +1,8 @@
 /**
- * Computes a plan in parts, one for each read, so that other reads do not wait for seconds. To bound its memory, a controller computes
- * one requested plan at a time, and keeps only the last result for the following pages. It drops a large result before it
- * computes the next plan. Principals take turns.
+ * Computes a plan in parts, one for each read, so that other reads do not wait for seconds. To
+ * bound its memory, a controller computes one requested plan at a time, and keeps only the last
+ * result for the following pages. It drops a large result before it computes the next plan.
+ * Principals take turns.
  */
 
 import { Refusal } from "../../../base/refusal.ts";
@@ -14,10 +15,15 @@ import type { Goal, Plan } from "../../../state/planning/plan.ts";
 import { planMoves } from "../../../state/planning/plan-moves.ts";
 
 const EVENTS_PER_PART = 5;
-/** A computation or a waiting principal loses its turn if the gateway has not repeated the read for this long. */
+/**
+ * A computation or a waiting principal loses its turn if the gateway has not repeated the read for
+ * this long.
+ */
 const ABANDONED_MS = 3000;
 const RETENTION_MS = 30_000;
-/** The time that a client has to request the next page of a large plan, while another plan waits. */
+/**
+ * The time that a client has to request the next page of a large plan, while another plan waits.
+ */
 const NEXT_PAGE_MS = 1000;
 /** A plan is large if it takes more than this part of the share. */
 const LARGE_PART = 0.1;

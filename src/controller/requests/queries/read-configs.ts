@@ -1,4 +1,7 @@
-/** Reads configs: for brokers the dynamic ones that the metadata contains, for other resources the effective values. */
+/**
+ * Reads configs: for brokers the dynamic ones that the metadata contains, for other resources the
+ * effective values.
+ */
 
 import * as v from "valibot";
 import { countSteps, type Steps } from "../../../base/steps.ts";
@@ -120,7 +123,8 @@ export function configsOf(
       return view.topicByName(name) === null ? null : byName(describeTopicConfigs(view, name));
     case "broker":
       return configsOfBroker(view, name);
-    // These always exist: the metadata has no list of groups, and a subscription consists of its configs.
+    // These always exist: the metadata has no list of groups, and a subscription consists of its
+    // configs.
     case "group":
       return byName(describeGroupConfigs(view, name));
     case "client-metrics":
@@ -137,8 +141,8 @@ function configsOfBroker(view: MetadataView, name: string): readonly DescribedCo
 }
 
 /**
- * For sensitive configs the ETag contains the offset at which they were set instead of the value, because a hash would allow
- * to guess the value.
+ * For sensitive configs the ETag contains the offset at which they were set instead of the value,
+ * because a hash would allow to guess the value.
  */
 export function etagOfConfigs(
   view: MetadataView,
@@ -154,7 +158,10 @@ export function etagOfConfigs(
   return etagOf([configs, offsets]);
 }
 
-/** Counts the work for the stored values of a resource, and returns their size in a result. Each is also its own synonym. */
+/**
+ * Counts the work for the stored values of a resource, and returns their size in a result. Each is
+ * also its own synonym.
+ */
 function* measuringValues(
   view: MetadataView,
   type: ConfigResourceType,

@@ -1,6 +1,7 @@
 /**
- * The numbers of topics and partitions at an offset. The controller's counter knows them for recent offsets. Otherwise topics
- * are counted in parts, which the gateway adds up, so that other reads do not wait for the whole count.
+ * The numbers of topics and partitions at an offset. The controller's counter knows them for recent
+ * offsets. Otherwise topics are counted in parts, which the gateway adds up, so that other reads do
+ * not wait for the whole count.
  */
 
 import * as v from "valibot";

@@ -1,4 +1,7 @@
-/** The form of an entry of `read-table.ts`: one read of the metadata, with its input, its permission and its handler. */
+/**
+ * The form of an entry of `read-table.ts`: one read of the metadata, with its input, its permission
+ * and its handler.
+ */
 
 import type * as v from "valibot";
 import type { Steps } from "../../../base/steps.ts";
@@ -44,20 +47,34 @@ export interface ReadContext {
   counts(): ClusterCounts | null;
 }
 
-/** Null if no permission is required, for example because the result omits what the caller may not see. */
+/**
+ * Null if no permission is required, for example because the result omits what the caller may not
+ * see.
+ */
 export type RequiredAction<Input> = (input: Input, caller: Caller) => AuthorizedAction | null;
 
 export interface ReadEntry<Fields extends v.ObjectEntries, Result, Context = ReadContext> {
   /** The fields of the read besides `what`. */
   readonly input: Fields;
   readonly permission: RequiredAction<InputOf<Fields>>;
-  /** The topic whose existence the result reveals. The caller must be allowed to describe it, too. */
+  /**
+   * The topic whose existence the result reveals. The caller must be allowed to describe it, too.
+   */
   revealedTopic?(read: InputOf<Fields>): string | null;
-  /** For frequent reads, which then share calls. The result must have no bytes or big integers: its JSON measures its size. */
+  /**
+   * For frequent reads, which then share calls. The result must have no bytes or big integers: its
+   * JSON measures its size.
+   */
   readonly isBatched?: true;
-  /** Only if the result depends on nothing but the committed state and the permissions of the caller. */
+  /**
+   * Only if the result depends on nothing but the committed state and the permissions of the
+   * caller.
+   */
   readonly isCached?: true;
-  /** Returns the result without `what`, or its steps. Throws an InvalidPositionError for an invalid position of a page. */
+  /**
+   * Returns the result without `what`, or its steps. Throws an InvalidPositionError for an invalid
+   * position of a page.
+   */
   run(view: MetadataView, read: InputOf<Fields>, context: Context): Result;
 }
 

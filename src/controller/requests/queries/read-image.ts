@@ -1,6 +1,6 @@
 /**
- * Reads all metadata at one offset, page by page. The image consists of sections, and a position is the number of a section
- * followed by a position in it. Secrets are omitted.
+ * Reads all metadata at one offset, page by page. The image consists of sections, and a position is
+ * the number of a section followed by a position in it. Secrets are omitted.
  */
 
 import { assert } from "../../../base/assert.ts";
@@ -68,12 +68,18 @@ const SECTIONS: readonly Section[] = [
   whole((view) => [{ kind: "producer-ids", nextProducerId: String(view.nextProducerId()) }]),
 ];
 
-/** The sections with which the images of all filters begin. They have pages of their own, which those images share. */
+/**
+ * The sections with which the images of all filters begin. They have pages of their own, which
+ * those images share.
+ */
 const COMMON_SECTIONS: readonly Section[] = [features, brokers];
 
 export const FIRST_PAGE = positionText([0]);
 
-/** Whether the page is the same for all filters that select a part of the image. Throws an InvalidPositionError. */
+/**
+ * Whether the page is the same for all filters that select a part of the image. Throws an
+ * InvalidPositionError.
+ */
 export function isCommonPage(filter: WatchFilter, after: string): boolean {
   return !selectsAll(filter) && new PositionReader(after).number() < COMMON_SECTIONS.length;
 }
@@ -112,7 +118,9 @@ function* itemsFrom(
   }
 }
 
-/** The part of the image that a filter selects. `eventFor` selects the same items among the changes. */
+/**
+ * The part of the image that a filter selects. `eventFor` selects the same items among the changes.
+ */
 function sectionsOf(filter: WatchFilter): readonly Section[] {
   if (selectsAll(filter)) return SECTIONS;
   const brokerConfigs = whole((view) =>
@@ -121,7 +129,10 @@ function sectionsOf(filter: WatchFilter): readonly Section[] {
   return [...COMMON_SECTIONS, (view, after) => selectedTopics(view, filter, after), brokerConfigs];
 }
 
-/** The first selected partition of a topic has the topic and its configs as a header. The position is that of the partition. */
+/**
+ * The first selected partition of a topic has the topic and its configs as a header. The position
+ * is that of the partition.
+ */
 function* selectedTopics(
   view: MetadataView,
   filter: WatchFilter,
@@ -189,7 +200,10 @@ function whole(read: (view: MetadataView) => readonly ImageItem[]): Section {
   };
 }
 
-/** Each topic is followed by its partitions. The position is the topic name and the index of the next partition. */
+/**
+ * Each topic is followed by its partitions. The position is the topic name and the index of the
+ * next partition.
+ */
 function* topics(view: MetadataView, after: string | null): Iterable<PositionedItem | null> {
   let name = "";
   if (after !== null) {

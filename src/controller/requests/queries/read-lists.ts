@@ -1,4 +1,6 @@
-/** Reads long lists of the metadata page by page: partitions, ACLs, quotas and SCRAM credentials. */
+/**
+ * Reads long lists of the metadata page by page: partitions, ACLs, quotas and SCRAM credentials.
+ */
 
 import * as v from "valibot";
 import { mapSteps, type Steps } from "../../../base/steps.ts";

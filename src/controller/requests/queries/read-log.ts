@@ -20,9 +20,14 @@ import { concernsBroker, concernsTopic, dataOf, type StateAroundBatch } from "./
 import { describeVoterSet, voterSetsBefore } from "./voter-history.ts";
 
 const MAX_RAW_BYTES = 1024 * 1024;
-/** The records that one read decodes, matching or not. More would block the controller for too long. */
+/**
+ * The records that one read decodes, matching or not. More would block the controller for too long.
+ */
 const MAX_DECODED = 2000;
-/** The work after which a read ends early: the name of a topic or a filter by broker can cost a page for each record. */
+/**
+ * The work after which a read ends early: the name of a topic or a filter by broker can cost a page
+ * for each record.
+ */
 const MAX_UNITS = 2 * DEFAULT_UNITS;
 
 const MAX_WAIT_MS = 60_000;
@@ -42,7 +47,10 @@ export const LOG_READ = {
   timestampMs: v.optional(v.nullable(integer(Number.MIN_SAFE_INTEGER))),
   /** For the first read of a feed: the end of the log by a linearizable read. */
   confirmedEndOffset: v.optional(integer(0)),
-  /** Whether the read may share a call with equal reads. The replies to all of them, also refusals, then arrive together. */
+  /**
+   * Whether the read may share a call with equal reads. The replies to all of them, also refusals,
+   * then arrive together.
+   */
   together: flag,
 };
 export type LogRead = InputOf<typeof LOG_READ> & { readonly sender: RequestIdentity | null };
@@ -53,7 +61,10 @@ export interface LogReply {
   /** Whole batches, for `form: "raw"`. */
   readonly raw: Uint8Array;
   readonly nextOffset: number;
-  /** For records with `together`: the time of the batch with the offset before `nextOffset`, if the log has it. */
+  /**
+   * For records with `together`: the time of the batch with the offset before `nextOffset`, if the
+   * log has it.
+   */
   readonly lastTimestampMs?: number | null;
   readonly logStartOffset: number;
   readonly highWatermark: number;
@@ -83,7 +94,10 @@ const MAX_REPLIES = 16;
 const COPIES_PER_STEP = 4;
 const MAX_TOPIC_NAMES = 1024;
 
-/** Reads the committed log. Reads in the same event share decoded records, the state for filters, and replies. */
+/**
+ * Reads the committed log. Reads in the same event share decoded records, the state for filters,
+ * and replies.
+ */
 export class CommittedLog {
   readonly #log: ApplyingLog;
   readonly #tail: DecodedBatchCache;
@@ -97,7 +111,10 @@ export class CommittedLog {
 
   readonly #idleRuns: IdleRuns | undefined;
 
-  /** With `idleRuns`, reads of records leave the idle batches out, unless their filter names NO_OP_RECORD. */
+  /**
+   * With `idleRuns`, reads of records leave the idle batches out, unless their filter names
+   * NO_OP_RECORD.
+   */
   constructor(log: ApplyingLog, budget = new WorkBudget(), idleRuns?: IdleRuns) {
     this.#idleRuns = idleRuns;
     this.#budget = budget;
@@ -106,8 +123,9 @@ export class CommittedLog {
   }
 
   /**
-   * The committed records from `fromOffset`, or whole batches for `raw`, limited in number and size. `nextOffset` follows
-   * the last examined record, also if the filter excluded it. The reply is shared and must not be changed.
+   * The committed records from `fromOffset`, or whole batches for `raw`, limited in number and
+   * size. `nextOffset` follows the last examined record, also if the filter excluded it. The reply
+   * is shared and must not be changed.
    */
   read(range: LogRange, at: { readonly highWatermark: number; readonly epoch: number }): LogReply {
     if (range.form === "raw") return this.#readRaw(range, at);
@@ -135,7 +153,9 @@ export class CommittedLog {
     return this.#replies.set(key, { ...timed, json: jsonOfLog(timed) });
   }
 
-  /** Releases the replies and states, which take much more memory than the log that they come from. */
+  /**
+   * Releases the replies and states, which take much more memory than the log that they come from.
+   */
   endEvent(): void {
     // `clear` allocates a new table, and most events read nothing.
     if (this.#states.size > 0) this.#states.clear();
@@ -284,7 +304,10 @@ export class CommittedLog {
     return { ...record, topicName };
   }
 
-  /** A topic that the batch deletes exists only before it. When the states around the batch are pruned, the newest may know it. */
+  /**
+   * A topic that the batch deletes exists only before it. When the states around the batch are
+   * pruned, the newest may know it.
+   */
   #findName(topicId: string, batch: DecodedBatch): string | undefined {
     const state = this.#stateAround(batch);
     const topic =

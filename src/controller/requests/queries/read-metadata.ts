@@ -81,7 +81,10 @@ export const clusterReads = {
     isCached: true,
     run: (view, { brokerId }) => ({ broker: view.broker(brokerId) }),
   }),
-  /** By broker id: the age of the last heartbeat, null without a session; and its metadata offset, if there is one. */
+  /**
+   * By broker id: the age of the last heartbeat, null without a session; and its metadata offset,
+   * if there is one.
+   */
   heartbeats: metadataRead({
     input: {},
     permission: describeCluster,
@@ -105,7 +108,10 @@ export const clusterReads = {
       };
     },
   }),
-  /** Explains the response to a request of a broker, which need not have the permission to describe the cluster. */
+  /**
+   * Explains the response to a request of a broker, which need not have the permission to describe
+   * the cluster.
+   */
   "broker-session": metadataRead({
     input: {
       brokerId: int32,

@@ -33,7 +33,10 @@ import { describeCluster } from "./read-permissions.ts";
 const PLAN_READ = { goal: PLAN_GOAL, page: PAGE };
 
 type PlanResult =
-  /** The read has to be repeated at the same offset: at once, or later if another plan is being computed. */
+  /**
+   * The read has to be repeated at the same offset: at once, or later if another plan is being
+   * computed.
+   */
   | { readonly progress: "computing" | "waiting" }
   | { readonly progress: "refused"; readonly error: ErrorName; readonly message: string | null }
   | ({
@@ -60,7 +63,10 @@ export const operationReads = {
   }),
 };
 
-/** Refuses unknown topics. A topic of the scope counts as unknown if the caller may not describe it. A decommission includes the one that it would extend. */
+/**
+ * Refuses unknown topics. A topic of the scope counts as unknown if the caller may not describe it.
+ * A decommission includes the one that it would extend.
+ */
 export function* resolvingTopics(
   view: MetadataView,
   goal: PlanGoal,
@@ -125,7 +131,9 @@ function* movesAfter(view: MetadataView, plan: Plan, after: string | null): Iter
   for (let index = first; index < plan.moveCount; index++) yield namedMove(view, plan, index);
 }
 
-/** A position is a partition rather than an index, which would reveal where the hidden topics are. */
+/**
+ * A position is a partition rather than an index, which would reveal where the hidden topics are.
+ */
 function indexAfter(view: MetadataView, plan: Plan, position: PositionReader): number {
   const lastTopic = position.text();
   const lastIndex = position.number();

@@ -1,5 +1,6 @@
 /**
- * The permissions that calls of the gateway require. Each `…Denial` returns the refusal, or null for an authorized caller.
+ * The permissions that calls of the gateway require. Each `…Denial` returns the refusal, or null
+ * for an authorized caller.
  */
 
 import type { ErrorName } from "../../../base/error-code.ts";
@@ -25,8 +26,9 @@ export function metricsDenial(caller: Caller): ApiRefusal | null {
 }
 
 /**
- * The raw log contains secrets, so it requires the permission of a broker. The decoded log requires READ on the cluster, which
- * Kafka does not use. DESCRIBE would not do: the log names every resource, also those that an ACL denies.
+ * The raw log contains secrets, so it requires the permission of a broker. The decoded log requires
+ * READ on the cluster, which Kafka does not use. DESCRIBE would not do: the log names every
+ * resource, also those that an ACL denies.
  */
 export function logDenial(form: "raw" | "records", caller: Caller): ApiRefusal | null {
   return permissionDenial(onCluster(form === "raw" ? CLUSTER_ACTION : READ), caller);
@@ -38,8 +40,9 @@ export function isBroker(caller: Caller): boolean {
 }
 
 /**
- * A watch requires the permission of the log. For a watch of named topics it suffices that the caller may describe the cluster,
- * the topics and their configs. Returns an action that is still to be authorized, or null.
+ * A watch requires the permission of the log. For a watch of named topics it suffices that the
+ * caller may describe the cluster, the topics and their configs. Returns an action that is still to
+ * be authorized, or null.
  */
 export function watchAction(
   topics: readonly string[] | null,
@@ -55,7 +58,9 @@ export function watchAction(
   return [describeCluster(), ...onTopics].find((action) => !isAllowed(action)) ?? null;
 }
 
-/** Without the permission to describe a resource, a precondition must not reveal whether it exists. */
+/**
+ * Without the permission to describe a resource, a precondition must not reveal whether it exists.
+ */
 export function preconditionDenial(resource: TaggedResource, caller: Caller): ApiRefusal | null {
   if (resource.kind === "configs") return permissionDenial(onConfigs(resource.resource), caller);
   const { name } = resource;

@@ -50,7 +50,10 @@ export const policyReads = {
       return { exemptions: exemptions.sort((a, b) => (a.topic < b.topic ? -1 : 1)) };
     },
   }),
-  /** One part of a survey of one policy or all. Only the last part has the policies, for their totals. */
+  /**
+   * One part of a survey of one policy or all. Only the last part has the policies, for their
+   * totals.
+   */
   "policy-violations": metadataRead({
     input: { policyName: v.nullable(shortText), from: v.nullable(shortText) },
     permission: readAllMetadata,

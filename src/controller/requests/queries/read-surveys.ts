@@ -1,4 +1,7 @@
-/** Reads that pass over many partitions. The gateway adds up their parts, so that other reads do not wait for the whole pass. */
+/**
+ * Reads that pass over many partitions. The gateway adds up their parts, so that other reads do not
+ * wait for the whole pass.
+ */
 
 import * as v from "valibot";
 import { SeededMap } from "../../../base/seeded-keys.ts";
@@ -47,7 +50,10 @@ export const surveyReads = {
       return { counts, next };
     },
   }),
-  /** A null id stands for all brokers. With a broker id, only the counts of that broker are complete. */
+  /**
+   * A null id stands for all brokers. With a broker id, only the counts of that broker are
+   * complete.
+   */
   "replica-counts": metadataRead({
     input: { brokerId: v.nullable(int32), from: FROM },
     permission: describeCluster,
@@ -85,7 +91,10 @@ export const surveyReads = {
       return { brokers: [...byId.values()], rackViolations, next };
     },
   }),
-  /** The first read of a stop check. Only the active controller has `sessions`, whereas any controller can serve the further reads. */
+  /**
+   * The first read of a stop check. Only the active controller has `sessions`, whereas any
+   * controller can serve the further reads.
+   */
   "absent-brokers": metadataRead({
     input: {},
     permission: describeCluster,
@@ -105,7 +114,10 @@ export const surveyReads = {
         absent,
         /** Of the oldest heartbeat among the other brokers; 0 unless this controller is active. */
         heartbeatAgeMs: Math.ceil(Math.max(0, ...agesMs)),
-        /** False if the controller knows no min.insync.replicas for all topics, so that the files of brokers decide. */
+        /**
+         * False if the controller knows no min.insync.replicas for all topics, so that the files of
+         * brokers decide.
+         */
         hasMinIsrDefault: config?.configSource !== ConfigSource.DEFAULT_CONFIG,
       };
     },
@@ -155,7 +167,9 @@ export const surveyReads = {
   }),
 };
 
-/** Visits the partitions of one part. Returns where the next part begins; null after the last one. */
+/**
+ * Visits the partitions of one part. Returns where the next part begins; null after the last one.
+ */
 function* visitingPart(
   from: string | null,
   search: Search,

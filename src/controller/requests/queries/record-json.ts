@@ -30,7 +30,10 @@ export const LOG_RECORD_SCHEMAS: ReadonlyMap<string, Schema> = new Map<string, S
 /** A cause, a stored response and the expiry of older ones follow the records of a change. */
 const MAX_TRAILING_RECORDS = 3;
 
-/** Why a batch was written, if its last records say so. A stored response names its principal, so it needs no cause record. */
+/**
+ * Why a batch was written, if its last records say so. A stored response names its principal, so it
+ * needs no cause record.
+ */
 export function causeOf(batch: Batch, records: readonly BatchRecord[]): BatchCause | undefined {
   for (const { value } of batch.control ? [] : records.slice(-MAX_TRAILING_RECORDS)) {
     if (recordTypeOf(value) !== "noOp") continue;

@@ -1,4 +1,7 @@
-/** Removes secrets, and values that help to guess them, from records in JSON form. No caller gets them. */
+/**
+ * Removes secrets, and values that help to guess them, from records in JSON form. No caller gets
+ * them.
+ */
 
 import type { Json } from "../../../protocol/json-form.ts";
 import type { RecordName } from "../../../protocol/metadata-record.ts";

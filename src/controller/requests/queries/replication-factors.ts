@@ -1,4 +1,7 @@
-/** Kafka stores no replication factor for a topic: after a reassignment its partitions can have different ones. */
+/**
+ * Kafka stores no replication factor for a topic: after a reassignment its partitions can have
+ * different ones.
+ */
 
 import type { Steps } from "../../../base/steps.ts";
 import type { MetadataView } from "../../../state/model/metadata-view.ts";
@@ -11,7 +14,10 @@ export interface TopicPage extends VisiblePage {
 
 const MAX_PAGE_PARTITIONS = 20_000;
 
-/** Adds the factors of all partitions to each topic. Shortens a page with many partitions, because other reads wait for it. */
+/**
+ * Adds the factors of all partitions to each topic. Shortens a page with many partitions, because
+ * other reads wait for it.
+ */
 export function* withReplicationFactors(view: MetadataView, page: TopicPage): Steps<TopicPage> {
   const topics: ListedTopic[] = [];
   let examined = 0;

@@ -22,7 +22,10 @@ export function hasOffset(metadata: LocalMetadata, { kind, offset }: OffsetConsi
   return kind === "at-offset" || hasMetadata(metadata.committedView());
 }
 
-/** Refuses an offset that is lost, is not committed, is inside a batch of the log, is pruned or precedes the first metadata. */
+/**
+ * Refuses an offset that is lost, is not committed, is inside a batch of the log, is pruned or
+ * precedes the first metadata.
+ */
 export function viewAtOffset(
   metadata: LocalMetadata,
   { kind, offset }: OffsetConsistency,

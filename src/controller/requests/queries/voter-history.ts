@@ -1,4 +1,7 @@
-/** The voter sets in the log. A KRaftVoters record has the whole set and no cause, so both come from the batches around it. */
+/**
+ * The voter sets in the log. A KRaftVoters record has the whole set and no cause, so both come from
+ * the batches around it.
+ */
 
 import type { Steps } from "../../../base/steps.ts";
 import { type WorkBudget, WorkCost } from "../../../base/work-budget.ts";
@@ -21,7 +24,10 @@ export interface StoredVoters {
   readonly batch: Batch | null;
 }
 
-/** The sets that were in force below `endOffset`, newest first. Null for each other control batch, where a reader can pause. */
+/**
+ * The sets that were in force below `endOffset`, newest first. Null for each other control batch,
+ * where a reader can pause.
+ */
 export function* voterSetsBefore(
   log: ApplyingLog,
   endOffset: number,
@@ -57,7 +63,10 @@ export function* describeVoterSet(
   return { ...entry, cause };
 }
 
-/** The leader appends both batches in one event, so the cause is true even while it is not committed. */
+/**
+ * The leader appends both batches in one event, so the cause is true even while it is not
+ * committed.
+ */
 function requestAfter(log: ApplyingLog, batch: Batch, budget: WorkBudget): BatchCause | undefined {
   const next = log.batchAt(batch.lastOffset + 1);
   if (next?.leaderEpoch !== batch.leaderEpoch) return undefined;

@@ -1,4 +1,7 @@
-/** The server side of PLAIN (RFC 4616). The password is that of a user in sasl.jaas.config, or an access token. */
+/**
+ * The server side of PLAIN (RFC 4616). The password is that of a user in sasl.jaas.config, or an
+ * access token.
+ */
 
 import { sha256 } from "@noble/hashes/sha2.js";
 import { encodeUtf8 } from "../../../base/byte-writer.ts";

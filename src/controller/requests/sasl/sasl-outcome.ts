@@ -4,7 +4,10 @@ import type { Steps } from "../../../base/steps.ts";
 import type { Credentials } from "../../call-data/request-identity.ts";
 import type { ConnectionClient } from "../authorization/callers.ts";
 
-/** Handles the `authBytes` of one SaslAuthenticate request. Not called again after a result other than a challenge. */
+/**
+ * Handles the `authBytes` of one SaslAuthenticate request. Not called again after a result other
+ * than a challenge.
+ */
 export type MechanismServer = (bytes: Uint8Array, nowMs: number) => Steps<SaslOutcome>;
 
 export type SaslOutcome =
@@ -21,7 +24,10 @@ export interface Success extends Pick<ConnectionClient, "principal" | "proof"> {
   readonly lifetimeMs?: number;
   /** The session ends when this access token becomes invalid. */
   readonly accessToken?: Credentials;
-  /** Present if the controller could not know whether this SCRAM credential is still the current one. */
+  /**
+   * Present if the controller could not know whether this SCRAM credential is still the current
+   * one.
+   */
   readonly unconfirmed?: UsedCredential | undefined;
 }
 
@@ -35,22 +41,32 @@ export interface Failure {
   readonly kind: "failure";
   /** For the log. */
   readonly reason: string;
-  /** For the client. Null closes the connection without a response, so that the client tries again. */
+  /**
+   * For the client. Null closes the connection without a response, so that the client tries again.
+   */
   readonly message: string | null;
   /** As in `Success`; absent if no secret was checked. */
   readonly account?: string;
-  /** For the log. Only the name of an existing user, because a client may send its password in place of its name. */
+  /**
+   * For the log. Only the name of an existing user, because a client may send its password in place
+   * of its name.
+   */
   readonly user?: string | undefined;
   /** Added to connection.failed.authentication.delay.ms after repeated failures. */
   readonly delayMs?: number;
 }
 
-/** The failure for a message that breaks the rules of the protocol. The client may know the reason. */
+/**
+ * The failure for a message that breaks the rules of the protocol. The client may know the reason.
+ */
 export function violation(reason: string): Failure {
   return { kind: "failure", reason, message: `Authentication failed: ${reason}` };
 }
 
-/** The credentials may be valid. Kafka's clients give up after a failed authentication, but not after a disconnect. */
+/**
+ * The credentials may be valid. Kafka's clients give up after a failed authentication, but not
+ * after a disconnect.
+ */
 export const UNVERIFIABLE: Failure = {
   kind: "failure",
   reason: "this controller lacks the current metadata with which to verify the credentials",

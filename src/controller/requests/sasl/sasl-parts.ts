@@ -18,7 +18,10 @@ export interface SaslParts {
   readonly authentication: ApiAuthentication;
 }
 
-/** Whether the newest state has the changes of credentials that the quorum has committed, apart from the last moments. */
+/**
+ * Whether the newest state has the changes of credentials that the quorum has committed, apart from
+ * the last moments.
+ */
 export function isCurrent(parts: SaslParts | null, nowMs: number): boolean {
   if (!isUsable(parts)) return false;
   const { leadership, metadata } = parts;

@@ -1,4 +1,7 @@
-/** What the SASL sessions of a controller share: the mechanisms with their credentials, and the limit on wrong secrets. */
+/**
+ * What the SASL sessions of a controller share: the mechanisms with their credentials, and the
+ * limit on wrong secrets.
+ */
 
 import { FailedLogins } from "../../../limits/failed-logins.ts";
 import type { MechanismConfig } from "../../config/properties/sasl-config.ts";
@@ -45,7 +48,10 @@ export class SaslServer {
     };
   }
 
-  /** Beyond the limit the right secret fails like a wrong one, so that parallel connections do not speed up guessing. */
+  /**
+   * Beyond the limit the right secret fails like a wrong one, so that parallel connections do not
+   * speed up guessing.
+   */
   #limited(outcome: SaslOutcome, host: string, nowMs: number): SaslOutcome {
     if (outcome.kind === "challenge" || outcome.account === undefined) return outcome;
     const account = clipped(outcome.account);

@@ -1,6 +1,7 @@
 /**
- * The SASL state of one connection (KIP-43, KIP-152, KIP-368): ApiVersions, SaslHandshake, SaslAuthenticate until the
- * mechanism is complete, and the same without ApiVersions for each re-authentication.
+ * The SASL state of one connection (KIP-43, KIP-152, KIP-368): ApiVersions, SaslHandshake,
+ * SaslAuthenticate until the mechanism is complete, and the same without ApiVersions for each
+ * re-authentication.
  */
 
 import { ErrorCode } from "../../../base/error-code.ts";
@@ -50,8 +51,8 @@ export class SaslSession {
   }
 
   /**
-   * Where the next request goes: to its handler, to this session, or nowhere, because it is not allowed now. `api` is null
-   * for a key that Kafka's controllers do not have.
+   * Where the next request goes: to its handler, to this session, or nowhere, because it is not
+   * allowed now. `api` is null for a key that Kafka's controllers do not have.
    */
   route(api: ApiName | null, nowMs: number): "handler" | "session" | { readonly reason: string } {
     const { kind } = this.#phase;
@@ -80,7 +81,8 @@ export class SaslSession {
     };
     this.#phase = { kind: "blocked" };
     if (this.#principal !== null) this.#reauthenticatedMs = nowMs;
-    // After version 0 the messages of SASL have no Kafka header. Every client that knows KRaft has version 1.
+    // After version 0 the messages of SASL have no Kafka header. Every client that knows KRaft has
+    // version 1.
     if (version === 0) {
       return refused(ErrorCode.UNSUPPORTED_VERSION, "SaslHandshake version 0 is not supported");
     }
@@ -99,7 +101,10 @@ export class SaslSession {
     return { response: { mechanisms } };
   }
 
-  /** Only after `route` has returned "session" for the request. Yields only while it derives the keys of a secret. */
+  /**
+   * Only after `route` has returned "session" for the request. Yields only while it derives the
+   * keys of a secret.
+   */
   *onAuthenticate(authBytes: Uint8Array, nowMs: number): Steps<SaslResult> {
     const phase = this.#phase;
     this.#phase = { kind: "blocked" };

@@ -1,6 +1,6 @@
 /**
- * Finds the SCRAM credential of a user or a delegation token. Voters must authenticate before there is a leader, so this does
- * not wait for committed metadata (docs/internals/authorization.md).
+ * Finds the SCRAM credential of a user or a delegation token. Voters must authenticate before there
+ * is a leader, so this does not wait for committed metadata (docs/internals/authorization.md).
  */
 
 import { hmac } from "@noble/hashes/hmac.js";
@@ -50,7 +50,10 @@ export class ScramCredentials {
     this.#parts = parts;
   }
 
-  /** Null if this controller cannot tell. `options` are those of its own sasl.jaas.config for the mechanism. */
+  /**
+   * Null if this controller cannot tell. `options` are those of its own sasl.jaas.config for the
+   * mechanism.
+   */
   *ofUser(
     mechanism: ScramMechanism,
     name: string,
@@ -63,7 +66,8 @@ export class ScramCredentials {
     let keys: SaltedKeys | null;
     if (isUsable(parts)) keys = storedKeys(parts, name, number);
     else {
-      // The bootstrap credentials may have been replaced long ago. The password with which this controller logs in has not.
+      // The bootstrap credentials may have been replaced long ago. The password with which this
+      // controller logs in has not.
       const password = options.get("username") === name ? options.get("password") : undefined;
       if (!password) return null;
       keys = yield* this.#deriving(mechanism, `user ${name}`, () => password);
@@ -74,7 +78,10 @@ export class ScramCredentials {
     return { ...keys, login: { principal: `User:${name}`, proof: "password", unconfirmed } };
   }
 
-  /** Null if this controller cannot tell. The password of a delegation token is its HMAC in base64 (KIP-48). */
+  /**
+   * Null if this controller cannot tell. The password of a delegation token is its HMAC in base64
+   * (KIP-48).
+   */
   *ofToken(
     mechanism: ScramMechanism,
     tokenId: string,
@@ -86,7 +93,8 @@ export class ScramCredentials {
     const hmacs = parts.settings.tokenHmacs;
     const token = parts.metadata.view().delegationToken(tokenId);
     const timeMs = parts.clock.timeMs(nowMs);
-    // A token can be requested for an owner of any type, and `Broker:<name>` has permissions without an ACL.
+    // A token can be requested for an owner of any type, and `Broker:<name>` has permissions
+    // without an ACL.
     if (hmacs === null || !token?.owner.startsWith("User:") || isExpired(token, timeMs)) {
       return this.#unknown(mechanism, account);
     }
@@ -149,7 +157,10 @@ function storedKeys(
   };
 }
 
-/** The function Hi of RFC 5802. A library's PBKDF2 cannot be interrupted, and takes longer than an event may. */
+/**
+ * The function Hi of RFC 5802. A library's PBKDF2 cannot be interrupted, and takes longer than an
+ * event may.
+ */
 function* saltingPassword(
   hash: CHash,
   password: Uint8Array,

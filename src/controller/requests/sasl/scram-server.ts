@@ -1,4 +1,7 @@
-/** The server side of SCRAM-SHA-256 and SCRAM-SHA-512 (RFC 5802, KIP-84), also for delegation tokens (KIP-48). */
+/**
+ * The server side of SCRAM-SHA-256 and SCRAM-SHA-512 (RFC 5802, KIP-84), also for delegation tokens
+ * (KIP-48).
+ */
 
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { encodeUtf8 } from "../../../base/byte-writer.ts";

@@ -1,6 +1,7 @@
 /**
- * Bytes that a client must not predict: HMAC-SHA-256 under a secret seed. `Prng` cannot provide them, and its seed cannot be
- * used here: its state, and from that its seed, can be computed from a few outputs, such as topic ids.
+ * Bytes that a client must not predict: HMAC-SHA-256 under a secret seed. `Prng` cannot provide
+ * them, and its seed cannot be used here: its state, and from that its seed, can be computed from a
+ * few outputs, such as topic ids.
  */
 
 import { hmac } from "@noble/hashes/hmac.js";

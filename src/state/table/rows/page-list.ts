@@ -1,9 +1,9 @@
 /**
- * A list: the pages of an index within one range of topic ids and page numbers. Its key has the end of that range, so the first
- * key at or after a page belongs to the list of that page.
+ * A list: the pages of an index within one range of topic ids and page numbers. Its key has the end
+ * of that range, so the first key at or after a page belongs to the list of that page.
  *
- * A chunk has the number of pages in the list after a batch, and an entry for each page that the batch has added or removed. An
- * entry omits its topic id if the previous one has the same.
+ * A chunk has the number of pages in the list after a batch, and an entry for each page that the
+ * batch has added or removed. An entry omits its topic id if the previous one has the same.
  */
 
 import { ByteReader } from "../../../base/byte-reader.ts";
@@ -16,7 +16,10 @@ export interface ListEntry extends PageAt {
   readonly isRemoved?: boolean;
 }
 
-/** A longer list is written again without its removed pages, in parts of at most about half this size. It fits a page of SQLite. */
+/**
+ * A longer list is written again without its removed pages, in parts of at most about half this
+ * size. It fits a page of SQLite.
+ */
 export const MAX_LIST_BYTES = 3072;
 
 /** The flags below the page number of an entry. */
@@ -39,7 +42,10 @@ export function pageCount(list: Uint8Array | null): number {
   return list === null ? 0 : new ByteReader(list, chunkStart(list, list.length)).uvarint();
 }
 
-/** Appends entries at `offset`. An entry may only add a page that the list lacks, or remove one that it has. */
+/**
+ * Appends entries at `offset`. An entry may only add a page that the list lacks, or remove one that
+ * it has.
+ */
 export function withEntries(
   list: Uint8Array | null,
   entries: readonly ListEntry[],
@@ -83,7 +89,9 @@ export function remainingPages(entries: readonly ListEntry[]): PageAt[] {
   });
 }
 
-/** Divides sorted pages into the fewest parts of about equal size that leave their lists half empty. */
+/**
+ * Divides sorted pages into the fewest parts of about equal size that leave their lists half empty.
+ */
 export function splitPages(pages: readonly PageAt[]): PageAt[][] {
   let totalBytes = 0;
   const starts = pages.map(({ topicId }, i) => {

@@ -1,6 +1,6 @@
 /**
- * A row of pages: one page, or those of up to seven small topics that were created together. A chunk is a whole page, or the
- * new states of some partitions of an earlier page.
+ * A row of pages: one page, or those of up to seven small topics that were created together. A
+ * chunk is a whole page, or the new states of some partitions of an earlier page.
  */
 
 import { present } from "../../../base/assert.ts";
@@ -15,7 +15,10 @@ import {
 } from "./partition-page.ts";
 import type { RowFormat } from "./row-format.ts";
 
-/** The first byte of a chunk with a whole page. A chunk with changes begins with the number of its page within the row. */
+/**
+ * The first byte of a chunk with a whole page. A chunk with changes begins with the number of its
+ * page within the row.
+ */
 const WHOLE_PAGE = 127;
 /** That byte and the topic id. */
 const HEAD_BYTES = 17;
@@ -58,7 +61,10 @@ export class PageRow {
     return this.bytes.length - pageBytes > Math.max(MIN_CHANGE_BYTES, pageBytes / 2);
   }
 
-  /** True when no number is left for a further page. Only ids that another program has chosen can fill a row. */
+  /**
+   * True when no number is left for a further page. Only ids that another program has chosen can
+   * fill a row.
+   */
   get isFull(): boolean {
     return this.slots.length === WHOLE_PAGE;
   }
@@ -93,7 +99,10 @@ export class PageRow {
     return new PageRow(bytes, this.slots);
   }
 
-  /** A row of whole pages only, each with the offset of its last change, and without the page of `withoutId`. */
+  /**
+   * A row of whole pages only, each with the offset of its last change, and without the page of
+   * `withoutId`.
+   */
   merged(withoutId?: Uuid): PageRow {
     let row = PageRow.EMPTY;
     for (const { topicId } of this.slots) {

@@ -1,6 +1,7 @@
 /**
- * The stored state of a partition: all fields but its replicas and directories. It begins with a byte of marks, so that a search
- * need not decode it. The codec is written by hand because states are read and written by the thousand.
+ * The stored state of a partition: all fields but its replicas and directories. It begins with a
+ * byte of marks, so that a search need not decode it. The codec is written by hand because states
+ * are read and written by the thousand.
  */
 
 import type { ByteReader } from "../../../base/byte-reader.ts";

@@ -1,6 +1,6 @@
 /**
- * Rows that contain a metadata record as it was written: ACLs, quotas, SCRAM credentials, delegation and access tokens,
- * policies, the operation and stored responses.
+ * Rows that contain a metadata record as it was written: ACLs, quotas, SCRAM credentials,
+ * delegation and access tokens, policies, the operation and stored responses.
  */
 
 import { assert } from "../../../base/assert.ts";
@@ -102,10 +102,16 @@ export function targetsOf(record: MetadataRecord): readonly Target[] {
   return dataOf(record, "operationTargets").targets;
 }
 
-/** The version of RememberedAnswerRecord with the offset and epoch of the change, which only snapshots contain. */
+/**
+ * The version of RememberedAnswerRecord with the offset and epoch of the change, which only
+ * snapshots contain.
+ */
 export const FIRST_VERSION_WITH_ORIGIN = 1;
 
-/** The stored response in a record. Unless it comes from a snapshot, it lacks its offset, which is that of the row. */
+/**
+ * The stored response in a record. Unless it comes from a snapshot, it lacks its offset, which is
+ * that of the row.
+ */
 export function storedResponseOf(record: MetadataRecord): Omit<StoredResponse, "offset"> {
   const { answer, expirationTimestamp, offset, epoch, ...change } = dataOf(
     record,

@@ -12,8 +12,8 @@ export interface RowFormat<T> {
 }
 
 /**
- * A row format that is declared as a schema of the protocol and written in its newest version. Rows come from this
- * controller's own storage, so a malformed row aborts the object.
+ * A row format that is declared as a schema of the protocol and written in its newest version. Rows
+ * come from this controller's own storage, so a malformed row aborts the object.
  */
 export function rowFormat<F extends Fields, T>(
   schema: Schema<F>,

@@ -1,6 +1,6 @@
 /**
- * Rows of one or two fields: feature levels, configs, producer ids, index entries, counts, and totals of stored
- * responses.
+ * Rows of one or two fields: feature levels, configs, producer ids, index entries, counts, and
+ * totals of stored responses.
  */
 
 import { int16, int32, int64, schema, string } from "../../../protocol/schema/schema.ts";
@@ -23,7 +23,10 @@ export const featureRow = rowFormat(
 interface ConfigEntry {
   readonly name: string;
   readonly value: string;
-  /** For a config from a snapshot: the offset at which it was set. Otherwise that is the offset of the row. */
+  /**
+   * For a config from a snapshot: the offset at which it was set. Otherwise that is the offset of
+   * the row.
+   */
   readonly offset?: number;
 }
 
@@ -84,7 +87,10 @@ export const responseTotalsRow = rowFormat(
 
 /** The totals of all stored responses. */
 export interface ResponseSummary extends ResponseTotals {
-  /** No response expires before this time. Scans begin here, because they would have to skip the deleted keys below. */
+  /**
+   * No response expires before this time. Scans begin here, because they would have to skip the
+   * deleted keys below.
+   */
   readonly noneExpiresBeforeMs: number;
 }
 

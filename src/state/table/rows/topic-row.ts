@@ -1,6 +1,6 @@
 /**
- * The row of a topic by name. Both this row and the first page contain all fields of the topic, so that either lookup
- * takes one read.
+ * The row of a topic by name. Both this row and the first page contain all fields of the topic, so
+ * that either lookup takes one read.
  */
 
 import { int32, schema, string, uuid } from "../../../protocol/schema/schema.ts";

@@ -1,4 +1,6 @@
-/** Downloads Apache Kafka's integration tests, and compiles the hooks that replace their controller. */
+/**
+ * Downloads Apache Kafka's integration tests, and compiles the hooks that replace their controller.
+ */
 import { createHash } from "node:crypto";
 import {
   copyFileSync,
@@ -19,7 +21,9 @@ const POM = join(import.meta.dirname, "pom.xml");
 const SOURCES = join(import.meta.dirname, "java");
 const PREPARATION_TIMEOUT_MS = 600_000;
 
-/** Downloads the tests and compiles the hooks, unless they are in the cache. Returns the class path. */
+/**
+ * Downloads the tests and compiles the hooks, unless they are in the cache. Returns the class path.
+ */
 export async function prepareApacheTests(): Promise<string> {
   const jars = await cached("libs-apache-tests", [POM], async (work, target) => {
     copyFileSync(POM, join(work, "pom.xml"));
@@ -35,7 +39,10 @@ export async function prepareApacheTests(): Promise<string> {
   return `${classes}:${libs}`;
 }
 
-/** A folder of the cache for this content of `files`. It gets its name only when `fill` has completed it. */
+/**
+ * A folder of the cache for this content of `files`. It gets its name only when `fill` has
+ * completed it.
+ */
 async function cached(
   name: string,
   files: readonly string[],

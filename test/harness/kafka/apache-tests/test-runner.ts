@@ -1,4 +1,7 @@
-/** Runs classes of Apache Kafka's integration tests with `quorate controller` in place of Apache's controller. */
+/**
+ * Runs classes of Apache Kafka's integration tests with `quorate controller` in place of Apache's
+ * controller.
+ */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -28,7 +31,10 @@ interface RunnerOptions {
   readonly command: string;
   /** Gets the data of brokers and controllers. */
   readonly folder: string;
-  /** The methods whose controllers fence a crashed broker only when its session expires, as Apache's do. */
+  /**
+   * The methods whose controllers fence a crashed broker only when its session expires, as Apache's
+   * do.
+   */
   readonly withoutEarlyFencing: readonly string[];
 }
 
@@ -46,7 +52,8 @@ const FLAGS = [
   "-Xss2m",
   // Without tiers the default is 48 MB, and a JVM with a full cache interprets.
   "-XX:ReservedCodeCacheSize=200m",
-  // Deriving the keys of the tests' key stores from their passwords would take seconds for each case.
+  // Deriving the keys of the tests' key stores from their passwords would take seconds for each
+  // case.
   ...["keyPbe", "certPbe", "mac"].map((use) => `-Dkeystore.pkcs12.${use}IterationCount=1`),
   "--add-opens=java.security.jgss/sun.security.krb5=ALL-UNNAMED",
   "--add-opens=java.base/java.util=ALL-UNNAMED",
@@ -54,8 +61,9 @@ const FLAGS = [
 ];
 
 /**
- * Runs one class at a time. The classes share a JVM, because loading and compiling Kafka costs as much as several cases.
- * With QUORATE_CONTROLLER=apache the tests use Apache's own controller, as a control.
+ * Runs one class at a time. The classes share a JVM, because loading and compiling Kafka costs as
+ * much as several cases. With QUORATE_CONTROLLER=apache the tests use Apache's own controller, as a
+ * control.
  */
 export class ApacheTestRunner {
   readonly #options: RunnerOptions;
@@ -65,7 +73,10 @@ export class ApacheTestRunner {
     this.#options = options;
   }
 
-  /** Yields each case of the methods that match the regular expression `methods`. Throws if the JVM ends or hangs. */
+  /**
+   * Yields each case of the methods that match the regular expression `methods`. Throws if the JVM
+   * ends or hangs.
+   */
   async *run(className: string, methods: string): AsyncGenerator<TestCase> {
     this.#jvm ??= this.#start();
     const jvm = this.#jvm;

@@ -1,4 +1,6 @@
-/** Registrations, heartbeats and other requests that brokers and controllers send about themselves. */
+/**
+ * Registrations, heartbeats and other requests that brokers and controllers send about themselves.
+ */
 
 import { BROKER_FEATURES } from "../../../../host/local/demo/broker-features.ts";
 import type { BrokerState } from "../model.ts";
@@ -55,7 +57,10 @@ export function brokerRegistration(context: Context): Draft | null {
   return { body };
 }
 
-/** Leaves out brokers in controlled shutdown: an Apache controller forgets this state until the next heartbeat. */
+/**
+ * Leaves out brokers in controlled shutdown: an Apache controller forgets this state until the next
+ * heartbeat.
+ */
 function sameIncarnation(context: Context, brokers: readonly BrokerState[]): Body {
   const { random } = context;
   const broker = random.pick(brokers);
@@ -68,8 +73,9 @@ function sameIncarnation(context: Context, brokers: readonly BrokerState[]): Bod
 }
 
 /**
- * Leaves out three cases: an unknown security protocol or listener name, which makes an Apache controller resign or exit;
- * broker id -1, which it treats as no broker; and the largest id, from which no replica can be moved.
+ * Leaves out three cases: an unknown security protocol or listener name, which makes an Apache
+ * controller resign or exit; broker id -1, which it treats as no broker; and the largest id, from
+ * which no replica can be moved.
  */
 function wrongRegistration(context: Context): Body {
   const { random, model } = context;
@@ -162,8 +168,8 @@ export function brokerHeartbeat(context: Context): Draft | null {
 }
 
 /**
- * A broker in controlled shutdown does not return in the same incarnation. An Apache controller would treat it as unfenced
- * again, because the shutdown is soft state that ends with fencing.
+ * A broker in controlled shutdown does not return in the same incarnation. An Apache controller
+ * would treat it as unfenced again, because the shutdown is soft state that ends with fencing.
  */
 function leaving({ random }: Context, { fenced }: BrokerState, plain: Body): Body {
   if (fenced && random.chance(0.5)) return { ...plain, wantFence: true };
@@ -249,7 +255,10 @@ export function unregisterController(context: Context): Draft {
   return { body: { controllerId: context.random.pick([7, 8, 9, 99, -1, symbol("controller")]) } };
 }
 
-/** As a stock broker does after a restart, assigns every replica whose directory it lacks. Null if there is none. */
+/**
+ * As a stock broker does after a restart, assigns every replica whose directory it lacks. Null if
+ * there is none.
+ */
 function missingReplicas({ model }: Context, { id, epoch, logDirs }: BrokerState): Draft | null {
   const topics = [...model.topics.values()].map((topic) => ({
     topicId: topic.id,

@@ -5,7 +5,9 @@ import type { Body } from "../step.ts";
 import { symbol } from "../symbols.ts";
 import type { Context, Draft } from "./context.ts";
 
-/** Quotas must not throttle the run itself: small limits apply only to unused users and addresses. */
+/**
+ * Quotas must not throttle the run itself: small limits apply only to unused users and addresses.
+ */
 const UNLIMITED = 1e9;
 
 export function alterClientQuotas({ random }: Context): Draft {

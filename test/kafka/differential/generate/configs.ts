@@ -17,7 +17,10 @@ interface Resource {
   readonly resourceName: string;
 }
 
-/** All values are valid where a controller reads them: it does not validate them, and an Apache controller then resigns. */
+/**
+ * All values are valid where a controller reads them: it does not validate them, and an Apache
+ * controller then resigns.
+ */
 const BROKER_CONFIGS: readonly NamedValue[] = [
   { name: "min.insync.replicas", value: "2" },
   { name: "min.insync.replicas", value: "1" },
@@ -83,7 +86,8 @@ function someResource(context: Context): Resource {
     [8, () => ({ resourceType: CLIENT_METRICS, resourceName: random.pick(["m1", "m2", ""]) })],
     [24, () => ({ resourceType: GROUP, resourceName: random.pick(["g1", "g2", ""]) })],
     [2, () => ({ resourceType: BROKER_LOGGER, resourceName: random.pick(["11", "x", ""]) })],
-    // Each resource once: Kafka merges duplicates into one unknown resource, and then does not respond.
+    // Each resource once: Kafka merges duplicates into one unknown resource, and then does not
+    // respond.
     [
       2,
       () => ({
@@ -118,7 +122,10 @@ function resources(context: Context, configsOf: (resource: Resource) => Body[]):
   return chosen.map((resource) => ({ ...resource, configs: configsOf(resource) }));
 }
 
-/** Leaves out unknown operations and appending or subtracting null: an Apache controller resigns over these. */
+/**
+ * Leaves out unknown operations and appending or subtracting null: an Apache controller resigns
+ * over these.
+ */
 export function incrementalAlterConfigs(context: Context): Draft {
   const { random } = context;
   const someOperation = ({ resourceType }: Resource): Body => {

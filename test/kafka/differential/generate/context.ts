@@ -1,4 +1,6 @@
-/** The shared context of the generators: the model, the random choices, and a small set of names. */
+/**
+ * The shared context of the generators: the model, the random choices, and a small set of names.
+ */
 
 import type { ApiName } from "../../../../src/protocol/apis.ts";
 import type { BrokerState, ClusterModel, PartitionState, TopicState } from "../model.ts";

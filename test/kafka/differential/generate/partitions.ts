@@ -78,7 +78,10 @@ function someIsr(context: Context, { partition }: Located): number[] {
   ]);
 }
 
-/** Never the same partition twice: an Apache controller may exit over two conflicting changes of a partition. */
+/**
+ * Never the same partition twice: an Apache controller may exit over two conflicting changes of a
+ * partition.
+ */
 export function alterPartitionReassignments(context: Context): Draft | null {
   const { random } = context;
   const all = partitionsOf(context);

@@ -114,7 +114,10 @@ export function alterUserScramCredentials(context: Context): Draft {
   return { body: { deletions, upsertions } };
 }
 
-/** Never for all users: an Apache controller fails to return its error for this, and does not respond. */
+/**
+ * Never for all users: an Apache controller fails to return its error for this, and does not
+ * respond.
+ */
 export function describeUserScramCredentials({ random }: Context): Draft {
   const users = random.oneOf<Body[]>([
     [1, () => []],

@@ -33,7 +33,8 @@ const GOOD: Readonly<Record<string, readonly string[]>> = {
   "file.delete.delay.ms": ["0", "60000"],
   "min.cleanable.dirty.ratio": ["0", "0.5", "1", "1.0", "5e-1"],
   "cleanup.policy": ["delete", "compact", "compact,delete", "delete, compact"],
-  // Without spaces, which only Quorate removes from this value (docs/reference/kafka-differences.md).
+  // Without spaces, which only Quorate removes from this value
+  // (docs/reference/kafka-differences.md).
   "unclean.leader.election.enable": ["true", "false", "TRUE", "False"],
   "min.insync.replicas": ["1", "2", "3"],
   "compression.type": ["producer", "zstd", "gzip", "lz4", "snappy", "uncompressed"],

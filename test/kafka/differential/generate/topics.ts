@@ -1,4 +1,7 @@
-/** Creates and deletes topics and partitions. Requests name the replicas, except those that test random placement. */
+/**
+ * Creates and deletes topics and partitions. Requests name the replicas, except those that test
+ * random placement.
+ */
 
 import type { TopicState } from "../model.ts";
 import { type Body, bareRequest, type RequestStep } from "../step.ts";

@@ -1,4 +1,7 @@
-/** kafka-acls: every kind of resource, patterns, denials, filters, wrong values, through brokers and controllers. */
+/**
+ * kafka-acls: every kind of resource, patterns, denials, filters, wrong values, through brokers and
+ * controllers.
+ */
 
 import type { Scenario } from "../scenario.ts";
 

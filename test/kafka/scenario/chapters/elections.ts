@@ -1,4 +1,7 @@
-/** kafka-leader-election: preferred and unclean, of one partition, of a file, of all, and what is refused. */
+/**
+ * kafka-leader-election: preferred and unclean, of one partition, of a file, of all, and what is
+ * refused.
+ */
 
 import type { Scenario } from "../scenario.ts";
 

@@ -46,7 +46,10 @@ export async function features(s: Scenario): Promise<void> {
   await s.run("controllers", "kafka-features describe");
 }
 
-/** With ELR: the ISR shrinks below min.insync.replicas, and the configs that the feature needs cannot be removed. */
+/**
+ * With ELR: the ISR shrinks below min.insync.replicas, and the configs that the feature needs
+ * cannot be removed.
+ */
 export async function eligibleReplicas(s: Scenario): Promise<void> {
   await s.run(12, "kafka-configs --describe --entity-type brokers --entity-default");
   await s.run(

@@ -1,4 +1,7 @@
-/** kafka-metadata-quorum and kafka-cluster, through brokers of each release and through the controllers. */
+/**
+ * kafka-metadata-quorum and kafka-cluster, through brokers of each release and through the
+ * controllers.
+ */
 
 import type { Scenario } from "../scenario.ts";
 

@@ -1,7 +1,7 @@
 /**
- * The commands of an earlier recording of a real quorum, in the same order, with explicit replicas instead of random ones:
- * topics, configs, quotas, credentials, ACLs, clients, quorum, features, a reassignment, and crashes of brokers and of the
- * leader.
+ * The commands of an earlier recording of a real quorum, in the same order, with explicit replicas
+ * instead of random ones: topics, configs, quotas, credentials, ACLs, clients, quorum, features, a
+ * reassignment, and crashes of brokers and of the leader.
  */
 
 import { BROKER_IDS } from "../brokers.ts";

@@ -1,4 +1,6 @@
-/** kafka-delegation-tokens over the brokers' SASL listener. Only the owner of a token can read it. */
+/**
+ * kafka-delegation-tokens over the brokers' SASL listener. Only the owner of a token can read it.
+ */
 
 import type { Scenario } from "../scenario.ts";
 

@@ -87,7 +87,10 @@ export async function topics(s: Scenario): Promise<void> {
   await s.run(12, "kafka-topics --describe --topic orders");
 }
 
-/** The same as a user without super user permissions: the controllers authorize the forwarded requests. */
+/**
+ * The same as a user without super user permissions: the controllers authorize the forwarded
+ * requests.
+ */
 export async function topicsOfUsers(s: Scenario): Promise<void> {
   const alice = { broker: 12, user: "alice" } as const;
   await s.run(alice, "kafka-topics --create --topic mine --replica-assignment 11:12");

@@ -1,6 +1,6 @@
 /**
- * Finds failed attempts that the gateway could have avoided: errors of a running gateway while other requests succeed, and
- * broken connections to a process that was not killed.
+ * Finds failed attempts that the gateway could have avoided: errors of a running gateway while
+ * other requests succeed, and broken connections to a process that was not killed.
  */
 
 import type { Downtimes } from "../driver/downtimes.ts";
@@ -29,7 +29,10 @@ interface Failures {
   readonly excused: string[];
 }
 
-/** Describes the failed attempts that the death of their process or the client's own timeout does not explain. */
+/**
+ * Describes the failed attempts that the death of their process or the client's own timeout does
+ * not explain.
+ */
 export function avoidableErrors(senders: readonly Sender[], downtimes: Downtimes): Failures {
   const all = senders.flatMap(({ attempts }) => attempts);
   const served = all.filter(({ end }) => end.kind === "answered" && end.status < 300);

@@ -36,7 +36,10 @@ export interface Answer {
   readonly offsetAndEpoch: { readonly offset: number; readonly epoch: number } | null;
 }
 
-/** A request with all its attempts: it is retried until there is a response, or until a retry is not safe. */
+/**
+ * A request with all its attempts: it is retried until there is a response, or until a retry is not
+ * safe.
+ */
 export interface Exchange {
   readonly client: number;
   /** The timeout of one attempt of this client. */
@@ -54,8 +57,9 @@ export function isWrite({ method }: Request): boolean {
 }
 
 /**
- * Whether an earlier attempt of a change may still take effect, through a slow or frozen gateway. Then the refusal of a
- * later attempt does not tell the outcome. A success does, because a key stands for one change.
+ * Whether an earlier attempt of a change may still take effect, through a slow or frozen gateway.
+ * Then the refusal of a later attempt does not tell the outcome. A success does, because a key
+ * stands for one change.
  */
 export function mayStillTakeEffect({ request, attempts }: Exchange): boolean {
   const earlier = attempts.slice(0, -1);

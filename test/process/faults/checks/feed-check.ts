@@ -1,4 +1,7 @@
-/** Compares the events of a subscriber with the log: each record once, in order, unchanged, and no others. */
+/**
+ * Compares the events of a subscriber with the log: each record once, in order, unchanged, and no
+ * others.
+ */
 
 import type { LogRecord } from "./log-record.ts";
 import type { SeenEvents } from "./seen-events.ts";
@@ -11,7 +14,10 @@ interface Followed {
   readonly lastOffset: number;
 }
 
-/** Describes the first difference between the events and `expected`, the subscribed part of the log; null for none. */
+/**
+ * Describes the first difference between the events and `expected`, the subscribed part of the log;
+ * null for none.
+ */
 export function feedViolation(
   { name, seen, fromOffset, lastOffset }: Followed,
   expected: readonly LogRecord[],

@@ -1,4 +1,7 @@
-/** The history of all operations on topics, with times on the clock of this process. Operations are never removed. */
+/**
+ * The history of all operations on topics, with times on the clock of this process. Operations are
+ * never removed.
+ */
 
 import type { TopicInput, TopicOperation, TopicOutput } from "../../../sim/linear/topic-model.ts";
 
@@ -50,7 +53,10 @@ export class History {
     return [...this.#byName.values()].flat().sort((a, b) => a.invokedAt - b.invokedAt);
   }
 
-  /** Ignores a request that was not sent and a read without a response: they have no effect and no information. */
+  /**
+   * Ignores a request that was not sent and a read without a response: they have no effect and no
+   * information.
+   */
   record(call: Call, outcome: Outcome): void {
     if (outcome.kind === "answered") {
       this.#add({ ...call, output: outcome.output });

@@ -1,4 +1,7 @@
-/** Compares the log with the outcomes that clients got: acknowledged changes are in it once, refused ones are not. */
+/**
+ * Compares the log with the outcomes that clients got: acknowledged changes are in it once, refused
+ * ones are not.
+ */
 
 import type { LogRecord } from "./log-record.ts";
 
@@ -40,7 +43,10 @@ function offsetViolations(log: readonly LogRecord[]): string[] {
   return gap === -1 ? [] : [`The log has offset ${log[gap]?.offset} where ${gap} was expected`];
 }
 
-/** How often a change may be in the log: acknowledged ones exactly, and those with unknown outcome at most once each. */
+/**
+ * How often a change may be in the log: acknowledged ones exactly, and those with unknown outcome
+ * at most once each.
+ */
 function bounds(changes: readonly Change[]): { readonly least: number; readonly most: number } {
   const least = changes.filter(({ outcome }) => outcome === "done").length;
   return { least, most: least + changes.filter(({ outcome }) => outcome === "unknown").length };
@@ -138,7 +144,10 @@ function configViolations(log: readonly LogRecord[], changes: readonly Change[])
   return countViolations("The config", found, byWhat);
 }
 
-/** Each success with a key is stored once, also if it changed nothing: otherwise a repeated request could take effect. */
+/**
+ * Each success with a key is stored once, also if it changed nothing: otherwise a repeated request
+ * could take effect.
+ */
 function keyViolations(log: readonly LogRecord[], changes: readonly Change[]): string[] {
   const answers = ofType(log, "REMEMBERED_ANSWER_RECORD");
   const found = countBy(answers, ({ data }) => String(data.key));

@@ -1,4 +1,7 @@
-/** Checks that the offsets and epochs in HTTP responses are consistent with time and with each other. */
+/**
+ * Checks that the offsets and epochs in HTTP responses are consistent with time and with each
+ * other.
+ */
 
 import { checkOffsets } from "../../../sim/linear/offsets.ts";
 import { type Exchange, isWrite, type Request } from "./exchanges.ts";
@@ -18,7 +21,9 @@ export function offsetViolations(exchanges: readonly Exchange[]): string[] {
   return [...checkOffsets(operations), ...epochViolations(operations)];
 }
 
-/** Whether a success has a record of its own in the log. A reset without a key may change nothing. */
+/**
+ * Whether a success has a record of its own in the log. A reset without a key may change nothing.
+ */
 function appendsRecord(request: Request): boolean {
   const isReset = request.method === "DELETE" && request.path.includes("/configs/");
   return isWrite(request) && !(isReset && request.key === null);

@@ -24,7 +24,9 @@ export function historyViolations(history: History): string[] {
   return verdict === "linearizable" ? [] : [`The history is ${verdict}: ${explanation}`];
 }
 
-/** Acknowledged topics that are missing in the listing, and listed topics that no client requested. */
+/**
+ * Acknowledged topics that are missing in the listing, and listed topics that no client requested.
+ */
 export function listingViolations(history: History, listed: readonly ListedTopic[]): string[] {
   const ids = new Map(listed.map(({ topic_name, topic_id }) => [topic_name, topic_id]));
   const violations: string[] = [];

@@ -1,4 +1,7 @@
-/** Reads and changes two configs of topics as registers, over HTTP, and records the outcomes of all clients. */
+/**
+ * Reads and changes two configs of topics as registers, over HTTP, and records the outcomes of all
+ * clients.
+ */
 
 import {
   type ConfigOperation,

@@ -24,8 +24,9 @@ interface HttpClientOptions {
   /** The timeout of the first attempt. */
   readonly patienceMs: number;
   /**
-   * Whether the client follows the recommendations of the documentation: it stays with one gateway until that fails, and
-   * retries when that is safe. Otherwise it sends each request once, to a random gateway.
+   * Whether the client follows the recommendations of the documentation: it stays with one gateway
+   * until that fails, and retries when that is safe. Otherwise it sends each request once, to a
+   * random gateway.
    */
   readonly retries: boolean;
 }
@@ -64,7 +65,8 @@ export class HttpClient {
     for (;;) {
       const controllerId = await this.#gateway(attempts.at(-1)?.controllerId);
       const attemptedAt = performance.now();
-      // The timeout doubles with each attempt, otherwise an impatient client might never get a response.
+      // The timeout doubles with each attempt, otherwise an impatient client might never get a
+      // response.
       const timeoutMs = Math.min(patienceMs * 2 ** attempts.length, MAX_PATIENCE_MS);
       const { end, answer, body } = await this.#attempt(controllerId, request, timeoutMs);
       const endedAt = performance.now();

@@ -1,4 +1,7 @@
-/** Sends operations on topics over the Kafka protocol, directly to the controller that claims to lead. */
+/**
+ * Sends operations on topics over the Kafka protocol, directly to the controller that claims to
+ * lead.
+ */
 
 import { KafkaClient } from "../../../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../../../src/base/error-code.ts";
@@ -54,7 +57,8 @@ export class KafkaCaller {
       return { kind: "unknown", reason: (error as Error).message };
     }
     const outcome = outcomeOf(answer);
-    // Also after NOT_CONTROLLER: a controller that loses leadership returns it for writes that it accepted long before.
+    // Also after NOT_CONTROLLER: a controller that loses leadership returns it for writes that it
+    // accepted long before.
     if (outcome.kind !== "answered") this.close();
     return outcome;
   }

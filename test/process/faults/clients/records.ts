@@ -1,4 +1,7 @@
-/** The requests and outcomes of all clients of a run, and the checks that every workload with topic clients has. */
+/**
+ * The requests and outcomes of all clients of a run, and the checks that every workload with topic
+ * clients has.
+ */
 
 import type { Quorate } from "../../../harness/quorate.ts";
 import { REPLICATION_FACTOR } from "../../../harness/side/cluster.ts";
@@ -15,7 +18,9 @@ import {
 import { type Run, retry } from "../driver/run.ts";
 import { TopicNames } from "./topic-names.ts";
 
-/** The client and the controller of an operation in the history that has none, such as a listing. */
+/**
+ * The client and the controller of an operation in the history that has none, such as a listing.
+ */
 export const NO_ID = -1;
 
 interface Page {
@@ -69,7 +74,10 @@ export class Records {
   }
 }
 
-/** Adds a listing that has just returned to the history, as one read of each name. Returns its violations. */
+/**
+ * Adds a listing that has just returned to the history, as one read of each name. Returns its
+ * violations.
+ */
 export function recordListing(
   topics: History,
   listed: readonly ListedTopic[],

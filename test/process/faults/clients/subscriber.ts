@@ -1,6 +1,6 @@
 /**
- * Follows the log over Server-Sent Events. When a stream ends, it continues at another gateway with its Last-Event-ID. Some
- * subscribers also end streams themselves.
+ * Follows the log over Server-Sent Events. When a stream ends, it continues at another gateway with
+ * its Last-Event-ID. Some subscribers also end streams themselves.
  */
 
 import { EventStreamParser } from "../../../../client/calls/event-stream.ts";
@@ -13,7 +13,10 @@ import type { Run } from "../driver/run.ts";
 import { drawGateway, failureOf, urlOf } from "./gateways.ts";
 
 const BACKOFF_MS = 50;
-/** Timeout without events: twice the heartbeat interval of a feed, because its process may be frozen for a while. */
+/**
+ * Timeout without events: twice the heartbeat interval of a feed, because its process may be frozen
+ * for a while.
+ */
 const SILENCE_MS = 20_000;
 const MAX_EVENTS_BEFORE_LEAVING = 3000;
 
@@ -106,7 +109,8 @@ export class Subscriber {
         return { kind: "answered", status: response.status, message: await response.text() };
       }
       this.streams += 1;
-      // The subscription starts after the offset in the response headers, even if it is interrupted before the first event.
+      // The subscription starts after the offset in the response headers, even if it is interrupted
+      // before the first event.
       this.#fromOffset ??= Number(response.headers.get("quorate-offset")) + 1;
       await this.#read(response.body, watchdog);
       return null;

@@ -74,8 +74,9 @@ export class TopicClient {
 }
 
 /**
- * An Apache controller refuses a change without asking a majority, also after it has been replaced. It looks the name of a topic up
- * before it deletes its id. So its refusals only show that nothing was changed.
+ * An Apache controller refuses a change without asking a majority, also after it has been replaced.
+ * It looks the name of a topic up before it deletes its id. So its refusals only show that nothing
+ * was changed.
  */
 function ofApache(outcome: Outcome): Outcome {
   const isRefused =
@@ -84,7 +85,9 @@ function ofApache(outcome: Outcome): Outcome {
   return isRefused ? { kind: "answered", output: { kind: "no-effect" } } : outcome;
 }
 
-/** What the log may contain of an operation; nothing for a read, or for a request that was not sent. */
+/**
+ * What the log may contain of an operation; nothing for a read, or for a request that was not sent.
+ */
 export function changeOf(input: TopicInput, outcome: Outcome, key: string | null): Change[] {
   if (input.kind === "describe" || outcome.kind === "not-sent") return [];
   const output = outcome.kind === "answered" ? outcome.output : null;

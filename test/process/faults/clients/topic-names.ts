@@ -1,10 +1,16 @@
-/** The topic names that clients contend for. A name is retired after a while, so that its history can be checked. */
+/**
+ * The topic names that clients contend for. A name is retired after a while, so that its history
+ * can be checked.
+ */
 
 import type { Prng } from "../../../../src/base/prng.ts";
 
 const NAMES_AT_A_TIME = 4;
 const MAX_OPERATIONS = 80;
-/** An operation with unknown outcome may take effect at any later time, which makes the check expensive. */
+/**
+ * An operation with unknown outcome may take effect at any later time, which makes the check
+ * expensive.
+ */
 const MAX_UNKNOWN = 8;
 
 interface ContendedName {
@@ -27,7 +33,9 @@ export class TopicNames {
     this.#names = Array.from({ length: NAMES_AT_A_TIME }, () => this.#create());
   }
 
-  /** Performs one operation on one of the names. `operation` returns whether its outcome is unknown. */
+  /**
+   * Performs one operation on one of the names. `operation` returns whether its outcome is unknown.
+   */
   async use(prng: Prng, operation: (name: string) => Promise<boolean>): Promise<void> {
     const taken = this.#names[prng.below(this.#names.length)] as ContendedName;
     taken.operations += 1;

@@ -1,4 +1,7 @@
-/** Reads of the history at one gateway, which its own controller answers if it can. Every controller must give the same answers. */
+/**
+ * Reads of the history at one gateway, which its own controller answers if it can. Every controller
+ * must give the same answers.
+ */
 
 import type { Quorate } from "../../../harness/quorate.ts";
 import { urlOf } from "../clients/gateways.ts";

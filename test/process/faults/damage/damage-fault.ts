@@ -1,4 +1,7 @@
-/** One flipped bit at one controller: injects it, makes it matter, waits for the repair, and classifies the outcome. */
+/**
+ * One flipped bit at one controller: injects it, makes it matter, waits for the repair, and
+ * classifies the outcome.
+ */
 
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { quarantine } from "../../../../host/storage/databases/quarantine.ts";
@@ -35,7 +38,10 @@ export class DamageFault {
     this.#isElected = prng.below(2) === 0;
   }
 
-  /** `largeTopic` is read from the victim. Returns false, without damage, if the target is empty at the victim. */
+  /**
+   * `largeTopic` is read from the victim. Returns false, without damage, if the target is empty at
+   * the victim.
+   */
   async inject(target: string, largeTopic: string): Promise<boolean> {
     const { quorate, findings, evidence } = this.#run;
     const victim = this.#victim;
@@ -93,7 +99,8 @@ export class DamageFault {
     }
     await signals.kill(victim);
     if (target !== WRITE_AHEAD_LOG) {
-      // Otherwise the check of the write-ahead log would find the damage in all recently written pages.
+      // Otherwise the check of the write-ahead log would find the damage in all recently written
+      // pages.
       const sql = new NodeSql(database);
       sql.all("PRAGMA wal_checkpoint(TRUNCATE)");
       sql.close();
@@ -103,7 +110,10 @@ export class DamageFault {
     return flip;
   }
 
-  /** Uses the victim in every way until the quorum is verified. Returns what it has answered meanwhile. */
+  /**
+   * Uses the victim in every way until the quorum is verified. Returns what it has answered
+   * meanwhile.
+   */
   async #provoke(paths: readonly string[]): Promise<Answers[]> {
     const { quorate, signals } = this.#run;
     const given: Answers[] = [];
@@ -123,7 +133,10 @@ export class DamageFault {
     return given;
   }
 
-  /** Gives the victim a longer log than the other follower has, and replaces the leader. Returns whether the victim leads. */
+  /**
+   * Gives the victim a longer log than the other follower has, and replaces the leader. Returns
+   * whether the victim leads.
+   */
   async #elect(): Promise<boolean> {
     const { quorate, signals, writes } = this.#run;
     await retry(() => requireHealthy(quorate));
@@ -154,8 +167,9 @@ export class DamageFault {
   }
 
   /**
-   * Returns whether the file passes SQLite's integrity check, and replaces it otherwise. Damage to the structure of a page can
-   * outlast a repair of its rows and fail a much later write, which would coincide with the next flip.
+   * Returns whether the file passes SQLite's integrity check, and replaces it otherwise. Damage to
+   * the structure of a page can outlast a repair of its rows and fail a much later write, which
+   * would coincide with the next flip.
    */
   async #inspect(): Promise<boolean> {
     const { signals } = this.#run;

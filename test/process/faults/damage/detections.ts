@@ -35,7 +35,10 @@ export class Detections {
     this.#victimId = null;
   }
 
-  /** Returns whether a flip explains the line: an error of SQLite can abort a controller before its host ends it. */
+  /**
+   * Returns whether a flip explains the line: an error of SQLite can abort a controller before its
+   * host ends it.
+   */
   onLine(controllerId: number, line: string): boolean {
     const { event = "", reason } = parseEvent(line) ?? { reason: "" };
     const isVictim = controllerId === this.#victimId;

@@ -22,7 +22,9 @@ export interface Flip {
   readonly mask: number;
 }
 
-/** `target` is a table, an index or `WRITE_AHEAD_LOG`. Null if it has no rows, or the log no frames. */
+/**
+ * `target` is a table, an index or `WRITE_AHEAD_LOG`. Null if it has no rows, or the log no frames.
+ */
 export function flipIn(database: string, target: string, prng: Prng): Flip | null {
   const data = new LiveData(database);
   const root = data.roots().get(target);

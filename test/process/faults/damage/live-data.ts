@@ -1,4 +1,7 @@
-/** Finds the bytes of a SQLite database that are in use, by reading its b-trees (https://sqlite.org/fileformat2.html). */
+/**
+ * Finds the bytes of a SQLite database that are in use, by reading its b-trees
+ * (https://sqlite.org/fileformat2.html).
+ */
 
 import { existsSync, readFileSync } from "node:fs";
 

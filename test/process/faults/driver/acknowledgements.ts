@@ -37,7 +37,10 @@ export class Acknowledgements {
     return pauseMs;
   }
 
-  /** Resolves with the time at which `count` writes that are sent from now on have been acknowledged. */
+  /**
+   * Resolves with the time at which `count` writes that are sent from now on have been
+   * acknowledged.
+   */
   next(count: number): Promise<number> {
     return new Promise((resolve) => {
       this.#waiters.push({ sinceMs: performance.now(), left: count, resolve });

@@ -1,4 +1,7 @@
-/** The folder of a run: the output of the controllers, and after a violation the histories, the report and the databases. */
+/**
+ * The folder of a run: the output of the controllers, and after a violation the histories, the
+ * report and the databases.
+ */
 
 import {
   cpSync,
@@ -30,7 +33,10 @@ export class Evidence {
     if (!log.writableEnded) log.write(`${performance.now().toFixed(1)} ${line}\n`);
   }
 
-  /** Adds a file that `save` writes, with one line for each item. Items other than strings become JSON. */
+  /**
+   * Adds a file that `save` writes, with one line for each item. Items other than strings become
+   * JSON.
+   */
   add(fileName: string, items: () => readonly unknown[]): void {
     this.#files.set(fileName, items);
   }

@@ -7,7 +7,10 @@ import type { Signals } from "./signals.ts";
 
 const SHORTEST_STOP_MS = 50;
 const LONGEST_STOP_MS = 4000;
-/** Maximum delay between a restart and the next kill: longer than a process needs to start and catch up. */
+/**
+ * Maximum delay between a restart and the next kill: longer than a process needs to start and catch
+ * up.
+ */
 const MAX_START_MS = 1200;
 
 /** The possible victims of a fault and the means to inject it. */
@@ -136,7 +139,10 @@ export const FAULTS = {
       }
     },
   },
-  /** The leader appends writes that no other controller receives. After its restart it must truncate them. */
+  /**
+   * The leader appends writes that no other controller receives. After its restart it must truncate
+   * them.
+   */
   "stop-others-and-kill-leader": {
     weight: 1,
     async inject({ signals, prng, leader, followers, progress }) {

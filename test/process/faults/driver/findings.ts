@@ -2,7 +2,9 @@
 
 export class Findings {
   readonly violations: string[] = [];
-  /** Failures that a machine without enough CPU time can cause, such as an election without a fault. */
+  /**
+   * Failures that a machine without enough CPU time can cause, such as an election without a fault.
+   */
   readonly delays: string[] = [];
   readonly counts: Record<string, number> = {};
   readonly durationsMs: Record<string, number[]> = {};

@@ -15,7 +15,10 @@ export class Nemesis {
   readonly #prng: Prng;
   #deck: NamedFault[];
 
-  /** The first round has each fault once, so that a short run has them all. Later rounds follow the weights. */
+  /**
+   * The first round has each fault once, so that a short run has them all. Later rounds follow the
+   * weights.
+   */
   constructor(run: Run, faults: Readonly<Record<string, Fault>>) {
     this.#run = run;
     this.#faults = Object.entries(faults);
@@ -23,7 +26,10 @@ export class Nemesis {
     this.#deck = this.#shuffled(this.#faults);
   }
 
-  /** Injects the next fault and ends it. Resolves with its name when the clients make progress again. */
+  /**
+   * Injects the next fault and ends it. Resolves with its name when the clients make progress
+   * again.
+   */
   async injectFault(): Promise<string> {
     const { quorate, writes, findings } = this.#run;
     const [name, fault] = this.#deal();

@@ -1,4 +1,6 @@
-/** Compares the databases of the stopped controllers: all must have the same log and the same state. */
+/**
+ * Compares the databases of the stopped controllers: all must have the same log and the same state.
+ */
 
 import { createHash } from "node:crypto";
 import { globSync } from "node:fs";
@@ -24,8 +26,8 @@ export interface Replica {
 }
 
 /**
- * Kills all processes when every voter has the whole log. Describes the differences between their databases, and missing
- * committed records.
+ * Kills all processes when every voter has the whole log. Describes the differences between their
+ * databases, and missing committed records.
  */
 export async function killAndCompare({ quorate, cluster }: Run): Promise<string[]> {
   const committed = await committedOffset(quorate);
@@ -49,7 +51,10 @@ export async function killAndCompare({ quorate, cluster }: Run): Promise<string[
   return differences;
 }
 
-/** Compares the common part of the logs, which must include all committed records, and the state at its end. */
+/**
+ * Compares the common part of the logs, which must include all committed records, and the state at
+ * its end.
+ */
 export function compareReplicas(replicas: readonly Replica[], committed: number): string[] {
   const ends = replicas.map(({ sql }) => Number(sql.all(BOUNDS)[0]?.last ?? -1));
   const short = replicas.flatMap(({ id }, index) => {
@@ -82,7 +87,9 @@ function rowsAt(sql: Sql, offset: number): readonly Row[] {
   return rows.map((row) => ({ ...row, value: Buffer.from(row.value).toString("hex") }));
 }
 
-/** The rows of a state that was loaded from a snapshot have other offsets, also within their values. */
+/**
+ * The rows of a state that was loaded from a snapshot have other offsets, also within their values.
+ */
 function digestAt(sql: Sql, offset: number): readonly Row[] {
   return [{ digest: complete(stateDigest(new SqlVersionedStore(sql), offset)) }];
 }

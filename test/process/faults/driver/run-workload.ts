@@ -1,4 +1,7 @@
-/** Runs a workload on real processes: starts the cluster and the clients, injects faults, and checks the result. */
+/**
+ * Runs a workload on real processes: starts the cluster and the clients, injects faults, and checks
+ * the result.
+ */
 
 import { tmpdir } from "node:os";
 import { waitMs } from "../../../harness/wait.ts";
@@ -15,7 +18,10 @@ export interface Workload {
   readonly faults: Readonly<Record<string, Fault>>;
   /** Starts the clients with `Run.startClient`. They report acknowledged writes to `Run.writes`. */
   start(): Promise<void>;
-  /** Reads and checks the final state after the clients have stopped. A violation during the faults skips it. */
+  /**
+   * Reads and checks the final state after the clients have stopped. A violation during the faults
+   * skips it.
+   */
   readBack(): Promise<void>;
   /** Releases what `start` acquired, also after an error, and checks what the clients recorded. */
   finish(): Promise<void>;

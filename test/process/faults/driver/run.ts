@@ -1,4 +1,6 @@
-/** The parts of a run that workloads and faults share: the cluster, the clients and the findings. */
+/**
+ * The parts of a run that workloads and faults share: the cluster, the clients and the findings.
+ */
 
 import { Prng } from "../../../../src/base/prng.ts";
 import type { ControllerProcess } from "../../../harness/controller-process.ts";
@@ -11,7 +13,10 @@ import type { Evidence } from "./evidence.ts";
 import { Findings } from "./findings.ts";
 import { Signals } from "./signals.ts";
 
-/** A controller aborts after a failed assertion, and a gateway fails a request after an unexpected exception. */
+/**
+ * A controller aborts after a failed assertion, and a gateway fails a request after an unexpected
+ * exception.
+ */
 const INTERNAL_ERROR = /"event":"(controller-aborted|request-failed)"/;
 const RETRY_TIMEOUT_MS = 60_000;
 const RETRY_MS = 50;
@@ -77,7 +82,10 @@ export class Run {
     this.#watcher = watcher;
   }
 
-  /** A generator for one client or for the faults, so that their choices do not depend on the timing of the others. */
+  /**
+   * A generator for one client or for the faults, so that their choices do not depend on the timing
+   * of the others.
+   */
   newPrng(): Prng {
     return Prng.fromNumber(this.#seeds.next());
   }
@@ -86,7 +94,10 @@ export class Run {
     return this.quorate.controller((await this.cluster.active()).id);
   }
 
-  /** Calls `step` again and again until `stopClients`. An exception ends the client and is a violation. */
+  /**
+   * Calls `step` again and again until `stopClients`. An exception ends the client and is a
+   * violation.
+   */
   startClient(name: string, step: (round: number) => Promise<unknown>): void {
     const repeat = async (): Promise<void> => {
       for (let round = 0; !this.#isOver; round++) await step(round);
@@ -104,7 +115,10 @@ export class Run {
   }
 }
 
-/** Repeats a read until it succeeds: on a busy machine the quorum can be without a leader at any time. */
+/**
+ * Repeats a read until it succeeds: on a busy machine the quorum can be without a leader at any
+ * time.
+ */
 export async function retry<T>(read: () => Promise<T>): Promise<T> {
   for (const endMs = performance.now() + RETRY_TIMEOUT_MS; ; await waitMs(RETRY_MS)) {
     try {

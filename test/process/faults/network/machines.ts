@@ -1,4 +1,7 @@
-/** Three `quorate controller` processes, each on a host of a test network, in the form that the driver needs. */
+/**
+ * Three `quorate controller` processes, each on a host of a test network, in the form that the
+ * driver needs.
+ */
 
 import { rmSync } from "node:fs";
 import type { Socket } from "node:net";
@@ -32,13 +35,19 @@ export interface Machines {
 
 /** Machines whose controllers are all Quorate's. */
 export interface QuorateMachines extends Machines {
-  /** Formats an empty directory for a controller of a dynamic quorum that does not run. It starts as an observer. */
+  /**
+   * Formats an empty directory for a controller of a dynamic quorum that does not run. It starts as
+   * an observer.
+   */
   replaceDisk(controller: { readonly id: number }): Promise<void>;
   /** Null while the controller does not run. */
   usageOf(controller: { readonly id: number }): Usage | null;
 }
 
-/** The test's own clients reach each controller from its own host. So they go on using a leader that is cut off. */
+/**
+ * The test's own clients reach each controller from its own host. So they go on using a leader that
+ * is cut off.
+ */
 export async function startMachines(
   security: Security,
   { release, properties, onLine }: QuorateOptions,
@@ -119,7 +128,10 @@ function userOf(controllerId: number): string {
   return `controller-${controllerId}`;
 }
 
-/** A controller on a host of a test network. Behind its `kafkaPort`, each connection is secured and authenticated. */
+/**
+ * A controller on a host of a test network. Behind its `kafkaPort`, each connection is secured and
+ * authenticated.
+ */
 export class MachineProcess extends CommandProcess {
   readonly #connect: () => Promise<Socket>;
 

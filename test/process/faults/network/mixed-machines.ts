@@ -1,4 +1,7 @@
-/** Three Apache and Quorate voters, each on a host of a test network, in the form that the driver needs. */
+/**
+ * Three Apache and Quorate voters, each on a host of a test network, in the form that the driver
+ * needs.
+ */
 
 import type { ControllerProcess } from "../../../harness/controller-process.ts";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";

@@ -1,4 +1,7 @@
-/** The faults of machines and of the network between them. The workload heals the network after each. */
+/**
+ * The faults of machines and of the network between them. The workload heals the network after
+ * each.
+ */
 
 import type { Host } from "../../../harness/network/host.ts";
 import { FAULTS, type FaultContext } from "../driver/faults.ts";
@@ -16,7 +19,9 @@ export function networkFaults(
   brokers: Pick<StockBrokers, "hosts" | "waitFenced">,
 ): Record<string, Inject> {
   const controllerHosts = quorate.controllers.map(hostOf);
-  /** A fault that lasts until the service has returned without the leader's host, or in spite of it. */
+  /**
+   * A fault that lasts until the service has returned without the leader's host, or in spite of it.
+   */
   const atLeader =
     (begin: (leader: Host[], followers: Host[]) => Promise<void>): Inject =>
     async ({ leader, followers, progress }) => {
@@ -50,7 +55,10 @@ export function networkFaults(
       await Promise.all(quorate.controllers.map((controller) => signals.kill(controller)));
       await Promise.all(quorate.controllers.map((controller) => signals.restart(controller)));
     },
-    /** The producer still reaches the broker, which must acknowledge nothing while its partitions move. */
+    /**
+     * The producer still reaches the broker, which must acknowledge nothing while its partitions
+     * move.
+     */
     async "cut-off-broker"({ prng }) {
       const [id, host] = [...brokers.hosts][prng.below(brokers.hosts.size)]!;
       const otherBrokers = [...brokers.hosts.values()].filter((other) => other !== host);

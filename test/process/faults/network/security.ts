@@ -1,4 +1,7 @@
-/** The two configurations of the controller listener with which the network workload runs. Both have an authorizer. */
+/**
+ * The two configurations of the controller listener with which the network workload runs. Both have
+ * an authorizer.
+ */
 
 import type { SaslLogin } from "../../../../src/protocol/sasl/sasl-client.ts";
 

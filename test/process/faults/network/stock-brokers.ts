@@ -1,4 +1,7 @@
-/** Stock brokers of the oldest and the newest release and their clients, each on a host of the test network. */
+/**
+ * Stock brokers of the oldest and the newest release and their clients, each on a host of the test
+ * network.
+ */
 
 import { type Broker, createBroker } from "../../../harness/kafka/broker.ts";
 import { ClientSession } from "../../../harness/kafka/client-session.ts";
@@ -61,7 +64,10 @@ export class StockBrokers {
     });
   }
 
-  /** Creates a topic through a broker, which forwards the request to the controller that it considers active. */
+  /**
+   * Creates a topic through a broker, which forwards the request to the controller that it
+   * considers active.
+   */
   createTopic(): Promise<void> {
     return this.#create(`forwarded-${++this.#topicCount}`, 1);
   }
@@ -77,7 +83,10 @@ export class StockBrokers {
     await waitUntil(`broker ${id} is fenced`, TIMEOUT_MS, isFenced, POLL_MS);
   }
 
-  /** Resolves when all voters and brokers have what is committed now, and all replicas of the messages are in sync. */
+  /**
+   * Resolves when all voters and brokers have what is committed now, and all replicas of the
+   * messages are in sync.
+   */
   async waitCaughtUp(): Promise<void> {
     const { quorate } = this.#records.run;
     const committed = await committedOffset(quorate);
@@ -148,7 +157,8 @@ export class StockBrokers {
     const invokedAt = performance.now();
     const input = { kind: "create", name, partitions } as const;
     const call = { client: NO_ID, controllerId: NO_ID, transport: "kafka", input } as const;
-    // Client and broker repeat the request by themselves, so the history cannot have the outcome of each attempt.
+    // Client and broker repeat the request by themselves, so the history cannot have the outcome of
+    // each attempt.
     const outcome = { kind: "unknown", reason: "forwarded by a broker" } as const;
     this.#records.topics.record({ ...call, invokedAt, returnedAt: invokedAt }, outcome);
     await retry(() =>

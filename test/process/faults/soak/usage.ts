@@ -1,9 +1,15 @@
-/** Measures the memory, the open files and the storage of a controller, from /proc and from its directory. */
+/**
+ * Measures the memory, the open files and the storage of a controller, from /proc and from its
+ * directory.
+ */
 
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 
-/** The write-ahead log of workerd's list of alarms. It gets one frame every 10 s, so it grows for longer than a run lasts. */
+/**
+ * The write-ahead log of workerd's list of alarms. It gets one frame every 10 s, so it grows for
+ * longer than a run lasts.
+ */
 const ALARM_LOG = "metadata.sqlite-wal";
 /** The header and 1,000 frames, after which SQLite reuses the file. */
 const MAX_ALARM_LOG_BYTES = 32 + 1000 * 4120;

@@ -1,4 +1,7 @@
-/** Changes of the voters, with the code of `quorate voter`. Each ends with the same three node ids as voters. */
+/**
+ * Changes of the voters, with the code of `quorate voter`. Each ends with the same three node ids
+ * as voters.
+ */
 
 import { VoterChanges } from "../../../../cli/quorum/voter-changes.ts";
 import { waitMs } from "../../../harness/wait.ts";

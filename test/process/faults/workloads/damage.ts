@@ -1,4 +1,7 @@
-/** The clients and checks of the linearizable workload, while bits flip in the live data of one controller at a time. */
+/**
+ * The clients and checks of the linearizable workload, while bits flip in the live data of one
+ * controller at a time.
+ */
 
 import { KEPT_PREFIX } from "../checks/topic-violations.ts";
 import { HttpClient } from "../clients/http-client.ts";
@@ -20,7 +23,10 @@ const FILLING_CLIENT = { number: 100, patienceMs: 15_000, retries: true };
 const LARGE_TOPIC = { name: `${KEPT_PREFIX}large`, partitions: 130 };
 /** So many records make every controller write its state table and a snapshot. */
 const FILLER_PARTITIONS = 1100;
-/** Short retention keeps the time for a repair and a scrub constant, and makes the controllers delete rows. */
+/**
+ * Short retention keeps the time for a repair and a scrub constant, and makes the controllers
+ * delete rows.
+ */
 const PROPERTIES = {
   "broker.session.timeout.ms": "600000",
   "metadata.log.max.record.bytes.between.snapshots": "32768",

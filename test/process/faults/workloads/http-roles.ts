@@ -1,6 +1,6 @@
 /**
- * The clients of the HTTP workload: they contend for topics and configs, count by compare-and-set, use topics of their own
- * on which no operation may be refused, or only read.
+ * The clients of the HTTP workload: they contend for topics and configs, count by compare-and-set,
+ * use topics of their own on which no operation may be refused, or only read.
  */
 
 import type { TopicInput } from "../../../sim/linear/topic-model.ts";
@@ -74,7 +74,9 @@ async function count(client: Client, round: number): Promise<void> {
   await configs.alter(http, { topic, changes, seen, isKeyed: true });
 }
 
-/** Uses a topic that no other client uses, so a refusal reveals that a request was executed twice. */
+/**
+ * Uses a topic that no other client uses, so a refusal reveals that a request was executed twice.
+ */
 async function own(client: Client, round: number): Promise<void> {
   const { http, configs } = client;
   const isKept = round % 2 === 0;

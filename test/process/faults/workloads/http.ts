@@ -1,4 +1,7 @@
-/** HTTP clients that retry with idempotency keys, and subscribers of the log, under faults that leave a majority. */
+/**
+ * HTTP clients that retry with idempotency keys, and subscribers of the log, under faults that
+ * leave a majority.
+ */
 
 import { waitMs } from "../../../harness/wait.ts";
 import { checkConfigHistory } from "../../../sim/linear/config-model.ts";
@@ -39,7 +42,8 @@ interface HttpOptions {
 
 export function httpWorkload(options: HttpOptions): WorkloadPlan {
   return {
-    // A frozen or starved controller must not cause fenced brokers, because some creations have to succeed.
+    // A frozen or starved controller must not cause fenced brokers, because some creations have to
+    // succeed.
     quorum: { properties: { "broker.session.timeout.ms": "600000" } },
     create: (run) => new HttpWorkload(run, options),
   };

@@ -1,6 +1,7 @@
 /**
- * Clients that work without a pause, under all faults. Most of them create, delete, extend and describe a few contended
- * topics; some create topics that are never deleted. Writes use Kafka and HTTP, reads use HTTP. No request is retried.
+ * Clients that work without a pause, under all faults. Most of them create, delete, extend and
+ * describe a few contended topics; some create topics that are never deleted. Writes use Kafka and
+ * HTTP, reads use HTTP. No request is retried.
  */
 
 import { waitMs } from "../../../harness/wait.ts";
@@ -18,10 +19,16 @@ type Role = "contend" | "create" | "read";
 type Pauses = Readonly<Record<Role, number>>;
 
 const ROLES: readonly Role[] = [...Array(6).fill("contend"), "create", "create", "read"];
-/** The timeout of every second client, so that a frozen process still finds its requests when it continues. */
+/**
+ * The timeout of every second client, so that a frozen process still finds its requests when it
+ * continues.
+ */
 const PATIENT_MS = 8000;
 const IMPATIENT_MS = 700;
-/** Delay after a refused connection: without it the clients would take CPU time from the controllers. */
+/**
+ * Delay after a refused connection: without it the clients would take CPU time from the
+ * controllers.
+ */
 const BACKOFF_MS = 5;
 const NO_PAUSES_MS: Pauses = { contend: 0, create: 0, read: 0 };
 

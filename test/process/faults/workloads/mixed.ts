@@ -1,4 +1,7 @@
-/** The clients of `linearizable` on a quorum of Apache and Quorate voters, which are killed, suspended and cut off. */
+/**
+ * The clients of `linearizable` on a quorum of Apache and Quorate voters, which are killed,
+ * suspended and cut off.
+ */
 
 import { faultsIn, logDifferences } from "../../../harness/kafka/mixed-logs.ts";
 import { describeQuorum } from "../../../harness/side/kafka-side.ts";
@@ -79,7 +82,10 @@ function faultsOf(machines: MixedMachines): Record<string, [number, Fault["injec
   ]);
 }
 
-/** An Apache leader never stops writing, so the logs are compared up to a committed offset that all voters have reached. */
+/**
+ * An Apache leader never stops writing, so the logs are compared up to a committed offset that all
+ * voters have reached.
+ */
 async function killAndCompare(
   { quorum }: MixedMachines,
   { quorate, cluster }: Run,

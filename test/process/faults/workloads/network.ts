@@ -1,6 +1,6 @@
 /**
- * Controllers and stock brokers on the hosts of a test network, under faults of the network. The clients of `linearizable` and
- * a producer run throughout.
+ * Controllers and stock brokers on the hosts of a test network, under faults of the network. The
+ * clients of `linearizable` and a producer run throughout.
  */
 
 import { Records } from "../clients/records.ts";
@@ -50,7 +50,9 @@ function workloadOn(machines: QuorateMachines, run: Run, options: NetworkOptions
   const clients = topicClients(records, options.pausesMs ?? PAUSES_MS);
   const brokers = new StockBrokers(records, machines);
 
-  /** Injects a fault, heals the network, and waits until every controller and broker serves again. */
+  /**
+   * Injects a fault, heals the network, and waits until every controller and broker serves again.
+   */
   async function withRecovery(
     name: string,
     inject: Fault["inject"],

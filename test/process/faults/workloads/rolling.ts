@@ -1,6 +1,7 @@
 /**
- * Restarts three stock brokers one after the other while clients produce and create topics. Most topics are on simulated
- * brokers, because a stock broker needs an open file, memory and a folder for each replica.
+ * Restarts three stock brokers one after the other while clients produce and create topics. Most
+ * topics are on simulated brokers, because a stock broker needs an open file, memory and a folder
+ * for each replica.
  */
 
 import { readdirSync, readFileSync } from "node:fs";
@@ -127,7 +128,10 @@ class RollingWorkload implements Workload {
     await waitMs(CREATE_INTERVAL_MS);
   }
 
-  /** Stops a broker with SIGTERM and starts it again. Resolves when it is in the ISRs of all its partitions. */
+  /**
+   * Stops a broker with SIGTERM and starts it again. Resolves when it is in the ISRs of all its
+   * partitions.
+   */
   async #restart(broker: Broker): Promise<void> {
     const { findings } = this.#run;
     const stoppingMs = performance.now();
@@ -147,7 +151,10 @@ class RollingWorkload implements Workload {
   }
 }
 
-/** A broker that cannot open a file fails much later, and with a message that does not name the limit. */
+/**
+ * A broker that cannot open a file fails much later, and with a message that does not name the
+ * limit.
+ */
 function requireOpenFiles(stockTopics: number): void {
   const limits = readFileSync("/proc/self/limits", "utf8");
   const limit = Number(/Max open files +(\d+)/.exec(limits)?.[1] ?? Number.POSITIVE_INFINITY);
@@ -157,7 +164,9 @@ function requireOpenFiles(stockTopics: number): void {
   );
 }
 
-/** The duration of the last controlled shutdown in the log of a broker; NaN if it was not completed. */
+/**
+ * The duration of the last controlled shutdown in the log of a broker; NaN if it was not completed.
+ */
 function controlledShutdownMs(log: string): number {
   const timeOf = (message: string): number => {
     const line = log.split("\n").findLast((one) => one.includes(message)) ?? "";

@@ -1,4 +1,7 @@
-/** The workload `network` with TLS for a long time, with changes of the voters. Memory and storage must level off. */
+/**
+ * The workload `network` with TLS for a long time, with changes of the voters. Memory and storage
+ * must level off.
+ */
 
 import { waitMs } from "../../../harness/wait.ts";
 import { growthViolations, mediansOfThirds } from "../checks/growth.ts";
@@ -16,7 +19,10 @@ import { networkWorkload } from "./network.ts";
 
 /** No fault ends the processes of this controller, because a restart would hide a leak. */
 const SURVIVOR_ID = 1;
-/** The load reaches these limits within the first third of an hour. It would need days for the defaults. */
+/**
+ * The load reaches these limits within the first third of an hour. It would need days for the
+ * defaults.
+ */
 const LIMITS = {
   "metadata.log.max.record.bytes.between.snapshots": String(128 * 1024),
   "metadata.max.retention.bytes": String(1024 * 1024),

@@ -1,4 +1,7 @@
-/** An acknowledged write must be in the committed log, at the offset of its response, and must stay there. */
+/**
+ * An acknowledged write must be in the committed log, at the offset of its response, and must stay
+ * there.
+ */
 
 import { expect, test } from "vitest";
 import {

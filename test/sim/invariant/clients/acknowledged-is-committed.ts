@@ -1,4 +1,7 @@
-/** A write is acknowledged only after it is committed, and its records are at the offset that the response names. */
+/**
+ * A write is acknowledged only after it is committed, and its records are at the offset that the
+ * response names.
+ */
 
 import type { MetadataRecord } from "../../../../src/protocol/metadata-record.ts";
 import type { TopicOperation } from "../../linear/topic-model.ts";

@@ -1,8 +1,9 @@
 /**
- * Changes on any controller, and reads of committed state on the active controller, are authorized by all ACLs that were
- * acknowledged before the request. A revoked permission is refused everywhere; a granted one is honored by a leader that has
- * committed in its own epoch (KIP-11, KIP-290). Controllers that answer from their own copy may be behind by design; they
- * are not probed.
+ * Changes on any controller, and reads of committed state on the active controller, are authorized
+ * by all ACLs that were acknowledged before the request. A revoked permission is refused
+ * everywhere; a granted one is honored by a leader that has committed in its own epoch (KIP-11,
+ * KIP-290). Controllers that answer from their own copy may be behind by design; they are not
+ * probed.
  */
 
 import { AclOperation, PatternType, Permission } from "../../../../src/protocol/acl-vocabulary.ts";

@@ -3,8 +3,8 @@
 import { type Invariant, InvariantBroken, type ReplicaView } from "../../world/observation.ts";
 
 /**
- * To each of four peers: Vote, BeginQuorumEpoch, EndQuorumEpoch, ConfirmLeader, a comparison of clocks, and a report or a
- * digest, twice each.
+ * To each of four peers: Vote, BeginQuorumEpoch, EndQuorumEpoch, ConfirmLeader, a comparison of
+ * clocks, and a report or a digest, twice each.
  */
 const MAX_CALLS = 48;
 

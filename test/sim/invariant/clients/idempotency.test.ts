@@ -1,4 +1,6 @@
-/** Must report a key that is applied twice, removed too early or answered with different responses. */
+/**
+ * Must report a key that is applied twice, removed too early or answered with different responses.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import { APIS } from "../../../../src/protocol/apis.ts";

@@ -1,7 +1,8 @@
 /**
- * A request with an idempotency key is not executed again after it has succeeded, with or without a change. Its response is
- * stored in the batch of the change, is the only one for the key until it expires, is not removed earlier, and is returned
- * to every retry, with the original offset and epoch.
+ * A request with an idempotency key is not executed again after it has succeeded, with or without a
+ * change. Its response is stored in the batch of the change, is the only one for the key until it
+ * expires, is not removed earlier, and is returned to every retry, with the original offset and
+ * epoch.
  */
 
 import { APIS, type Api } from "../../../../src/protocol/apis.ts";
@@ -91,7 +92,10 @@ export class Idempotency implements Invariant {
     this.#answers.set(nameOf(key, fingerprint), this.#textOf(data, lastOffset, epoch));
   }
 
-  /** After a clock that was ahead, a leader stores a response again with its origin. Only the expiration may differ. */
+  /**
+   * After a clock that was ahead, a leader stores a response again with its origin. Only the
+   * expiration may differ.
+   */
   #redate(data: Remembered): void {
     const { principal, key, fingerprint, offset, epoch, expirationTimestamp } = data;
     if (this.#answers.get(nameOf(key, fingerprint)) !== this.#textOf(data, Number(offset), epoch))

@@ -1,4 +1,7 @@
-/** Offsets in responses agree with real time: a later request never returns a lower offset than an earlier response. */
+/**
+ * Offsets in responses agree with real time: a later request never returns a lower offset than an
+ * earlier response.
+ */
 
 import { checkOffsets, type OffsetOperation } from "../../linear/offsets.ts";
 import { type Acknowledgement, type Invariant, InvariantBroken } from "../../world/observation.ts";

@@ -1,4 +1,7 @@
-/** Each topic must come from a CreateTopics attempt, and each attempt may create at most one topic, as requested. */
+/**
+ * Each topic must come from a CreateTopics attempt, and each attempt may create at most one topic,
+ * as requested.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import type { NewRecord } from "../../../../src/protocol/metadata-record.ts";

@@ -1,4 +1,7 @@
-/** Every topic in the log was requested, with this number of partitions, and no attempt was applied twice. */
+/**
+ * Every topic in the log was requested, with this number of partitions, and no attempt was applied
+ * twice.
+ */
 
 import { type CommittedEntry, type Invariant, InvariantBroken } from "../../world/observation.ts";
 

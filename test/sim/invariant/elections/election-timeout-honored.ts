@@ -7,12 +7,18 @@ import {
   type Vote,
 } from "../../world/observation.ts";
 
-/** The longest randomized election timeout is twice the configured one. It doubles once or twice after failed elections. */
+/**
+ * The longest randomized election timeout is twice the configured one. It doubles once or twice
+ * after failed elections.
+ */
 const LONGEST_MS = 2000;
 const MAX_DOUBLINGS = 2;
 /** A clock that is set back adds at most the time since the last check. */
 const NOTICED_WITHIN_MS = 2000;
-/** A controller without an event for this long was paused and may handle several events at once afterwards. */
+/**
+ * A controller without an event for this long was paused and may handle several events at once
+ * afterwards.
+ */
 const PAUSE_MS = 1000;
 const WAITING: readonly string[] = ["unattached", "candidate", "resigned"];
 

@@ -1,6 +1,7 @@
 /**
- * A controller's epoch never decreases, and equals the stored epoch. A repair may lose epochs in which the controller knew no
- * leader. An older copy of the disk may lose any epoch, but the controller then replicates nothing for a replaced leader.
+ * A controller's epoch never decreases, and equals the stored epoch. A repair may lose epochs in
+ * which the controller knew no leader. An older copy of the disk may lose any epoch, but the
+ * controller then replicates nothing for a replaced leader.
  */
 
 import {

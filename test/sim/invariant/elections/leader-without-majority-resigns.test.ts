@@ -5,7 +5,10 @@ import type { ReplicaView } from "../../world/observation.ts";
 import { broken, view } from "../histories.ts";
 import { LeaderWithoutMajorityResigns } from "./leader-without-majority-resigns.ts";
 
-/** A leader of three voters since 10,000 ms on its clock, which got the last request of voter 2 at `voter2Ms`. */
+/**
+ * A leader of three voters since 10,000 ms on its clock, which got the last request of voter 2 at
+ * `voter2Ms`.
+ */
 function leader(clockMs: number, voter2Ms?: number, overrides: Partial<ReplicaView> = {}) {
   const lastRequestMs = new Map(voter2Ms === undefined ? [] : [[2, voter2Ms]]);
   return view({ role: "leader", epoch: 4, clockMs, lastRequestMs, ...overrides });

@@ -1,4 +1,7 @@
-/** A leader without contact to a majority of the voters resigns after 1.5 fetch timeouts (check quorum, KAFKA-15489). */
+/**
+ * A leader without contact to a majority of the voters resigns after 1.5 fetch timeouts (check
+ * quorum, KAFKA-15489).
+ */
 
 import { type Invariant, InvariantBroken, type ReplicaView } from "../../world/observation.ts";
 

@@ -1,4 +1,7 @@
-/** Epoch, vote and leader fit the role, and a leader that has left its epoch does not lead it again (KAFKA-10661). */
+/**
+ * Epoch, vote and leader fit the role, and a leader that has left its epoch does not lead it again
+ * (KAFKA-10661).
+ */
 
 import { type Invariant, InvariantBroken, type ReplicaView } from "../../world/observation.ts";
 
@@ -47,10 +50,12 @@ function problemWith(view: ReplicaView): string | null {
 }
 
 /**
- * Whether the second role may follow the first within one instance and epoch, possibly through roles that were not visible.
+ * Whether the second role may follow the first within one instance and epoch, possibly through
+ * roles that were not visible.
  */
 function isLegalMove(from: string, to: string): boolean {
-  // A candidate increments the epoch, so within an epoch no voter becomes a candidate after another role.
+  // A candidate increments the epoch, so within an epoch no voter becomes a candidate after another
+  // role.
   if (from === "resigned" || to === "candidate") return false;
   if (from === "leader") return to === "resigned";
   return from === "candidate" || (to !== "leader" && to !== "resigned");

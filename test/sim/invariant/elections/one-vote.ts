@@ -1,5 +1,6 @@
 /**
- * A voter votes for one candidate in an epoch, also across restarts, and stores the vote before it responds (Raft; KIP-853).
+ * A voter votes for one candidate in an epoch, also across restarts, and stores the vote before it
+ * responds (Raft; KIP-853).
  */
 
 import { type Invariant, InvariantBroken, type Vote } from "../../world/observation.ts";

@@ -5,7 +5,10 @@ import type { ReplicaView } from "../../world/observation.ts";
 import { broken, loggedVoters, view } from "../histories.ts";
 import { VoterSets } from "./voter-sets.ts";
 
-/** The leader of an epoch that starts at offset 10 has added 4 at offset 12, and removed 2 at offset 15. */
+/**
+ * The leader of an epoch that starts at offset 10 has added 4 at offset 12, and removed 2 at
+ * offset 15.
+ */
 function observe(overrides: Partial<ReplicaView>): void {
   const voterSets = [
     loggedVoters(0, [1, 2, 3]),

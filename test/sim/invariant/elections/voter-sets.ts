@@ -1,6 +1,7 @@
 /**
- * A controller uses the last voter set of its log. A leader changes one voter at a time, and only after it has committed the
- * previous set and a record of its own epoch (KIP-853; Ongaro's thesis, 4.1, with its correction of 2015).
+ * A controller uses the last voter set of its log. A leader changes one voter at a time, and only
+ * after it has committed the previous set and a record of its own epoch (KIP-853; Ongaro's thesis,
+ * 4.1, with its correction of 2015).
  */
 
 import { nameOf } from "../../voters/voter-sets.ts";

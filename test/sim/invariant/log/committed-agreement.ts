@@ -1,4 +1,7 @@
-/** All controllers agree on the batch at each committed offset, and it never changes (Raft's state machine safety). */
+/**
+ * All controllers agree on the batch at each committed offset, and it never changes (Raft's state
+ * machine safety).
+ */
 
 import { CommittedHistory, isSameEntry } from "../../world/committed-history.ts";
 import {

@@ -1,4 +1,7 @@
-/** A controller must not truncate committed batches, also when it does not know that they are committed. */
+/**
+ * A controller must not truncate committed batches, also when it does not know that they are
+ * committed.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import { broken, committedOf, logOf, truncated, view } from "../histories.ts";

@@ -1,6 +1,7 @@
 /**
- * No controller truncates committed batches: neither below its own high watermark (KAFKA-12460), nor batches that it had and
- * that were committed in its epoch or before, even if it does not know that yet.
+ * No controller truncates committed batches: neither below its own high watermark (KAFKA-12460),
+ * nor batches that it had and that were committed in its epoch or before, even if it does not know
+ * that yet.
  */
 
 import { CommittedHistory, isSameEntry } from "../../world/committed-history.ts";
@@ -50,7 +51,8 @@ export class CommittedNotTruncated implements Invariant {
     if (endOffset < highWatermark) {
       this.#fail(`${cuts}, below its high watermark ${highWatermark}`);
     }
-    // A follower of a leader of an older epoch may have to truncate batches that a newer epoch has committed.
+    // A follower of a leader of an older epoch may have to truncate batches that a newer epoch has
+    // committed.
     const committedIn = this.#committedIn.get(endOffset) ?? Number.POSITIVE_INFINITY;
     if (endOffset < sameEndOffset && committedIn <= epoch) {
       this.#fail(`${cuts} in epoch ${epoch}, which was committed in epoch ${committedIn}`);

@@ -1,6 +1,7 @@
 /**
- * A batch is on the disks of a majority of the voters when it is committed. A lost disk counts for the batches that it held,
- * because its voter had acknowledged them. So does a log that was damaged or discarded.
+ * A batch is on the disks of a majority of the voters when it is committed. A lost disk counts for
+ * the batches that it held, because its voter had acknowledged them. So does a log that was damaged
+ * or discarded.
  */
 
 import type { ReplicaKey } from "../../../../src/raft/membership/voter-set.ts";
@@ -30,7 +31,10 @@ export class CommittedOnMajority implements Invariant {
     this.#views.set(nameOf(view), view);
   }
 
-  /** The leader has used the set that applied at the batch, or a later one. It may have appended another one since. */
+  /**
+   * The leader has used the set that applied at the batch, or a later one. It may have appended
+   * another one since.
+   */
   onCommitted(entry: CommittedEntry, by: ReplicaView): void {
     const first = by.voterSets.findLastIndex(({ offset }) => offset <= entry.baseOffset);
     let fact = "";

@@ -1,4 +1,7 @@
-/** After all faults all controllers have the same log and state, and replaying the log gives that state. */
+/**
+ * After all faults all controllers have the same log and state, and replaying the log gives that
+ * state.
+ */
 
 import { type FinalWorld, type Invariant, InvariantBroken } from "../../world/observation.ts";
 

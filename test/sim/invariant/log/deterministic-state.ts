@@ -1,6 +1,6 @@
 /**
- * Equal logs give equal states: all controllers write the same rows for a batch and the batches before it. A state may trail
- * its log, but it is never ahead of it.
+ * Equal logs give equal states: all controllers write the same rows for a batch and the batches
+ * before it. A state may trail its log, but it is never ahead of it.
  */
 
 import type { Batch } from "../../../../src/protocol/record-batch.ts";
@@ -35,7 +35,10 @@ export class DeterministicState implements Invariant {
   }
 }
 
-/** The last batch that a transaction appended, if that was its last change of the log and can write rows. */
+/**
+ * The last batch that a transaction appended, if that was its last change of the log and can write
+ * rows.
+ */
 function lastApplied(changes: readonly LogChange[]): Batch | null {
   const last = changes.at(-1);
   return last?.kind === "appended" && !last.batch.control ? last.batch : null;

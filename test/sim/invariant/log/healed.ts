@@ -1,4 +1,7 @@
-/** After all faults no controller reports a fault, and each database contains exactly what its controller has written. */
+/**
+ * After all faults no controller reports a fault, and each database contains exactly what its
+ * controller has written.
+ */
 
 import { type FinalWorld, type Invariant, InvariantBroken } from "../../world/observation.ts";
 

@@ -1,4 +1,6 @@
-/** A high watermark must not decrease within an instance, and must not exceed the end of the log. */
+/**
+ * A high watermark must not decrease within an instance, and must not exceed the end of the log.
+ */
 
 import { expect, test } from "vitest";
 import { broken, logOf, view } from "../histories.ts";

@@ -1,4 +1,7 @@
-/** A leader commits batches of older epochs only together with one of its own epoch (Raft 5.4.2; KAFKA-12619). */
+/**
+ * A leader commits batches of older epochs only together with one of its own epoch (Raft 5.4.2;
+ * KAFKA-12619).
+ */
 
 import {
   type CommittedEntry,

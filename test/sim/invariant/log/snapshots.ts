@@ -1,4 +1,7 @@
-/** A snapshot contains exactly the committed state at its offset, and a cleaned log starts at a snapshot. */
+/**
+ * A snapshot contains exactly the committed state at its offset, and a cleaned log starts at a
+ * snapshot.
+ */
 
 import {
   type FinalWorld,

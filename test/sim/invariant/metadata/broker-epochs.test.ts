@@ -1,4 +1,7 @@
-/** Every broker incarnation must have its own broker epoch, and every record about a broker must name it. */
+/**
+ * Every broker incarnation must have its own broker epoch, and every record about a broker must
+ * name it.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import type { NewRecord } from "../../../../src/protocol/metadata-record.ts";

@@ -1,6 +1,6 @@
 /**
- * Each broker incarnation has its own broker epoch, larger than all before it, and every record about a broker names the
- * epoch of the registered incarnation (KIP-631).
+ * Each broker incarnation has its own broker epoch, larger than all before it, and every record
+ * about a broker names the epoch of the registered incarnation (KIP-631).
  */
 
 import {

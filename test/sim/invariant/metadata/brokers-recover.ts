@@ -1,4 +1,6 @@
-/** After all faults every broker is registered and unfenced, and has read the whole committed log. */
+/**
+ * After all faults every broker is registered and unfenced, and has read the whole committed log.
+ */
 
 import { type FinalWorld, type Invariant, InvariantBroken } from "../../world/observation.ts";
 

@@ -1,4 +1,7 @@
-/** Delegation tokens must be removed soon after they expire, and never be renewed beyond their maximum lifetime. */
+/**
+ * Delegation tokens must be removed soon after they expire, and never be renewed beyond their
+ * maximum lifetime.
+ */
 
 import { beforeEach, describe, expect, test } from "vitest";
 import type { FinalLeader } from "../../world/observation.ts";
@@ -22,7 +25,10 @@ function remove(): void {
   invariant.onCommitted(committed([record("removeDelegationToken", { tokenId: "t" })]));
 }
 
-/** Ends a run in which the token exists and the leader, which checks every second, has had six undisturbed seconds. */
+/**
+ * Ends a run in which the token exists and the leader, which checks every second, has had six
+ * undisturbed seconds.
+ */
 function endAt(clockMs: number, overrides: Partial<FinalLeader> = {}): void {
   const intervals = { balancesEveryMs: null, expiresTokensEveryMs: 1000 };
   const leader = { clockMs, undisturbedMs: 6000, ...intervals, ...overrides };

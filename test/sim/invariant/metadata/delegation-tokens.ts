@@ -1,6 +1,6 @@
 /**
- * A delegation token is removed soon after it expires, and is never renewed beyond the maximum lifetime that it was issued
- * with (KIP-48).
+ * A delegation token is removed soon after it expires, and is never renewed beyond the maximum
+ * lifetime that it was issued with (KIP-48).
  */
 
 import {

@@ -1,6 +1,7 @@
 /**
- * A controller fences a broker for missing heartbeats only after it has been active for a whole session, because it does not
- * know when the previous active controller got the last heartbeat (KIP-631).
+ * A controller fences a broker for missing heartbeats only after it has been active for a whole
+ * session, because it does not know when the previous active controller got the last heartbeat
+ * (KIP-631).
  */
 
 import {
@@ -16,8 +17,8 @@ const FENCE = 1;
 export class FullSessionBeforeFencing implements Invariant {
   readonly name = "full-session-before-fencing";
   /**
-   * The current leader, when it was elected, and the highest time that its clock has shown: the clock may have been set back
-   * since.
+   * The current leader, when it was elected, and the highest time that its clock has shown: the
+   * clock may have been set back since.
    */
   #leader = { id: -1, instance: -1, epoch: -1, sinceMs: 0, latestMs: 0 };
   /** Brokers in a controlled shutdown. In which instance they started it is not tracked. */

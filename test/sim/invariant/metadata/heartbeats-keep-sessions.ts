@@ -1,6 +1,6 @@
 /**
- * The active controller fences no broker for missing heartbeats while they arrive in time, however long they wait until the
- * controller handles them.
+ * The active controller fences no broker for missing heartbeats while they arrive in time, however
+ * long they wait until the controller handles them.
  */
 
 import {
@@ -17,7 +17,10 @@ const FENCE = 1;
 interface Leader {
   /** The controller and its instance. */
   readonly name: string;
-  /** The offset of its clock at each growth of its log. Batches have the time of the quorum, heartbeats that of the leader. */
+  /**
+   * The offset of its clock at each growth of its log. Batches have the time of the quorum,
+   * heartbeats that of the leader.
+   */
   readonly appends: { endOffset: number; quorumOffsetMs: number }[];
 }
 
@@ -25,7 +28,10 @@ export class HeartbeatsKeepSessions implements Invariant {
   readonly name = "heartbeats-keep-sessions";
   /** By epoch. */
   readonly #leaders = new Map<number, Leader>();
-  /** By incarnation of a broker and instance of a controller: the heartbeats that arrived within a valid session. */
+  /**
+   * By incarnation of a broker and instance of a controller: the heartbeats that arrived within a
+   * valid session.
+   */
   readonly #renewals = new Map<string, number[]>();
   /** The last heartbeat, by the same key. */
   readonly #lastMs = new Map<string, number>();

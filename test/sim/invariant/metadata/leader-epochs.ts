@@ -1,6 +1,7 @@
 /**
- * The leader epochs in the log of a replica never fall, also after a restore. Followers truncate by these epochs (KIP-101), and
- * consumers ignore a leader whose epoch is below that of their committed offset (KIP-320).
+ * The leader epochs in the log of a replica never fall, also after a restore. Followers truncate by
+ * these epochs (KIP-101), and consumers ignore a leader whose epoch is below that of their
+ * committed offset (KIP-320).
  */
 
 import { type Invariant, InvariantBroken, type MessageStorage } from "../../world/observation.ts";

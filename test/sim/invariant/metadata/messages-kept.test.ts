@@ -35,7 +35,10 @@ const lost = (message: number, fact: string) => [
   `message ${message} of partition ${KEY} was acknowledged in leader epoch 0, but ${fact}`,
 ];
 
-/** Broker 1 has acknowledged two messages as the only member of the ISR, and has stopped. Broker 2 has the first one. */
+/**
+ * Broker 1 has acknowledged two messages as the only member of the ISR, and has stopped. Broker 2
+ * has the first one.
+ */
 beforeEach(() => {
   invariant = new MessagesKept();
   disks = new Map([1, 2].map((id) => [id, new BrokerDisks(Prng.fromNumber(id))]));

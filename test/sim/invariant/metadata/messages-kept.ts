@@ -1,8 +1,10 @@
 /**
- * An acknowledged message stays while a disk has it: every new leader has it, no follower truncates it, and no reassignment
- * removes its last copy. An operator or the config of the topic can accept its loss. `loss-exceptions.ts` lists the other losses.
+ * An acknowledged message stays while a disk has it: every new leader has it, no follower truncates
+ * it, and no reassignment removes its last copy. An operator or the config of the topic can accept
+ * its loss. `loss-exceptions.ts` lists the other losses.
  *
- * The check compares the contents of the simulated disks. It does not say which replica should lead.
+ * The check compares the contents of the simulated disks. It does not say which replica should
+ * lead.
  */
 
 import { type BrokerDisks, UNKNOWN_DIRS } from "../../messages/broker-disks.ts";
@@ -27,7 +29,10 @@ import { UncleanConsent } from "../../world/unclean-consent.ts";
 /** A replica has taken over a partition in a way that may lose the messages it lacks. */
 interface AllowedLoss {
   readonly reason: LossException | "accepted";
-  /** A replaced leader can still acknowledge messages, so the loss includes all of this epoch and the earlier ones. */
+  /**
+   * A replaced leader can still acknowledge messages, so the loss includes all of this epoch and
+   * the earlier ones.
+   */
   readonly lastLeaderEpoch: number;
   readonly kept: ReadonlySet<Message>;
 }
@@ -60,7 +65,8 @@ export class MessagesKept implements Invariant {
     for (const message of messages) known.add(message);
     this.#acknowledged.set(key, known);
     const partition = this.#log.partitions.get(key);
-    // A leader cannot know that a running follower has changed its disk since its fetch, or has fetched to an unreported one.
+    // A leader cannot know that a running follower has changed its disk since its fetch, or has
+    // fetched to an unreported one.
     for (const id of partition?.isr ?? []) {
       if (partition === undefined || !this.#disksOf(id).isReplaced) continue;
       const own = this.#messagesOf(id, key);
@@ -101,7 +107,10 @@ export class MessagesKept implements Invariant {
       this.#checkLoss(key, message, `broker ${brokerId} truncates it`);
   }
 
-  /** A recovery keeps every message. An operator who discards newer metadata keeps those that all restored replicas have. */
+  /**
+   * A recovery keeps every message. An operator who discards newer metadata keeps those that all
+   * restored replicas have.
+   */
   onRestored({ sourceEndOffset, start, discardsMetadata }: Restore): void {
     this.#entries = this.#entries.filter(({ baseOffset }) => baseOffset < sourceEndOffset);
     this.#log = new LoggedPartitions();
@@ -127,7 +136,10 @@ export class MessagesKept implements Invariant {
     return isReported && this.#hasLostAssignedDisk(before, leader);
   }
 
-  /** Consumers cannot read what the leader lacks. A leader without its assigned disk does not serve the partition yet. */
+  /**
+   * Consumers cannot read what the leader lacks. A leader without its assigned disk does not serve
+   * the partition yet.
+   */
   #checkLeader({ key, after }: LoggedChange): void {
     const { leader } = after;
     if (leader < 0 || this.#hasLostAssignedDisk(after, leader)) return;
@@ -170,7 +182,10 @@ export class MessagesKept implements Invariant {
     return undoubted.some((id) => this.#log.registeredIds.has(id)) ? null : "unregistered-survivor";
   }
 
-  /** A report of the leader can be older than the loss of a disk, if the follower keeps its broker epoch. */
+  /**
+   * A report of the leader can be older than the loss of a disk, if the follower keeps its broker
+   * epoch.
+   */
   #checkJoins({ key, before, after }: LoggedChange): void {
     for (const id of after.isr) {
       if (before.leader < 0 || before.isr.includes(id)) continue;

@@ -1,6 +1,7 @@
 /**
- * An operation starts moves only while it runs, within its limit, and together with their throttles. No throttle outlasts the
- * moves, and a leaving broker gets no new replica. In the simulator only operations set throttles.
+ * An operation starts moves only while it runs, within its limit, and together with their
+ * throttles. No throttle outlasts the moves, and a leaving broker gets no new replica. In the
+ * simulator only operations set throttles.
  */
 
 import type { MetadataRecord } from "../../../../src/protocol/metadata-record.ts";

@@ -9,8 +9,8 @@ import { PartitionChanges } from "./partition-changes.ts";
 let invariant: PartitionChanges;
 
 /**
- * Brokers 1, 2 and 3 are active; the topic orders has one partition with these replicas, ISR 1 and 2, and leader 1.
- * min.insync.replicas is 2.
+ * Brokers 1, 2 and 3 are active; the topic orders has one partition with these replicas, ISR 1 and
+ * 2, and leader 1. min.insync.replicas is 2.
  */
 beforeEach(() => {
   invariant = new PartitionChanges();

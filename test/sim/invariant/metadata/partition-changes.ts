@@ -1,8 +1,9 @@
 /**
- * ISR, leader and epochs of a partition change by Kafka's rules: the leader is in the ISR, the ISR is a subset of the
- * replicas, fenced brokers neither join it nor lead, a replica that may lack records is elected only if unclean election is
- * enabled or requested, every change increments the partition epoch and every new leader the leader epoch (KIP-497, KIP-841,
- * KIP-966). Independent of the code that makes these decisions.
+ * ISR, leader and epochs of a partition change by Kafka's rules: the leader is in the ISR, the ISR
+ * is a subset of the replicas, fenced brokers neither join it nor lead, a replica that may lack
+ * records is elected only if unclean election is enabled or requested, every change increments the
+ * partition epoch and every new leader the leader epoch (KIP-497, KIP-841, KIP-966). Independent of
+ * the code that makes these decisions.
  */
 
 import {
@@ -74,7 +75,8 @@ export class PartitionChanges implements Invariant {
       else if (type === "removeTopic") this.#removeAll(data.topicId);
     }
     for (const { key } of changed) this.#checkElrIsCleared(key, baseOffset);
-    // Checks all partitions, not only those in the batch: fencing a broker must move its leaderships in the same batch.
+    // Checks all partitions, not only those in the batch: fencing a broker must move its
+    // leaderships in the same batch.
     for (const [key, { leader }] of this.#partitions) {
       if (leader === NONE || this.#active.get(leader)?.fenced === false) continue;
       this.#fail(key, baseOffset, `is led by ${leader}, which is fenced`);
@@ -169,12 +171,14 @@ export class PartitionChanges implements Invariant {
       this.#consent.isEnabled(data.topicId, at) ||
       this.#consent.isRequested({ topicId: data.topicId, partitionIndex: data.partitionId });
     const isOver = isReassigning(before) && !isReassigning(after);
-    // A cancelled reassignment may leave the ISR empty; then the first replica is elected if unclean election is enabled.
+    // A cancelled reassignment may leave the ISR empty; then the first replica is elected if
+    // unclean election is enabled.
     const isCancelled = isOver && before.adding.some((id) => !after.replicas.includes(id));
     for (const id of after.isr) {
       if (before.isr.includes(id)) continue;
       if (isCancelled && isUnclean && after.isr.length === 1) continue;
-      // Either elected without being in the ISR, or a new replica that joined the ISR at the end of a reassignment.
+      // Either elected without being in the ISR, or a new replica that joined the ISR at the end of
+      // a reassignment.
       const isElected =
         after.leader === id &&
         after.isr.length === 1 &&

@@ -1,4 +1,7 @@
-/** At the end every partition that can have a leader must have one, the preferred one if leaders are balanced. */
+/**
+ * At the end every partition that can have a leader must have one, the preferred one if leaders are
+ * balanced.
+ */
 
 import { describe, expect, test } from "vitest";
 import type { FinalLeader, FinalPartition } from "../../world/observation.ts";

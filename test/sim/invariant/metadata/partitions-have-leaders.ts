@@ -1,6 +1,7 @@
 /**
- * At the end every partition that can have a leader has one: the preferred leader if it is in the ISR and leaders are
- * balanced (KIP-460, KIP-966), unless the broker that could lead has changed a disk, and another registered broker has a replica.
+ * At the end every partition that can have a leader has one: the preferred leader if it is in the
+ * ISR and leaders are balanced (KIP-460, KIP-966), unless the broker that could lead has changed a
+ * disk, and another registered broker has a replica.
  */
 
 import { partitionKey } from "../../messages/broker-disks.ts";

@@ -1,7 +1,8 @@
 /**
- * No committed change breaks a blocking policy that precedes it in the log: a protected topic is deleted only with an
- * exemption, and new topics and partitions stay within the bounds on sizes and totals (docs/operating/policies.md).
- * A narrower policy replaces a bound on sizes, but no total and no protection.
+ * No committed change breaks a blocking policy that precedes it in the log: a protected topic is
+ * deleted only with an exemption, and new topics and partitions stay within the bounds on sizes and
+ * totals (docs/operating/policies.md). A narrower policy replaces a bound on sizes, but no total
+ * and no protection.
  */
 
 import type { MetadataRecord } from "../../../../src/protocol/metadata-record.ts";

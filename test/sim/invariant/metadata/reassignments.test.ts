@@ -1,4 +1,7 @@
-/** A reassignment must keep all replicas until it completes or is cancelled, and nothing else may change them. */
+/**
+ * A reassignment must keep all replicas until it completes or is cancelled, and nothing else may
+ * change them.
+ */
 
 import { beforeEach, describe, expect, test } from "vitest";
 import type { NewRecord } from "../../../../src/protocol/metadata-record.ts";

@@ -1,6 +1,7 @@
 /**
- * A partition keeps all its replicas while it is reassigned. The reassignment completes only when all new replicas are in
- * the ISR, and nothing else changes the replicas (KIP-455), unless an operator elects a broker that has no replica.
+ * A partition keeps all its replicas while it is reassigned. The reassignment completes only when
+ * all new replicas are in the ISR, and nothing else changes the replicas (KIP-455), unless an
+ * operator elects a broker that has no replica.
  */
 
 import type { MetadataRecord } from "../../../../src/protocol/metadata-record.ts";
@@ -60,7 +61,8 @@ export class Reassignments implements Invariant {
       adding: data.addingReplicas ?? before.adding,
       removing: data.removingReplicas ?? before.removing,
     };
-    // As in Apache, one record can complete a reassignment with the previous ISR, and then elect another replica uncleanly.
+    // As in Apache, one record can complete a reassignment with the previous ISR, and then elect
+    // another replica uncleanly.
     const isUnclean =
       data.isr?.length === 1 && data.isr[0] === data.leader && !before.isr.includes(data.leader);
     const isCompletedFirst = isUnclean && problemOf(before, { ...after, isr: before.isr }) === null;
@@ -98,7 +100,10 @@ function problemOf(before: Partition, after: Partition): string | null {
     : "the replicas or the reassignment changed, but it was neither completed nor cancelled";
 }
 
-/** All added replicas are in the ISR; also all remaining ones if more replicas are removed than added. */
+/**
+ * All added replicas are in the ISR; also all remaining ones if more replicas are removed than
+ * added.
+ */
 function isDone({ replicas, adding }: Partition, after: Partition): boolean {
   const removed = replicas.filter((id) => !after.replicas.includes(id));
   return (

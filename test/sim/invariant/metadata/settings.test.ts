@@ -1,4 +1,7 @@
-/** Acknowledged changes must be in the log, validateOnly changes must not, and the final state must match the log. */
+/**
+ * Acknowledged changes must be in the log, validateOnly changes must not, and the final state must
+ * match the log.
+ */
 
 import { beforeEach, describe, expect, test } from "vitest";
 import type { NewRecord } from "../../../../src/protocol/metadata-record.ts";

@@ -1,6 +1,6 @@
 /**
- * An acknowledged change of a setting was made, a change with validateOnly never is, and at the end all settings match the
- * log.
+ * An acknowledged change of a setting was made, a change with validateOnly never is, and at the end
+ * all settings match the log.
  */
 
 import {
@@ -47,8 +47,9 @@ export class Settings implements Invariant {
   }
 
   /**
-   * A new target for a running reassignment does not restore replicas that are being removed, unless others have to be
-   * removed: as in Kafka, it may end without some of the requested replicas.
+   * A new target for a running reassignment does not restore replicas that are being removed,
+   * unless others have to be removed: as in Kafka, it may end without some of the requested
+   * replicas.
    */
   #wasReassigning(
     { key, sinceOffset }: SettingAcknowledgement,

@@ -1,4 +1,7 @@
-/** A topic name must belong to one topic at a time, a topic id to one topic ever, and partitions must have no gaps. */
+/**
+ * A topic name must belong to one topic at a time, a topic id to one topic ever, and partitions
+ * must have no gaps.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import type { NewRecord } from "../../../../src/protocol/metadata-record.ts";

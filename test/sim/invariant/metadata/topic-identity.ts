@@ -1,4 +1,7 @@
-/** A topic name belongs to one topic at a time, a topic id to one topic ever, and partitions are numbered without gaps. */
+/**
+ * A topic name belongs to one topic at a time, a topic id to one topic ever, and partitions are
+ * numbered without gaps.
+ */
 
 import { type CommittedEntry, type Invariant, InvariantBroken } from "../../world/observation.ts";
 

@@ -1,4 +1,7 @@
-/** The checks of `quorate doctor`, on facts that differ from those of a sound cluster in one respect. */
+/**
+ * The checks of `quorate doctor`, on facts that differ from those of a sound cluster in one
+ * respect.
+ */
 
 import { expect, test } from "vitest";
 import { type Diagnostics, type Facts, Missing, type Probe } from "../../../../cli/doctor/facts.ts";

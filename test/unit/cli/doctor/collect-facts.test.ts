@@ -1,4 +1,7 @@
-/** What `quorate doctor` collects from a gateway with complete controllers, which have no host that measures. */
+/**
+ * What `quorate doctor` collects from a gateway with complete controllers, which have no host that
+ * measures.
+ */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

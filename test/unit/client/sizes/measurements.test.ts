@@ -1,4 +1,7 @@
-/** What follows from the sizes that brokers report: the use of their disks, and the progress of copies. */
+/**
+ * What follows from the sizes that brokers report: the use of their disks, and the progress of
+ * copies.
+ */
 
 import { expect, test } from "vitest";
 import { copiesBetween, copyLines, type Sample } from "../../../../cli/sizes/copy-progress.ts";

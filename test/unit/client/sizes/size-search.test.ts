@@ -1,4 +1,7 @@
-/** The search of `rebalance --by size`. QUORATE_ROUNDS sets the number of random clusters of each shape, and prints their quality. */
+/**
+ * The search of `rebalance --by size`. QUORATE_ROUNDS sets the number of random clusters of each
+ * shape, and prints their quality.
+ */
 
 import { expect, test } from "vitest";
 import { evenOutBytes, type SizeProblem } from "../../../../cli/sizes/size-search.ts";

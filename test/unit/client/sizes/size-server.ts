@@ -13,7 +13,10 @@ import { API_VERSIONS_REQUEST } from "../../../../workers/machine/dial.ts";
 /** The correlation id 0, and no tags. */
 const HEADER = new Uint8Array(5);
 
-/** Returns the port, which is open until the test ends. `sizes` has the bytes of the partitions of each topic. */
+/**
+ * Returns the port, which is open until the test ends. `sizes` has the bytes of the partitions of
+ * each topic.
+ */
 export async function serveSizes(
   clusterId: string,
   sizes: Readonly<Record<string, readonly number[]>>,

@@ -1,4 +1,7 @@
-/** Clusters of six brokers in three racks that have just grown to nine, with partitions of very different sizes. */
+/**
+ * Clusters of six brokers in three racks that have just grown to nine, with partitions of very
+ * different sizes.
+ */
 
 import type { SizedPartition, SizeProblem } from "../../../../cli/sizes/size-search.ts";
 import { Prng } from "../../../../src/base/prng.ts";
@@ -14,7 +17,10 @@ function logNormal(prng: Prng, sigma: number): number {
   return Math.exp(sigma * normal);
 }
 
-/** The sizes of the partitions of `count` topics. The sigmas are those between topics, and between the partitions of one. */
+/**
+ * The sizes of the partitions of `count` topics. The sigmas are those between topics, and between
+ * the partitions of one.
+ */
 function topics(prng: Prng, count: number, partitions: () => number, sigmas: [number, number]) {
   return Array.from({ length: count }, () => {
     const bytes = GIB * logNormal(prng, sigmas[0]);
@@ -36,7 +42,10 @@ export const SHAPES: Record<string, (prng: Prng) => number[][]> = {
   ],
 };
 
-/** Broker n is in rack n % 3. Like Kafka, the placement puts consecutive partitions on consecutive brokers. */
+/**
+ * Broker n is in rack n % 3. Like Kafka, the placement puts consecutive partitions on consecutive
+ * brokers.
+ */
 export function grownCluster(
   sizes: (prng: Prng) => number[][],
   seed: number,
@@ -72,7 +81,10 @@ export function brokerBytes({ brokerIds, partitions }: SizeProblem): number[] {
   return [...bytes.values()].sort((a, b) => a - b);
 }
 
-/** The lower bound is the fewest bytes that turn the brokers' bytes into any permutation of those after the plan. */
+/**
+ * The lower bound is the fewest bytes that turn the brokers' bytes into any permutation of those
+ * after the plan.
+ */
 export function qualityOf(problem: SizeProblem, planned: readonly (readonly number[])[]) {
   const before = brokerBytes(problem);
   const after = brokerBytes(withReplicas(problem, planned));

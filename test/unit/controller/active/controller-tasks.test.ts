@@ -1,4 +1,6 @@
-/** The periodic leader elections take several steps when their work exceeds the budget of an event. */
+/**
+ * The periodic leader elections take several steps when their work exceeds the budget of an event.
+ */
 
 import { expect, it } from "vitest";
 import { controllerTasks } from "../../../../src/controller/active/controller-tasks.ts";

@@ -1,4 +1,6 @@
-/** When the active controller fences a broker: early, at the end of its session, or after a hold. */
+/**
+ * When the active controller fences a broker: early, at the end of its session, or after a hold.
+ */
 
 import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
@@ -265,7 +267,8 @@ describe("closed connections", () => {
     brokers.pass(2500);
     brokers.crash(101);
     brokers.pass(11_000);
-    // After two unclean restarts the last leader is elected. That must not be 102, which may have lost its page cache.
+    // After two unclean restarts the last leader is elected. That must not be 102, which may have
+    // lost its page cache.
     expect([brokers.verdicts, brokers.topic("pair").partitions[0]?.lastKnownElr]).toEqual([
       ["101 several-brokers", "102 session-expired", "101 session-expired"],
       [101],

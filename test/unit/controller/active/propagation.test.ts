@@ -1,4 +1,7 @@
-/** The response to a change of a client waits until the brokers have fetched the change, for a few milliseconds at most. */
+/**
+ * The response to a change of a client waits until the brokers have fetched the change, for a few
+ * milliseconds at most.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-frame.ts";

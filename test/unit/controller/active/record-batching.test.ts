@@ -1,4 +1,7 @@
-/** Records are split into batches within Kafka's limits, and a stored response stays in the batch of its change. */
+/**
+ * Records are split into batches within Kafka's limits, and a stored response stays in the batch of
+ * its change.
+ */
 
 import { describe, expect, it } from "vitest";
 import { complete } from "../../../../src/base/steps.ts";

@@ -1,4 +1,7 @@
-/** A cluster whose brokers send their heartbeats and their fetches on separate connections, as stock brokers do. */
+/**
+ * A cluster whose brokers send their heartbeats and their fetches on separate connections, as stock
+ * brokers do.
+ */
 
 import type { ConnectionSource } from "../../../../src/controller/requests/kafka/kafka-connection.ts";
 import type { ListenerCheck } from "../../../../src/state/brokers/listener-checks.ts";
@@ -65,7 +68,10 @@ export class WatchedBrokers {
     return this.cluster.parts(CONTROLLER_ID);
   }
 
-  /** The fencings, and the reasons for which disconnected brokers have kept their sessions, as "<broker id> <cause>". */
+  /**
+   * The fencings, and the reasons for which disconnected brokers have kept their sessions, as
+   * "<broker id> <cause>".
+   */
   get verdicts(): string[] {
     return this.cluster.logged
       .filter(({ event }) => event === "broker-fenced" || event === "broker-disconnected")

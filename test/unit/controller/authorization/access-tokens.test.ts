@@ -1,4 +1,7 @@
-/** Creation, expiration, rotation and revocation of access tokens, and the permissions that they require. */
+/**
+ * Creation, expiration, rotation and revocation of access tokens, and the permissions that they
+ * require.
+ */
 
 import { beforeEach, describe, expect, it } from "vitest";
 import type {

@@ -62,7 +62,10 @@ const ANY_ACL = {
   permissionType: 1,
 };
 
-/** Null for reads that need no permission: their results have only what the caller is authorized to see. */
+/**
+ * Null for reads that need no permission: their results have only what the caller is authorized to
+ * see.
+ */
 const READS: RequiredAcls = {
   cluster: [{ what: "cluster" }, clusterAcl(DESCRIBE), OF_CLUSTER],
   features: [{ what: "features" }, clusterAcl(DESCRIBE), OF_CLUSTER],

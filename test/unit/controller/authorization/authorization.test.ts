@@ -1,4 +1,7 @@
-/** Each served Kafka API requires exactly the permission that Kafka requires, and is refused as by Kafka without it. */
+/**
+ * Each served Kafka API requires exactly the permission that Kafka requires, and is refused as by
+ * Kafka without it.
+ */
 
 import { beforeEach, describe, expect, it } from "vitest";
 import type { Uuid } from "../../../../src/base/uuid.ts";
@@ -13,7 +16,10 @@ import { creation, heartbeat, registration } from "../kafka/requests.ts";
 import { onCluster, TOPIC } from "./permission-row.ts";
 import { ROWS } from "./required-permissions.ts";
 
-/** TOPIC_, GROUP_, CLUSTER_, TRANSACTIONAL_ID_ and DELEGATION_TOKEN_AUTHORIZATION_FAILED, UNKNOWN_SERVER_ERROR. */
+/**
+ * TOPIC_, GROUP_, CLUSTER_, TRANSACTIONAL_ID_ and DELEGATION_TOKEN_AUTHORIZATION_FAILED,
+ * UNKNOWN_SERVER_ERROR.
+ */
 const DENIALS = [29, 30, 31, 53, 65, -1];
 
 const PROPERTIES = { "authorizer.class.name": STANDARD_AUTHORIZER, "super.users": "User:root" };
@@ -138,7 +144,8 @@ it("a controller that does not know the ACLs yet responds with a retriable error
     return three.connect(1).call("describeAcls", aclFilter());
   };
   expect(lonely(open)).toMatchObject({ errorCode: -1, errorMessage: null });
-  // A super user is authorized, and then learns that this controller has no committed state to describe.
+  // A super user is authorized, and then learns that this controller has no committed state to
+  // describe.
   expect(lonely({ ...open, "super.users": "User:ANONYMOUS" })).toMatchObject({ errorCode: 41 });
 });
 

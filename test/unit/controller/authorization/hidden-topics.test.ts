@@ -1,4 +1,7 @@
-/** HTTP responses do not reveal whether a topic exists that the caller has no permission to describe. */
+/**
+ * HTTP responses do not reveal whether a topic exists that the caller has no permission to
+ * describe.
+ */
 
 import { beforeEach, describe, expect, it } from "vitest";
 import type { ConfigResourceRef } from "../../../../src/controller/call-data/api.ts";

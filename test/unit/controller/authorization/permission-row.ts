@@ -1,4 +1,7 @@
-/** The form in which tests state the permission that an API requires, and the response of Apache Kafka 4.4.0 without it. */
+/**
+ * The form in which tests state the permission that an API requires, and the response of Apache
+ * Kafka 4.4.0 without it.
+ */
 
 import type { Uuid } from "../../../../src/base/uuid.ts";
 import { AclOperation, nameOf, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
@@ -17,8 +20,9 @@ export interface Row<N extends ApiName> {
   /** The ACL that grants the required permission; null when none is required. */
   readonly acl: Creation | null;
   /**
-   * A part of the response without the ACL, or of every response when none is required. For DescribeUserScramCredentials and
-   * DescribeDelegationToken it is the response of Kafka's brokers, because its controllers do not serve them.
+   * A part of the response without the ACL, or of every response when none is required. For
+   * DescribeUserScramCredentials and DescribeDelegationToken it is the response of Kafka's brokers,
+   * because its controllers do not serve them.
    */
   readonly refusal: object;
   /** True for an API that is refused on Kafka connections, even with the ACL. */

@@ -1,4 +1,7 @@
-/** For each API a request, the ACL that it requires, and the response of Apache Kafka 4.4.0 without that ACL. */
+/**
+ * For each API a request, the ACL that it requires, and the response of Apache Kafka 4.4.0 without
+ * that ACL.
+ */
 
 import { ZERO_UUID } from "../../../../src/base/uuid.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";

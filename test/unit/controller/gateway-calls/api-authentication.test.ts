@@ -1,4 +1,7 @@
-/** Authentication and authorization of HTTP requests by the controllers, and the state by which they decide. */
+/**
+ * Authentication and authorization of HTTP requests by the controllers, and the state by which they
+ * decide.
+ */
 
 import { beforeEach, describe, expect, it } from "vitest";
 import type { Consistency } from "../../../../src/controller/call-data/api.ts";
@@ -190,7 +193,8 @@ describe("revocation", () => {
     const authenticate: ApiRequest = { kind: "authenticate", sender: alice.sender, right: null };
     const asked = [read, read, authenticate];
     const seen = new Set<string>();
-    // Depending on the timing, one fetch both completes the read barrier and acknowledges the revocation.
+    // Depending on the timing, one fetch both completes the read barrier and acknowledges the
+    // revocation.
     for (let ms = 0; ms < 40; ms++) {
       const replies = asked.map((request) => cluster.call(admin.target, request));
       const revoked = cluster.call(admin.target, revoking());

@@ -6,7 +6,10 @@ import { WORK } from "../../../../src/limits/limits.ts";
 import { guardedCluster, HttpClient, joinBroker } from "./http-client.ts";
 
 const BURST = 200;
-/** The time of an event that spends its budget. Slow events reach the timeout after few of the expensive reads. */
+/**
+ * The time of an event that spends its budget. Slow events reach the timeout after few of the
+ * expensive reads.
+ */
 const EVENT_MS = WORK.readBacklogMs / 25;
 
 function creation(name: string, numPartitions: number, validateOnly: boolean) {
@@ -18,7 +21,10 @@ function creation(name: string, numPartitions: number, validateOnly: boolean) {
   return { kind: "write", api: "createTopics", body } as const;
 }
 
-/** Sends a burst and then one request of the administrator. `overtaken` counts the requests that get their reply later. */
+/**
+ * Sends a burst and then one request of the administrator. `overtaken` counts the requests that get
+ * their reply later.
+ */
 function compete(expensive: (index: number) => object, cheap: object) {
   const cluster = guardedCluster({ properties: { "super.users": "User:admin;User:mallory" } });
   const admin = new HttpClient(cluster);

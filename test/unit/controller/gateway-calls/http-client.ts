@@ -74,7 +74,10 @@ export function joinBroker(cluster: Cluster, leader: number, brokerId = 101): vo
   cluster.callAsPeer(leader, "brokerHeartbeat", heartbeat(brokerId, brokerEpoch));
 }
 
-/** A guarded cluster with one topic, a client for its super user, and one for alice, who has no permissions. */
+/**
+ * A guarded cluster with one topic, a client for its super user, and one for alice, who has no
+ * permissions.
+ */
 export function clusterWithTopic() {
   const cluster = guardedCluster();
   const admin = new HttpClient(cluster);

@@ -1,4 +1,7 @@
-/** Retries with an idempotency key after a permission was revoked: they are refused and do not get the stored response. */
+/**
+ * Retries with an idempotency key after a permission was revoked: they are refused and do not get
+ * the stored response.
+ */
 
 import { beforeEach, describe, expect, it } from "vitest";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
@@ -132,7 +135,8 @@ describe("revoked permissions", () => {
       revoke(operation, topic);
       const { logEndOffset } = cluster.status(admin.target);
       const refused = alice.ask(asked);
-      // TOPIC_AUTHORIZATION_FAILED or CLUSTER_AUTHORIZATION_FAILED, in the same form as without an idempotency key.
+      // TOPIC_AUTHORIZATION_FAILED or CLUSTER_AUTHORIZATION_FAILED, in the same form as without an
+      // idempotency key.
       expect(JSON.stringify(refused)).toMatch(/"errorCode":(29|31)|CLUSTER_AUTHORIZATION_FAILED/);
       expect(refused).not.toHaveProperty("replayed");
       expect(alice.ask({ ...asked, idempotency: keyed("k", { asked: "another" }) })).toEqual(

@@ -1,4 +1,7 @@
-/** Retries with an idempotency key: the change is executed once, and each retry at any controller gets the same response. */
+/**
+ * Retries with an idempotency key: the change is executed once, and each retry at any controller
+ * gets the same response.
+ */
 
 import { beforeEach, describe, expect, it, test } from "vitest";
 import type { Precondition } from "../../../../src/controller/call-data/api.ts";

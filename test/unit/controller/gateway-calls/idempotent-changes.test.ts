@@ -1,4 +1,6 @@
-/** Responses that are stored under idempotency keys: their limits, their expiry and their batches. */
+/**
+ * Responses that are stored under idempotency keys: their limits, their expiry and their batches.
+ */
 
 import { beforeEach, describe, expect, it, test } from "vitest";
 import type { Idempotency } from "../../../../src/controller/call-data/idempotency.ts";

@@ -33,7 +33,10 @@ export function join(cluster: Cluster, leader: number, brokerId: number): void {
   cluster.callAsPeer(leader, "brokerHeartbeat", heartbeat(brokerId, brokerEpoch));
 }
 
-/** An idempotency key with a retention of a minute. The fingerprint depends on the length of `asked`. */
+/**
+ * An idempotency key with a retention of a minute. The fingerprint depends on the length of
+ * `asked`.
+ */
 export function keyed(
   key: string,
   { asked = key, ...rest }: Partial<Idempotency> & { readonly asked?: string } = {},

@@ -14,7 +14,10 @@ const REQUEST = {
   maxWaitMs: 1,
 } as const;
 
-/** With memory for 16 reads. `park` returns how many of its reads are parked; their deadlines are 0, 1, 2 and so on. */
+/**
+ * With memory for 16 reads. `park` returns how many of its reads are parked; their deadlines are 0,
+ * 1, 2 and so on.
+ */
 function parkedReads() {
   const reads = new ParkedLogReads(
     new WaitingRoom(1000, new MemoryPool({ maxBytes: 16 * requestMemoryBytes(REQUEST) })),

@@ -11,7 +11,10 @@ const CLUSTER = { what: "cluster" } as const;
 
 describe("a limit of requests per second", () => {
   const properties = { "quorate.http.requests.per.second": "3" };
-  /** Sends ten requests at once. Returns the number of those that are not throttled, and the last reply. */
+  /**
+   * Sends ten requests at once. Returns the number of those that are not throttled, and the last
+   * reply.
+   */
   const burst = (client: HttpClient) => {
     const replies = Array.from({ length: 10 }, () =>
       client.ask({

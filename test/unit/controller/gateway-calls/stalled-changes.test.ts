@@ -34,7 +34,10 @@ test("a leader is stalled once its records stay uncommitted for 1 s, and the che
   expect(cluster.status(leader).logEndOffset).toBe(logEndOffset);
 });
 
-/** Queues changes of a client that each take this long. Returns the result of a check in each second. */
+/**
+ * Queues changes of a client that each take this long. Returns the result of a check in each
+ * second.
+ */
 function probeDuring(durationsMs: readonly number[], seconds: number): (string | undefined)[] {
   const cluster = new Cluster({ seed: 3, controllers: 1 });
   cluster.format();

@@ -1,6 +1,7 @@
 /**
- * A client that sends arbitrary requests of every served API and version to one controller. Most have names, ids and epochs
- * that exist there, because a request that fails the first validation tests little.
+ * A client that sends arbitrary requests of every served API and version to one controller. Most
+ * have names, ids and epochs that exist there, because a request that fails the first validation
+ * tests little.
  */
 
 import fc from "fast-check";
@@ -215,7 +216,10 @@ export class HostileClient {
     return chosen;
   }
 
-  /** Replaces most values by plausible ones. Fields that the version does not have keep their defaults. */
+  /**
+   * Replaces most values by plausible ones. Fields that the version does not have keep their
+   * defaults.
+   */
   #plausible(fields: Fields, struct: object, version: number): object {
     const members = Object.entries(struct).map(([name, value]) => {
       const field = fields[name];
@@ -259,7 +263,9 @@ export class HostileClient {
     if ("currentMetadataOffset" in struct) struct.currentMetadataOffset = 1_000_000n;
   }
 
-  /** Makes a registration acceptable: a known broker with its directories and the required features. */
+  /**
+   * Makes a registration acceptable: a known broker with its directories and the required features.
+   */
   #qualify(struct: Record<string, unknown>): void {
     const brokerId = this.#choose(BROKERS);
     if ("brokerId" in struct) struct.brokerId = brokerId;

@@ -1,4 +1,6 @@
-/** Scans of the state and fetches of large batches count their work, and continue in later events. */
+/**
+ * Scans of the state and fetches of large batches count their work, and continue in later events.
+ */
 
 import { expect, test } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";

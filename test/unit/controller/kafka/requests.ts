@@ -57,7 +57,10 @@ export function creation(name: string, timeoutMs = 5000): RequestInit<"createTop
   return { topics: [{ name, numPartitions: 1, replicationFactor: 1 }], timeoutMs };
 }
 
-/** A formatted cluster of three controllers with broker 101, and a connection to the active controller. */
+/**
+ * A formatted cluster of three controllers with broker 101, and a connection to the active
+ * controller.
+ */
 export function clusterWithBroker(): { cluster: Cluster; leader: number; stream: Stream } {
   const cluster = new Cluster({ seed: 7 });
   cluster.format();

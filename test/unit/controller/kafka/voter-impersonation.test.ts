@@ -1,4 +1,7 @@
-/** Clients on Kafka connections cannot act as voters, and cannot stop a controller with unexpected requests. */
+/**
+ * Clients on Kafka connections cannot act as voters, and cannot stop a controller with unexpected
+ * requests.
+ */
 import { beforeEach, expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";

@@ -1,6 +1,6 @@
 /**
- * A quorum in virtual time in which some controllers stand in for Apache's: they exchange only requests of Kafka's protocol with
- * the others. `test/kafka/mixed` runs the real ones.
+ * A quorum in virtual time in which some controllers stand in for Apache's: they exchange only
+ * requests of Kafka's protocol with the others. `test/kafka/mixed` runs the real ones.
  */
 
 import type { Damage } from "../../../../src/base/damage-error.ts";

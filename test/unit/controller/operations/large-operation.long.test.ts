@@ -41,7 +41,8 @@ test("a decommission keeps each event within the work budget, and other changes 
     }
   });
   expect(operation()).toMatchObject({ state: "completed", finishedMoves: replicas });
-  // With striped placement, three brokers lead all partitions of one broker. Each sends five copies.
+  // With striped placement, three brokers lead all partitions of one broker. Each sends five
+  // copies.
   expect(mostMoves).toBe(15);
   expect(work).toBeLessThanOrEqual(DEFAULT_UNITS + MAX_STEP);
   expect(largestBatchBytes).toBeLessThan(65_536);

@@ -1,4 +1,7 @@
-/** An operation from its start to its end: requests of operators, failovers, restores, and its history. */
+/**
+ * An operation from its start to its end: requests of operators, failovers, restores, and its
+ * history.
+ */
 
 import { expect, test } from "vitest";
 import { EventCollector } from "../../../../client/sentences/events.ts";

@@ -52,7 +52,9 @@ export class MovingCluster {
   cluster: Cluster;
   readonly #prng = Prng.fromNumber(1);
 
-  /** Registers the brokers 11 to 15, and creates the topic `orders`. Broker 15 has two directories. */
+  /**
+   * Registers the brokers 11 to 15, and creates the topic `orders`. Broker 15 has two directories.
+   */
   constructor(assignment: readonly number[][], cluster = formatted()) {
     this.cluster = cluster;
     for (const id of [11, 12, 13, 14, 15]) this.join(id);

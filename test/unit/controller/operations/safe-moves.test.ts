@@ -1,4 +1,7 @@
-/** An operation takes no risk that is not accepted, keeps its scope, and repairs the most endangered partitions first. */
+/**
+ * An operation takes no risk that is not accepted, keeps its scope, and repairs the most endangered
+ * partitions first.
+ */
 
 import { expect, test } from "vitest";
 import { formatted, MovingCluster, SECOND_DIRECTORY, times } from "./moving-cluster.ts";

@@ -1,4 +1,7 @@
-/** Which bounds apply to a topic: those of the most specific policy, and a retention only where it has an effect. */
+/**
+ * Which bounds apply to a topic: those of the most specific policy, and a retention only where it
+ * has an effect.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import { boundRefusal, PolicyCluster, totalRefusal } from "./policy-cluster.ts";

@@ -1,4 +1,6 @@
-/** Other changes run while the active controller counts the total of a policy for the first time. */
+/**
+ * Other changes run while the active controller counts the total of a policy for the first time.
+ */
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";

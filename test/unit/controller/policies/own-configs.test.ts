@@ -1,4 +1,7 @@
-/** `quorate topic protect` writes known defaults on a topic, and the commands show what a protection still lacks. */
+/**
+ * `quorate topic protect` writes known defaults on a topic, and the commands show what a protection
+ * still lacks.
+ */
 
 import { expect, test } from "vitest";
 import { checkPolicies, listPolicies } from "../../../../cli/metadata/policy-commands.ts";

@@ -1,4 +1,7 @@
-/** A quorum in virtual time with three brokers, which takes policies over HTTP and changes over Kafka's protocol. */
+/**
+ * A quorum in virtual time with three brokers, which takes policies over HTTP and changes over
+ * Kafka's protocol.
+ */
 
 import { expect } from "vitest";
 import { errorName } from "../../../../src/base/error-code.ts";

@@ -1,4 +1,6 @@
-/** A client with CLUSTER_ACTION sends requests that are small but expensive to answer, or very many. */
+/**
+ * A client with CLUSTER_ACTION sends requests that are small but expensive to answer, or very many.
+ */
 
 import { expect, test, vi } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
@@ -22,7 +24,10 @@ function soleLeader() {
   return { cluster, fetchAs };
 }
 
-/** Sends the requests in one piece. Returns the number of responses of that event, and of all events. */
+/**
+ * Sends the requests in one piece. Returns the number of responses of that event, and of all
+ * events.
+ */
 function flood<N extends ApiName>(cluster: Cluster, api: N, body: RequestInit<N>): number[] {
   const header = { api, version: APIS[api].request.maxVersion, correlationId: 0, clientId: "" };
   const frame = withLengthPrefix(encodeRequest({ ...header, body }));

@@ -25,7 +25,10 @@ const CLUSTER_ACTION = acl({
   operation: AclOperation.CLUSTER_ACTION,
 });
 
-/** A sole voter with brokers 101 and 102, whose principal has its permission from an ACL. An event applies few records. */
+/**
+ * A sole voter with brokers 101 and 102, whose principal has its permission from an ACL. An event
+ * applies few records.
+ */
 function started() {
   const cluster = guardedCluster({ workBudget: 20 });
   const admin = new HttpClient(cluster);

@@ -57,7 +57,10 @@ test("an interrupted request creates the same topics as one that is handled in a
   expect(results[1]).toEqual(results[0]);
 });
 
-/** Starts a request, and handles `turns` further turns. Without `turns` it returns the number until the records are written. */
+/**
+ * Starts a request, and handles `turns` further turns. Without `turns` it returns the number until
+ * the records are written.
+ */
 function interrupt(turns?: number) {
   const { cluster, leader } = started(SMALL_BUDGET);
   const { epoch, logEndOffset } = cluster.status(leader);

@@ -1,4 +1,7 @@
-/** Tasks and the application of records that continue in later events, because the work budget of an event is spent. */
+/**
+ * Tasks and the application of records that continue in later events, because the work budget of an
+ * event is spent.
+ */
 
 import { describe, expect, it } from "vitest";
 import type { Steps } from "../../../../src/base/steps.ts";
@@ -26,7 +29,10 @@ function* change(parts: ControllerParts, isReady: () => boolean): Steps<void> {
   parts.leadership.active!.pipeline.append({ records: [CHANGE], atomic: true });
 }
 
-/** Interrupts a change at the controller, so that all others wait. The returned function lets it end. */
+/**
+ * Interrupts a change at the controller, so that all others wait. The returned function lets it
+ * end.
+ */
 function occupy(cluster: Cluster, id: number): () => void {
   let isReady = false;
   const parts = cluster.parts(id);
@@ -39,7 +45,8 @@ function occupy(cluster: Cluster, id: number): () => void {
 describe("a state that trails the log", () => {
   it("an access token is accepted by each kind of request as soon as its creation is acknowledged", () => {
     const properties = { "super.users": "User:admin;User:root" };
-    // The revocation passes authentication, and fails because it names the last token of the administrator.
+    // The revocation passes authentication, and fails because it names the last token of the
+    // administrator.
     const expected = ["BROKER", "POLICY_VIOLATION", "authenticated", "result", "result", "log"];
     for (const [i, kind] of expected.entries()) {
       const cluster = guardedCluster({ workBudget, properties });

@@ -1,4 +1,7 @@
-/** Controllers with two listeners. The simulated network routes by port, so the advertised listeners differ only in their hosts. */
+/**
+ * Controllers with two listeners. The simulated network routes by port, so the advertised listeners
+ * differ only in their hosts.
+ */
 
 import { expect, test } from "vitest";
 import { formerControllers } from "../../../../host/restore/checks.ts";

@@ -1,4 +1,7 @@
-/** Controllers that were formatted alone: static quorums, initial voters, and controllers that learn the voters. */
+/**
+ * Controllers that were formatted alone: static quorums, initial voters, and controllers that learn
+ * the voters.
+ */
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";

@@ -180,7 +180,8 @@ describe("topic and partition counts", () => {
     cluster.start(leader);
     cluster.run(100);
     const { metadata, raft } = facts(cluster, leader);
-    // No new records have replaced the truncated ones, so the counts were corrected by the truncation itself.
+    // No new records have replaced the truncated ones, so the counts were corrected by the
+    // truncation itself.
     expect(raft.highWatermark).toBeLessThanOrEqual(endOffset + 2);
     expect(metadata?.counts).toMatchObject({ topics: 1, partitions: 1 });
   });

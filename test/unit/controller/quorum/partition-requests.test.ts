@@ -1,4 +1,6 @@
-/** Partition reassignments and leader elections, requested by clients or started by the controller. */
+/**
+ * Partition reassignments and leader elections, requested by clients or started by the controller.
+ */
 
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";

@@ -4,7 +4,9 @@ import { expect, test } from "vitest";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { add, followers, quorumOf, remove } from "./voter-cluster.ts";
 
-/** The controllers that report a change during `action` and the second after it, once per effect. */
+/**
+ * The controllers that report a change during `action` and the second after it, once per effect.
+ */
 function reporters(cluster: Cluster, kind: string, action: () => void): number[] {
   cluster.changes.length = 0;
   action();

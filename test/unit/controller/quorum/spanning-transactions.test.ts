@@ -1,4 +1,6 @@
-/** Metadata transactions over several batches, as a follower of Apache's controllers applies them. */
+/**
+ * Metadata transactions over several batches, as a follower of Apache's controllers applies them.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import { WorkBudget } from "../../../../src/base/work-budget.ts";
@@ -29,7 +31,10 @@ function open(budget?: WorkBudget): ApplyingLog {
   });
 }
 
-/** Appends a batch for each word. A letter is a record that finalizes the feature of that name; the others are `MARKERS`. */
+/**
+ * Appends a batch for each word. A letter is a record that finalizes the feature of that name; the
+ * others are `MARKERS`.
+ */
 function append(log: ApplyingLog, text: string): void {
   for (const word of text.split(" ")) {
     const records = [...word].map((name) => {

@@ -1,4 +1,7 @@
-/** AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter at controllers that were formatted alone. Calls reach the address that they name. */
+/**
+ * AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter at controllers that were formatted alone. Calls
+ * reach the address that they name.
+ */
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";

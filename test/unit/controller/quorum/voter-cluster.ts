@@ -1,4 +1,7 @@
-/** A dynamic quorum of controllers that were formatted alone, and the requests that change its voters. */
+/**
+ * A dynamic quorum of controllers that were formatted alone, and the requests that change its
+ * voters.
+ */
 
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";

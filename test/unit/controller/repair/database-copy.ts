@@ -2,7 +2,10 @@
 
 import type { Cluster } from "../../../harness/controller/cluster.ts";
 
-/** Copies the database of a controller. The returned function stops the controller and puts the copy back. */
+/**
+ * Copies the database of a controller. The returned function stops the controller and puts the copy
+ * back.
+ */
 export function copyDatabase(cluster: Cluster, id: number): () => void {
   const sql = cluster.database(id);
   const names = sql.all("SELECT name FROM sqlite_schema WHERE type = 'table'");

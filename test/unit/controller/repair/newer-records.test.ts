@@ -1,4 +1,7 @@
-/** A controller that meets a record of a newer build says so, repairs nothing, and continues after its update. */
+/**
+ * A controller that meets a record of a newer build says so, repairs nothing, and continues after
+ * its update.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { EXTENSION_RECORDS } from "../../../../src/protocol/extension-record.ts";

@@ -1,4 +1,7 @@
-/** Voters that start from an older copy of their database, and are recognized by what they had acknowledged. */
+/**
+ * Voters that start from an older copy of their database, and are recognized by what they had
+ * acknowledged.
+ */
 
 import { describe, expect, test } from "vitest";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
@@ -67,7 +70,9 @@ test("a voter that was only down reports nothing", () => {
   expect(cluster.lines("storage-copied")).toEqual([]);
 });
 
-/** A request of `sender` which claims that all voters have acknowledged far more than the log has. */
+/**
+ * A request of `sender` which claims that all voters have acknowledged far more than the log has.
+ */
 function forgedReport(cluster: DamagedCluster, sender: number): Uint8Array {
   const acknowledged = cluster.document.controllers.map((one) => ({ ...one, endOffset: 1e6 }));
   const state = { isLeader: false, isIntact: true, remembersVotes: true, mayChangeVoters: false };

@@ -2,7 +2,10 @@ import { expect, test } from "vitest";
 import type { PeerProblem } from "../../../../src/controller/quorum/peers/peer-watch.ts";
 import { DamagedCluster } from "./damaged-cluster.ts";
 
-/** Two voters that run, and a function that lets them find a newer quorum at the address of the third. */
+/**
+ * Two voters that run, and a function that lets them find a newer quorum at the address of the
+ * third.
+ */
 function withNewerQuorum(hasHadLeader: boolean) {
   const cluster = new DamagedCluster();
   const [leader, follower, replaced] = cluster.byRole();

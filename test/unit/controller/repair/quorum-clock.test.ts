@@ -27,7 +27,10 @@ function isAccepted(client: HttpClient): boolean {
   return reply.kind === "authenticated";
 }
 
-/** Leaves a follower with a wrong clock as the only voter that can win, and returns it and the other voter that runs. */
+/**
+ * Leaves a follower with a wrong clock as the only voter that can win, and returns it and the other
+ * voter that runs.
+ */
 function leaveLongestLogTo(cluster: Cluster, admin: HttpClient, skewMs: number) {
   const [skewed, other] = othersThan(admin.target);
   stepClock(cluster, skewed, skewMs);
@@ -39,7 +42,9 @@ function leaveLongestLogTo(cluster: Cluster, admin: HttpClient, skewMs: number) 
   return { skewed, other };
 }
 
-/** Elects a follower with a wrong clock twice: the second time it keeps its leadership for a minute. */
+/**
+ * Elects a follower with a wrong clock twice: the second time it keeps its leadership for a minute.
+ */
 function electSkewed(cluster: Cluster, admin: HttpClient, skewMs: number): number {
   const { skewed, other } = leaveLongestLogTo(cluster, admin, skewMs);
   cluster.runUntil(() => cluster.parts(other).leadership.isActive, "the other voter leads");

@@ -11,7 +11,8 @@ import {
 import type { VoterReport } from "../../../../src/controller/repair/recovery/voter-reports.ts";
 import { NO_ELECTION } from "../../../../src/raft/storage/election-store.ts";
 
-// Controller 1 recovers. Its log ends at offset 100, and it has last followed controller 2 in epoch 5.
+// Controller 1 recovers. Its log ends at offset 100, and it has last followed controller 2 in
+// epoch 5.
 const DOCUMENT = { clusterId: "cluster" } as FormatDocument;
 const VOTE = { ...NO_ELECTION, leaderEpoch: 5, leaderId: 2 };
 const REMAINS = { document: DOCUMENT, election: VOTE, logEnd: { epoch: 5, endOffset: 100 } };

@@ -5,7 +5,10 @@ import { copyDatabase } from "./database-copy.ts";
 
 const LOG_DAMAGE = { part: "log", detail: "a checksum is wrong" } as const;
 
-/** Only the leader and the first follower have the topic "acknowledged". All controllers are stopped. */
+/**
+ * Only the leader and the first follower have the topic "acknowledged". All controllers are
+ * stopped.
+ */
 function withRecordOnTwo(cluster: DamagedCluster): [number, number, number] {
   const [leader, follower, behind] = cluster.byRole();
   cluster.kill(behind);

@@ -13,7 +13,10 @@ const TOPIC = encodeRecord({
 });
 const REMOVAL = encodeRecord({ type: "removeTopic", version: 0, data: { topicId: TOPIC_ID } });
 
-/** Puts a topic into the state of these controllers only. The leader then appends its removal, whose offset is returned. */
+/**
+ * Puts a topic into the state of these controllers only. The leader then appends its removal, whose
+ * offset is returned.
+ */
 function appendRemoval(cluster: DamagedCluster, leader: number, wrong: readonly number[]): number {
   const { endOffset } = cluster.parts(leader).log;
   for (const id of wrong) {

@@ -1,4 +1,7 @@
-/** Requests that arrive while another one with their idempotency key is running, and has not stored its response yet. */
+/**
+ * Requests that arrive while another one with their idempotency key is running, and has not stored
+ * its response yet.
+ */
 
 import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
@@ -76,7 +79,8 @@ describe("during an unregistration in parts", () => {
     const followers = cluster.ids.filter((id) => id !== target);
     for (const id of followers) cluster.kill(id);
     const replies = [unregistration, unregistration].map((write) => cluster.post(target, write));
-    // The retry gets its first turn, and then the clock passes the timeout of the leader between two parts.
+    // The retry gets its first turn, and then the clock passes the timeout of the leader between
+    // two parts.
     cluster.step();
     cluster.step();
     cluster.nowMs += 10_000;

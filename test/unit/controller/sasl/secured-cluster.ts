@@ -1,4 +1,7 @@
-/** A cluster whose controllers have a listener for each kind of authentication, and the SASL clients of its tests. */
+/**
+ * A cluster whose controllers have a listener for each kind of authentication, and the SASL clients
+ * of its tests.
+ */
 
 import { pbkdf2Sync } from "node:crypto";
 import { bytesToHex } from "@noble/hashes/utils.js";

@@ -30,7 +30,10 @@ function fetchAtEnd(cluster: SecuredCluster, at: number, replicaId: number): Req
   return { replicaState: { replicaId }, topics, maxWaitMs: 500, maxBytes: 1_000_000 };
 }
 
-/** The errors of the requests of Raft in the name of a voter. All have an old epoch or an invalid content, and change nothing. */
+/**
+ * The errors of the requests of Raft in the name of a voter. All have an old epoch or an invalid
+ * content, and change nothing.
+ */
 function errorsAs(stream: Stream, id: number): number[] {
   return [
     stream.call("vote", { topics: inMetadataTopic({ replicaId: id }) }),

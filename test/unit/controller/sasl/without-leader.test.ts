@@ -1,4 +1,7 @@
-/** Voters authenticate before there is a leader, and credentials that were replaced do not come back. */
+/**
+ * Voters authenticate before there is a leader, and credentials that were replaced do not come
+ * back.
+ */
 
 import { expect, test } from "vitest";
 import { tokenText } from "../../../../src/controller/call-data/access-token-text.ts";

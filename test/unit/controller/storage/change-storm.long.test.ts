@@ -1,4 +1,7 @@
-/** During a storm of changes, a controller postpones writes and deletions, within limits on memory, space and time. */
+/**
+ * During a storm of changes, a controller postpones writes and deletions, within limits on memory,
+ * space and time.
+ */
 
 import { expect, test } from "vitest";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";

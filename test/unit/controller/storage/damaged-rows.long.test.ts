@@ -1,4 +1,7 @@
-/** Every bit of the stored values, and bits of the database file, is flipped without causing a wrong answer. */
+/**
+ * Every bit of the stored values, and bits of the database file, is flipped without causing a wrong
+ * answer.
+ */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

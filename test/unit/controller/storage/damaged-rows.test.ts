@@ -1,4 +1,6 @@
-/** Damage to the log, the snapshots, the election and the format is reported, or changes no answer. */
+/**
+ * Damage to the log, the snapshots, the election and the format is reported, or changes no answer.
+ */
 
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";

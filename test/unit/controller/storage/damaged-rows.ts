@@ -1,4 +1,7 @@
-/** Damages the rows of a table in every way that one flipped bit or one lost row can, and compares the answers. */
+/**
+ * Damages the rows of a table in every way that one flipped bit or one lost row can, and compares
+ * the answers.
+ */
 
 import type { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import type { SqlValue } from "../../../../src/base/sql.ts";
@@ -10,7 +13,10 @@ interface Change {
   readonly params: SqlValue[];
 }
 
-/** The changes of a table that cause a wrong answer. `stride` 1 flips every bit, a larger one only a sample. */
+/**
+ * The changes of a table that cause a wrong answer. `stride` 1 flips every bit, a larger one only a
+ * sample.
+ */
 export function undetectedChanges(sql: NodeSql, table: string, stride: number): string[] {
   const answers = (): Map<string, string> | null => {
     try {
@@ -76,8 +82,8 @@ function otherTypes(column: string, isNullable: boolean): Expression[] {
 }
 
 /**
- * For each table, the changes that a controller cannot notice by itself: the loss of the last row of the log, and of the entry
- * of a snapshot at which the log does not start.
+ * For each table, the changes that a controller cannot notice by itself: the loss of the last row
+ * of the log, and of the entry of a snapshot at which the log does not start.
  */
 export const UNDETECTABLE: Readonly<Record<string, readonly string[]>> = {
   format: [],

@@ -23,7 +23,10 @@ function largeCluster(properties: Readonly<Record<string, string>> = {}): LargeC
   return cluster;
 }
 
-/** Adds about 5 MB of history: each batch reassigns one partition in every 100, which adds a version of its page. */
+/**
+ * Adds about 5 MB of history: each batch reassigns one partition in every 100, which adds a version
+ * of its page.
+ */
 function reassign(cluster: LargeCluster): void {
   const { topicId } = cluster.view().topics("", 1)[0]!;
   for (let batch = 0; batch < 400; batch++) {

@@ -1,4 +1,7 @@
-/** A periodic snapshot leaves the controller to its clients under load, but not at the cost of an ever longer log. */
+/**
+ * A periodic snapshot leaves the controller to its clients under load, but not at the cost of an
+ * ever longer log.
+ */
 
 import { expect, test } from "vitest";
 import { MAX_HISTORY_BYTES } from "../../../../src/controller/storage/history-size.ts";

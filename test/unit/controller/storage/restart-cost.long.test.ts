@@ -1,4 +1,6 @@
-/** The restart of a broker writes few rows and bytes, whatever the size and the ids of the topics. */
+/**
+ * The restart of a broker writes few rows and bytes, whatever the size and the ids of the topics.
+ */
 
 import { expect, test } from "vitest";
 import { countRows, SHAPES } from "../../../harness/controller/count-rows.ts";

@@ -28,8 +28,8 @@ export function batchOf(
 }
 
 /**
- * The log has the offsets 4 to 12 and starts inside a row. It has a cleaned row, four epochs, and a control batch in the middle
- * of one. There are two snapshots and a deleted one.
+ * The log has the offsets 4 to 12 and starts inside a row. It has a cleaned row, four epochs, and a
+ * control batch in the middle of one. There are two snapshots and a deleted one.
  */
 export function smallDatabase(sql = new NodeSql()): NodeSql {
   const { formats, elections, log, snapshots: store } = sqlSourceStores(sql);
@@ -88,7 +88,10 @@ function attempt(read: () => unknown): string {
   }
 }
 
-/** The result of each read after a start, by name. Each is "damaged" if it throws DamageError. Null if the start throws it. */
+/**
+ * The result of each read after a start, by name. Each is "damaged" if it throws DamageError. Null
+ * if the start throws it.
+ */
 export function answersOf(sql: Sql): Map<string, string> | null {
   let reads: [string, () => unknown][] = [];
   const opened = attempt(() => {
@@ -131,7 +134,10 @@ function readsOf(sql: Sql): [string, () => unknown][] {
   return reads;
 }
 
-/** The names of the answers that are neither "damaged" nor the expected ones, and "scrub" if that misses what a read finds. */
+/**
+ * The names of the answers that are neither "damaged" nor the expected ones, and "scrub" if that
+ * misses what a read finds.
+ */
 export function wrongAnswers(
   actual: Map<string, string> | null,
   expected: Map<string, string>,

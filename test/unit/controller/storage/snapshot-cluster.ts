@@ -100,7 +100,10 @@ export class SnapshotCluster extends Cluster {
     });
   }
 
-  /** Runs until a controller has applied all records, and checks that its metadata is that of the active one. */
+  /**
+   * Runs until a controller has applied all records, and checks that its metadata is that of the
+   * active one.
+   */
   expectCaughtUp(id: number): void {
     this.runUntil(
       () => this.parts(id).metadata.committedEndOffset === this.endOffset,

@@ -1,4 +1,7 @@
-/** A cluster in which chosen controllers store a wrong value with valid checksums, as a faulty build would. */
+/**
+ * A cluster in which chosen controllers store a wrong value with valid checksums, as a faulty build
+ * would.
+ */
 
 import { expect, onTestFinished, vi } from "vitest";
 import type { NodeEvent } from "../../../../src/controller/node/node-event.ts";

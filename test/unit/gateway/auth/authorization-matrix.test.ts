@@ -1,6 +1,7 @@
 /**
- * Authorization of every endpoint: refused without a token, without the permission of the route and with a similar
- * permission; allowed with the required one. Runs on complete controllers with Kafka's authorizer.
+ * Authorization of every endpoint: refused without a token, without the permission of the route and
+ * with a similar permission; allowed with the required one. Runs on complete controllers with
+ * Kafka's authorizer.
  */
 import { beforeAll, expect, test } from "vitest";
 import { ROUTES } from "../../../../workers/gateway/route-table.ts";
@@ -62,7 +63,10 @@ const NEIGHBOURS: Readonly<Record<string, string>> = {
   CREATE_TOKENS: "DESCRIBE_TOKENS",
 };
 
-/** Permissions that differ from the required one in one respect: the operation, the resource or the principal. */
+/**
+ * Permissions that differ from the required one in one respect: the operation, the resource or the
+ * principal.
+ */
 function neighboursOf(grant: Grant): (Grant & { readonly principal?: string })[] {
   const operation = NEIGHBOURS[grant.operation];
   if (operation === undefined) throw new Error(`no neighbour of ${grant.operation}`);
@@ -98,7 +102,10 @@ interface Answered {
   readonly requestId: string;
 }
 
-/** Sends an example, each time from another address, so that the limit on failed authentications is not reached. */
+/**
+ * Sends an example, each time from another address, so that the limit on failed authentications is
+ * not reached.
+ */
 async function send(example: Example, token: string | null): Promise<Answered> {
   const { target, init } = requestOf(gateway, example);
   address += 1;
@@ -158,7 +165,10 @@ test("the authorization matrix covers every route", () => {
   expect(examples.toSorted()).toEqual(operations.toSorted());
 });
 
-/** Requests that change no metadata of a running cluster, and routine requests of brokers, which are too frequent for the audit log. */
+/**
+ * Requests that change no metadata of a running cluster, and routine requests of brokers, which are
+ * too frequent for the audit log.
+ */
 const NOT_AUDITED = new Set([
   "createCluster",
   "createSnapshot",

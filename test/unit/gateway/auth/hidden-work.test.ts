@@ -1,4 +1,7 @@
-/** The work for a request, which a client can observe as its duration, depends only on what the client may do. */
+/**
+ * The work for a request, which a client can observe as its duration, depends only on what the
+ * client may do.
+ */
 
 import { expect, test, vi } from "vitest";
 import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";

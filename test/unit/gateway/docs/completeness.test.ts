@@ -1,4 +1,7 @@
-/** The OpenAPI document has what people and generators of clients need for each operation and each field. */
+/**
+ * The OpenAPI document has what people and generators of clients need for each operation and each
+ * field.
+ */
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { expect, test } from "vitest";
 import { QuorateClient } from "../../../../client/quorate-client.ts";

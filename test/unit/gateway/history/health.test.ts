@@ -20,7 +20,8 @@ test("counts and lists show each fault once, now and at earlier offsets", async 
   expect(await names("under_replicated")).toEqual(["orders/0", "orders/1"]);
   expect(await names("non_preferred_leader")).toEqual(["orders/0"]);
   expect(await names("reassigning")).toEqual(["solo/1"]);
-  // The first requests count the state. The later ones use the counters, which the metrics complete.
+  // The first requests count the state. The later ones use the counters, which the metrics
+  // complete.
   for (let round = 0; round < 2; round++) {
     expect((await client.cluster.counts()).value).toMatchObject({
       topics: 2,

@@ -13,8 +13,9 @@ export async function offsetOf(call: Promise<ApiResponse<unknown>>): Promise<num
 }
 
 /**
- * Creates two topics on the brokers 101 and 102, runs `prepare`, and lets the session of broker 101 expire. orders/0
- * then has a new leader, orders/1 has lost a follower, solo/0 is offline and solo/1 is unchanged.
+ * Creates two topics on the brokers 101 and 102, runs `prepare`, and lets the session of broker 101
+ * expire. orders/0 then has a new leader, orders/1 has lost a follower, solo/0 is offline and
+ * solo/1 is unchanged.
  */
 export async function incident(
   prepare?: (gateway: LiveGateway) => Promise<unknown>,

@@ -13,7 +13,8 @@ beforeAll(async () => {
   gateway = LiveGateway.formatted(47, { metadataVersion: 33, properties: WITH_AUTHORIZER });
   await gateway.join(101);
   await gateway.makeToken("User:alice");
-  // After this time all sessions and stored responses have expired, so that nothing changes by itself.
+  // After this time all sessions and stored responses have expired, so that nothing changes by
+  // itself.
   gateway.cluster.run(90_000);
 });
 

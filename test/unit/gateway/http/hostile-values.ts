@@ -99,7 +99,9 @@ export function withValue(body: unknown, path: Field["path"], value: unknown): u
   return copy;
 }
 
-/** Bodies in place of the examples, with which the controller would ignore or refuse some fields. */
+/**
+ * Bodies in place of the examples, with which the controller would ignore or refuse some fields.
+ */
 export const BODIES: Readonly<Record<string, object>> = {
   createTopic: {
     topic_name: "orders",

@@ -1,4 +1,7 @@
-/** Generated invalid requests for every parameter: they change nothing and get an error message that names the problem. */
+/**
+ * Generated invalid requests for every parameter: they change nothing and get an error message that
+ * names the problem.
+ */
 import { beforeAll, beforeEach, expect, test } from "vitest";
 import { EXAMPLES, type Example } from "../every-operation.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
@@ -25,8 +28,8 @@ beforeAll(async () => {
   await gateway.ask("POST", "/topics", { topic_name: "orders" });
   document = await (await gateway.raw("/openapi.json")).json();
   await gateway.makeToken("User:alice");
-  // Brokers send no heartbeats. After this time all sessions and stored responses have expired, so that nothing changes by
-  // itself.
+  // Brokers send no heartbeats. After this time all sessions and stored responses have expired, so
+  // that nothing changes by itself.
   gateway.cluster.run(90_000);
   leader = gateway.cluster.leader();
 });

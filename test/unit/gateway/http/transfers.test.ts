@@ -26,7 +26,10 @@ function send(nextPart: NextPart) {
   };
 }
 
-/** Sends the largest body except for its end. `finish` resolves to its size, or the status of the error. */
+/**
+ * Sends the largest body except for its end. `finish` resolves to its size, or the status of the
+ * error.
+ */
 function upload(transfers: Transfers, owner: string, authenticate = async () => {}) {
   const { readable: body, writable } = new TransformStream();
   const writer = writable.getWriter();

@@ -1,11 +1,17 @@
-/** Consistency of reads: linearizable, at least as of an offset (min_offset), or as of an offset (at_offset). */
+/**
+ * Consistency of reads: linearizable, at least as of an offset (min_offset), or as of an offset
+ * (at_offset).
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import { ROUTES } from "../../../../workers/gateway/route-table.ts";
 import { type Answer, LiveGateway } from "../live-gateway.ts";
 
-/** A gateway that records which controllers it calls, and can keep controllers from receiving new records. */
+/**
+ * A gateway that records which controllers it calls, and can keep controllers from receiving new
+ * records.
+ */
 class WatchedGateway extends LiveGateway {
   readonly asked: [id: number, kind: string][] = [];
   override nearestId: number | null = null;

@@ -1,4 +1,7 @@
-/** Creating the cluster: all controllers get the same format document, and an interrupted creation can be finished. */
+/**
+ * Creating the cluster: all controllers get the same format document, and an interrupted creation
+ * can be finished.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import { isUuid } from "../../../../src/base/uuid.ts";

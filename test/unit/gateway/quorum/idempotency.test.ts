@@ -1,4 +1,7 @@
-/** Idempotency-Key: a retry changes nothing and gets the original response; another request with the same key is refused. */
+/**
+ * Idempotency-Key: a retry changes nothing and gets the original response; another request with the
+ * same key is refused.
+ */
 import { beforeEach, expect, test } from "vitest";
 import {
   canonicalJson,

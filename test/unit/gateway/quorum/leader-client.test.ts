@@ -1,4 +1,6 @@
-/** How a call finds the active controller, its time limits, and the outcome when a reply is lost. */
+/**
+ * How a call finds the active controller, its time limits, and the outcome when a reply is lost.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import { PARKED } from "../../../../src/controller/call-data/parked.ts";
@@ -215,7 +217,10 @@ test("a call waits for a slow leader that has the latest epoch", async () => {
   expect(timers.nowMs()).toBe(4000);
 });
 
-/** A gateway that is suspended 100 ms after the start of a call to which the first controller never replies. */
+/**
+ * A gateway that is suspended 100 ms after the start of a call to which the first controller never
+ * replies.
+ */
 async function callWhileFrozen(frozenMs: number, request: ApiRequest) {
   const clock: Timers = {
     // Timers that expire during the suspension run at its end.

@@ -1,6 +1,6 @@
 /**
- * Applied changes are never reported as failed when the response is lost or the request rate, a permission or a token ends
- * in the meantime.
+ * Applied changes are never reported as failed when the response is lost or the request rate, a
+ * permission or a token ends in the meantime.
  */
 
 import { expect, test } from "vitest";
@@ -10,7 +10,9 @@ import { LiveGateway } from "../live-gateway.ts";
 const CONFIG = "/broker-configs/log.retention.ms";
 const ONE_PER_SECOND = { "quorate.http.requests.per.second": "1" };
 
-/** Applies the first request of this kind, loses its reply, and calls `meanwhile` before the retry. */
+/**
+ * Applies the first request of this kind, loses its reply, and calls `meanwhile` before the retry.
+ */
 function loseFirst(gateway: LiveGateway, kind: ApiRequest["kind"], meanwhile: () => void): void {
   gateway.intercept = (call, request) => {
     const reply: ApiReply = call();

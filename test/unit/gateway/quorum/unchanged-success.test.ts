@@ -1,4 +1,7 @@
-/** A success that changes nothing is stored under its key, so that a late attempt cannot undo the change of another client. */
+/**
+ * A success that changes nothing is stored under its key, so that a late attempt cannot undo the
+ * change of another client.
+ */
 
 import { beforeEach, expect, test } from "vitest";
 import type { ApiRequest } from "../../../../src/controller/node/call-table.ts";

@@ -1,4 +1,7 @@
-/** A dynamic config of a controller takes effect, is refused with the alternative, or is logged if it also serves brokers. */
+/**
+ * A dynamic config of a controller takes effect, is refused with the alternative, or is logged if
+ * it also serves brokers.
+ */
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
@@ -13,8 +16,8 @@ const metrics = () => "Read the metrics of the controller from /metrics.";
 const LISTENER = "listener.name.controller.";
 
 /**
- * From Kafka 4.3.1: the classes that `DynamicBrokerConfig.addReconfigurables(ControllerServer)` and `SocketServer` register, and
- * `config.providers`, which resolves their values.
+ * From Kafka 4.3.1: the classes that `DynamicBrokerConfig.addReconfigurables(ControllerServer)` and
+ * `SocketServer` register, and `config.providers`, which resolves their values.
  */
 const OF_APACHE = [
   ["", "max.connections", property],
@@ -75,7 +78,10 @@ class Quorum {
     return warnings.map(({ fields }) => String(fields.reason)).sort();
   }
 
-  /** Registers the id with the levels of metadata.version that an Apache controller has, or those of Quorate. */
+  /**
+   * Registers the id with the levels of metadata.version that an Apache controller has, or those of
+   * Quorate.
+   */
   register(controllerId: number, minSupportedVersion: 7 | 21): void {
     const features = [{ name: "metadata.version", minSupportedVersion, maxSupportedVersion: 30 }];
     const request = { controllerId, features };

@@ -1,4 +1,7 @@
-/** A strict parser of Prometheus' text format 0.0.4, which throws for everything that a scrape would refuse or misread. */
+/**
+ * A strict parser of Prometheus' text format 0.0.4, which throws for everything that a scrape would
+ * refuse or misread.
+ */
 
 export interface ScrapedSample {
   readonly name: string;

@@ -10,7 +10,10 @@ import { LiveGateway } from "../live-gateway.ts";
 
 const endless = () => new Promise<never>(() => {});
 
-/** Returns a function that starts a read, and resolves to its status. Only the token "valid" has the permission of brokers. */
+/**
+ * Returns a function that starts a read, and resolves to its status. Only the token "valid" has the
+ * permission of brokers.
+ */
 function newReader() {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());

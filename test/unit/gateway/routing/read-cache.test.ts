@@ -1,6 +1,7 @@
 /**
- * Repeated reads are answered from the caches between the committed state and the HTTP response. Responses stay right without
- * them, so only a count of the work shows that they have stopped working.
+ * Repeated reads are answered from the caches between the committed state and the HTTP response.
+ * Responses stay right without them, so only a count of the work shows that they have stopped
+ * working.
  */
 
 import { afterEach, expect, test, vi } from "vitest";

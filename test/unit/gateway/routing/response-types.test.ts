@@ -1,4 +1,7 @@
-/** The compiler checks responses against their routes, and calls against their entries. `npm run check` runs these assertions. */
+/**
+ * The compiler checks responses against their routes, and calls against their entries.
+ * `npm run check` runs these assertions.
+ */
 
 import * as v from "valibot";
 import { expect, test } from "vitest";

@@ -5,7 +5,10 @@ import type { SnapshotClient } from "../../../../workers/gateway/quorum/quorum-c
 import { createSnapshot } from "../../../../workers/gateway/streams/snapshot-stream.ts";
 import { VirtualTimers } from "../http/virtual-timers.ts";
 
-/** Waits for a snapshot that is complete after `readyMs`. The clock is set forward by an hour during the first pause. */
+/**
+ * Waits for a snapshot that is complete after `readyMs`. The clock is set forward by an hour during
+ * the first pause.
+ */
 function waitAcrossStep(readyMs: number) {
   const elapsed = new VirtualTimers();
   const timers = {

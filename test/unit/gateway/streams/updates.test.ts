@@ -1,4 +1,7 @@
-/** The finite read of a watch, alone and in a heartbeat: its parts, what wakes it, and what its readers share. */
+/**
+ * The finite read of a watch, alone and in a heartbeat: its parts, what wakes it, and what its
+ * readers share.
+ */
 
 import { beforeEach, expect, test, vi } from "vitest";
 import type { MetadataUpdates, WatchEvent } from "../../../../client/generated/types.ts";
@@ -52,7 +55,9 @@ function outline(parts: readonly MetadataUpdates[]): (string | number)[] {
 
 const indexes = (count: number) => Array.from({ length: count }, (_, index) => index);
 
-/** Starts a read at the active controller. The function returns its reply, or null while it waits. */
+/**
+ * Starts a read at the active controller. The function returns its reply, or null while it waits.
+ */
 function startRead(position: string, filter: Partial<WatchFilter>, maxWaitMs = 10_000) {
   const { cluster } = gateway;
   const full = { brokerId: null, topics: null, ...filter };

@@ -1,4 +1,7 @@
-/** The work of requests on many ACLs: it is not the product of two sizes, and no step reads all ACLs of a pattern. */
+/**
+ * The work of requests on many ACLs: it is not the product of two sizes, and no step reads all ACLs
+ * of a pattern.
+ */
 
 import fc from "fast-check";
 import { expect, test } from "vitest";

@@ -1,4 +1,7 @@
-/** Builds ACLs for tests. Omitted fields make an ALLOW of READ on a literal topic for User:alice from any host. */
+/**
+ * Builds ACLs for tests. Omitted fields make an ALLOW of READ on a literal topic for User:alice
+ * from any host.
+ */
 
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid } from "../../../../src/base/uuid.ts";

@@ -1,5 +1,6 @@
 /**
- * The authorizer reads only the ACLs that cover a resource name. A model that reads all ACLs must decide the same.
+ * The authorizer reads only the ACLs that cover a resource name. A model that reads all ACLs must
+ * decide the same.
  */
 
 import fc from "fast-check";

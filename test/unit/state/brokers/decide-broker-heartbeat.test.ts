@@ -25,7 +25,10 @@ let sessions: BrokerSessions;
 /** Broker epochs by broker id. */
 let epochs: Map<number, bigint>;
 
-/** Brokers 1 and 2, unfenced, broker 1 with two directories; a topic whose partition 0 is led by broker 1. */
+/**
+ * Brokers 1 and 2, unfenced, broker 1 with two directories; a topic whose partition 0 is led by
+ * broker 1.
+ */
 function setUp(metadataVersion = 30): void {
   state = new StateUnderTest();
   sessions = new BrokerSessions(9000);

@@ -8,7 +8,10 @@ import { addTopic, clusterState, uuid } from "../cluster-state.ts";
 
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
-/** Brokers 1 and 2 were fenced. Broker 1 is back, and its elections have passed the partition of broker 2. */
+/**
+ * Brokers 1 and 2 were fenced. Broker 1 is back, and its elections have passed the partition of
+ * broker 2.
+ */
 function duringElections() {
   const state = clusterState([{ id: 1 }, { id: 2 }, { id: 3 }]);
   addTopic(

@@ -14,7 +14,10 @@ import { addTopic, clusterState, uuid } from "../cluster-state.ts";
 
 const TIMEOUT_MS = 9000;
 
-/** Broker 1 leads two partitions, and each decision has the budget for one of them. Its session has just expired. */
+/**
+ * Broker 1 leads two partitions, and each decision has the budget for one of them. Its session has
+ * just expired.
+ */
 function cluster() {
   const state = clusterState([{ id: 1 }]);
   addTopic(state, { name: "t", topicId: uuid(1) }, { replicas: [1] }, { replicas: [1] });

@@ -1,6 +1,6 @@
 /**
- * After the recorded log of Kafka 4.3.1, the config changes that brokers forwarded result in the records that Kafka
- * wrote.
+ * After the recorded log of Kafka 4.3.1, the config changes that brokers forwarded result in the
+ * records that Kafka wrote.
  */
 
 import { readFileSync } from "node:fs";

@@ -79,7 +79,10 @@ function alter(state: StateUnderTest, view: MetadataReader, op: Alteration) {
   };
 }
 
-/** AlterConfigs deletes omitted configs in the order of a hash table that depends on the table's history. */
+/**
+ * AlterConfigs deletes omitted configs in the order of a hash table that depends on the table's
+ * history.
+ */
 function comparable(result: unknown, op: Alteration | Effective): unknown {
   if (op.kind !== "legacy") return result;
   const { records, ...rest } = result as { records: (readonly unknown[])[] };

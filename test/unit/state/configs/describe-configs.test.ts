@@ -20,7 +20,10 @@ interface Recorded {
 
 interface RecordedCall {
   readonly request: Asked & { readonly includeSynonyms: boolean };
-  /** `configs` are rows of name, value, readOnly, configSource, isSensitive, synonyms and configType. */
+  /**
+   * `configs` are rows of name, value, readOnly, configSource, isSensitive, synonyms and
+   * configType.
+   */
   readonly result: object & { readonly configs: readonly (readonly [string, ...unknown[]])[] };
 }
 
@@ -79,7 +82,8 @@ it.each(calls.map((call) => [JSON.stringify(call.request), call] as const))(
       (config.synonyms ?? []).map(({ name, value, source }) => [name, value, source]),
       config.configType,
     ]);
-    // Cluster-wide configs of brokers are in the order of a hash table whose capacity depends on its history.
+    // Cluster-wide configs of brokers are in the order of a hash table whose capacity depends on
+    // its history.
     const sorted = (rows: RecordedCall["result"]["configs"]) =>
       request.resourceType === 4 ? rows.toSorted(([a], [b]) => (a < b ? -1 : 1)) : rows;
     expect({ ...answer, configs: sorted(configs) }).toEqual({

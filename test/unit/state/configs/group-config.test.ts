@@ -1,4 +1,7 @@
-/** The validation of group and client metrics configs, where the recorded config changes do not cover it. */
+/**
+ * The validation of group and client metrics configs, where the recorded config changes do not
+ * cover it.
+ */
 
 import { describe, expect, it } from "vitest";
 import { clientMetricsRefusal } from "../../../../src/state/configs/client-metrics-config.ts";

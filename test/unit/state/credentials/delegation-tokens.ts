@@ -9,7 +9,10 @@ import type { StateUnderTest } from "../records.ts";
 export const NOW_MS = 1_700_000_000_000;
 export const HOUR_MS = 3_600_000;
 
-/** A token of alice with the renewer bob. It expires after one hour, and after ten hours at the latest. */
+/**
+ * A token of alice with the renewer bob. It expires after one hour, and after ten hours at the
+ * latest.
+ */
 export function token(changes: Partial<DelegationTokenState> = {}): DelegationTokenState {
   return {
     tokenId: "token-of-alice",

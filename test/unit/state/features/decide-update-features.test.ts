@@ -1,4 +1,7 @@
-/** The rules of UpdateFeatures. The responses of a 4.4.0 controller to many requests are in features-recorded.test.ts. */
+/**
+ * The rules of UpdateFeatures. The responses of a 4.4.0 controller to many requests are in
+ * features-recorded.test.ts.
+ */
 
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";

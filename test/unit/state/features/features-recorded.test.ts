@@ -1,4 +1,7 @@
-/** The responses and records of a 4.4.0 controller for changes of feature levels and removals of nodes. */
+/**
+ * The responses and records of a 4.4.0 controller for changes of feature levels and removals of
+ * nodes.
+ */
 
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
@@ -18,7 +21,10 @@ import { unregisterBroker } from "../brokers/whole-removal.ts";
 import { decideUpdateFeatures } from "../decisions.ts";
 import { StateUnderTest } from "../records.ts";
 
-/** The recorded controller was the first of its cluster and had min.insync.replicas=2 in its properties. */
+/**
+ * The recorded controller was the first of its cluster and had min.insync.replicas=2 in its
+ * properties.
+ */
 const CONTROLLER_ID = 1;
 
 interface Begin {
@@ -89,7 +95,10 @@ function sent(api: ApiName, version: number, body: object): unknown {
   return decode(response as never, version, encode(response as never, version, body as never));
 }
 
-/** Replays all recorded steps, and returns the result and the recorded one for each request of one API. */
+/**
+ * Replays all recorded steps, and returns the result and the recorded one for each request of one
+ * API.
+ */
 function* replayed(api: Step["api"]) {
   let state = new StateUnderTest();
   for (const step of steps) {

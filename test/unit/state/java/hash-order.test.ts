@@ -1,4 +1,7 @@
-/** The iteration orders of Java's and Kafka's hash tables, as observed in 4.4.0 and in a java.util.HashSet. */
+/**
+ * The iteration orders of Java's and Kafka's hash tables, as observed in 4.4.0 and in a
+ * java.util.HashSet.
+ */
 
 import fc from "fast-check";
 import { expect, it } from "vitest";

@@ -1,4 +1,7 @@
-/** Hosts that java.net.InetAddress of Java 17 resolved or refused on a machine without a name server. */
+/**
+ * Hosts that java.net.InetAddress of Java 17 resolved or refused on a machine without a name
+ * server.
+ */
 
 import { expect, it } from "vitest";
 import { isHostAddress } from "../../../../src/state/java/host-address.ts";

@@ -63,7 +63,10 @@ describe("long texts", () => {
     },
   );
 
-  /** Backtracking over the text would take many minutes, and the timeout of a test cannot end synchronous code. */
+  /**
+   * Backtracking over the text would take many minutes, and the timeout of a test cannot end
+   * synchronous code.
+   */
   function unlessItHangs<T>(read: () => T): T {
     return runInNewContext("read()", { read }, { timeout: 120_000 });
   }

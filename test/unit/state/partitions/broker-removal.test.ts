@@ -35,7 +35,10 @@ function change(partitionId: number, fields: object): object {
   return { topicId: TOPIC, partitionId, ...fields };
 }
 
-/** Three partitions: broker 1 leads the first, follows in the second, and is out of sync in the third. */
+/**
+ * Three partitions: broker 1 leads the first, follows in the second, and is out of sync in the
+ * third.
+ */
 function threeRoles(options: { elr?: boolean; configs?: Record<string, string> } = {}) {
   const { configs = {}, ...cluster } = options;
   const state = clusterState(BROKERS, cluster);

@@ -1,4 +1,7 @@
-/** AlterPartitionReassignments and ListPartitionReassignments: start, replace, complete and cancel reassignments. */
+/**
+ * AlterPartitionReassignments and ListPartitionReassignments: start, replace, complete and cancel
+ * reassignments.
+ */
 
 import { beforeEach, describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
@@ -21,7 +24,10 @@ const UNCLEAN = { "unclean.leader.election.enable": "true" };
 
 let state: StateUnderTest;
 
-/** Partition 0 has its target replicas already, partition 1 is reassigned from 1,2 to 1,3 and partition 2 from 2 to 3. */
+/**
+ * Partition 0 has its target replicas already, partition 1 is reassigned from 1,2 to 1,3 and
+ * partition 2 from 2 to 3.
+ */
 function setUp(configs: Record<string, string> = {}): void {
   state = clusterState(BROKERS);
   addTopic(

@@ -1,4 +1,7 @@
-/** AlterPartition: all errors in their order, and the records that Kafka wrote for recorded requests. */
+/**
+ * AlterPartition: all errors in their order, and the records that Kafka wrote for recorded
+ * requests.
+ */
 
 import { readFileSync } from "node:fs";
 import { beforeEach, describe, expect, it } from "vitest";

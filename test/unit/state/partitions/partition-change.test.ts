@@ -1,4 +1,6 @@
-/** PartitionChangeRecords, compared with those of Kafka's own builder, and their general properties. */
+/**
+ * PartitionChangeRecords, compared with those of Kafka's own builder, and their general properties.
+ */
 
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
@@ -273,7 +275,10 @@ describe("PartitionChangeRecord examples", () => {
   });
 });
 
-/** Valid partitions: the leader is in the ISR, ISR and ELR are disjoint, and the ISR is empty only with an ELR. */
+/**
+ * Valid partitions: the leader is in the ISR, ISR and ELR are disjoint, and the ISR is empty only
+ * with an ELR.
+ */
 const anyCase = fc
   .record({
     all: fc.shuffledSubarray([1, 2, 3, 4, 5], { minLength: 1 }),
@@ -306,7 +311,8 @@ const anyCase = fc
       addingReplicas: all.filter((_, i) => i > 0 && moving[i] === "added").sort(),
     });
     const wanted = isr.filter((_, i) => wantedIsr?.[i] ?? true);
-    // A leader may remove active followers from the ISR. Other removals follow from a broker that is shutting down.
+    // A leader may remove active followers from the ISR. Other removals follow from a broker that
+    // is shutting down.
     const acceptable = living.filter(
       (id) => wanted.includes(state.leader) || !isr.includes(id) || wanted.includes(id),
     );

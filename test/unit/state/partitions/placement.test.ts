@@ -127,7 +127,9 @@ it("replica placement uses a fenced broker only when its rack has no other", () 
 });
 
 describe("with two brokers in maintenance", () => {
-  /** The reserved brokers of each of 12 partitions. The rack of a broker is the letter at its id. */
+  /**
+   * The reserved brokers of each of 12 partitions. The rack of a broker is the letter at its id.
+   */
   function reservedReplicas(racks: string, replicationFactor: number) {
     const brokers = [...racks].map((rack, id) => ({ id, rack }));
     const all = placed(brokers, { partitions: 12, replicationFactor, reserved: [0, 1] });

@@ -30,8 +30,8 @@ export const SMALL: Shape = { brokers: [4, 12], topics: [1, 8], partitions: [1, 
 export const LARGE: Shape = { brokers: [20, 30], topics: [25, 30], partitions: [1, 70] };
 
 /**
- * Brokers are in up to five racks of random sizes. Each topic dates from a time with fewer brokers, and was placed by the controller or,
- * in a third of the clusters, without regard to racks.
+ * Brokers are in up to five racks of random sizes. Each topic dates from a time with fewer brokers,
+ * and was placed by the controller or, in a third of the clusters, without regard to racks.
  */
 export function randomScenario(seed: number, shape: Shape, kind?: Goal["kind"]): Scenario {
   const prng = Prng.fromNumber(seed);
@@ -114,7 +114,10 @@ export function afterMoves(scenario: Scenario, moves: readonly Move[]): Scenario
   return { ...scenario, topics };
 }
 
-/** The priorities of the planner; lower is better. The first three count the pairs of replicas that share a rack or a broker. */
+/**
+ * The priorities of the planner; lower is better. The first three count the pairs of replicas that
+ * share a rack or a broker.
+ */
 export interface Score {
   readonly racks: number;
   readonly topics: number;

@@ -24,7 +24,10 @@ const factor = (replicationFactor: number): Goal => ({
   replicationFactor,
 });
 
-/** Brokers 1, 2, ... with a letter for their rack, or a dash for none. A capital letter is a fenced broker. */
+/**
+ * Brokers 1, 2, ... with a letter for their rack, or a dash for none. A capital letter is a fenced
+ * broker.
+ */
 const inRacks = (racks: string): BrokerInTest[] =>
   [...racks].map((rack, i) => ({
     id: i + 1,

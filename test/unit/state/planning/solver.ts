@@ -1,4 +1,7 @@
-/** Finds the optimal replicas for a scenario with HiGHS. The linear program shares no code with the planner, and does not see its plan. */
+/**
+ * Finds the optimal replicas for a scenario with HiGHS. The linear program shares no code with the
+ * planner, and does not see its plan.
+ */
 
 import { createRequire } from "node:module";
 import type { Highs } from "highs";

@@ -1,6 +1,6 @@
 /**
- * The responses and records of Kafka 4.4.0 for a sequence of quota and SCRAM changes, byte for byte and in the same
- * order, and those of 4.3.1 for the changes of its own tools.
+ * The responses and records of Kafka 4.4.0 for a sequence of quota and SCRAM changes, byte for byte
+ * and in the same order, and those of 4.3.1 for the changes of its own tools.
  */
 
 import { readFileSync } from "node:fs";

@@ -1,4 +1,7 @@
-/** The rules of AlterClientQuotas. Kafka's responses to the same requests are in client-settings-recorded.test.ts. */
+/**
+ * The rules of AlterClientQuotas. Kafka's responses to the same requests are in
+ * client-settings-recorded.test.ts.
+ */
 
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";

@@ -35,7 +35,10 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed;
 }
 
-/** Returns the quota of a request `afterMs` after the start of the test. Each accepted topic is charged at once. */
+/**
+ * Returns the quota of a request `afterMs` after the start of the test. Each accepted topic is
+ * charged at once.
+ */
 function asking(quotas: MutationQuotas, state = everybodyHasOne(), strict = true) {
   return (afterMs = 0, client = ALICE) => {
     const quota = quotas.of(client, state.view(), { strict, nowMs: NOW_MS + afterMs });

@@ -1,4 +1,7 @@
-/** Damages the bytes of a database file with a state table, and compares reads and writes of it with a model. */
+/**
+ * Damages the bytes of a database file with a state table, and compares reads and writes of it with
+ * a model.
+ */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -67,7 +70,10 @@ function open(path: string): NodeSql {
   return sql;
 }
 
-/** The position of a byte in a page of the tree. `pages` are rows of `dbstat`, on whose number the recorded seeds depend. */
+/**
+ * The position of a byte in a page of the tree. `pages` are rows of `dbstat`, on whose number the
+ * recorded seeds depend.
+ */
 function chooseByte(
   file: Buffer,
   pages: readonly Row[],
@@ -87,7 +93,8 @@ function chooseByte(
     const cell = page + file.readUint16BE(pointer);
     // Such a cell has only a child page and a rowid.
     if (tree === "state_page" && !isLeaf) return cell + 4;
-    // After the child page and the size: the types of the columns, the key, the offset, and any rowid.
+    // After the child page and the size: the types of the columns, the key, the offset, and any
+    // rowid.
     const sizeAt = cell + (isLeaf ? 0 : 4);
     return sizeAt + 1 + random.below(Math.min(tree === "state" ? 12 : 16, file[sizeAt]!));
   }
@@ -139,7 +146,10 @@ class Trial {
     });
   }
 
-  /** A write that fails is rolled back, and the trial goes on, although a controller would discard its state. */
+  /**
+   * A write that fails is rolled back, and the trial goes on, although a controller would discard
+   * its state.
+   */
   write(): void {
     const { endOffset, oldestOffset } = this.#store;
     const offset = oldestOffset + 1 + this.#random.below(endOffset - oldestOffset);
@@ -198,7 +208,10 @@ class Trial {
   }
 }
 
-/** Throws if a read returns a wrong result, or finds damage of a row that a scrub has missed. True if the scrub has found some. */
+/**
+ * Throws if a read returns a wrong result, or finds damage of a row that a scrub has missed. True
+ * if the scrub has found some.
+ */
 export function runTrial(
   folder: string,
   damage: Damage,
@@ -212,10 +225,12 @@ export function runTrial(
     const trial = new Trial(sql, plan, random);
     trial.scrub();
     const isDetected = trial.findings.size > 0;
-    // A damaged pointer can lead to an old copy of a row in the free space of its page. Only a scrub notices that.
+    // A damaged pointer can lead to an old copy of a row in the free space of its page. Only a
+    // scrub notices that.
     if (isDetected && damage === "page header") return true;
     trial.read();
-    // A larger number of cells in a page adds cells that are no rows. A scrub can skip them, and SQLite rejects them in a read.
+    // A larger number of cells in a page adds cells that are no rows. A scrub can skip them, and
+    // SQLite rejects them in a read.
     if (damage === "page header") trial.findings.delete("SQLite finds a malformed row or page");
     expect(trial.findings.size > 0).toBe(isDetected);
     for (let round = 0; round < 2; round++) {

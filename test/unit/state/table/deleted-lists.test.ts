@@ -1,4 +1,6 @@
-/** Work that meets thousands of deleted lists or other rows pauses among them, and misses nothing. */
+/**
+ * Work that meets thousands of deleted lists or other rows pauses among them, and misses nothing.
+ */
 
 import { expect, onTestFinished, test } from "vitest";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";

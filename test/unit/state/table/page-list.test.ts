@@ -1,4 +1,7 @@
-/** The lists of an index split by their size, and lead to the same partitions wherever they are split. */
+/**
+ * The lists of an index split by their size, and lead to the same partitions wherever they are
+ * split.
+ */
 
 import { expect, test } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";

@@ -1,4 +1,7 @@
-/** The indexes of partitions by broker and by mark return what a scan of all partitions finds, after any changes. */
+/**
+ * The indexes of partitions by broker and by mark return what a scan of all partitions finds, after
+ * any changes.
+ */
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

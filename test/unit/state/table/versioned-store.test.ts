@@ -126,7 +126,10 @@ describe.each(STORES)("VersionedStore in %s", (_name, open) => {
   });
 });
 
-/** True when pruning at `startOffset` deletes the version: a newer one below the start hides it, or it is a tombstone. */
+/**
+ * True when pruning at `startOffset` deletes the version: a newer one below the start hides it, or
+ * it is a tombstone.
+ */
 function isHidden(model: ModelStore, write: Write, startOffset: number): boolean {
   if (write.offset >= startOffset) return false;
   const newer = model.writes.some((other) => {

@@ -1,4 +1,7 @@
-/** A store with a buffer reads like one without, and after a crash the buffer can be rebuilt from the log. */
+/**
+ * A store with a buffer reads like one without, and after a crash the buffer can be rebuilt from
+ * the log.
+ */
 
 import fc from "fast-check";
 import { expect, test } from "vitest";

@@ -13,7 +13,10 @@ import { CLUSTER } from "../../routing/cluster-path.ts";
 import { DESCRIBE_CLUSTER, type Route, route } from "../../routing/route.ts";
 import { DIAGNOSTICS_SCHEMAS } from "../../schemas/diagnostics-schemas.ts";
 
-/** Above the sum of the timeouts in `probed-calls.ts`, and below the 10 s after which the client repeats a request. */
+/**
+ * Above the sum of the timeouts in `probed-calls.ts`, and below the 10 s after which the client
+ * repeats a request.
+ */
 const TIMEOUT_MS = 7000;
 
 const diagnostics = route({

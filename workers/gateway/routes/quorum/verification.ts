@@ -21,7 +21,10 @@ const responses = {
   },
 };
 
-/** Returns when the verification is complete or the time is over. Null if the active controller has none. */
+/**
+ * Returns when the verification is complete or the time is over. Null if the active controller has
+ * none.
+ */
 async function awaitReport(
   quorumClient: QuorumClient,
   starts: boolean,

@@ -25,7 +25,10 @@ const directoryId = (description: string) =>
   );
 const listener = fields({ name: text(255), host: text(255), port: integer(1, 65_535) });
 
-/** In these responses REQUEST_TIMED_OUT means that nothing was changed, whereas a 503 can leave the outcome open. */
+/**
+ * In these responses REQUEST_TIMED_OUT means that nothing was changed, whereas a 503 can leave the
+ * outcome open.
+ */
 function requireDone({
   errorCode,
   errorMessage,

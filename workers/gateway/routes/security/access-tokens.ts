@@ -1,6 +1,6 @@
 /**
- * Routes that list, create, rotate and revoke access tokens, and that return the authenticated principal. A secret is
- * returned once, when it is created.
+ * Routes that list, create, rotate and revoke access tokens, and that return the authenticated
+ * principal. A secret is returned once, when it is created.
  */
 
 import * as v from "valibot";

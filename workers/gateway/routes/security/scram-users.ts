@@ -138,7 +138,8 @@ const getOne = route({
 const base64 = v.pipe(
   v.string("must be a string"),
   v.maxLength(1000, "must have at most 1000 characters"),
-  // Valibot's check ignores case by Unicode's rules and accepts non-ASCII characters such as the Kelvin sign for k.
+  // Valibot's check ignores case by Unicode's rules and accepts non-ASCII characters such as the
+  // Kelvin sign for k.
   v.check((given) => ASCII.test(given), "must be base64"),
   v.base64("must be base64"),
 );
@@ -190,7 +191,8 @@ async function authorizeChange(quorumClient: QuorumClient, name: string): Promis
     await quorumClient.authenticate(requiredAction(ALTER_CLUSTER));
   } catch (error) {
     if (error instanceof HttpError && error.status === 403) {
-      // Only controllers write the audit log. This change names the user, and is invalid even with the permission.
+      // Only controllers write the audit log. This change names the user, and is invalid even with
+      // the permission.
       const deletions = [{ name, mechanism: UNKNOWN_MECHANISM }];
       await quorumClient.write(
         "alterUserScramCredentials",

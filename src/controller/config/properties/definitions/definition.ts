@@ -1,4 +1,7 @@
-/** Declares a property of a controller. `npm run generate` writes docs/reference/properties.md from these declarations. */
+/**
+ * Declares a property of a controller. `npm run generate` writes docs/reference/properties.md from
+ * these declarations.
+ */
 
 export interface Definition {
   /** Its type is that of the property. Null for a text without a default. */

@@ -1,4 +1,7 @@
-/** The properties that only `quorate format` and `quorate controller` use: the node, its listeners, TLS and SASL. */
+/**
+ * The properties that only `quorate format` and `quorate controller` use: the node, its listeners,
+ * TLS and SASL.
+ */
 
 import { CONNECTIONS } from "../../../../limits/limits.ts";
 import type { Definitions } from "./definition.ts";

@@ -1,4 +1,7 @@
-/** A change that the gateway sends as a Kafka request. The handlers that serve Kafka connections decide it. */
+/**
+ * A change that the gateway sends as a Kafka request. The handlers that serve Kafka connections
+ * decide it.
+ */
 
 import * as v from "valibot";
 import { ErrorCode } from "../../../../base/error-code.ts";
@@ -54,7 +57,10 @@ export const writeCalls = {
   }),
 };
 
-/** Adds the next events of the broker to the reply to an accepted heartbeat. A refusal of that read replaces the reply. */
+/**
+ * Adds the next events of the broker to the reply to an accepted heartbeat. A refusal of that read
+ * replaces the reply.
+ */
 function withWatch(parts: WriteParts, write: Write, reply: Send<WrittenReply>): Send<WrittenReply> {
   const { api, sender, watch } = write;
   if (watch === undefined || api !== "brokerHeartbeat") return reply;
@@ -103,7 +109,8 @@ class WriteRequest extends KafkaApiRequest {
     });
     this.#write = write;
     this.idempotencyKey = write.idempotency?.key;
-    // The gateway sends no key with a heartbeat. A relayed call that has one appends a record, so it must take its turn.
+    // The gateway sends no key with a heartbeat. A relayed call that has one appends a record, so
+    // it must take its turn.
     const isHeartbeat = name === "brokerHeartbeat" && write.idempotency === undefined;
     this.heartbeat = isHeartbeat ? (normalized(api.request, write.body) as Heartbeat) : undefined;
   }

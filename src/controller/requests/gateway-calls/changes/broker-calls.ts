@@ -40,7 +40,8 @@ export const brokerCalls = {
       };
     },
     underApache: {
-      // Not an error that clients retry: a Quorate leader of this quorum would refuse a reservation too.
+      // Not an error that clients retry: a Quorate leader of this quorum would refuse a reservation
+      // too.
       reply: (): ApiFailure => ({
         kind: "refused",
         error: "POLICY_VIOLATION",

@@ -1,5 +1,6 @@
 /**
- * Creates, rotates and revokes access tokens. Kafka has no such requests, so the gateway sends them in a form of their own.
+ * Creates, rotates and revokes access tokens. Kafka has no such requests, so the gateway sends them
+ * in a form of their own.
  */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
@@ -41,7 +42,8 @@ export const tokenCalls = {
     reply: "token-changed",
     name: ({ change }) => TOKEN_REQUESTS[change.what],
     resources: ({ change }) => [`AccessToken:${change.tokenId}`],
-    // A caller may rotate and revoke its own access token. replaced-secrets.ts says why a broker must not rotate it.
+    // A caller may rotate and revoke its own access token. replaced-secrets.ts says why a broker
+    // must not rotate it.
     permission({ change: { what, tokenId } }, caller) {
       const isSelfService =
         what === "revoke" || (what === "rotate" && !isBrokerPrincipal(caller.principal));
@@ -72,8 +74,8 @@ export const tokenCalls = {
 };
 
 /**
- * A controller that installs a snapshot of Apache loses its tokens. So none is added, and a token that this controller does not know
- * is revoked at the others.
+ * A controller that installs a snapshot of Apache loses its tokens. So none is added, and a token
+ * that this controller does not know is revoked at the others.
  */
 function inMixedQuorum(
   decided: Decision<AccessTokenState | Refusal>,

@@ -1,4 +1,7 @@
-/** What all changes of the gateway have in common, and the request class of those that Kafka does not have. */
+/**
+ * What all changes of the gateway have in common, and the request class of those that Kafka does
+ * not have.
+ */
 
 import type * as v from "valibot";
 import { present } from "../../../../base/assert.ts";
@@ -39,7 +42,9 @@ interface ChangeTurn extends Turn {
 
 /** The response is the reply without its kind, offset and epoch. */
 interface ChangeDecision<Body> extends Decision<Body | Refusal> {
-  /** When the wait for the commit ends. By default `CHANGE_TIMEOUT_MS` after the start of the turn. */
+  /**
+   * When the wait for the commit ends. By default `CHANGE_TIMEOUT_MS` after the start of the turn.
+   */
   readonly deadlineMs?: number;
   onAppended?(): void;
 }
@@ -75,7 +80,10 @@ interface Change<Fields extends v.ObjectEntries, Kind, Body> {
   readonly underApache?: CallEntry<Fields, never, ChangeReply<Kind, Body>>["underApache"];
 }
 
-/** Declares a change that Kafka's protocol does not have. The gateway repeats it without an idempotency key. */
+/**
+ * Declares a change that Kafka's protocol does not have. The gateway repeats it without an
+ * idempotency key.
+ */
 export function changeCall<
   Fields extends v.ObjectEntries,
   const Kind extends string,
@@ -175,7 +183,10 @@ export function activeOf({ leadership }: { readonly leadership: Leadership }): A
   return present(leadership.active, "Only the active controller authenticates a change");
 }
 
-/** The responder of a change of the gateway. `replyOf` creates the reply from the response of its decision. */
+/**
+ * The responder of a change of the gateway. `replyOf` creates the reply from the response of its
+ * decision.
+ */
 export function gatewayResponder<Reply>(
   replica: RoleStatus & LeaderHint,
   reply: Send<Reply>,
@@ -190,7 +201,8 @@ export function gatewayResponder<Reply>(
       reply(replyOf(response, { offset, epoch }));
     },
     refuse(error, message, nothingWritten = false) {
-      // The gateway takes `not-controller` as proof that nothing was written. A pending write has an unknown outcome.
+      // The gateway takes `not-controller` as proof that nothing was written. A pending write has
+      // an unknown outcome.
       if (nothingWritten && error === ErrorCode.NOT_CONTROLLER) reply(notControllerReply(replica));
       else reply({ kind: "refused", error: errorName(error), message });
     },

@@ -1,6 +1,6 @@
 /**
- * Changes with an idempotency key. The response is stored in the batch of the change itself, and a retry with the same key
- * gets the stored response.
+ * Changes with an idempotency key. The response is stored in the batch of the change itself, and a
+ * retry with the same key gets the stored response.
  */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
@@ -47,16 +47,17 @@ const KEY_REUSED: ApiFailure = {
 const FINGERPRINT_BYTES = 32;
 const MIN_RETENTION_MS = 1000;
 /**
- * A response with at most this retention is stored even if the limits are reached, because it expires soon. So clients
- * cannot block the keys that the gateway generates for its own retries.
+ * A response with at most this retention is stored even if the limits are reached, because it
+ * expires soon. So clients cannot block the keys that the gateway generates for its own retries.
  */
 const UNLIMITED_RETENTION_MS = 30_000;
 /** One principal can use a quarter of the limits on stored responses. */
 const MAX_PRINCIPAL_SHARE = 1 / 4;
 
 /**
- * Replies with the stored response if there is one, or refuses the key. Otherwise the change must be executed, and the
- * returned function creates the records that store its response. Only the active controller does this.
+ * Replies with the stored response if there is one, or refuses the key. Otherwise the change must
+ * be executed, and the returned function creates the records that store its response. Only the
+ * active controller does this.
  */
 export function replayStoredResponse(
   active: ActiveController,
@@ -87,7 +88,8 @@ export function replayStoredResponse(
     totalLimit !== null && hasExpiredResponse(view, timeMs) && clock.mayDelete(nowMs);
   const isStorable =
     !isLimited || (principalLimit === null && (totalLimit === null || canRemoveExpired));
-  // A caller without permission is not told about keys: the change is executed, and refused as it is without a key.
+  // A caller without permission is not told about keys: the change is executed, and refused as it
+  // is without a key.
   if ((isLive || !isStorable) && isAuthorized(write)) {
     if (isLive && isSameRequest(earlier, write)) replay(active, write, earlier);
     else {
@@ -115,8 +117,8 @@ function isKeyUnreliable(
 }
 
 /**
- * A mixed quorum stores no responses, because a controller that installs a snapshot of Apache would forget them. It executes only
- * the attempt that the gateway knows to be the first.
+ * A mixed quorum stores no responses, because a controller that installs a snapshot of Apache would
+ * forget them. It executes only the attempt that the gateway knows to be the first.
  */
 function withoutStoring(
   { description }: Pick<ApachePeers, "description">,
@@ -130,8 +132,8 @@ function withoutStoring(
 }
 
 /**
- * Whether the response to a request that has changed nothing is stored. Another attempt may run after other clients have
- * written, and must not undo their changes then.
+ * Whether the response to a request that has changed nothing is stored. Another attempt may run
+ * after other clients have written, and must not undo their changes then.
  */
 function needsStoring(
   { api, version, body, idempotency }: IdempotentWrite,
@@ -243,7 +245,10 @@ function replay(
   );
 }
 
-/** Whether the caller has permission for a part of the change. Denials are logged later, when the change is refused. */
+/**
+ * Whether the caller has permission for a part of the change. Denials are logged later, when the
+ * change is refused.
+ */
 function isAuthorized({ api, body, caller }: IdempotentWrite): boolean {
   const quiet: Caller = {
     ...caller,

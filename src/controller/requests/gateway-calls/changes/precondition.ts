@@ -21,8 +21,8 @@ function currentEtag(view: MetadataView, tagged: TaggedResource): string | null 
 }
 
 /**
- * The current ETag of the resource if the precondition fails; null if it holds. It also holds for a resource that does not
- * exist: the change itself then returns the right error.
+ * The current ETag of the resource if the precondition fails; null if it holds. It also holds for a
+ * resource that does not exist: the change itself then returns the right error.
  */
 function conflictingEtag(view: MetadataView, precondition: Precondition): string | null {
   const { resource, etags } = precondition;
@@ -32,8 +32,8 @@ function conflictingEtag(view: MetadataView, precondition: Precondition): string
 }
 
 /**
- * Returns false after refusing a change whose precondition fails. To be called in the turn in which the change is decided, so
- * that no other change comes in between.
+ * Returns false after refusing a change whose precondition fails. To be called in the turn in which
+ * the change is decided, so that no other change comes in between.
  */
 export function checkPrecondition(
   { scope, pipeline }: ActiveController,

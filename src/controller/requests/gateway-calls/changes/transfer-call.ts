@@ -16,7 +16,10 @@ const LEADS: { errorCode: number; errorMessage: string | null } = {
 };
 
 export const transferCalls = {
-  /** Hands over to a voter and replies `not-controller`, so that the call is repeated at the successor. */
+  /**
+   * Hands over to a voter and replies `not-controller`, so that the call is repeated at the
+   * successor.
+   */
   "transfer-leadership": changeCall({
     input: { controllerId: int32 },
     reply: "leadership",
@@ -33,7 +36,8 @@ export const transferCalls = {
       }
       const lag = active.transfer.lagRefusal(successor, nowMs);
       if (lag === null) {
-        // The successor has to store this record, so an idle leader does not resign for a voter that has just stopped.
+        // The successor has to store this record, so an idle leader does not resign for a voter
+        // that has just stopped.
         active.pipeline.append({ records: [causeRecord(cause)], atomic: true });
         active.transfer.begin(successor, nowMs, responder);
       } else if (active.isNew(nowMs)) {

@@ -1,4 +1,7 @@
-/** Reads the snapshot and the log of one controller with their uncommitted records, for the recovery of a quorum without a leader. */
+/**
+ * Reads the snapshot and the log of one controller with their uncommitted records, for the recovery
+ * of a quorum without a leader.
+ */
 
 import { WorkCost } from "../../../../base/work-budget.ts";
 import type { InputOf } from "../../../../limits/call-input.ts";

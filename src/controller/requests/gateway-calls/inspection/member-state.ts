@@ -1,6 +1,6 @@
 /**
- * The Raft state of one controller, for a quorum that may have no leader. Only this request and `copy-call.ts` are
- * authorized by a state that may be outdated; see SECURITY.md.
+ * The Raft state of one controller, for a quorum that may have no leader. Only this request and
+ * `copy-call.ts` are authorized by a state that may be outdated; see SECURITY.md.
  */
 
 import * as v from "valibot";
@@ -54,7 +54,10 @@ export const memberCalls = {
   }),
 };
 
-/** The reply has the state also for a refused caller: the gateway follows the controller with the newest log. */
+/**
+ * The reply has the state also for a refused caller: the gateway follows the controller with the
+ * newest log.
+ */
 function memberState(parts: MemberParts, caller: Caller | ApiRefusal): MemberReply {
   const { replica, metadata } = parts;
   const { role, leaderId, epoch, votedId, withholdReason } = replica;
@@ -91,7 +94,8 @@ export function denialWithoutLeader(
   operation: Parameters<typeof onCluster>[0],
 ): ApiRefusal | null {
   const action = onCluster(operation);
-  // A controller that has started without a leader knows no high watermark, so the ACLs in its log decide.
+  // A controller that has started without a leader knows no high watermark, so the ACLs in its log
+  // decide.
   const isDecidedByLog = !caller.isAuthorizerReady && !isBrokerPrincipal(caller.principal);
   const isAllowed =
     isDecidedByLog && allows(decidingRule(metadata.view(), settings.config, caller, action));

@@ -59,7 +59,10 @@ export const snapshotCalls = {
   }),
 };
 
-/** Checks the permission again for each call. The gateway has already counted the HTTP request against the request rate. */
+/**
+ * Checks the permission again for each call. The gateway has already counted the HTTP request
+ * against the request rate.
+ */
 function executeSnapshotCall(
   parts: SnapshotParts,
   { sender, action }: InputOf<typeof SNAPSHOT_INPUT>,

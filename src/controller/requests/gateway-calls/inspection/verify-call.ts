@@ -31,7 +31,10 @@ interface VerifyReply {
 const VERIFY_INPUT = { sender: SENDER, starts: v.boolean() };
 
 export const verifyCalls = {
-  /** Reports the last verification of all voters. With `starts` it begins one, unless one is running. */
+  /**
+   * Reports the last verification of all voters. With `starts` it begins one, unless one is
+   * running.
+   */
   verify: gatewayCall({
     input: VERIFY_INPUT,
     servedBy: "leader",
@@ -41,7 +44,10 @@ export const verifyCalls = {
   }),
 };
 
-/** The report needs ALTER as well: two digests would allow guessing a secret that was changed between them. */
+/**
+ * The report needs ALTER as well: two digests would allow guessing a secret that was changed
+ * between them.
+ */
 function executeVerifyCall(
   { replica, authentication, verification: { comparisons } }: VerifyParts,
   { sender, starts }: InputOf<typeof VERIFY_INPUT>,

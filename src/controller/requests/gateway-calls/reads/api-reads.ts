@@ -1,6 +1,6 @@
 /**
- * Executes the reads of the gateway: committed metadata at the active controller, the state at an offset at any controller,
- * and the log.
+ * Executes the reads of the gateway: committed metadata at the active controller, the state at an
+ * offset at any controller, and the log.
  */
 
 import * as v from "valibot";
@@ -42,9 +42,15 @@ export const READ_INPUT = {
   sender: SENDER_OR_GATEWAY,
   read: METADATA_READ,
   consistency: v.optional(CONSISTENCY),
-  /** False for a read that shares its call with others: the controller then replies `behind` instead of waiting for an offset. */
+  /**
+   * False for a read that shares its call with others: the controller then replies `behind` instead
+   * of waiting for an offset.
+   */
   waits: flag,
-  /** True for the check of readiness: the active controller replies `stalled` while it cannot commit changes. */
+  /**
+   * True for the check of readiness: the active controller replies `stalled` while it cannot commit
+   * changes.
+   */
   requiresProgress: flag,
 };
 
@@ -112,7 +118,8 @@ export class ApiReads {
     reply: Send<Authenticated>,
   ): void {
     const { readSource } = this.#parts;
-    // The call may have waited. A former leader refuses every token, and a bridge does not try a refused one again.
+    // The call may have waited. A former leader refuses every token, and a bridge does not try a
+    // refused one again.
     if (!readSource.isServing) {
       reply(readSource.redirection());
       return;
@@ -167,9 +174,11 @@ export class ApiReads {
       return;
     }
     const checkedEndOffset = this.#parts.readSource.authorizedEndOffset;
-    // An offset that is not committed after the read barrier has not been written: `#readAtOffset` refuses it.
+    // An offset that is not committed after the read barrier has not been written: `#readAtOffset`
+    // refuses it.
     this.#readCommitted<ReadReply>(authorized, reply, (view, at) => {
-      // The state may be newer than the one by which the permissions were checked, so a revocation in between must apply.
+      // The state may be newer than the one by which the permissions were checked, so a revocation
+      // in between must apply.
       const isChecked = at.offset < checkedEndOffset;
       const current = isChecked ? authorized : this.#authorizeAgain(request, nowMs);
       if (current instanceof ApiRefusal) return current.reply;
@@ -204,8 +213,8 @@ export class ApiReads {
   }
 
   /**
-   * Only the active controller refuses a caller, because only it knows the newest tokens and ACLs. Another one replies
-   * `behind`, and the gateway asks the active controller.
+   * Only the active controller refuses a caller, because only it knows the newest tokens and ACLs.
+   * Another one replies `behind`, and the gateway asks the active controller.
    */
   #refuse({ reply }: ApiRefusal): ApiFailure {
     const isFinal = this.#parts.readSource.isLeader || reply.kind === "throttled";
@@ -270,7 +279,10 @@ export class ApiReads {
     return view instanceof ApiRefusal ? view.reply : yield* this.#views.read(authorized, view);
   }
 
-  /** Replies to parked reads that can be executed now or have timed out. To be called after each event. */
+  /**
+   * Replies to parked reads that can be executed now or have timed out. To be called after each
+   * event.
+   */
   settle(nowMs: number): void {
     this.#parts.idleRuns.scan();
     this.#settleParkedReads(nowMs);
@@ -286,7 +298,8 @@ export class ApiReads {
       const isAvailable = hasOffset(this.#parts.metadata, consistency);
       if (!isAvailable && deadlineMs > nowMs) return true;
       this.#parkedMemory.remove(parked.principal, parked.bytes);
-      // Authorized again, because the token or the permission may have been revoked in the meantime.
+      // Authorized again, because the token or the permission may have been revoked in the
+      // meantime.
       const authorized = isAvailable ? this.#authorizeAgain(request, nowMs) : null;
       if (authorized === null) reply(this.#behind());
       else if (authorized instanceof ApiRefusal) reply(this.#refuse(authorized));

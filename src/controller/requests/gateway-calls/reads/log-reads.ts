@@ -1,4 +1,7 @@
-/** Executes the gateway's reads of the log at the active controller, at once or after the next commit. */
+/**
+ * Executes the gateway's reads of the log at the active controller, at once or after the next
+ * commit.
+ */
 
 import { BoundedCache } from "../../../../base/bounded-cache.ts";
 import type { Steps } from "../../../../base/steps.ts";
@@ -135,7 +138,10 @@ export class LogReads {
     reply(this.#refusalAtStart(request, nowMs) ?? this.#readLog(request));
   }
 
-  /** Whether the read may meet many idle batches that are not indexed. A client that follows the end of the log does not. */
+  /**
+   * Whether the read may meet many idle batches that are not indexed. A client that follows the end
+   * of the log does not.
+   */
   #needsIndex({ form, fromOffset, backwards }: LogRead): boolean {
     const { idleRuns } = this.#parts;
     if (form !== "records" || !idleRuns.hasWork) return false;
@@ -143,7 +149,10 @@ export class LogReads {
     return this.#source.highWatermark - firstOffset > MAX_UNINDEXED_RECORDS;
   }
 
-  /** The index passes an idle batch far faster than a read does. After a start, a series of reads would otherwise leave it no time. */
+  /**
+   * The index passes an idle batch far faster than a read does. After a start, a series of reads
+   * would otherwise leave it no time.
+   */
   *#readAfterScans(request: LogRead, reply: Reply): Steps<void> {
     const { idleRuns, scheduler } = this.#parts;
     for (let i = 0; i < MAX_SCANS_PER_READ && idleRuns.hasWork; i++) {
@@ -166,7 +175,10 @@ export class LogReads {
     return this.positionRefusal({ endOffset, timestampMs }, confirmedEndOffset);
   }
 
-  /** Refuses a position that is not one of this log. `barrierEndOffset` is the end of the log after a read barrier. */
+  /**
+   * Refuses a position that is not one of this log. `barrierEndOffset` is the end of the log after
+   * a read barrier.
+   */
   positionRefusal(
     { endOffset, timestampMs }: LogPosition,
     barrierEndOffset?: number,
@@ -181,7 +193,8 @@ export class LogReads {
       { confirmedEndOffset, timestampMs: ownTimestampMs },
     );
     if (message === null) return null;
-    // At the start of the log the time comes from a snapshot, which another program may have written. So such a position only counts as cleaned.
+    // At the start of the log the time comes from a snapshot, which another program may have
+    // written. So such a position only counts as cleaned.
     const isLost = endOffset !== metadata.log.startOffset;
     const { committedEndOffset, epoch } = metadata;
     return { kind: "offset-refused", message, isLost, offset: committedEndOffset - 1, epoch };

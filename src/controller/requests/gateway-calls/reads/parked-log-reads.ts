@@ -21,7 +21,9 @@ interface Entry {
 
 const NONE: readonly ParkedLogRead[] = [];
 
-/** `take` runs after each event, so the lowest offset and the earliest deadline are kept up to date. */
+/**
+ * `take` runs after each event, so the lowest offset and the earliest deadline are kept up to date.
+ */
 export class ParkedLogReads {
   readonly #room: WaitingRoom;
   readonly #entries: Entry[] = [];
@@ -50,8 +52,8 @@ export class ParkedLogReads {
   }
 
   /**
-   * Removes and returns the reads with records below `endOffset` and those past their deadline, in order of arrival. From
-   * `idleOffset` on, the log has only idle batches.
+   * Removes and returns the reads with records below `endOffset` and those past their deadline, in
+   * order of arrival. From `idleOffset` on, the log has only idle batches.
    */
   take(endOffset: number, nowMs: number, idleOffset = endOffset): readonly ParkedLogRead[] {
     const isAwaited = this.#lowestOffset < endOffset || this.#lowestChangeOffset < idleOffset;

@@ -1,4 +1,6 @@
-/** The calls that read the metadata and the log, or only check the sender. `ApiReads` executes them. */
+/**
+ * The calls that read the metadata and the log, or only check the sender. `ApiReads` executes them.
+ */
 
 import type { ResultReply } from "../../../call-data/api.ts";
 import { WATCH_READ, type WatchReply } from "../../../call-data/watch.ts";

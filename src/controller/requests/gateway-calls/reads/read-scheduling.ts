@@ -1,4 +1,7 @@
-/** Queues the reads of the gateway, so that the reads of one principal cannot hold up those of others. */
+/**
+ * Queues the reads of the gateway, so that the reads of one principal cannot hold up those of
+ * others.
+ */
 
 import type { ApiFailure } from "../../../call-data/api.ts";
 import type { ControllerMetrics } from "../../../engine/reporting/controller-metrics.ts";
@@ -22,12 +25,17 @@ export function scheduleRead(
   scheduler.schedule({ lane: "read", owner: ownerOf(caller), onOverload, run });
 }
 
-/** The gateway's own reads, such as that for `/readyz`, do not wait behind those of any principal. */
+/**
+ * The gateway's own reads, such as that for `/readyz`, do not wait behind those of any principal.
+ */
 export function ownerOf(caller: Caller): string {
   return caller.kind === "gateway" ? "" : caller.principal;
 }
 
-/** Ends a read after `WORK.readBacklogMs`. The gateway combines reads, so those of others may wait for its reply. */
+/**
+ * Ends a read after `WORK.readBacklogMs`. The gateway combines reads, so those of others may wait
+ * for its reply.
+ */
 export function timingOut(
   metrics: ControllerMetrics,
   caller: Caller,

@@ -114,7 +114,9 @@ export class ReadSource {
     return following?.refusalOf(call, needsLeader, scheduler.nowMs) ?? null;
   }
 
-  /** The age of the copy of `quorate follow` in ms; null for a current source, or without a copy. */
+  /**
+   * The age of the copy of `quorate follow` in ms; null for a current source, or without a copy.
+   */
   stalenessMs(nowMs: number): number | null {
     return this.#parts.following?.stalenessMs(nowMs) ?? null;
   }

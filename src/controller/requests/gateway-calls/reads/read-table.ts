@@ -1,4 +1,7 @@
-/** The table of the metadata reads of the gateway. Their types, their schema and their dispatch follow from it. */
+/**
+ * The table of the metadata reads of the gateway. Their types, their schema and their dispatch
+ * follow from it.
+ */
 
 import type * as v from "valibot";
 import { isSteps, type Steps } from "../../../../base/steps.ts";

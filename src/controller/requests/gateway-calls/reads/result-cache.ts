@@ -1,6 +1,6 @@
 /**
- * Results of metadata reads, kept until the committed offset or the epoch changes: a list that many clients request is
- * created and serialized once.
+ * Results of metadata reads, kept until the committed offset or the epoch changes: a list that many
+ * clients request is created and serialized once.
  */
 
 import { BoundedCache } from "../../../../base/bounded-cache.ts";
@@ -21,9 +21,9 @@ interface CachedResult {
 }
 
 /**
- * What a result depends on besides the read. `offset` is the newest committed one and `epoch` the current epoch of this
- * controller. Both are needed: the active controller judges permissions by ACLs that are not committed yet, and these
- * can only be truncated in a later epoch.
+ * What a result depends on besides the read. `offset` is the newest committed one and `epoch` the
+ * current epoch of this controller. Both are needed: the active controller judges permissions by
+ * ACLs that are not committed yet, and these can only be truncated in a later epoch.
  */
 interface ReadState extends OffsetAndEpoch {
   /** The offset of the result. The later pages of a complete list have that of the first one. */
@@ -36,7 +36,10 @@ export class ResultCache {
   #epoch = -1;
   readonly #results = new BoundedCache<string, CachedResult>(MAX_CHARACTERS, BYTES_PER_CHARACTER);
 
-  /** The cached result, or else the one that `create` returns. The result is shared and must not be changed. */
+  /**
+   * The cached result, or else the one that `create` returns. The result is shared and must not be
+   * changed.
+   */
   *get(read: MetadataRead, state: ReadState, create: () => Steps<ReadResult>): Steps<CachedResult> {
     const { offset, epoch, readOffset, caller } = state;
     if (offset !== this.#offset || epoch !== this.#epoch) {
@@ -58,8 +61,9 @@ export class ResultCache {
 }
 
 /**
- * Callers without an access token share results: they are the gateway itself, or clients while authentication is off, and
- * have all permissions. The length separates the principal from the host.
+ * Callers without an access token share results: they are the gateway itself, or clients while
+ * authentication is off, and have all permissions. The length separates the principal from the
+ * host.
  */
 function callerKeyOf({ principal, host, kind }: ReadState["caller"]): string {
   return kind !== "token" ? "" : `${principal.length} ${principal} ${host}`;

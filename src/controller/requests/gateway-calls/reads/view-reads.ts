@@ -1,4 +1,6 @@
-/** Computes the reply to an authorized read from a view of the metadata, or takes it from the cache. */
+/**
+ * Computes the reply to an authorized read from a view of the metadata, or takes it from the cache.
+ */
 
 import { MessageTooLargeError } from "../../../../base/byte-writer.ts";
 import type { Steps } from "../../../../base/steps.ts";
@@ -89,7 +91,9 @@ export class ViewReads {
     this.#plans.settle(nowMs);
   }
 
-  /** Throws MessageTooLargeError before a result is serialized that repeats too many stored texts. */
+  /**
+   * Throws MessageTooLargeError before a result is serialized that repeats too many stored texts.
+   */
   *#createResult(
     { read, caller, nowMs }: AuthorizedRead,
     { view, offset }: ViewAt,

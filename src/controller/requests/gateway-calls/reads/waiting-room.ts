@@ -1,10 +1,16 @@
-/** Limits the reads that wait at one controller, by their number and their memory. One principal cannot exclude the others. */
+/**
+ * Limits the reads that wait at one controller, by their number and their memory. One principal
+ * cannot exclude the others.
+ */
 
 import { requestMemoryBytes } from "../../../../limits/memory-budget.ts";
 import { MemoryPool } from "../../../../limits/memory-pool.ts";
 import type { ApiFailure } from "../../../call-data/api.ts";
 
-/** A read is refused rather than answered without records: its client would send the next one at once. */
+/**
+ * A read is refused rather than answered without records: its client would send the next one at
+ * once.
+ */
 export const NO_ROOM: ApiFailure = {
   kind: "refused",
   error: "THROTTLING_QUOTA_EXCEEDED",

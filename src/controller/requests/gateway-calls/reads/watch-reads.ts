@@ -1,6 +1,7 @@
 /**
- * Executes the reads of watches. A read that finds no event waits here until a change concerns it. The caller is authorized again
- * after the events are read, so none from after a revocation reaches it.
+ * Executes the reads of watches. A read that finds no event waits here until a change concerns it.
+ * The caller is authorized again after the events are read, so none from after a revocation reaches
+ * it.
  */
 
 import type { Steps } from "../../../../base/steps.ts";
@@ -30,8 +31,9 @@ import { NO_ROOM, WaitingRoom } from "./waiting-room.ts";
 /** The name of the request in the log. */
 const WATCH = "Watch";
 /**
- * Each broker hears of every other one, so a fleet that starts would wake n brokers n times. A read with only such news therefore
- * lasts this long for each broker of the fleet, which limits these wakes to 50 per second.
+ * Each broker hears of every other one, so a fleet that starts would wake n brokers n times. A read
+ * with only such news therefore lasts this long for each broker of the fleet, which limits these
+ * wakes to 50 per second.
  */
 const LINGER_MS_PER_BROKER = 20;
 /** The work of checking the two permissions on a watched topic. */
@@ -39,7 +41,10 @@ const UNITS_PER_TOPIC = 3;
 
 type Request = WatchRead & {
   readonly sender: RequestIdentity | null;
-  /** The read of a heartbeat is always small, and the heartbeat has counted towards the request rate. */
+  /**
+   * The read of a heartbeat is always small, and the heartbeat has counted towards the request
+   * rate.
+   */
   readonly isOfHeartbeat?: true;
 };
 
@@ -172,7 +177,10 @@ export class WatchReads {
     else this.#keep({ ...read, part, leave });
   }
 
-  /** The position at which the read continues; null for an image. Reports a broker with a lost history as ahead. */
+  /**
+   * The position at which the read continues; null for an image. Reports a broker with a lost
+   * history as ahead.
+   */
   #checked({ request, caller }: Read, position: WatchPosition): WatchPosition | ApiRefusal | null {
     const { metadata, guard, scheduler } = this.#parts;
     const refusal = this.#shared.log.positionRefusal(position, metadata.committedEndOffset);
@@ -194,7 +202,8 @@ export class WatchReads {
     const { readSource } = this.#parts;
     if (!readSource.isServing) return this.#end(read, readSource.redirection());
     const committed = this.#committed();
-    // Under `quorate follow`, the position may have been beyond the log until now. The next read then gets the refusal.
+    // Under `quorate follow`, the position may have been beyond the log until now. The next read
+    // then gets the refusal.
     const isLost = log.positionRefusal(part.position) !== null;
     if (!isLost) yield* part.advance(committed);
     if (isLost || this.#dueMs(read, part) <= committed.nowMs)

@@ -1,4 +1,7 @@
-/** Handlers for the requests of brokers: registration, heartbeats, ISR changes, producer ids, log directories. */
+/**
+ * Handlers for the requests of brokers: registration, heartbeats, ISR changes, producer ids, log
+ * directories.
+ */
 
 import { decideBrokerHeartbeat } from "../../../../state/brokers/decide-broker-heartbeat.ts";
 import {
@@ -29,7 +32,8 @@ export const BROKER_HANDLERS = {
     const endsHold = scope.detector.isAllSilent(view) && isNewIncarnation(request, view, context());
     return endsHold ? afterEndingHold(scope, nowMs, register) : register();
   }),
-  // The session is renewed from now, not from the arrival: a broker sends no further heartbeat while this one waits.
+  // The session is renewed from now, not from the arrival: a broker sends no further heartbeat
+  // while this one waits.
   brokerHeartbeat: mutation((view, request, { nowMs, responder }, scope) => {
     const context = departureContext(scope, nowMs);
     const decision = scope.sessions.apply(decideBrokerHeartbeat(request, view, context));

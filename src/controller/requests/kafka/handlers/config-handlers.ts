@@ -43,7 +43,8 @@ const MAX_SORTED_AHEAD = 100;
 type AlterApi = "alterConfigs" | "incrementalAlterConfigs";
 
 /**
- * A mutation for the active controller. When no resource is left to decide, any controller responds immediately.
+ * A mutation for the active controller. When no resource is left to decide, any controller responds
+ * immediately.
  */
 function alteration<N extends AlterApi>(
   _api: N,

@@ -1,4 +1,7 @@
-/** ApiVersions (KIP-511, KIP-584): the APIs that this controller serves, its features and their finalized levels. */
+/**
+ * ApiVersions (KIP-511, KIP-584): the APIs that this controller serves, its features and their
+ * finalized levels.
+ */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
 import {
@@ -19,7 +22,10 @@ interface FinalizedFeatures {
   readonly levels: ReadonlyMap<string, number>;
 }
 
-/** The response to an unsupported version of ApiVersions: in version 0, with the supported range for the retry. */
+/**
+ * The response to an unsupported version of ApiVersions: in version 0, with the supported range for
+ * the retry.
+ */
 export function unsupportedApiVersions(): ResponseInit<"apiVersions"> {
   const { key, request } = APIS.apiVersions;
   return {

@@ -1,4 +1,7 @@
-/** DescribeCluster on the controller listener (KIP-919): how tools with --bootstrap-controller find the controllers. */
+/**
+ * DescribeCluster on the controller listener (KIP-919): how tools with --bootstrap-controller find
+ * the controllers.
+ */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
 import type { RequestOf, ResponseInit } from "../../../../protocol/apis.ts";

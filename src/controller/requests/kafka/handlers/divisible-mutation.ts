@@ -19,14 +19,16 @@ interface Group {
   readonly partitions?: object[];
 }
 
-/** The entries of a response stay in memory until the last part. A broker has far fewer partitions. */
+/**
+ * The entries of a response stay in memory until the last part. A broker has far fewer partitions.
+ */
 const MAX_ENTRIES = 1_000_000;
 
 type PartResponse = { readonly errorCode?: number | undefined };
 
 /**
- * Each part is decided on the state after the previous one, and other changes may come in between. The response is sent when
- * the last part is committed. `groupsName` is the array of the response.
+ * Each part is decided on the state after the previous one, and other changes may come in between.
+ * The response is sent when the last part is committed. `groupsName` is the array of the response.
  */
 export function divisibleMutation<N extends DivisibleApi>(
   groupsName: "topics" | "directories",

@@ -34,7 +34,10 @@ function upgradesQuorum({ replica }: HandlerParts, request: RequestOf<"updateFea
   return replica.kraftVersion === 0 && update?.maxVersionLevel === KRAFT_VERSION;
 }
 
-/** `identified` is the result of `identifyStaticVoters`, or null for a request that does not upgrade the quorum. */
+/**
+ * `identified` is the result of `identifyStaticVoters`, or null for a request that does not upgrade
+ * the quorum.
+ */
 function updating(
   { replica, scheduler }: HandlerParts,
   identified: readonly Voter[] | string | null,

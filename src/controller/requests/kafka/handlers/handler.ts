@@ -1,4 +1,7 @@
-/** The kinds of handlers: mutations and reads at the active controller, reads at any controller, and requests for Raft. */
+/**
+ * The kinds of handlers: mutations and reads at the active controller, reads at any controller, and
+ * requests for Raft.
+ */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
 import { isSteps, type Steps } from "../../../../base/steps.ts";
@@ -38,7 +41,10 @@ import { withinWorkLimit } from "./work-limit.ts";
 export interface RequestContext extends Turn {
   readonly api: ApiName;
   readonly version: number;
-  /** The listener whose endpoints the response contains: that of the request, or else that of the voters. */
+  /**
+   * The listener whose endpoints the response contains: that of the request, or else that of the
+   * voters.
+   */
   readonly listenerName: string;
   /** Only for a change with an idempotency key. */
   readonly responseRecords?: ResponseRecords | undefined;
@@ -46,7 +52,10 @@ export interface RequestContext extends Turn {
   readonly moreParts?: Iterator<object> | undefined;
 }
 
-/** What the kinds of handlers in this file use. The functions that they call get a `DecisionScope` or a `ReadScope`. */
+/**
+ * What the kinds of handlers in this file use. The functions that they call get a `DecisionScope`
+ * or a `ReadScope`.
+ */
 export interface HandlerParts {
   readonly guard: ObserverGuard;
   readonly settings: Settings;
@@ -119,8 +128,8 @@ export function mutation<N extends ApiName>(
 }
 
 /**
- * Adds the cause to the records of a decision: its own, or else the principal of a client. No record is spent on a principal
- * that is anonymous, or that the stored response contains.
+ * Adds the cause to the records of a decision: its own, or else the principal of a client. No
+ * record is spent on a principal that is anonymous, or that the stored response contains.
  */
 function explained(decision: Decision<object>, context: RequestContext): Decision<object> {
   const { api, caller, responseRecords } = context;
@@ -136,8 +145,9 @@ export function causeOf({ principal }: Turn["caller"], request: string, isHttp: 
 }
 
 /**
- * The steps of a decision in parts, each of which is consistent by itself: the records of a part are appended before the next
- * part is decided. If its API is divisible (see `request-scheduling.ts`), other changes can come in between.
+ * The steps of a decision in parts, each of which is consistent by itself: the records of a part
+ * are appended before the next part is decided. If its API is divisible (see
+ * `request-scheduling.ts`), other changes can come in between.
  */
 export function* inParts(
   { pipeline }: DecisionScope,
@@ -179,8 +189,8 @@ function* encodingAhead(response: object, context: RequestContext): Steps<boolea
 }
 
 /**
- * For the mutations of clients: their refusals are linearizable too. Otherwise a controller that has been replaced could
- * refuse a request because of outdated state.
+ * For the mutations of clients: their refusals are linearizable too. Otherwise a controller that
+ * has been replaced could refuse a request because of outdated state.
  */
 export const LINEARIZABLE = { linearizable: true } as const;
 
@@ -217,7 +227,8 @@ export function leaderRead<N extends ApiName>(read: Read<N>): Handler<N> {
 /** A read of the committed metadata that this controller knows, active or not. */
 export function localRead<N extends ApiName>(read: Read<N>): Handler<N> {
   return function handleLocalRead(parts, request, context) {
-    // After a start and during a rebuild the committed state is empty, so the response would be wrong.
+    // After a start and during a rebuild the committed state is empty, so the response would be
+    // wrong.
     if (parts.metadata.committedEndOffset < 0 && context.api !== "apiVersions") {
       refuseAsNotController(parts.replica, context.responder);
       return undefined;

@@ -1,4 +1,7 @@
-/** How the requests of each API share the work budget of a controller's events (see `task-queue.ts`). */
+/**
+ * How the requests of each API share the work budget of a controller's events (see
+ * `task-queue.ts`).
+ */
 
 import { WorkCost } from "../../../../base/work-budget.ts";
 import type { ApiName } from "../../../../protocol/apis.ts";
@@ -61,8 +64,8 @@ export function schedulingOf(api: ApiName): Scheduling | null {
 }
 
 /**
- * The work, in units, of a request that its client has sent before the previous response. Other small requests need no charge:
- * the limit on connections bounds their number.
+ * The work, in units, of a request that its client has sent before the previous response. Other
+ * small requests need no charge: the limit on connections bounds their number.
  */
 export function pipeliningCost(api: ApiName): number {
   // The request in an Envelope takes its own turn.

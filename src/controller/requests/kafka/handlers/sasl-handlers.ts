@@ -1,6 +1,6 @@
 /**
- * The responses of an Apache controller to SASL requests on a connection that needs no authentication, or has completed it.
- * `sasl-connections.ts` handles the others.
+ * The responses of an Apache controller to SASL requests on a connection that needs no
+ * authentication, or has completed it. `sasl-connections.ts` handles the others.
  */
 
 import { ErrorCode } from "../../../../base/error-code.ts";

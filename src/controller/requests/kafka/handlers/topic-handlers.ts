@@ -24,8 +24,9 @@ import {
 import { type Handlers, LINEARIZABLE, mutation, type RequestContext } from "./handler.ts";
 
 /**
- * Decides within the mutation quota of the caller. From version `strictSince`, a topic that exceeds the quota is refused
- * with THROTTLING_QUOTA_EXCEEDED. Older clients do not know that error: they only get a throttle time.
+ * Decides within the mutation quota of the caller. From version `strictSince`, a topic that exceeds
+ * the quota is refused with THROTTLING_QUOTA_EXCEEDED. Older clients do not know that error: they
+ * only get a throttle time.
  */
 export function* withMutationQuota<R extends object>(
   scope: DecisionScope,
@@ -119,7 +120,9 @@ export const TOPIC_HANDLERS = {
   ),
 } satisfies Handlers;
 
-/** Applies quorate.max.partitions. Refuses nothing until the controller has counted its partitions. */
+/**
+ * Applies quorate.max.partitions. Refuses nothing until the controller has counted its partitions.
+ */
 function capacityRefusal(
   { settings, metadata }: DecisionScope,
   added: number,

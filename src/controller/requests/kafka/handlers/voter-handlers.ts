@@ -113,7 +113,8 @@ function handleChange(
   confirmVoters(parts, change, next, (silence) => {
     // An append must not fall between the steps of another decision.
     const run = (nowMs: number): undefined => {
-      // The responses confirm `next` only. Another change may have been committed while they were awaited.
+      // The responses confirm `next` only. Another change may have been committed while they were
+      // awaited.
       const isOvertaken = replica.voters() !== voters;
       if (leadership.active !== active) refuseAsNotController(replica, responder);
       else if (silence !== null || isOvertaken) respondWith(active, silence ?? OVERTAKEN, context);
@@ -123,7 +124,10 @@ function handleChange(
   });
 }
 
-/** Calling a controller of a hosted quorum creates it. Only the gateway may therefore add a voter or change its address. */
+/**
+ * Calling a controller of a hosted quorum creates it. Only the gateway may therefore add a voter or
+ * change its address.
+ */
 function hostedQuorumRefusal(
   { settings }: HandlerParts,
   kind: VoterChange["kind"],
@@ -176,8 +180,8 @@ function append(
 }
 
 /**
- * A temporary refusal waits for nothing, because the quorum may be unable to commit. A new leader has the client repeat its
- * request instead: it may have been elected to remove its predecessor.
+ * A temporary refusal waits for nothing, because the quorum may be unable to commit. A new leader
+ * has the client repeat its request instead: it may have been elected to remove its predecessor.
  */
 function respondWith(active: ActiveController, refusal: Refusal, context: RequestContext): void {
   const { responder, nowMs } = context;

@@ -1,6 +1,7 @@
 /**
- * Limits the total work of one request. Changes run one at a time, and so do reads. The limits on the size of a request do not
- * bound that time, because the cost of each entry depends on the stored metadata.
+ * Limits the total work of one request. Changes run one at a time, and so do reads. The limits on
+ * the size of a request do not bound that time, because the cost of each entry depends on the
+ * stored metadata.
  */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
@@ -18,8 +19,8 @@ interface Parts {
 }
 
 /**
- * Runs the steps of a read, or of a decision of which nothing is appended yet. Returns null after refusing the request with
- * POLICY_VIOLATION.
+ * Runs the steps of a read, or of a decision of which nothing is appended yet. Returns null after
+ * refusing the request with POLICY_VIOLATION.
  */
 export function* withinWorkLimit<T>(
   { budget, metadata }: Parts,

@@ -1,6 +1,6 @@
 /**
- * The committed log and the versions of the state, for reads that take several events. Both can be cleaned between two
- * events, so every access checks what is retained.
+ * The committed log and the versions of the state, for reads that take several events. Both can be
+ * cleaned between two events, so every access checks what is retained.
  */
 
 import type * as v from "valibot";
@@ -74,7 +74,9 @@ export class Past {
     return { oldestOffset: oldestReadableOffset(this.#metadata), newestOffset, logStartOffset };
   }
 
-  /** Returns an offset that a client has sent. Throws a LostOffsetError if a restore has skipped it. */
+  /**
+   * Returns an offset that a client has sent. Throws a LostOffsetError if a restore has skipped it.
+   */
   requireNotLost(offset: number): number {
     const message = lostPositionMessage(this.#metadata, { endOffset: offset + 1 });
     if (message !== null) throw new LostOffsetError(message);
@@ -102,7 +104,10 @@ export class Past {
     return this.#idleRuns?.rangeFrom(offset) ?? all;
   }
 
-  /** The batches from the one that contains `offset`: those that fit in `maxBytes`, at least one. None outside the log. */
+  /**
+   * The batches from the one that contains `offset`: those that fit in `maxBytes`, at least one.
+   * None outside the log.
+   */
   batches(offset: number, maxBytes: number, endOffset = Number.POSITIVE_INFINITY): Batch[] {
     const { log, committedEndOffset } = this.#metadata;
     if (offset < log.startOffset || offset >= committedEndOffset) return [];
@@ -122,7 +127,10 @@ export class Past {
     return positionAt(this.#metadata.log, offset, () => this.batch(offset));
   }
 
-  /** The last record of the snapshot at the start of the log. It stands for the newest batch while the log is empty. */
+  /**
+   * The last record of the snapshot at the start of the log. It stands for the newest batch while
+   * the log is empty.
+   */
   lastCleanedRecord(): BatchPosition {
     const { endOffset, epoch, lastTimestampMs } = this.#metadata.log.startSnapshot();
     return {
@@ -133,7 +141,10 @@ export class Past {
     };
   }
 
-  /** The time of the batch that ends at `offset`, also of the last one before the log; null for earlier ones. */
+  /**
+   * The time of the batch that ends at `offset`, also of the last one before the log; null for
+   * earlier ones.
+   */
   timestampMsAt(offset: number): number | null {
     const isCleaned = offset >= 0 && offset === this.logStartOffset - 1;
     return (isCleaned ? this.lastCleanedRecord() : this.position(offset))?.timestampMs ?? null;
@@ -157,7 +168,10 @@ export class Past {
   }
 }
 
-/** Declares a read that looks at more than one state. Its `run` can also throw an UnreadableOffsetError. */
+/**
+ * Declares a read that looks at more than one state. Its `run` can also throw an
+ * UnreadableOffsetError.
+ */
 export function pastRead<Fields extends v.ObjectEntries, Result extends object>(entry: {
   readonly input: Fields;
   readonly permission: RequiredAction<InputOf<Fields>>;

@@ -1,7 +1,7 @@
 /**
- * The difference between the states at two offsets. The records in between name the rows to compare, so the cost does not
- * depend on the size of the cluster. A row is compared at the last batch that wrote it: each item appears once, and a page
- * needs no memory of earlier pages.
+ * The difference between the states at two offsets. The records in between name the rows to
+ * compare, so the cost does not depend on the size of the cluster. A row is compared at the last
+ * batch that wrote it: each item appears once, and a page needs no memory of earlier pages.
  */
 
 import * as v from "valibot";
@@ -25,7 +25,10 @@ const READ_BYTES = 65_536;
 const MAX_COMPARED = 4000;
 const MAX_RECORDS = 10_000;
 const SKIPPED_PER_STEP = 16;
-/** PartitionRecord and PartitionChangeRecord begin with three bytes of frame, the partition index and the topic id. */
+/**
+ * PartitionRecord and PartitionChangeRecord begin with three bytes of frame, the partition index
+ * and the topic id.
+ */
 const INDEX_START = 3;
 const INDEX_END = 7;
 const TOPIC_ID_END = 23;
@@ -164,7 +167,10 @@ export function* placesIn(past: Past, batch: Batch, fromIndex: number): Iterable
   }
 }
 
-/** The records of a batch; of consecutive partitions on one page only the first. Null is a place to pause. */
+/**
+ * The records of a batch; of consecutive partitions on one page only the first. Null is a place to
+ * pause.
+ */
 function* distinctRecords(batch: Batch): Iterable<MetadataRecord | null> {
   let previous: Uint8Array | null = null;
   for (const [index, { value }] of readRecords(batch).entries()) {
@@ -176,7 +182,10 @@ function* distinctRecords(batch: Batch): Iterable<MetadataRecord | null> {
   }
 }
 
-/** Whether a record has the type, topic and page of a partition record, and so the same subjects. It decodes neither. */
+/**
+ * Whether a record has the type, topic and page of a partition record, and so the same subjects. It
+ * decodes neither.
+ */
 function isOnSamePage(partitionRecord: Uint8Array, other: Uint8Array): boolean {
   for (let at = 0; at < TOPIC_ID_END; at++) {
     if (partitionRecord[at] !== other[at] && (at < INDEX_START || at >= INDEX_END)) return false;

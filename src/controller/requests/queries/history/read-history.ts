@@ -1,6 +1,7 @@
 /**
- * The changes of one resource, newest first. The read steps from each version of the resource's rows to the previous one, so
- * its cost depends on neither the length of the log nor the size of the cluster.
+ * The changes of one resource, newest first. The read steps from each version of the resource's
+ * rows to the previous one, so its cost depends on neither the length of the log nor the size of
+ * the cluster.
  */
 
 import * as v from "valibot";
@@ -29,7 +30,10 @@ import {
   topicSubject,
 } from "./subjects.ts";
 
-/** The versions that one page examines. A partition shares its row with others, so many versions may not change it. */
+/**
+ * The versions that one page examines. A partition shares its row with others, so many versions may
+ * not change it.
+ */
 const MAX_VERSIONS = 500;
 const MAX_LOG_BYTES = 8_000_000;
 /** Other reads wait for a page. A version of one broker costs the decoding of all of them. */
@@ -38,7 +42,10 @@ const MAX_BROKER_RECORDS = 10;
 /** Only the type of most records is decoded. */
 const RECORDS_PER_STEP = 16;
 
-/** Apache's controllers write no causes, and their batches can have the records of several decisions. */
+/**
+ * Apache's controllers write no causes, and their batches can have the records of several
+ * decisions.
+ */
 const NOT_RECORDED = { reason: "not-recorded" };
 
 const BROKER_RECORDS: ReadonlySet<RecordName> = new Set([
@@ -49,7 +56,10 @@ const BROKER_RECORDS: ReadonlySet<RecordName> = new Set([
   "unfenceBroker",
 ]);
 
-/** A resource with its configs, or only one partition or config of it. The empty name of a broker stands for all. */
+/**
+ * A resource with its configs, or only one partition or config of it. The empty name of a broker
+ * stands for all.
+ */
 const HISTORY_RESOURCE = v.object({
   type: keyOf(ConfigResource),
   name: shortText,

@@ -60,15 +60,17 @@ function nearestBatch(past: Past, offset: number): BatchPosition {
 }
 
 /**
- * The last offset with a timestamp of at most `timestampMs`. Timestamps can decrease where another leader begins, which
- * writes a control batch. The search therefore goes back from one control batch to the previous one.
+ * The last offset with a timestamp of at most `timestampMs`. Timestamps can decrease where another
+ * leader begins, which writes a control batch. The search therefore goes back from one control
+ * batch to the previous one.
  */
 function* lastOffsetUntil(past: Past, timestampMs: number): Steps<number> {
   let endOffset = past.offset + 1;
   let endMs = nearestBatch(past, past.offset).timestampMs;
   if (endMs <= timestampMs) return past.offset;
   for (const first of past.controlBatches(endOffset)) {
-    // A leader can correct its time just after its first batch. That batch is then later than the end of its epoch.
+    // A leader can correct its time just after its first batch. That batch is then later than the
+    // end of its epoch.
     if (first.timestampMs <= timestampMs || first.timestampMs > endMs) {
       const found = yield* search(past, timestampMs, first.lastOffset + 1, endOffset);
       if (found > first.lastOffset || first.timestampMs <= timestampMs) return found;
@@ -80,7 +82,10 @@ function* lastOffsetUntil(past: Past, timestampMs: number): Steps<number> {
   return yield* search(past, timestampMs, past.logStartOffset, endOffset);
 }
 
-/** A binary search among offsets whose timestamps do not decrease; `fromOffset - 1` if all are later. */
+/**
+ * A binary search among offsets whose timestamps do not decrease; `fromOffset - 1` if all are
+ * later.
+ */
 function* search(
   past: Past,
   timestampMs: number,

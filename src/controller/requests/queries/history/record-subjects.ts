@@ -1,4 +1,7 @@
-/** The rows of the image that each type of record can write. This mirrors `src/state/metadata-writer.ts`. */
+/**
+ * The rows of the image that each type of record can write. This mirrors
+ * `src/state/metadata-writer.ts`.
+ */
 
 import type { MetadataRecord, RecordName } from "../../../../protocol/metadata-record.ts";
 import {
@@ -20,7 +23,10 @@ import {
   topicSubject,
 } from "./subjects.ts";
 
-/** `before` is the state before the batch of the record. Null is a place where a long search can pause. */
+/**
+ * `before` is the state before the batch of the record. Null is a place where a long search can
+ * pause.
+ */
 export function subjectsOf(
   { type, data }: MetadataRecord,
   before: MetadataView,

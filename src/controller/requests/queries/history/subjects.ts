@@ -1,4 +1,7 @@
-/** Subjects: rows of the state together with the items of the image that they hold. History and diff compare subjects. */
+/**
+ * Subjects: rows of the state together with the items of the image that they hold. History and diff
+ * compare subjects.
+ */
 
 import type { Uuid } from "../../../../base/uuid.ts";
 import {
@@ -132,7 +135,10 @@ export function configSubject(
   };
 }
 
-/** A row with one item. `find` reads its state, and `fieldsOf` converts that to the fields of the item. */
+/**
+ * A row with one item. `find` reads its state, and `fieldsOf` converts that to the fields of the
+ * item.
+ */
 export function rowSubject<K extends ImageItem["kind"], T>(
   kind: K,
   key: string,

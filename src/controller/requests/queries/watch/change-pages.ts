@@ -1,6 +1,6 @@
 /**
- * The items of the image that each committed batch changes, for watchers. The changes do not depend on a filter or a caller,
- * so all watchers share them.
+ * The items of the image that each committed batch changes, for watchers. The changes do not depend
+ * on a filter or a caller, so all watchers share them.
  */
 
 import { BoundedCache } from "../../../../base/bounded-cache.ts";
@@ -42,7 +42,10 @@ export interface ChangePage {
   readonly changes: readonly EncodedChange[];
   /** Where the next page of this batch begins; null for its last page. */
   readonly nextIndex: number | null;
-  /** Whether a metadata transaction (KIP-868) is open after the batch; null if the batch does not change that. */
+  /**
+   * Whether a metadata transaction (KIP-868) is open after the batch; null if the batch does not
+   * change that.
+   */
   readonly isInTransaction: boolean | null;
   /** Whether the batch changes an access token or an ACL. */
   readonly changesRights: boolean;
@@ -53,10 +56,16 @@ export interface ChangePage {
 export class ChangePages {
   /** By base offset and index. A committed batch never changes. */
   readonly #pages = new BoundedCache<string, ChangePage>(CACHED_SIZE, BYTES_PER_SIZE);
-  /** The batches that followed the last one in its read of the log. A watcher that is behind needs them next. */
+  /**
+   * The batches that followed the last one in its read of the log. A watcher that is behind needs
+   * them next.
+   */
   #following: Batch[] = [];
 
-  /** `index` is 0, or the `nextIndex` of a page. Throws an UnreadableOffsetError unless a retained batch begins at the offset. */
+  /**
+   * `index` is 0, or the `nextIndex` of a page. Throws an UnreadableOffsetError unless a retained
+   * batch begins at the offset.
+   */
   *page(past: Past, baseOffset: number, index: number): Steps<ChangePage> {
     const key = `${baseOffset} ${index}`;
     const cached = this.#pages.get(key);
@@ -121,14 +130,20 @@ type Brokers = NonNullable<WatchedChange["brokers"]>;
 /** Finds the brokers that have replicas of the topics which one batch changes. */
 class Placement {
   readonly #views: Views;
-  /** By name. `isRepeated`: the unchanged items of the topic are among the changes, if they have to be. */
+  /**
+   * By name. `isRepeated`: the unchanged items of the topic are among the changes, if they have to
+   * be.
+   */
   readonly #topics = new SeededMap<string, { readonly brokers: Brokers; isRepeated: boolean }>();
 
   constructor(views: Views) {
     this.#views = views;
   }
 
-  /** The change with its brokers. A watcher of one broker also needs the unchanged items of a topic that reaches or leaves it. */
+  /**
+   * The change with its brokers. A watcher of one broker also needs the unchanged items of a topic
+   * that reaches or leaves it.
+   */
   *annotate({ before, after }: MetadataChange): Steps<WatchedChange[]> {
     const item = (after ?? before) as ImageItem;
     const effect = after === null ? "delete" : "put";

@@ -1,4 +1,7 @@
-/** The pages of images as JSON. Readers that start together get the image at the same offset, and so share its pages. */
+/**
+ * The pages of images as JSON. Readers that start together get the image at the same offset, and so
+ * share its pages.
+ */
 
 import { BoundedCache } from "../../../../base/bounded-cache.ts";
 import { mapSteps, type Steps } from "../../../../base/steps.ts";
@@ -13,7 +16,9 @@ const ITEMS_PER_PAGE = 500;
 const CACHED_CHARACTERS = 4 * 1024 * 1024;
 /** About the memory of an empty page. */
 const PAGE_OVERHEAD = 256;
-/** For how long, and for how many further records, new readers get the offset of an earlier image. */
+/**
+ * For how long, and for how many further records, new readers get the offset of an earlier image.
+ */
 const SHARED_MS = 5000;
 const SHARED_RECORDS = 500;
 
@@ -29,7 +34,10 @@ export class ImagePages {
   readonly #pages = new BoundedCache<string, ImagePage>(CACHED_CHARACTERS, 1);
   #shared: { readonly offset: number; readonly untilMs: number } | null = null;
 
-  /** The offset for a new image: that of a recent large one if the log still has the changes since, or else the newest. */
+  /**
+   * The offset for a new image: that of a recent large one if the log still has the changes since,
+   * or else the newest.
+   */
   offsetFor(past: Past, nowMs: number): number {
     const shared = this.#shared;
     if (shared === null || nowMs >= shared.untilMs) return past.offset;

@@ -1,4 +1,6 @@
-/** Collects the events of one read of a watch from the shared pages of the image and of the changes. */
+/**
+ * Collects the events of one read of a watch from the shared pages of the image and of the changes.
+ */
 
 import { encodeUtf8 } from "../../../../base/byte-writer.ts";
 import type { Steps } from "../../../../base/steps.ts";
@@ -14,7 +16,10 @@ import type { ImagePages } from "./image-pages.ts";
 import { AFTER_COMMIT, behindText, canCommit, type WatchPosition } from "./watch-position.ts";
 import { eventFor } from "./watched-change.ts";
 
-/** The size of the pages after which `advance` returns. They are then still cached when the next watcher needs them. */
+/**
+ * The size of the pages after which `advance` returns. They are then still cached when the next
+ * watcher needs them.
+ */
 const MAX_EXAMINED_SIZE = MAX_PAGE_SIZE / 2;
 /** A step is the work of applying a filter to this many changes. */
 const CHANGES_PER_STEP = 64;
@@ -43,7 +48,9 @@ export class PartBuilder {
   #needsImage: boolean;
   /** The `endOffset` of the watcher's last COMMIT; null if it has events after that. */
   #committedEndOffset: number | null;
-  /** What the events are about. The watcher of a broker can learn of other brokers a little later. */
+  /**
+   * What the events are about. The watcher of a broker can learn of other brokers a little later.
+   */
   news: "none" | "other-brokers" | "own" = "none";
   /** Whether the last `advance` has passed a change of an access token or an ACL. */
   hasPassedRights = false;
@@ -77,7 +84,9 @@ export class PartBuilder {
     return endOffset <= (imagePage === null ? past.offset : past.offset + 1);
   }
 
-  /** Adds events, with limited work. Continues with an image if the position is no longer retained. */
+  /**
+   * Adds events, with limited work. Continues with an image if the position is no longer retained.
+   */
   *advance(committed: Committed): Steps<void> {
     this.hasPassedRights = false;
     if (!this.#needsImage && (yield* this.#addPages(committed.past))) return;
@@ -173,7 +182,10 @@ export class PartBuilder {
           };
   }
 
-  /** Visits the remaining entries of the current page. Returns false if the part is full before the last one. */
+  /**
+   * Visits the remaining entries of the current page. Returns false if the part is full before the
+   * last one.
+   */
   #pass<T>(entries: readonly T[], visit: (entry: T) => void): boolean {
     let { passed } = this.#position;
     if (passed > entries.length) throw new InvalidPositionError();

@@ -1,6 +1,7 @@
 /**
- * Where a watcher continues. A position has everything that the next read needs, so any controller can serve it. As text it is the
- * id of an event, and while more is to be read, a dot and the remaining fields in base64url.
+ * Where a watcher continues. A position has everything that the next read needs, so any controller
+ * can serve it. As text it is the id of an event, and while more is to be read, a dot and the
+ * remaining fields in base64url.
  */
 
 import { decodeBase64Url, encodeBase64Url } from "../../../../base/base64.ts";

@@ -8,7 +8,10 @@ export interface WatchedChange {
   readonly item: ImageItem;
   /** `none`: the item is the same, but its topic has reached or left a broker. */
   readonly effect: "put" | "delete" | "none";
-  /** For an item of a topic: the brokers with a replica of the partition, or of any partition of the topic. */
+  /**
+   * For an item of a topic: the brokers with a replica of the partition, or of any partition of the
+   * topic.
+   */
   readonly brokers?: { readonly before: readonly number[]; readonly after: readonly number[] };
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { growingGroups } from "../../../src/state/table/growing-groups.ts";
+import { growingGroups } from "../../../../src/state/table/growing-groups.ts";
 
 test("growingGroups returns all items in groups of 1, 2, 4 and so on up to 64", () => {
   const items = Array.from({ length: 200 }, (_, i) => i);
