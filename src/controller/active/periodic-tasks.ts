@@ -14,9 +14,12 @@ export type TaskName =
 
 export interface PeriodicTask {
   readonly name: TaskName;
-  /** Infinity for a task that runs only after `runBy`. */
+  /**
+   * Infinity for a task that runs only after `runBy`. The first interval begins at the election, so
+   * a cluster that parks sooner never runs the task.
+   */
   readonly intervalMs: number;
-  /** True for a task that removes what has expired. `expireSoon` makes it due. */
+  /** True for a task that removes what has expired. It also runs before the cluster parks. */
   readonly isExpiry?: boolean;
   /**
    * Returns the records to write, or null. A step respects the work budget of the event; `again`

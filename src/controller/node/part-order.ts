@@ -41,7 +41,8 @@ export function orderParts(
       nextDeadlineMs: () => log.nextDeadlineMs(),
     },
 
-    // Before `scheduler`, which runs the periodic tasks that the active controller has queued.
+    // `settle` sends the responses that have waited for a commit. `onDeadline` queues the periodic
+    // tasks, so it precedes `scheduler`, which runs them.
     {
       settle: (nowMs) => leadership.active?.settle(nowMs),
       onDeadline: (nowMs) => leadership.active?.onDeadline(nowMs),
