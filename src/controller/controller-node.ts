@@ -69,6 +69,7 @@ export class QuorumNode implements NodeWithParts {
         this.#state = this.#storage.afterFormatting(stores, nowMs);
       },
     });
+    // Until this returns there is no state, so no part may send a message from its constructor.
     this.#state = this.#storage.start();
   }
 

@@ -31,7 +31,8 @@ export function orderParts(
     // Creates or drops the active controller, which the parts below use.
     leadership,
 
-    // Before `log`, which writes the buffered rows of the state when the cleaner asks for that.
+    // The first part with work at a deadline. Its slices are small, and the parts below can spend
+    // the whole budget.
     parts.storageTasks,
 
     // Before the active controller, whose responses read the committed state.
@@ -56,15 +57,16 @@ export function orderParts(
     // apply must not reach a follower.
     parts.recordWatch,
 
-    // Only sends requests of its own to the leader, so no other part depends on it.
+    // Reports a change of the voters to the host, and sends this controller's own requests to the
+    // leader. No other part reads its results, so it can be anywhere.
     parts.ownMembership ?? {},
 
     // After the parts that append or resign, so that one response has all new batches. Sending
     // causes no further messages, so one call takes all of them.
     { settle: sendRaftMessages, nextDeadlineMs: () => replica.nextDeadlineMs() },
 
-    // After Raft, because commits wait for its messages. The source decides whether the waiting
-    // reads continue, so it comes first.
+    // After Raft, because commits wait for its messages. The source comes first: under `quorate
+    // follow` it updates the age of the copy, which the replies to reads report.
     parts.readSource,
     parts.reads,
 
