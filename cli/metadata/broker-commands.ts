@@ -13,8 +13,6 @@ import { brokerTable } from "../inspection/status.ts";
 import { addDecommissionCommands } from "../operations/decommission-commands.ts";
 import { addRestartCommands } from "./restart-commands.ts";
 
-/** The partitions that one sentence names. */
-
 export function addBrokerCommands(program: Command): void {
   const broker = program
     .command("broker")

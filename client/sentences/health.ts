@@ -67,6 +67,8 @@ export interface Health {
 const MAX_LAG_RECORDS = 1000;
 /** Several times the interval of idle fetches, and longer than a burst of records takes. */
 const VOTER_GRACE_MS = 10_000;
+/** In a quiet cluster, a voter that gets no records never falls `MAX_LAG_RECORDS` behind. */
+const MAX_BEHIND_MS = 30_000;
 const MAX_NAMED_BROKERS = 4;
 
 /** The active controller reports these faults, but their causes are in the brokers. */
@@ -98,7 +100,7 @@ const PARTITION_RULES = [
     remedy: "Check the brokers that are not in sync",
   },
 ] as const;
-const REMEDY_WITH_DISKS = "`quorate why <topic> <partition>` names what each one needs";
+const REMEDY_FOR_EACH = "`quorate why <topic> <partition>` names what each one needs";
 
 const BROKER_REMEDIES = {
   fenced: "Check the process and the network. Unregister a broker that will not return.",
@@ -168,7 +170,8 @@ function lagFinding(quorum: KafkaQuorum, voter: QuorumReplica): HealthFinding | 
   const silentMs = nowMs - Math.max(voter.last_fetch_timestamp_ms, electedMs);
   const behindMs = nowMs - Math.max(voter.last_caught_up_timestamp_ms, electedMs);
   const isSilent = silentMs >= VOTER_GRACE_MS;
-  if (!isSilent && (lag <= MAX_LAG_RECORDS || behindMs < VOTER_GRACE_MS)) return null;
+  const isBehind = lag > 0 && behindMs >= (lag > MAX_LAG_RECORDS ? VOTER_GRACE_MS : MAX_BEHIND_MS);
+  if (!isSilent && !isBehind) return null;
   const state = isSilent ? "silent" : "behind";
   const remedy = `It has not caught up with the leader for ${duration(behindMs)} (lag ${grouped(lag)}). Check that it runs, and its disk and network.`;
   return found(state, `is ${state}`, remedy);
@@ -182,7 +185,8 @@ function brokerFindings({ brokers = [], counts, replicaCounts }: HealthFacts): H
       replicaCounts?.find((one) => one.broker_id === broker.broker_id),
     ),
   );
-  const partitions = counts ? partitionFindings(counts, disks.length > 0) : [];
+  const startHelps = disks.length === 0 && brokers.some((broker) => broker.is_fenced);
+  const partitions = counts ? partitionFindings(counts, startHelps) : [];
   return [
     ...partitions.filter(({ severity }) => severity === "critical"),
     ...stoppedBrokerFindings(brokers),
@@ -192,12 +196,13 @@ function brokerFindings({ brokers = [], counts, replicaCounts }: HealthFacts): H
   ];
 }
 
-function partitionFindings(counts: PartitionCounts, hasDiskProblems: boolean): HealthFinding[] {
+/** `startHelps` says whether stopped brokers explain the offline partitions. */
+function partitionFindings(counts: PartitionCounts, startHelps: boolean): HealthFinding[] {
   return PARTITION_RULES.flatMap(({ state, severity, text, remedy }) => {
     const count = counts[`${state}_partitions`];
     if (!count) return [];
     const summary = `${counted(count, "partition is", "partitions are")} ${text}.`;
-    const advice = hasDiskProblems && state === "offline" ? REMEDY_WITH_DISKS : remedy;
+    const advice = !startHelps && state === "offline" ? REMEDY_FOR_EACH : remedy;
     const list = `quorate partition list --state ${state.replaceAll("_", "-")}`;
     return finding(severity, "brokers", summary, `${advice}; see \`${list}\`.`);
   });

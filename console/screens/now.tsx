@@ -66,12 +66,15 @@ async function loadQuorum(read: Read): Promise<QuorumView> {
 export function NowScreen() {
   useTitle("Status");
   const quorum = useQuery([], loadQuorum, { reloadOn: "timer", pauseMs: 1000 });
-  const metadata = useQuery<Omit<Cluster, "quorum">>([], async (read, show) => {
+  const metadata = useQuery<Omit<Cluster, "quorum">>([], async (read, show, previous) => {
     const [brokers, counts] = await Promise.all([
       api().brokers.list(read).all(),
       quickCounts(read),
     ]);
-    return withTotals({ brokers, counts }, read, show);
+    // Without this count, a critical verdict would be a warning until the full counts arrive.
+    const under_min_isr_partitions =
+      counts.under_min_isr_partitions ?? previous?.counts.under_min_isr_partitions ?? null;
+    return withTotals({ brokers, counts: { ...counts, under_min_isr_partitions } }, read, show);
   });
   const events = useEvents({ size: RECENT_EVENTS, isHeld: isEventInUse });
   const cluster = {

@@ -31,8 +31,8 @@ interface QueryOptions {
   readonly isAlwaysLive?: boolean;
 }
 
-/** `show` publishes an intermediate value. */
-type Load<T> = (read: Read, show: (value: T) => void) => Promise<T>;
+/** `show` publishes an intermediate value. `previous` is the result of the last load. */
+type Load<T> = (read: Read, show: (value: T) => void, previous?: T) => Promise<T>;
 
 /**
  * While true, queries do not reload: their requests would wait for a leader and occupy all
@@ -77,7 +77,7 @@ async function keepLoaded<T>(
     const loadedOffset = newestOffset.peek();
     let isDue = reloadOn === "timer";
     try {
-      value = await load(read, publish);
+      value = await load(read, publish, value);
       publish(value);
       if (read.atOffset !== undefined || reloadOn === "never") return;
       await sleep(pauseMs, read.signal);

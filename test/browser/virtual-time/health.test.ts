@@ -170,3 +170,32 @@ test.each(CASES)("status, doctor and the console say $verdict for $name", async 
   const isReady = (await cluster.gateway.raw("/readyz")).ok;
   expect(isReady).toBe(row.verdict !== "unavailable");
 });
+
+test("the console stays critical while it counts the partitions of a large cluster again", async () => {
+  // The requests of the console advance the virtual time, in which no broker sends heartbeats.
+  const properties = { "broker.session.timeout.ms": "3600000" };
+  const cluster = await RestartCluster.start({ properties });
+  const { client } = cluster;
+  const configs = [{ name: "min.insync.replicas", value: "3" }];
+  for (const topic_name of ["a", "b"])
+    await client.topics.create({
+      topic_name,
+      partitions_count: 6000,
+      replication_factor: 3,
+      configs,
+    });
+  await cluster.stop(13);
+  const page = await browser.newPage();
+  onTestFinished(() => page.close());
+  await page.route("**", (route) => respond(cluster, route));
+  await page.goto("http://127.0.0.1:8080/");
+  const verdictClass = () => page.locator(".verdict").getAttribute("class");
+  await expect.poll(verdictClass).toBe("verdict critical");
+
+  // The console asks for the full counts after it has shown the quick ones.
+  const fullCount = Promise.withResolvers<void>();
+  await page.route("**/counts", () => fullCount.resolve());
+  await client.topics.create({ topic_name: "next", replication_factor: 1 });
+  await fullCount.promise;
+  expect(await verdictClass()).toBe("verdict critical");
+});

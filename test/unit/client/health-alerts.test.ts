@@ -29,7 +29,7 @@ function withBrokers(length: number, fields: Partial<BrokerFacts>): HealthFacts 
 }
 
 /** Voter 2 has just fetched. */
-function withLag(lag: number, behindMs = 300_000): HealthFacts {
+function withLag(lag: number, behindMs = 10_000): HealthFacts {
   const nowMs = 1_000_000;
   const voters = [1, 2].map((id) => ({
     replica_id: id,
@@ -102,6 +102,19 @@ test("only rules about Prometheus, rates, operations and certificates have no fi
 test("a burst of records does not make a voter count as behind for 10 s", () => {
   expect(severitiesOf(withLag(50_000, 9999))).toEqual([]);
   expect(severitiesOf(withLag(50_000, 10_000))).toEqual(["warning"]);
+});
+
+test("a voter that lacks few records counts as behind after 30 s", () => {
+  expect(severitiesOf(withLag(1, 29_999))).toEqual([]);
+  expect(severitiesOf(withLag(1, 30_000))).toEqual(["warning"]);
+});
+
+test("offline partitions get the advice to start brokers only if one is fenced", () => {
+  const counts = { ...NO_PROBLEMS, offline_partitions: 1 };
+  const advice = (is_fenced: boolean) =>
+    judgeHealth({ ...withBrokers(3, { is_fenced }), counts }).findings[0]?.message;
+  expect(advice(true)).toContain("Start the brokers of the replicas");
+  expect(advice(false)).toContain("`quorate why <topic> <partition>` names what each one needs");
 });
 
 test("the fenced brokers of a large cluster are one finding", () => {
