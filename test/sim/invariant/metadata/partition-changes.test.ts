@@ -284,6 +284,12 @@ describe("reassignments", () => {
     );
   });
 
+  test("a cancelled reassignment that only removes replicas may fill an empty ISR too", () => {
+    commit(7, config("orders", UNCLEAN, "true"));
+    commit(8, change({ addingReplicas: [], isr: [], leader: -1 }), fence(1));
+    commit(10, change({ removingReplicas: [], isr: [1] }));
+  });
+
   test("a reassignment may leave a removed replica in the ELR", () => {
     commit(7, change({ isr: [2], eligibleLeaderReplicas: [1], leader: 2 }));
     commit(8, change({ ...over, replicas: [2] }));

@@ -173,7 +173,10 @@ export class PartitionChanges implements Invariant {
     const isOver = isReassigning(before) && !isReassigning(after);
     // A cancelled reassignment may leave the ISR empty; then the first replica is elected if
     // unclean election is enabled.
-    const isCancelled = isOver && before.adding.some((id) => !after.replicas.includes(id));
+    const isCancelled =
+      isOver &&
+      (before.adding.some((id) => !after.replicas.includes(id)) ||
+        before.removing.some((id) => after.replicas.includes(id)));
     for (const id of after.isr) {
       if (before.isr.includes(id)) continue;
       if (isCancelled && isUnclean && after.isr.length === 1) continue;
