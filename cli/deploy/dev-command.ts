@@ -71,8 +71,8 @@ function forward(stream: Readable, format: LogFormat, print: (line: string) => v
 }
 
 /**
- * The request equals the first one of the README. With another id, a reader who sends both would
- * get 409.
+ * The request equals the first one of the README. With different cluster ids, the later of the two
+ * requests would get 409.
  */
 async function printNextSteps(origin: string): Promise<void> {
   const vars = await readDeploymentVars().catch(() => undefined);

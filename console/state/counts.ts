@@ -10,7 +10,8 @@ import type { Read } from "./query.ts";
 import { api } from "./session.ts";
 
 /**
- * The other reads of the screen go first, and a user who steps through time starts no full count.
+ * The other reads of the screen go first. A change of the offset within this time cancels the full
+ * count before it starts.
  */
 const FULL_COUNT_DELAY_MS = 700;
 
