@@ -44,8 +44,6 @@ interface ActiveParts extends PipelineParts {
 
 /** Enough for the voters to fetch the first records of an epoch. */
 const NEW_MS = 1000;
-/** The interval of preferred elections while brokers return from a mass fencing. */
-const MASS_RETURN_BALANCE_MS = 500;
 
 export class ActiveController {
   readonly pipeline: CommitPipeline;
@@ -129,8 +127,6 @@ export class ActiveController {
   /** To be called after each event. */
   settle(nowMs: number): void {
     this.#logBrokerEvents();
-    if (this.scope.sessions.massReturnMs !== null)
-      this.#tasks.runBy("elect-preferred", nowMs + MASS_RETURN_BALANCE_MS);
     this.pipeline.settle(nowMs);
     this.transfer.settle(nowMs);
   }

@@ -14,7 +14,6 @@ import {
   decideFenceStaleBroker,
   decideNextDeparture,
 } from "../../state/brokers/decide-broker-departure.ts";
-import { mayBeImbalanced } from "../../state/brokers/decide-leader-balance.ts";
 import { MAX_SLEEP_MS } from "../../state/brokers/failure-detector.ts";
 import type { BrokerDecision } from "../../state/brokers/session-change.ts";
 import type { Decision } from "../../state/model/decision.ts";
@@ -28,11 +27,6 @@ import type { DecisionScope } from "./decision-scope.ts";
 
 /** Broker sessions are checked this often within one session timeout, as in Kafka. */
 const CHECKS_PER_SESSION = 8;
-/**
- * How long after a mass fencing preferred leaders are elected without the usual interval. A broker
- * may never return.
- */
-const MAX_MASS_RETURN_MS = 900_000;
 
 export class BrokerMonitor {
   readonly #scope: DecisionScope;
@@ -156,10 +150,6 @@ export class BrokerMonitor {
     this.heldBrokers = view.brokers().filter((broker) => detector.isHeld(broker, nowMs));
     this.stuckBrokers = view.brokers().filter((broker) => this.#sessions.isStuck(broker, nowMs));
     this.emptiedBrokers = firstBlockingReplicas(view);
-    const returnMs = this.#sessions.massReturnMs;
-    if (returnMs === null || this.#sessions.hasUnfinishedWork) return null;
-    if (nowMs - returnMs > MAX_MASS_RETURN_MS || !mayBeImbalanced(view))
-      this.#sessions.massReturnMs = null;
     return null;
   }
 

@@ -68,11 +68,6 @@ export class BrokerSessions {
   readonly awaitingSurvivor = new LeaderlessSearch("awaiting-survivor");
   readonly events = new BrokerEvents();
   readonly stalls = new MetadataStalls();
-  /**
-   * When a broker has last returned from a mass fencing; null once the preferred leaders are no
-   * longer awaited.
-   */
-  massReturnMs: number | null = null;
 
   /** `timeoutMs` is Kafka's broker.session.timeout.ms. */
   constructor(timeoutMs: number) {
@@ -299,9 +294,6 @@ export class BrokerSessions {
         break;
       case "unregistered":
         this.awaitingSurvivor.restart(FIRST_PARTITION);
-        break;
-      case "mass-return":
-        this.massReturnMs = change.nowMs;
         break;
       case "fencing-deferred":
         this.events.onDisconnected(change.broker, "last-in-sync");

@@ -27,7 +27,6 @@ import {
   newDraft,
   registrationChange,
 } from "./decide-broker-departure.ts";
-import { isAfterMassFencing } from "./decide-leader-balance.ts";
 import { type BrokerDecision, refusal } from "./session-change.ts";
 
 type Request = RequestOf<"brokerHeartbeat">;
@@ -163,7 +162,7 @@ function transition(
 function unfence(
   broker: BrokerState,
   view: MetadataView,
-  { sessions, sessionChanges, budget, nowMs }: Draft,
+  { sessions, sessionChanges, budget }: Draft,
 ): Transition {
   // When many brokers return, each would spend a whole event on the same first partitions, while
   // the other heartbeats wait.
@@ -171,7 +170,6 @@ function unfence(
     ? { records: [], next: FIRST_PARTITION }
     : leaderlessStep(view, broker.brokerId, { from: FIRST_PARTITION, budget });
   sessionChanges.push({ kind: "unfenced", broker, electFrom: next });
-  if (isAfterMassFencing(view)) sessionChanges.push({ kind: "mass-return", nowMs });
   const unfencing = registrationChange(broker, "fenced", UNFENCE);
   return { next: "unfenced", records: [unfencing, ...records] };
 }

@@ -75,22 +75,6 @@ export function balanceLeaders(
 }
 
 /**
- * True when several brokers, and at least half of all, are fenced without a controlled shutdown,
- * and partitions have lost their preferred leaders.
- */
-export function isAfterMassFencing(view: MetadataView): boolean {
-  const brokers = view.brokers();
-  const fencedCount = brokers.filter((one) => one.fenced && !one.inControlledShutdown).length;
-  return fencedCount > 1 && 2 * fencedCount >= brokers.length && mayBeImbalanced(view);
-}
-
-/** False when every partition has its preferred leader. A long search ends early, with true. */
-export function mayBeImbalanced(view: MetadataView): boolean {
-  const [firstResult] = view.searchMarked("imbalanced");
-  return firstResult !== undefined;
-}
-
-/**
  * Elects any active replica for leaderless partitions of topics with
  * unclean.leader.election.enable.
  */

@@ -21,8 +21,6 @@ export type SessionChange =
   | { readonly kind: "fencing-deferred"; readonly broker: BrokerState }
   /** Emptied replicas no longer wait for those of an unregistered broker. */
   | { readonly kind: "unregistered" }
-  /** A broker is unfenced while most brokers are fenced. */
-  | { readonly kind: "mass-return"; readonly nowMs: number }
   /** The active brokers must apply the log up to `offset` before the broker shuts down. */
   | ({ readonly kind: "leaderships-moved"; readonly offset: number } & BrokerAt)
   | {

@@ -426,19 +426,14 @@ describe("the silence of all brokers", () => {
     },
   );
 
-  test.each([
-    ["true", [101, 102, 103]],
-    ["false", [101, 101, 101]],
-  ])(
-    "after a mass fencing with auto.leader.rebalance.enable=%s, brokers in sync lead as %j",
-    (isEnabled, leaders) => {
-      const brokers = silenced({ "auto.leader.rebalance.enable": isEnabled });
-      for (const id of BROKER_IDS) brokers.connect(id);
-      brokers.pass(3000);
-      expect(brokers.leaders()).toEqual([101, 101, 101]);
-      brokers.fillIsrs();
-      brokers.pass(510);
-      expect(brokers.leaders()).toEqual(leaders);
-    },
-  );
+  test("after a mass fencing, leaders change a second time only at the periodic check", () => {
+    const brokers = silenced({ "leader.imbalance.check.interval.seconds": "120" });
+    for (const id of BROKER_IDS) brokers.connect(id);
+    brokers.pass(3000);
+    brokers.fillIsrs();
+    brokers.pass(5000);
+    expect(brokers.leaders()).toEqual([101, 101, 101]);
+    brokers.pass(120_000);
+    expect(brokers.leaders()).toEqual([101, 102, 103]);
+  });
 });
