@@ -184,7 +184,7 @@ function refusalOf(proposal: CheckedProposal, options: ExecuteOptions): string |
   if (check.unchecked.length === 0 || options.accept?.includes(UNKNOWN_SIZES)) return null;
   const remedy =
     options.sizes === undefined && check.brokers.length === 0
-      ? "Provide the sizes with --command-config or --sizes"
+      ? "Provide the sizes with --sizes or as the plan says"
       : "Provide the missing sizes that the plan names";
   return `Cannot check that the disks have room for the plan. ${remedy}, or check the disks yourself and add \`--accept ${[...risks, UNKNOWN_SIZES].join()}\`.`;
 }

@@ -67,7 +67,8 @@ export async function askBrokers(
   ids?: ReadonlySet<number>,
 ): Promise<Omit<ClusterSizes, "backlog">> {
   const security = await readSecurity(commandConfig, () => undefined);
-  const { logDirs, failures } = await describeLogDirs(brokers, security, ids);
+  const kafkaBrokers = brokers.filter((broker) => !servesOnlyHttp(broker));
+  const { logDirs, failures } = await describeLogDirs(kafkaBrokers, security, ids);
   security.tls?.close();
   const byReason = Map.groupBy(
     [...failures.keys()].sort((a, b) => a - b),
@@ -77,7 +78,17 @@ export async function askBrokers(
     .slice(0, MAX_FAILURES)
     .map(([reason, failed]) => `Cannot read the sizes of ${brokerList(failed)} (${reason}).`);
   if (gaps.length > 0) gaps.push("--command-config sets the protocol and the credentials.");
+  const httpIds = brokers
+    .filter((one) => servesOnlyHttp(one) && !one.is_fenced && (ids?.has(one.broker_id) ?? true))
+    .map(({ broker_id }) => broker_id);
+  if (httpIds.length > 0)
+    gaps.push(`Cannot read the sizes of ${brokerList(httpIds)} (HTTP listeners report none).`);
   return { logDirs, gaps };
+}
+
+/** A registration names only the security of a listener, so its name has to tell the protocol. */
+function servesOnlyHttp({ listeners }: KafkaBroker): boolean {
+  return listeners.every(({ name }) => /^https?$/i.test(name));
 }
 
 /**
