@@ -39,7 +39,7 @@ async function main(options: Options): Promise<void> {
   // An error of one connection must not end a long run.
   process.on("uncaughtException", (error) => recorder.miss(`unknown, after ${error.stack}`));
   await runAll(options, recorder);
-  // etcd is optional, and P11 may leave out repetitions.
+  // etcd is optional, and `network` may leave out repetitions.
   const hasPassed = recorder.missing.every((what) => /^etcd|no time$/.test(what));
   process.once("exit", removeFolder);
   // A step that has timed out may still wait.

@@ -13,12 +13,12 @@ const MAIN = new URL("./main.ts", import.meta.url).pathname;
 test("a signal during a benchmark ends its controllers and removes their files", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-broken-off-"));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  const args = [MAIN, "--smoke", "--ours", "P2", "--json", join(folder, "run.json")];
+  const args = [MAIN, "--smoke", "--ours", "topics", "--json", join(folder, "run.json")];
   const env = { ...process.env, TMPDIR: folder };
   const run = spawn(process.execPath, args, { env, stdio: ["ignore", "ignore", "pipe"] });
   onTestFinished(() => void run.kill("SIGKILL"));
   for await (const line of createInterface(run.stderr)) {
-    if (line.endsWith("quorate, P2")) break;
+    if (line.endsWith("quorate, topics")) break;
   }
   expect(processesAt(folder)).toHaveLength(3);
   run.kill("SIGTERM");

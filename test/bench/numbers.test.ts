@@ -2,9 +2,9 @@
 
 import { expect, test } from "vitest";
 import { median, Samples, type SideName } from "../harness/sample.ts";
-import { restart, restartMetric } from "./case/p3-restart.ts";
-import { fencingMetric } from "./case/p5-fencing.ts";
-import { slopesOf } from "./case/p9-growth.ts";
+import { fencingMetric } from "./case/fencing.ts";
+import { slopesOf } from "./case/growth.ts";
+import { restart, restartMetric } from "./case/restart.ts";
 import { FULL } from "./plan.ts";
 import { rowsOf } from "./table.ts";
 
@@ -19,7 +19,7 @@ test("a ratio compares samples of the same round, and is above 1 when Quorate is
   const samples = new Samples();
   const metric = restartMetric(1_000_000);
   const add = (side: SideName, round: number, value: number): void =>
-    samples.add({ case: "P3", metric, side, round, value, unit: "ms" });
+    samples.add({ case: "restart", metric, side, round, value, unit: "ms" });
   add("quorate", 0, 10);
   add("apache", 0, 1000);
   add("quorate", 1, 20);
@@ -36,17 +36,17 @@ test("a slope is 0 for constant times and 1 for times proportional to the size",
   const add = (caseId: string, metric: string, value: number): void =>
     samples.add({ case: caseId, metric, side: "quorate", round: 0, value, unit: "" });
   for (const size of FULL.sizes) {
-    add("P3", restartMetric(size), 200);
-    add("P3", restartMetric(size), 200);
-    add("P5", fencingMetric("fence", 1000, size), size / 100);
-    add("P5", fencingMetric("unfence", 1000, size), 7);
+    add("restart", restartMetric(size), 200);
+    add("restart", restartMetric(size), 200);
+    add("fencing", fencingMetric("fence", 1000, size), size / 100);
+    add("fencing", fencingMetric("unfence", 1000, size), 7);
   }
   // Same case and size, but not a time.
-  add("P3", "1 M partitions, times our own time with 10 k", 1);
-  add("P5", fencingMetric("fence", 10_000, 1_000_000), 100_000);
+  add("restart", "1 M partitions, times our own time with 10 k", 1);
+  add("fencing", fencingMetric("fence", 10_000, 1_000_000), 100_000);
   const slopes = slopesOf(samples, "quorate", FULL);
-  expect(slopes.get("slope of P3")).toBeCloseTo(0, 9);
-  expect(slopes.get("slope of P5, total size")).toBeCloseTo(1, 9);
-  expect(slopes.get("slope of P5, the broker's own partitions")).toBeCloseTo(1, 9);
-  expect(slopes.has("slope of P2")).toBe(false);
+  expect(slopes.get("slope of restart")).toBeCloseTo(0, 9);
+  expect(slopes.get("slope of fencing, total size")).toBeCloseTo(1, 9);
+  expect(slopes.get("slope of fencing, the broker's own partitions")).toBeCloseTo(1, 9);
+  expect(slopes.has("slope of topics")).toBe(false);
 });

@@ -10,14 +10,29 @@ import { FULL, SMOKE } from "./plan.ts";
 
 const casesOf = (...names: string[]): string[] => readOptions(names).cases.map(({ id }) => id);
 
-test("by default P1 to P10 are measured with the full plan", () => {
-  expect(casesOf()).toEqual(["P1", "P2", "P3", "P4", "P5", "P6", "P7", "P8", "P9", "P10"]);
+test("by default ten cases are measured with the full plan", () => {
+  expect(casesOf()).toEqual([
+    "failover",
+    "topics",
+    "restart",
+    "memory",
+    "fencing",
+    "commit",
+    "http-reads",
+    "filling",
+    "growth",
+    "large-clusters",
+  ]);
   expect(readOptions([]).plan).toEqual(FULL);
   expect(readOptions(["--smoke"]).plan).toEqual(SMOKE);
 });
 
 test("cases run once and in the order of the table, because later ones use the results of earlier ones", () => {
-  expect(casesOf("P9", "p3", "P5", "P3")).toEqual(["P3", "P5", "P9"]);
+  expect(casesOf("growth", "restart", "fencing", "restart")).toEqual([
+    "restart",
+    "fencing",
+    "growth",
+  ]);
 });
 
 test("--clients and --against select what is measured", () => {
@@ -29,7 +44,7 @@ test("--clients and --against select what is measured", () => {
 });
 
 test("an unknown case is refused", () => {
-  expect(() => casesOf("P15")).toThrow("There is no case P15: there are P1 to P14");
+  expect(() => casesOf("speed")).toThrow("There is no case speed: there are failover, topics, ");
 });
 
 test.each(["0", "-1", "1.5", "many", ""])("%j rounds are refused", (rounds) => {
@@ -37,7 +52,7 @@ test.each(["0", "-1", "1.5", "many", ""])("%j rounds are refused", (rounds) => {
   expect(() => readOptions([`--rounds=${rounds}`])).toThrow(refused);
 });
 
-test("sizes must ascend and be large enough for the brokers of P5", () => {
+test("sizes must ascend and be large enough for the brokers of the case fencing", () => {
   expect(readOptions(["--sizes", "1000,20000"]).plan.sizes).toEqual([1000, 20_000]);
   const allowed =
     "--sizes takes ascending numbers, the first at least 1000, the second at least 10000";
@@ -47,14 +62,14 @@ test("sizes must ascend and be large enough for the brokers of P5", () => {
   expect(() => readOptions(["--sizes", "1000,"])).toThrow("whole numbers above 0, not ");
 });
 
-test("the clusters of P10 can be smaller", () => {
+test("the clusters of the case large-clusters can be smaller", () => {
   const { failures, stability } = readOptions(["--topics", "300,2000"]).plan;
   expect(failures.map(({ topics }) => topics)).toEqual([300, 2000]);
   expect(stability.topics).toBe(2000);
   expect(() => readOptions(["--topics", "few"])).toThrow("--topics takes whole numbers above 0");
 });
 
-test("--only leaves one part of P10", () => {
+test("--only leaves one part of the case large-clusters", () => {
   const partsOf = (part: string) => {
     const { stability, failures } = readOptions(["--only", part]).plan;
     return [stability.states.length, failures.length];
@@ -66,7 +81,7 @@ test("--only leaves one part of P10", () => {
   expect(() => partsOf("all")).toThrow("--only takes leader-changes or comparison, not all");
 });
 
-test("--states selects states of P10 by a part of their name", () => {
+test("--states selects states of the case large-clusters by a part of their name", () => {
   const statesOf = (text: string) => readOptions(["--states", text]).plan.stability.states;
   expect(statesOf("100 dead")).toEqual(["half of 100 dead brokers return"]);
   expect(() => statesOf("flood")).toThrow("names, not flood:\n  one of three brokers stops\n");

@@ -9,22 +9,24 @@ import type { Case } from "./case/case.ts";
 import { EVERY_CASE } from "./case/every-case.ts";
 import { FULL, type Plan, SMOKE } from "./plan.ts";
 
-export const USAGE = `npm run bench -- [P1 ... P14] [options]
+export const USAGE = `npm run bench -- [case...] [options]
+
+${EVERY_CASE.map(({ id, title, isOnRequest }) => `  ${id.padEnd(17)} ${title}${isOnRequest ? " (only if named)" : ""}`).join("\n")}
 
   --smoke           a short run of every case, to check that it works
   --rounds <n>      number of rounds (3)
-  --clients <n,...> clients of P2 (1,8,32,128,384)
+  --clients <n,...> clients of "topics" (1,8,32,128,384)
   --sizes <n,...>   partitions at which the growing cluster is measured (1000,10000,100000,1000000)
-  --topics <n,...>  topics of the clusters of P10 (30000,60000,100000)
-  --only <part>     of P10 only the "leader-changes" and waits of heartbeats, or the "comparison" with Apache
-  --states <text>   of the states in which P10 counts leader changes, only those with this text in their name
-  --partitions <n>  partitions of the cluster of P14 (2000000)
-  --faults <f,...>  of P13 only these faults, such as crash,controllerAndBroker,lostLinks
+  --topics <n,...>  topics of the clusters of "large-clusters" (30000,60000,100000)
+  --only <part>     of "large-clusters" only the "leader-changes" and waits of heartbeats, or the "comparison" with Apache
+  --states <text>   of the states in which "large-clusters" counts leader changes, only those with this text in their name
+  --partitions <n>  partitions of the cluster of "most-partitions" (2000000)
+  --faults <f,...>  of "applications" only these faults, such as crash,controllerAndBroker,lostLinks
   --json <file>     path of the JSON file (test/bench/results/<time>.json)
   --against <a,...> the systems to compare with (apache,apache-without-linger,etcd)
   --ours            only Quorate
 
-P9 uses the results of P3 and P5, so include these. P11 to P14 run only if they are named. P11 and P12 need root for their network.`;
+"growth" uses the results of "restart" and "fencing", so include these. "network" and "idle-elections" need root.`;
 
 const OTHER_SYSTEMS = ["apache", "apache-without-linger", "etcd"];
 
@@ -82,10 +84,12 @@ export function readOptions(args: readonly string[]): Options {
  */
 function casesOf(names: readonly string[]): readonly Case[] {
   if (names.length === 0) return EVERY_CASE.filter(({ isOnRequest }) => !isOnRequest);
-  const wanted = new Set(names.map((name) => name.toUpperCase()));
+  const wanted = new Set(names);
   for (const name of wanted) {
     if (EVERY_CASE.some(({ id }) => id === name)) continue;
-    throw new Error(`There is no case ${name}: there are P1 to P${EVERY_CASE.length}`);
+    throw new Error(
+      `There is no case ${name}: there are ${EVERY_CASE.map(({ id }) => id).join(", ")}`,
+    );
   }
   return EVERY_CASE.filter(({ id }) => wanted.has(id));
 }
@@ -102,7 +106,7 @@ function faultsOf(text: string): readonly string[] {
   throw new Error(`--faults takes ${FAULT_NAMES.join(", ")}, not ${text}`);
 }
 
-/** A cluster only grows, and P5 adds its brokers' own partitions at the first two sizes. */
+/** A cluster only grows, and `fencing` adds its brokers' own partitions at the first two sizes. */
 function sizesOf(text: string, { fencedSmall, fencedLarge }: Plan): readonly number[] {
   const sizes = text.split(",").map((size) => count("--sizes", size));
   const isAscending = sizes.every((size, index) => index === 0 || size > (sizes[index - 1] ?? 0));

@@ -28,9 +28,9 @@ export interface Plan {
    * topics.
    */
   readonly stability: { readonly states: readonly string[]; readonly topics: number };
-  /** The cluster of P14. */
+  /** The cluster of `most-partitions`. */
   readonly largest: { readonly partitions: number; readonly brokers: number };
-  /** Restricts P13 to these faults, and to Apache's default session. */
+  /** Restricts `applications` to these faults, and to Apache's default session. */
   readonly faults?: readonly string[];
   readonly smoke: boolean;
 }

@@ -195,6 +195,6 @@ class BenchmarkRun {
 
 /** Cases that kill controllers run last, because later ones would measure new processes. */
 function inOrder(cases: readonly Case[]): Case[] {
-  const deadly = (one: Case): number => (one.id === "P1" ? 1 : 0);
+  const deadly = (one: Case): number => (one.id === "failover" ? 1 : 0);
   return [...cases].sort((a, b) => deadly(a) - deadly(b));
 }

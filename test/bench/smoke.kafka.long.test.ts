@@ -33,7 +33,17 @@ test("a short run of the default benchmark cases writes a table and a JSON file"
     }
     const compared = run.rows.filter(({ against }) => against === "apache");
     expect(new Set(compared.map((row) => row.case))).toEqual(
-      new Set(["P1", "P2", "P3", "P4", "P5", "P6", "P8", "P9", "P10"]),
+      new Set([
+        "failover",
+        "topics",
+        "restart",
+        "memory",
+        "fencing",
+        "commit",
+        "filling",
+        "growth",
+        "large-clusters",
+      ]),
     );
     for (const { metric, theirs } of compared) expect(theirs, metric).toBeGreaterThan(0);
   } finally {
@@ -41,7 +51,7 @@ test("a short run of the default benchmark cases writes a table and a JSON file"
   }
 });
 
-test.for(["P13 --ours --smoke", "P14 --smoke"])(
+test.for(["applications --ours --smoke", "most-partitions --smoke"])(
   "npm run bench -- %s has a number in each row",
   { timeout: 1_800_000 },
   (args, { signal }) => expectNumbers(args, signal),

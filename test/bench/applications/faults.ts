@@ -1,4 +1,4 @@
-/** The faults whose effect on applications P13 measures. */
+/** The faults whose effect on applications `applications` measures. */
 
 import type { StockCluster } from "../../harness/stock/stock-cluster.ts";
 import { waitMs } from "../../harness/wait.ts";

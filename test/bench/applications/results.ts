@@ -1,8 +1,7 @@
-/** The samples of P13, and the first table of the performance page with its verdicts. */
+/** The samples of `applications`, and the first table of the performance page. */
 
 import { median, SHORT_SESSION, type SideName, WITH_BRIDGES } from "../../harness/sample.ts";
 import type { Run } from "../json.ts";
-import { short } from "../table.ts";
 
 export const FAULT_LABELS = {
   crash: "A broker crashes (`kill -9`)",
@@ -23,40 +22,26 @@ export const LOST_MESSAGES = "lost messages";
 type Measure = "producer, ms" | "consumer, ms" | "wrong fencings";
 export type ApplicationRun = Pick<Run, "startedAt" | "build" | "machine" | "samples">;
 
-const HOSTS = [
-  ["quorate", "on machines"],
-  [WITH_BRIDGES, "behind bridges"],
-] as const;
 const COLUMNS: readonly (readonly [SideName, string])[] = [
-  ...HOSTS.map(([side, where]) => [side, `Quorate ${where}`] as const),
+  ["quorate", "Quorate on machines"],
+  [WITH_BRIDGES, "Quorate under Miniflare, behind bridges"],
   ["apache", "Apache Kafka 4.4.0"],
   [SHORT_SESSION, "Apache, session of 2 s"],
 ];
 const HEADING = "Longest wait in seconds: producer / consumer (wrong fencings)";
-/** How many times as long a producer should wait with Apache's controllers. */
-export const TARGET_TIMES: Partial<Record<FaultName, number>> = {
-  crash: 20,
-  controllerAndBroker: 5,
-};
-/**
- * A wait counts as shorter from this share and this difference on. The phase of the heartbeats
- * causes smaller differences.
- */
-const GAIN_SHARE = 0.75;
-const GAIN_MS = 500;
 
 /** The name of a metric in the samples. */
 export function faultMetric(fault: FaultName, measure: Measure): string {
   return `${FAULT_LABELS[fault]}: ${measure}`;
 }
 
-/** Writes the table and the list below it into the performance page, if the run has P13. */
+/** Writes the table and the list below it into the performance page, if the run has this case. */
 export function withApplicationRun(page: string, run: ApplicationRun): string {
-  if (!run.samples.some((sample) => sample.case === "P13")) return page;
+  if (!run.samples.some((sample) => sample.case === "applications")) return page;
   const blocks = page.split("\n\n");
   const index = blocks.findIndex((block) => block.startsWith(`| ${HEADING} |`));
   if (index === -1) throw new Error(`The performance page has no table "${HEADING}"`);
-  blocks.splice(index, 2, tableLines(run).join("\n"), verdictLines(run).join("\n"));
+  blocks.splice(index, 2, tableLines(run).join("\n"), noteLines(run).join("\n"));
   return blocks.join("\n\n");
 }
 
@@ -102,7 +87,7 @@ function tableLines(run: ApplicationRun): string[] {
   ];
 }
 
-function verdictLines(run: ApplicationRun): string[] {
+function noteLines(run: ApplicationRun): string[] {
   const { cpu, cores, memoryGib } = run.machine;
   const rounds = valuesOf(run, "quorate", faultMetric("crash", "producer, ms")).length;
   const totals = (metric: string): string =>
@@ -110,42 +95,7 @@ function verdictLines(run: ApplicationRun): string[] {
       .map((total) => (Number.isNaN(total) ? "–" : total))
       .join(", ");
   return [
-    ...HOSTS.map(
-      ([side, where]) =>
-        `- Targets ${where}: a twentieth of Apache's time after a broker's crash, ${targetText(run, side, "crash")}; a fifth if the active controller crashes too, ${targetText(run, side, "controllerAndBroker")}.`,
-    ),
-    ...HOSTS.map(
-      ([side, where]) => `- No gain over Apache's defaults ${where}: ${noGainText(run, side)}.`,
-    ),
     `- Failed sends, by column: ${totals(FAILED_SENDS)}. Acknowledged messages that were lost: ${totals(LOST_MESSAGES)}.`,
     `- Measured on ${run.startedAt.slice(0, 10)} with build ${run.build}: ${rounds === 1 ? "one round" : `${rounds} rounds`} on ${cores} cores (${cpu}), ${memoryGib} GiB.`,
   ];
-}
-
-function targetText(run: ApplicationRun, side: SideName, fault: FaultName): string {
-  const ours = outcomeOf(run, side, fault);
-  const theirs = outcomeOf(run, "apache", fault);
-  if (ours === null || theirs === null) return "not measured";
-  const times = theirs.producerMs / ours.producerMs;
-  const verdict = times >= (TARGET_TIMES[fault] ?? 1) ? "met" : "**not met**";
-  return `${verdict} (Apache takes ${short(times)} times as long)`;
-}
-
-function noGainText(run: ApplicationRun, side: SideName): string {
-  const labels = FAULT_NAMES.filter((fault) => fault !== "none").flatMap((fault) => {
-    const label = `"${FAULT_LABELS[fault]}"`;
-    const ours = outcomeOf(run, side, fault);
-    const theirs = outcomeOf(run, "apache", fault);
-    if (ours === null || theirs === null) return `${label} (not measured)`;
-    if (isShorter(theirs.producerMs, ours.producerMs) || ours.fencings > theirs.fencings)
-      return `${label} (**worse**)`;
-    return isShorter(ours.producerMs, theirs.producerMs) || ours.fencings < theirs.fencings
-      ? []
-      : label;
-  });
-  return labels.join(", ") || "no row";
-}
-
-function isShorter(waitMs: number, otherMs: number): boolean {
-  return waitMs <= otherMs * GAIN_SHARE && waitMs <= otherMs - GAIN_MS;
 }

@@ -44,7 +44,7 @@ export type Goal =
   | { readonly kind: "limit"; readonly atMost: number };
 
 export interface Case {
-  /** "P1" to "P14". */
+  /** Its name on the command line and in the results. */
   readonly id: string;
   readonly title: string;
   /** Such a case runs only if the command line names it. */

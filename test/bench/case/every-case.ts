@@ -1,23 +1,23 @@
 /** All cases, in the order of the table. */
 
+import { applications } from "./applications.ts";
 import type { Case } from "./case.ts";
-import { unavailability } from "./p1-unavailability.ts";
-import { topics } from "./p2-topics.ts";
-import { restart } from "./p3-restart.ts";
-import { memory } from "./p4-memory.ts";
-import { fencing } from "./p5-fencing.ts";
-import { commit } from "./p6-commit.ts";
-import { httpReads } from "./p7-http-reads.ts";
-import { filling } from "./p8-filling.ts";
-import { growth } from "./p9-growth.ts";
-import { largeClusters } from "./p10-large-clusters.ts";
-import { withNetwork } from "./p11-network.ts";
-import { idleElections } from "./p12-idle-elections.ts";
-import { applications } from "./p13-applications.ts";
-import { mostPartitions } from "./p14-most-partitions.ts";
+import { commit } from "./commit.ts";
+import { failover } from "./failover.ts";
+import { fencing } from "./fencing.ts";
+import { filling } from "./filling.ts";
+import { growth } from "./growth.ts";
+import { httpReads } from "./http-reads.ts";
+import { idleElections } from "./idle-elections.ts";
+import { largeClusters } from "./large-clusters.ts";
+import { memory } from "./memory.ts";
+import { mostPartitions } from "./most-partitions.ts";
+import { withNetwork } from "./network.ts";
+import { restart } from "./restart.ts";
+import { topics } from "./topics.ts";
 
 export const EVERY_CASE: readonly Case[] = [
-  unavailability,
+  failover,
   topics,
   restart,
   memory,

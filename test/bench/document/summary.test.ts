@@ -10,7 +10,7 @@ const PAGE = readFileSync(
 );
 
 test("a run replaces only the rows that it compared, with its date and build", () => {
-  const row = { case: "P2", ours: 3000, against: "apache", goal: "", met: null };
+  const row = { case: "topics", ours: 3000, against: "apache", goal: "", met: null };
   const ratio = { min: 2, median: 3, max: 4 };
   const rows = [
     { ...row, metric: "32 clients, topics/s", theirs: 1000, ratio },

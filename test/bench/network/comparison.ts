@@ -198,8 +198,8 @@ export class Comparison {
   #add({ name: side }: System, kind: Metric, value: number): void {
     const { samples } = this.#recorder;
     const metric = networkMetric(kind, this.#roundTripMs);
-    const round = samples.of("P11", metric, side).length;
-    samples.add({ case: "P11", metric, side, round, value, unit: "" });
+    const round = samples.of("network", metric, side).length;
+    samples.add({ case: "network", metric, side, round, value, unit: "" });
     this.#recorder.progress(`${side}, ${metric}: ${short(value)}`);
   }
 

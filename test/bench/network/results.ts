@@ -1,7 +1,4 @@
-/**
- * The samples of the benchmark with a network, and the table and the verdicts that follow from
- * them.
- */
+/** The samples of the benchmark with a network, and their table on the performance page. */
 
 import { median } from "../../harness/sample.ts";
 import type { Run } from "../json.ts";
@@ -11,10 +8,6 @@ export const ROUND_TRIPS_MS = [1, 20, 80];
 export const CLIENTS = [1, 32, 384] as const;
 const HEADING = "**Quorate** / Apache Kafka 4.3.1 / etcd";
 const SYSTEMS = ["quorate", "apache", "etcd"] as const;
-/** A commit of a single client may take this many round trips, plus one flush. */
-const TARGET_ROUND_TRIPS = 1.2;
-/** Values within this factor count as equal. */
-const EQUAL_FACTOR = 1.05;
 
 export type SystemName = (typeof SYSTEMS)[number];
 /**
@@ -60,10 +53,6 @@ function valueIn({ samples }: NetworkRun, metric: string): number {
   return samples.find((one) => one.metric === metric)?.value ?? Number.NaN;
 }
 
-function hasCase({ samples }: NetworkRun, id: string): boolean {
-  return samples.some((one) => one.case === id);
-}
-
 /** The median; NaN without samples. */
 function medianOf(
   run: NetworkRun,
@@ -97,76 +86,17 @@ function tableLines(run: NetworkRun): string[] {
   ];
 }
 
-/** Items of a list. The text before the first colon identifies each. */
-export function verdictLines(run: NetworkRun): string[] {
+function originLine(run: NetworkRun): string {
   const { cpu, cores, memoryGib, kernel, node } = run.machine;
-  const origin = `${run.startedAt.slice(0, 10)}, build ${run.build}`;
-  const idle = hasCase(run, "P12")
-    ? [`- No election in ten quiet minutes: ${quietText(run)} (${origin}).`]
-    : [];
-  if (!hasCase(run, "P11")) return idle;
-  return [
-    `- Ahead of Apache in every row: ${aheadText(run)}.`,
-    `- A commit of one client takes at most ${TARGET_ROUND_TRIPS} round trips plus one flush: ${commitText(run)}.`,
-    `- Measured: ${origin}, on ${cores} cores (${cpu}), ${memoryGib} GiB, Linux ${kernel}, Node ${node}. A flush takes ${short(valueIn(run, FLUSH))} ms.`,
-    ...idle,
-  ];
+  return `Measured on ${run.startedAt.slice(0, 10)} with build ${run.build} on ${cores} cores (${cpu}), ${memoryGib} GiB, Linux ${kernel}, Node ${node}. A flush takes ${short(valueIn(run, FLUSH))} ms.`;
 }
 
-function aheadText(run: NetworkRun): string {
-  const exceptions = ROWS.flatMap(([metric, label, better]) => {
-    const outcomes = ROUND_TRIPS_MS.map((ms) => {
-      const ratio = medianOf(run, metric, "quorate", ms) / medianOf(run, metric, "apache", ms);
-      return { ms, outcome: outcomeOf(better === "more" ? ratio : 1 / ratio) };
-    });
-    return ["behind", "equal within 5 %", "not measured"].flatMap((outcome) => {
-      const where = outcomes.filter((one) => one.outcome === outcome).map(({ ms }) => ms);
-      return where.length === 0 ? [] : `"${label}" is ${outcome} at ${where.join(", ")} ms`;
-    });
-  });
-  return exceptions.length === 0 ? "met" : `**not met**. ${exceptions.join("; ")}`;
-}
-
-function outcomeOf(timesBetter: number): string {
-  if (Number.isNaN(timesBetter)) return "not measured";
-  if (timesBetter > EQUAL_FACTOR) return "ahead";
-  return timesBetter < 1 / EQUAL_FACTOR ? "behind" : "equal within 5 %";
-}
-
-function commitText(run: NetworkRun): string {
-  const texts = ROUND_TRIPS_MS.slice(1).map((ms) => {
-    const limitMs =
-      TARGET_ROUND_TRIPS * medianOf(run, "round trip", "quorate", ms) + valueIn(run, FLUSH);
-    const latencyMs = medianOf(run, "latency", "quorate", ms);
-    if (Number.isNaN(latencyMs + limitMs)) return `not measured at ${ms} ms`;
-    const verdict = latencyMs <= limitMs ? "met" : "**not met**";
-    return `${verdict} at ${ms} ms (${short(latencyMs)} ms, limit ${short(limitMs)} ms)`;
-  });
-  return texts.join(", ");
-}
-
-function quietText(run: NetworkRun): string {
-  const counts = ROUND_TRIPS_MS.map((ms) => medianOf(run, "elections", "quorate", ms));
-  const isMet = valueIn(run, IDLE_MINUTES) >= 10 && counts.every((count) => count === 0);
-  const where = `at ${ROUND_TRIPS_MS.join(", ")} ms`;
-  return `${isMet ? "met" : "**not met**"}, with ${counts.map(cell).join(", ")} new epochs ${where} in ${valueIn(run, IDLE_MINUTES)} min`;
-}
-
-/**
- * Writes the table with a network and its verdicts into the performance page, as far as the run has
- * P11 and P12.
- */
+/** Writes the table and its origin into the performance page, if the run has this case. */
 export function withNetworkRun(page: string, run: NetworkRun): string {
+  if (!run.samples.some((sample) => sample.case === "network")) return page;
   const blocks = page.split("\n\n");
-  const table = blocks.findIndex((block) => block.startsWith(`| ${HEADING} |`));
-  if (table === -1) throw new Error(`The performance page has no table "${HEADING}"`);
-  if (hasCase(run, "P11")) blocks[table] = tableLines(run).join("\n");
-  const lines = blocks.join("\n\n").split("\n");
-  for (const verdict of verdictLines(run)) {
-    const label = verdict.slice(0, verdict.indexOf(":") + 1);
-    const index = lines.findIndex((line) => line.startsWith(label));
-    if (index === -1) throw new Error(`The performance page has no line "${label}"`);
-    lines[index] = verdict;
-  }
-  return lines.join("\n");
+  const index = blocks.findIndex((block) => block.startsWith(`| ${HEADING} |`));
+  if (index === -1) throw new Error(`The performance page has no table "${HEADING}"`);
+  blocks.splice(index, 2, tableLines(run).join("\n"), originLine(run));
+  return blocks.join("\n\n");
 }

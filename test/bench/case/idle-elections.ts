@@ -1,5 +1,5 @@
 /**
- * P12: the elections of idle quorums of Quorate, one for each round trip, which run at the same
+ * The elections of idle quorums of Quorate, one for each round trip, which run at the same
  * time.
  */
 
@@ -14,7 +14,7 @@ import type { Case } from "./case.ts";
 const METRICS = ROUND_TRIPS_MS.map((roundTripMs) => networkMetric("elections", roundTripMs));
 
 export const idleElections: Case = {
-  id: "P12",
+  id: "idle-elections",
   title: "elections in ten idle minutes",
   isOnRequest: true,
   rows: () =>
@@ -27,7 +27,7 @@ export const idleElections: Case = {
   async alone({ samples, plan, round }) {
     if (round > 0) return;
     const minutes = plan.smoke ? 0.05 : 10;
-    const sample = { case: "P12", side: "quorate", round, unit: "" } as const;
+    const sample = { case: "idle-elections", side: "quorate", round, unit: "" } as const;
     for (const [index, value] of (await countElections(minutes)).entries())
       samples.add({ ...sample, metric: METRICS[index]!, value });
     samples.add({ ...sample, metric: IDLE_MINUTES, value: minutes });

@@ -1,4 +1,4 @@
-/** P2: topics created per second, and the latency, with one client and with many. */
+/** Topics created per second, and the latency, with one client and with many. */
 
 import { quantile, WITHOUT_LINGER } from "../../harness/sample.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
@@ -21,7 +21,7 @@ const topicsMetric = (clients: number): string => `${many(clients)}, topics/s`;
 const puts = (clients: number): string => `${many(clients)}, small writes/s`;
 
 export const topics: Case = {
-  id: "P2",
+  id: "topics",
   title: "creating topics with one partition, RF 3",
   rows: ({ clients }) => [
     ...clients.map((count) => ({
@@ -79,7 +79,7 @@ export const topics: Case = {
         prefix,
       });
       const value = (latenciesMs.length / elapsedMs) * 1000;
-      const sample = { case: "P2", side: "etcd", round, value, unit: "/s" } as const;
+      const sample = { case: "topics", side: "etcd", round, value, unit: "/s" } as const;
       samples.add({ ...sample, metric: puts(clients) });
     }
   },
@@ -94,7 +94,7 @@ async function measureRate(
   const { latenciesMs, elapsedMs, generatorShare } = await createTopics(load, cluster, job);
   const value = (latenciesMs.length / elapsedMs) * 1000;
   const side = cluster.side.name;
-  const sample = { case: "P2", side, round };
+  const sample = { case: "topics", side, round };
   const sorted = [...latenciesMs];
   samples.add({ ...sample, metric: topicsMetric(clients), value, unit: "/s" });
   // Writes to Quorate are counted like those to etcd.

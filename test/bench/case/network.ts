@@ -1,5 +1,5 @@
 /**
- * P11: Quorate, Apache and etcd with TLS and round trips of 1, 20 and 80 ms between their members.
+ * Quorate, Apache and etcd with TLS and round trips of 1, 20 and 80 ms between their members.
  */
 
 import { tmpdir } from "node:os";
@@ -21,7 +21,7 @@ const STARTS: Readonly<Record<string, (machines: Machines) => Promise<System>>> 
 };
 
 export const withNetwork: Case = {
-  id: "P11",
+  id: "network",
   title: "writes and failovers with a network",
   isOnRequest: true,
   rows: () =>
@@ -40,7 +40,14 @@ export const withNetwork: Case = {
     const { samples, round } = measuring;
     if (round > 0) return;
     const { flushMs } = await measureFloor();
-    samples.add({ case: "P11", metric: FLUSH, side: "floor", round, value: flushMs, unit: "ms" });
+    samples.add({
+      case: "network",
+      metric: FLUSH,
+      side: "floor",
+      round,
+      value: flushMs,
+      unit: "ms",
+    });
     await compare(measuring);
   },
 };

@@ -1,4 +1,4 @@
-/** P3: kills and restarts all controllers, and measures the time until the first accepted write. */
+/** Kills and restarts all controllers, and measures the time until the first accepted write. */
 
 import { median } from "../../harness/sample.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
@@ -14,7 +14,7 @@ export const restartMetric = (size: number): string =>
 const GROWTH = "1 M partitions, times our own time with 10 k";
 
 export const restart: Case = {
-  id: "P3",
+  id: "restart",
   title: "restart of all controllers",
   rows: ({ sizes }) => [
     ...sizes.map((size) => ({
@@ -33,7 +33,7 @@ export const restart: Case = {
     for (let i = 0; i < times; i++) {
       const value = await msAfterRestart(cluster);
       samples.add({
-        case: "P3",
+        case: "restart",
         metric: restartMetric(size),
         side: side.name,
         round,
@@ -43,9 +43,9 @@ export const restart: Case = {
     }
     if (size !== 1_000_000 || side.name !== "quorate" || !plan.sizes.includes(BASE)) return;
     const at = (base: number): number =>
-      median(samples.of("P3", restartMetric(base), side.name).map((sample) => sample.value));
+      median(samples.of("restart", restartMetric(base), side.name).map((sample) => sample.value));
     const value = at(size) / at(BASE);
-    samples.add({ case: "P3", metric: GROWTH, side: side.name, round, value, unit: "times" });
+    samples.add({ case: "restart", metric: GROWTH, side: side.name, round, value, unit: "times" });
   },
 };
 

@@ -1,5 +1,5 @@
 /**
- * P14: the failures of brokers and controllers in a cluster of the largest size that is published
+ * The failures of brokers and controllers in a cluster of the largest size that is published
  * for KRaft.
  */
 
@@ -13,8 +13,8 @@ import { type Plan, sizeName } from "../plan.ts";
 import { treeRssMb } from "../processes.ts";
 import { stabilityDuring } from "../scenarios/measure.ts";
 import type { Case } from "./case.ts";
-import { msAfterKill } from "./p1-unavailability.ts";
-import { msAfterRestart } from "./p3-restart.ts";
+import { msAfterKill } from "./failover.ts";
+import { msAfterRestart } from "./restart.ts";
 
 const FIRST_BROKER_ID = 101;
 const [STOPPED, CRASHED] = [FIRST_BROKER_ID, FIRST_BROKER_ID + 1];
@@ -54,7 +54,7 @@ const metricOf = (stage: string, { largest }: Plan): string =>
   `${sizeName(largest.partitions)} on ${largest.brokers} brokers: ${stage}`;
 
 export const mostPartitions: Case = {
-  id: "P14",
+  id: "most-partitions",
   title: "failures with two million partitions",
   isOnRequest: true,
   rows: (plan) =>
@@ -75,7 +75,14 @@ export const mostPartitions: Case = {
       const image = await fill(cluster, plan.largest);
       recorder.progress(`${side} has ${sizeName(cluster.partitions)}`);
       const add = (stage: string, value: number): void => {
-        samples.add({ case: "P14", metric: metricOf(stage, plan), side, round, value, unit: "" });
+        samples.add({
+          case: "most-partitions",
+          metric: metricOf(stage, plan),
+          side,
+          round,
+          value,
+          unit: "",
+        });
         recorder.progress(`${side}, ${stage}: ${Math.round(value)}`);
       };
       const run = async (stages: Stages): Promise<void> => {

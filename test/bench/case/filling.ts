@@ -1,4 +1,4 @@
-/** P8: partitions created per second while the cluster grows to its largest size. */
+/** Partitions created per second while the cluster grows to its largest size. */
 
 import { sizeName } from "../plan.ts";
 import type { Case } from "./case.ts";
@@ -6,7 +6,7 @@ import type { Case } from "./case.ts";
 const fillingMetric = (size: number): string => `growing to ${sizeName(size)}, partitions/s`;
 
 export const filling: Case = {
-  id: "P8",
+  id: "filling",
   title: "creating topics with 2,000 partitions, one after the other",
   rows: ({ sizes }) =>
     sizes.slice(1).map((size) => ({
@@ -18,6 +18,6 @@ export const filling: Case = {
   grown(cluster, { size, partitions, elapsedMs }, { samples, round }) {
     const value = (partitions / elapsedMs) * 1000;
     const side = cluster.side.name;
-    samples.add({ case: "P8", metric: fillingMetric(size), side, round, value, unit: "/s" });
+    samples.add({ case: "filling", metric: fillingMetric(size), side, round, value, unit: "/s" });
   },
 };

@@ -1,4 +1,4 @@
-/** P4: memory of the active controller when it is idle, and at each cluster size. */
+/** Memory of the active controller when it is idle, and at each cluster size. */
 
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
@@ -31,7 +31,7 @@ const object = (size: number): string =>
 const heapMetric = (size: number): string => `${sizeName(size)}, live heap in MB`;
 
 export const memory: Case = {
-  id: "P4",
+  id: "memory",
   title: "memory of the active controller",
   rows: ({ sizes }) => [
     ...Object.keys(IDLE_METRICS).map((metric) => ({
@@ -66,13 +66,13 @@ export const memory: Case = {
       const { pid } = await cluster.active();
       if (pid === null) throw new Error("The active controller does not run");
       for (const [metric, measure] of Object.entries(IDLE_METRICS))
-        samples.add({ case: "P4", metric, side, round, value: measure(pid), unit: "MB" });
+        samples.add({ case: "memory", metric, side, round, value: measure(pid), unit: "MB" });
     }, SMALL_HEAP_MB),
   async atSize(cluster, size, measuring) {
     const { samples, round, plan } = measuring;
     const side = cluster.side.name;
     const add = (metric: string, value: number): void =>
-      samples.add({ case: "P4", metric, side, round, value, unit: "MB" });
+      samples.add({ case: "memory", metric, side, round, value, unit: "MB" });
     // Processes that have just started have not allocated their working memory yet.
     await warmUpAndDelete(cluster, measuring);
     const { pid } = await cluster.active();

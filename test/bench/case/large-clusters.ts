@@ -42,7 +42,7 @@ function stageRows(topics: number): RowSpec[] {
 }
 
 export const largeClusters: Case = {
-  id: "P10",
+  id: "large-clusters",
   title: "the states that cause the most work",
   rows: ({ failures, stability }) => [
     ...failures.flatMap(({ topics }) => stageRows(topics)),
@@ -59,10 +59,10 @@ export const largeClusters: Case = {
           const metric = stageMetric(stage, topics);
           changes += leaderChanges;
           if (value === null) failed.push(`${metric}: ${failure}`);
-          else samples.add({ case: "P10", metric, side, round, value, unit: "" });
+          else samples.add({ case: "large-clusters", metric, side, round, value, unit: "" });
         });
         const metric = changesMetric(topics);
-        samples.add({ case: "P10", metric, side, round, value: changes, unit: "" });
+        samples.add({ case: "large-clusters", metric, side, round, value: changes, unit: "" });
       });
     }
     if (failed.length > 0) throw new Error(failed.join("; "));
@@ -81,7 +81,7 @@ async function measureStability({ samples, plan, round }: Measuring): Promise<st
   for (const [name, state] of Object.entries(QUORUM_STATES)) {
     if (!states.includes(name)) continue;
     const metric = stabilityMetric(name, topics);
-    const own = { case: "P10", side: "quorate", round } as const;
+    const own = { case: "large-clusters", side: "quorate", round } as const;
     await stabilityIn(state, topics).then(
       ({ leaderChanges, longestHeartbeatMs: value }) => {
         samples.add({ ...own, metric, value: leaderChanges, unit: "" });

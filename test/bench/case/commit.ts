@@ -1,4 +1,4 @@
-/** P6: the time to commit one small write, compared with two flushes and a round trip. */
+/** The time to commit one small write, compared with two flushes and a round trip. */
 
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
@@ -13,7 +13,7 @@ const LATENCY = "one block of producer ids, p50 ms";
 const BROKER = 101;
 
 export const commit: Case = {
-  id: "P6",
+  id: "commit",
   title: "commit of a small write",
   rows: () => [
     {
@@ -28,7 +28,7 @@ export const commit: Case = {
   alsoWithoutLinger: true,
   async alone({ samples, round }) {
     const { flushMs, roundTripMs } = await measureFloor();
-    const sample = { case: "P6", side: "floor", round, unit: "ms" } as const;
+    const sample = { case: "commit", side: "floor", round, unit: "ms" } as const;
     samples.add({ ...sample, metric: LATENCY, value: 2 * flushMs + roundTripMs });
     samples.add({ ...sample, metric: "flush of 4 KB, p50 ms", value: flushMs });
     samples.add({ ...sample, metric: "round trip of 100 bytes, p50 ms", value: roundTripMs });
@@ -42,7 +42,7 @@ export const commit: Case = {
     await writeFor(cluster, plan.warmUpMs);
     const value = await medianCommitMs(cluster, plan.smallWrites);
     const side = cluster.side.name;
-    samples.add({ case: "P6", metric: LATENCY, side, round, value, unit: "ms" });
+    samples.add({ case: "commit", metric: LATENCY, side, round, value, unit: "ms" });
   },
 };
 

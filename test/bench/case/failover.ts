@@ -1,4 +1,4 @@
-/** P1: how long writes are unavailable after the active controller is killed or stopped. */
+/** How long writes are unavailable after the active controller is killed or stopped. */
 
 import { signalAll } from "../../harness/controller-process.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
@@ -12,8 +12,8 @@ const KILLED = "kill -9, ms until the next write";
 const PAUSED = "SIGSTOP, ms until the next write";
 const UNIT = "ms";
 
-export const unavailability: Case = {
-  id: "P1",
+export const failover: Case = {
+  id: "failover",
   title: "unavailability of writes",
   rows: () => [
     { metric: KILLED, against: "apache", better: "less", goal: { kind: "times", atLeast: 20 } },
@@ -25,7 +25,7 @@ export const unavailability: Case = {
   async round(cluster, { samples, plan, round }) {
     const { side } = cluster;
     const add = (metric: string, value: number): void =>
-      samples.add({ case: "P1", metric, side: side.name, round, value, unit: UNIT });
+      samples.add({ case: "failover", metric, side: side.name, round, value, unit: UNIT });
     for (let i = 0; i < plan.kills; i++) add(KILLED, await msAfterKill(cluster));
     for (let i = 0; i < plan.pauses; i++) add(PAUSED, await msAfterPause(cluster));
   },
@@ -33,7 +33,7 @@ export const unavailability: Case = {
     for (let i = 0; i < plan.kills; i++) {
       const { atMs, restart } = await etcd.killLeader();
       const value = await msUntilFirstPut(etcd.ports(), atMs);
-      samples.add({ case: "P1", metric: KILLED, side: "etcd", round, value, unit: UNIT });
+      samples.add({ case: "failover", metric: KILLED, side: "etcd", round, value, unit: UNIT });
       await restart();
     }
   },

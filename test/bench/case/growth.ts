@@ -1,28 +1,31 @@
-/** P9: how P2, P3 and P5 change with the size of the cluster, as the slope in a log-log plot. */
+/**
+ * How `topics`, `restart` and `fencing` change with the size of the cluster, as the slope in a
+ * log-log plot.
+ */
 
 import { median, type Samples, type SideName } from "../../harness/sample.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
 import { type Plan, sizeName } from "../plan.ts";
 import { createTopics, warmUpAndDelete } from "../topic-load.ts";
 import type { Case, Measuring } from "./case.ts";
-import { restart, restartMetric } from "./p3-restart.ts";
-import { fencing, fencingMetric } from "./p5-fencing.ts";
+import { fencing, fencingMetric } from "./fencing.ts";
+import { restart, restartMetric } from "./restart.ts";
 
 const GROWN_CLIENTS = 32;
 const grownMetric = (size: number): string =>
   `${GROWN_CLIENTS} clients at ${sizeName(size)}, topics/s`;
 const SLOPES = {
-  topics: "slope of P2",
-  restart: "slope of P3",
-  fencing: "slope of P5, total size",
-  own: "slope of P5, the broker's own partitions",
+  topics: "slope of topics",
+  restart: "slope of restart",
+  fencing: "slope of fencing, total size",
+  own: "slope of fencing, the broker's own partitions",
 };
 /** Constant within the measurement error; 1 is linear. */
 const FLAT = 0.1;
 const LINEAR = 1.1;
 
 export const growth: Case = {
-  id: "P9",
+  id: "growth",
   title: "growth",
   rows: ({ sizes }) => [
     ...sizes.map((size) => ({
@@ -59,13 +62,13 @@ async function measureRate(cluster: Cluster, size: number, measuring: Measuring)
   const { latenciesMs, elapsedMs, topics } = await createTopics(load, cluster, job);
   const value = (latenciesMs.length / elapsedMs) * 1000;
   const side = cluster.side.name;
-  samples.add({ case: "P9", metric: grownMetric(size), side, round, value, unit: "/s" });
+  samples.add({ case: "growth", metric: grownMetric(size), side, round, value, unit: "/s" });
   await cluster.deleteTopics(topics);
 }
 
 function addSlopes(side: SideName, { samples, plan, round }: Measuring): void {
   for (const [metric, value] of slopesOf(samples, side, plan)) {
-    samples.add({ case: "P9", metric, side, round, value, unit: "" });
+    samples.add({ case: "growth", metric, side, round, value, unit: "" });
   }
 }
 
@@ -79,7 +82,7 @@ export function slopesOf(samples: Samples, side: SideName, plan: Plan): Map<stri
   const fences = (x: number, own: number, size: number): Point =>
     pointOf(x, fencing.id, fencingMetric("fence", own, size));
   const curves: [string, Point[]][] = [
-    [SLOPES.topics, sizes.map((size) => pointOf(size, "P9", grownMetric(size)))],
+    [SLOPES.topics, sizes.map((size) => pointOf(size, "growth", grownMetric(size)))],
     [SLOPES.restart, sizes.map((size) => pointOf(size, restart.id, restartMetric(size)))],
     [SLOPES.fencing, sizes.map((size) => fences(size, fencedSmall, size))],
     [SLOPES.own, [fencedSmall, fencedLarge].map((own) => fences(own, own, largest))],

@@ -1,4 +1,4 @@
-/** P7: metadata reads per second over HTTP, compared with a minimal Worker. */
+/** Metadata reads per second over HTTP, compared with a minimal Worker. */
 
 import { HttpLoad } from "../http/load.ts";
 import { startServers } from "../http/quorate-servers.ts";
@@ -31,7 +31,7 @@ function readsMetric(read: string, connections: number): string {
 }
 
 export const httpReads: Case = {
-  id: "P7",
+  id: "http-reads",
   title: "metadata reads over HTTP",
   rows: (plan) => {
     const { reads, connections } = optionsOf(plan);
@@ -54,7 +54,7 @@ export const httpReads: Case = {
     const { cases } = await measureHttpReads(optionsOf(plan));
     for (const { read, connections, quorate, bareText } of cases) {
       const metric = readsMetric(read, connections);
-      const sample = { case: "P7", metric, unit: "/s" } as const;
+      const sample = { case: "http-reads", metric, unit: "/s" } as const;
       quorate.forEach((value, i) => {
         samples.add({ ...sample, side: "quorate", round: i, value });
       });

@@ -1,5 +1,5 @@
 /**
- * P5: fences and unfences a broker that is the only ISR member of many partitions, so all of them
+ * Fences and unfences a broker that is the only ISR member of many partitions, so all of them
  * change.
  */
 
@@ -18,7 +18,7 @@ export function fencingMetric(what: "fence" | "unfence", own: number, size: numb
 }
 
 export const fencing: Case = {
-  id: "P5",
+  id: "fencing",
   title: "fencing and unfencing a broker",
   rows: ({ sizes, fencedSmall, fencedLarge }) =>
     sizes.flatMap((size, index) => [
@@ -37,7 +37,7 @@ export const fencing: Case = {
         const [unfenceMs, fenceMs] = await duringOneLeadership(cluster.side, () => {
           return unfenceAndFence(cluster, id, own);
         });
-        const sample = { case: "P5", side, round: i, unit: "ms" } as const;
+        const sample = { case: "fencing", side, round: i, unit: "ms" } as const;
         samples.add({ ...sample, metric: fencingMetric("unfence", own, size), value: unfenceMs });
         samples.add({ ...sample, metric: fencingMetric("fence", own, size), value: fenceMs });
       }

@@ -1,4 +1,4 @@
-/** P13: how long a default producer and a default consumer of stock brokers wait during faults. */
+/** How long a default producer and a default consumer of stock brokers wait during faults. */
 
 import { SHORT_SESSION, type SideName, WITH_BRIDGES } from "../../harness/sample.ts";
 import { StockCluster, type StockClusterOptions } from "../../harness/stock/stock-cluster.ts";
@@ -10,7 +10,6 @@ import {
   type FaultName,
   faultMetric,
   LOST_MESSAGES,
-  TARGET_TIMES,
 } from "../applications/results.ts";
 import type { Case, Measuring, RowSpec } from "./case.ts";
 
@@ -22,6 +21,11 @@ const INTERVAL_MS = 20;
 const FENCING_TIME = "time from the crash of a broker to its fencing, ms";
 /** The time for clients to find the preferred leaders, which must not count for the next fault. */
 const SETTLE_MS = 1000;
+/** How many times as long a producer should wait with Apache's controllers. */
+const TARGET_TIMES: Partial<Record<FaultName, number>> = {
+  crash: 20,
+  controllerAndBroker: 5,
+};
 
 const SIDES: readonly (readonly [SideName, Omit<StockClusterOptions, "brokers" | "partitions">])[] =
   [
@@ -42,7 +46,7 @@ const SIDES: readonly (readonly [SideName, Omit<StockClusterOptions, "brokers" |
   ];
 
 export const applications: Case = {
-  id: "P13",
+  id: "applications",
   title: "waits of applications during faults",
   isOnRequest: true,
   rows: () =>
@@ -63,7 +67,7 @@ export const applications: Case = {
       if (options.controllers === "apache" && !against.includes("apache")) continue;
       if (side === SHORT_SESSION && plan.faults !== undefined) continue;
       const cluster = new StockCluster({ ...options, ...load });
-      await recorder.attempt(`P13, ${side}`, () => measure(cluster, side, measuring));
+      await recorder.attempt(`applications, ${side}`, () => measure(cluster, side, measuring));
       await cluster.close();
     }
   },
@@ -80,7 +84,7 @@ async function measure(
   { samples, recorder, round, plan }: Measuring,
 ): Promise<void> {
   const add = (metric: string, value: number, unit = ""): void =>
-    samples.add({ case: "P13", metric, side, round, value, unit });
+    samples.add({ case: "applications", metric, side, round, value, unit });
   await cluster.start();
   recorder.progress(`${side} has started`);
   const { image, traffic } = cluster;
