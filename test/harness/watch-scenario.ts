@@ -41,7 +41,7 @@ export async function runWatchScenario(expect: ExpectStatic, scenario: Scenario)
     token,
     fetch: async (target, init) => {
       const response = await fetch(target, init);
-      return target.includes("/watch") ? breaking(response, breaks) : response;
+      return target.includes("/updates") ? breaking(response, breaks) : response;
     },
   });
   const caches = WATCH_FILTERS.flatMap((filter) =>

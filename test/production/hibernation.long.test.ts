@@ -5,38 +5,13 @@
 
 import { type TestContext, test } from "vitest";
 import { waitMs } from "../harness/wait.ts";
-import { type HostedCluster, hostedCluster, untilAsleep } from "./hosted-cluster.ts";
-
-/**
- * Simulated brokers reconnect more slowly than stock ones, so early fencing would mistake them for
- * crashed on a busy machine.
- */
-const NO_EARLY_FENCING = { "quorate.broker.disconnect.grace.ms": "0" };
-
-async function sleepingCluster(context: TestContext, properties = {}) {
-  const cluster = await hostedCluster(context, {
-    controllerCount: 1,
-    properties: { ...NO_EARLY_FENCING, ...properties },
-  });
-  const [first, second] = [await cluster.runBridgedBroker(11), await cluster.runBridgedBroker(12)];
-  await untilAsleep(context, cluster);
-  // These tests read the log of the Worker, because a request would wake the controller.
-  const fencings = () => cluster.events("broker-fenced").map((one) => [one.brokerId, one.cause]);
-  const elections = () => cluster.events("role-changed").filter(({ role }) => role === "leader");
-  return { ...cluster, first, second, fencings, elections };
-}
+import { type HostedCluster, untilAsleep } from "./hosted-cluster.ts";
+import { sleepingCluster } from "./sleeping-cluster.ts";
 
 async function untilAlarm({ expect }: TestContext, { takeUsage }: HostedCluster): Promise<void> {
   await takeUsage();
   await expect.poll(async () => (await takeUsage()).alarms).toBeGreaterThan(0);
 }
-
-test.concurrent("a silent broker is fenced, and the controller then sleeps again", async (context) => {
-  const cluster = await sleepingCluster(context);
-  cluster.first.isSilent = true;
-  await context.expect.poll(cluster.fencings).toEqual([[11, "session-expired"]]);
-  await untilAsleep(context, cluster);
-});
 
 test.concurrent("a broker that ends the sleep after a lost link does not get the other one fenced", async (context) => {
   const cluster = await sleepingCluster(context);
