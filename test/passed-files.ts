@@ -23,7 +23,8 @@ const ROOT = join(import.meta.dirname, "..");
  * Relative to the root. It has one JSON file for each `PassedFile`, because several runs write at
  * the same time.
  */
-export const PASSED_FOLDER = ".passed-tests";
+const PASSED_FOLDER = ".passed-tests";
+const DOCUMENT = /^docs\/|\.md$/;
 
 export interface PassedFile {
   /** Relative to the root of the project. */
@@ -35,8 +36,8 @@ export interface PassedFile {
 
 /**
  * Reads the working tree, and returns a function for the fingerprint of a test file. It covers that
- * file, and every file that git does not ignore except the other tests. Imports would not be
- * enough: tests also start programs and read documents.
+ * file, and every file that git does not ignore, except the other tests and the documents that it
+ * does not name. Imports would not be enough, because tests also start programs.
  */
 function readFingerprints(isLong: boolean, root: string): (path: string) => string | undefined {
   const args = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
@@ -47,10 +48,23 @@ function readFingerprints(isLong: boolean, root: string): (path: string) => stri
   const hashes = new Map(
     paths.map((path) => [path, hash("sha256", readFileSync(join(root, path)))]),
   );
-  const others = [...hashes].filter(([path]) => !path.endsWith(".test.ts"));
+  const documents = [...hashes].filter(([path]) => DOCUMENT.test(path));
+  const others = [...hashes].filter(([path]) => !path.endsWith(".test.ts") && !DOCUMENT.test(path));
   // Some files check more in a long run.
   const shared = hash("sha256", JSON.stringify([isLong, others]));
-  return (path) => (hashes.has(path) ? hash("sha256", shared + hashes.get(path)) : undefined);
+  return (path) => {
+    if (!hashes.has(path)) return undefined;
+    const source = readFileSync(join(root, path), "utf8");
+    const named = documents.filter(([document]) => source.includes(document));
+    return hash("sha256", JSON.stringify([shared, hashes.get(path), named]));
+  };
+}
+
+/** Discards the results of the selected test files. */
+export function forgetPassedFiles(isSelected: (path: string) => boolean): void {
+  const folder = join(ROOT, PASSED_FOLDER);
+  for (const name of existsSync(folder) ? readdirSync(folder) : [])
+    if (isSelected(decodeURIComponent(name))) rmSync(join(folder, name));
 }
 
 /**

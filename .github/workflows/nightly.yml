@@ -27,7 +27,7 @@ jobs:
           key: kafka-all-${{ hashFiles('test/harness/kafka/releases.ts', 'test/harness/kafka/apache-tests/pom.xml') }}
       # The test network needs user namespaces, which Ubuntu restricts.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: .ci/run all
+      - run: .ci/run all release
 
   # The seeds of `all` change only with the commit. These come from the time, so they are new every night.
   new-seeds:

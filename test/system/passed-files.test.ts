@@ -73,6 +73,18 @@ test("a changed test file loses its own result, and any other uncommitted change
   expect(passed()).toEqual([]);
 });
 
+test("a changed document discards only the results of the files that name it", () => {
+  const { write, passed } = runProject({
+    "a.test.ts": PASSES,
+    "guide.test.ts": `${PASSES} // Runs guide.md.`,
+    "guide.md": "1",
+  });
+  write("other.md", "");
+  expect(passed()).toEqual(["a.test.ts", "guide.test.ts"]);
+  write("guide.md", "2");
+  expect(passed()).toEqual(["a.test.ts"]);
+});
+
 test("a long run accepts no result of a short one", () => {
   const { passed } = runProject({ "a.test.ts": PASSES });
   expect([passed(false), passed(true)]).toEqual([["a.test.ts"], []]);

@@ -1,0 +1,47 @@
+/** The files of `npm run test:all` and `npm run test:release`, in parts that run side by side. */
+
+import { globSync } from "node:fs";
+import { join } from "node:path";
+import { filesOf, type Layer, selectTests } from "./layers.ts";
+
+export interface Part {
+  readonly name: string;
+  readonly layer: Layer;
+  /** Relative to the root. */
+  readonly files: readonly string[];
+}
+
+/** `test:release` repeats this file with QUORATE_CHECK_TIMING. */
+export const TIMING_TEST = "test/production/large-cluster.long.test.ts";
+
+/** Apache's own test classes, and the migrations from and to Apache's controllers. */
+const RELEASE_TESTS = /^test\/kafka\/(apache-tests|migration|mixed|replacement)\//;
+/** These groups are parts of their own, because the layer `kafka` would outlast all others. */
+const KAFKA_GROUPS = /^test\/kafka\/(configurations|differential|fencing|follow|tls)\b/;
+/** The longest first, so that the lanes end together. The layer `containers` needs root. */
+const ORDER: readonly Layer[] = [
+  "sim",
+  "kafka",
+  "process",
+  "docs",
+  "system",
+  "unit",
+  "browser",
+  "production",
+];
+
+export function isReleaseTest(path: string): boolean {
+  return RELEASE_TESTS.test(path);
+}
+
+export function partsOf(suite: "all" | "release"): Part[] {
+  return ORDER.flatMap((layer) => {
+    const { include } = filesOf(layer, selectTests(["--long"]));
+    const paths = globSync(include, { cwd: join(import.meta.dirname, "..") })
+      .filter((path) => isReleaseTest(path) === (suite === "release"))
+      .sort();
+    const nameOf = (path: string): string =>
+      (RELEASE_TESTS.exec(path) ?? KAFKA_GROUPS.exec(path))?.[1] ?? layer;
+    return [...Map.groupBy(paths, nameOf)].map(([name, files]) => ({ name, layer, files }));
+  });
+}
