@@ -73,7 +73,8 @@ function rowOf(item: Argument | Option): [string, string][] {
   const parts = [
     item.description,
     argChoices && `one of ${argChoices.map((choice) => `\`${choice}\``).join(", ")}`,
-    ["string", "number"].includes(typeof defaultValue) && `default: \`${defaultValue}\``,
+    ["string", "number"].includes(typeof defaultValue) &&
+      `default: ${item.defaultValueDescription ?? `\`${defaultValue}\``}`,
     isOption && item.envVar && `variable: \`${item.envVar}\``,
     isOption && item.mandatory && "required",
   ];

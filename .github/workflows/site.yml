@@ -28,11 +28,13 @@ jobs:
         with:
           node-version: 22
           cache: npm
-          cache-dependency-path: tools/site/package-lock.json
+          cache-dependency-path: "**/package-lock.json"
       # This fails in a repository without Pages, such as a fork.
       - id: pages
         if: vars.PUBLISH_SITE == 'true' && github.ref == 'refs/heads/main'
         uses: actions/configure-pages@v5
+      # The pages of the HTTP API are generated from the routes of the gateway.
+      - run: npm ci --no-audit --no-fund
       - run: npm run site
         env:
           QUORATE_SITE_BASE: ${{ steps.pages.outputs.base_path }}/

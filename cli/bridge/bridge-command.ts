@@ -48,6 +48,31 @@ async function runBridge({
   const token = accessTokenOf(tokenFile);
   const client = clientOf(url, token);
   const quorum = await waitForQuorum(client, print);
+  await bridgeQuorum(quorum, { url, token, tokenFile, print, portAdvice: PORT_ADVICE });
+  const broker = describeBroker(
+    quorum.cluster_id,
+    bootstrapEndpointsOf(quorum),
+    endpointsOf(quorum),
+  );
+  for (const line of ["", ...broker, ""]) print(line);
+  if (token !== undefined) await warnOfPermissions(client, print);
+  print("Press Ctrl-C to stop.");
+}
+
+interface BridgeSettings {
+  readonly url: string;
+  readonly token: string | undefined;
+  readonly tokenFile: string | undefined;
+  readonly print: (line: string) => void;
+  /** Ends the error for a port that is in use. */
+  readonly portAdvice: string;
+}
+
+/** Forwards the ports of the voters, also of later ones, until this process exits. */
+export async function bridgeQuorum(
+  quorum: KafkaQuorum,
+  { url, token, tokenFile, print, portAdvice }: BridgeSettings,
+): Promise<void> {
   const endpoints = endpointsOf(quorum);
   const ports = new Map(endpoints.map(({ id, port }) => [id, port]));
   if (new Set(ports.values()).size < ports.size) {
@@ -55,17 +80,13 @@ async function runBridge({
       "The controllers of this cluster share a port. A bridge needs one for each, as `quorate cluster create` assigns them.",
     );
   }
-  await checkPortsFree(endpoints.map(({ port }) => ({ port, advice: PORT_ADVICE })));
+  await checkPortsFree(endpoints.map(({ port }) => ({ port, advice: portAdvice })));
   const follower = new VoterFollower({ url, print, clientOf: (text) => clientOf(url, text) });
   const onVotersStale = (): void => follower.refresh();
   await follower.start(
     await startBridge({ url, token, tokenFile, ports, print, onVotersStale }),
     quorum,
   );
-  const broker = describeBroker(quorum.cluster_id, bootstrapEndpointsOf(quorum), endpoints);
-  for (const line of ["", ...broker, ""]) print(line);
-  if (token !== undefined) await warnOfPermissions(client, print);
-  print("Press Ctrl-C to stop.");
 }
 
 function clientOf(url: string, token: string | undefined): QuorateClient {

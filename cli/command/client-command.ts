@@ -6,6 +6,7 @@ import { explain } from "../../host/output/explain.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
 import { urlListOption, withClusterOption } from "./arguments.ts";
 import { CommandError, exitWithError, requestErrorOf } from "./exit-status.ts";
+import { localDeployment, localTokenFor } from "./local-deployment.ts";
 import { type Output, show } from "./output.ts";
 
 export interface GatewayOptions {
@@ -17,6 +18,9 @@ export interface GatewayOptions {
 /** The heading in the help. */
 export const CONNECTION_OPTIONS = "Connection:";
 
+/** The address of controllers on this machine. */
+const DEFAULT_URL = "http://127.0.0.1:8080";
+const NOT_STARTED = "\nCommands find `npm start` only while it runs, and only in its folder.";
 /** Short, because a user waits; a gateway without a leader responds after 5 s. */
 const TIMEOUT_MS = 15_000;
 const MAX_TRIES = 2;
@@ -27,12 +31,20 @@ const SEARCHES_MS = 5000;
 
 export function addClientCommand(parent: Command, name: string, description: string): Command {
   const command = parent.command(name).description(description).optionsGroup(CONNECTION_OPTIONS);
-  command.addOption(urlListOption().default("http://127.0.0.1:8080"));
+  const byDefault = `that of \`npm start\` in this folder, or \`${DEFAULT_URL}\``;
+  command.addOption(urlListOption().default(DEFAULT_URL, byDefault)).hook("preAction", () => {
+    const local = hasDefaultUrl(command) ? localDeployment() : null;
+    if (local !== null) command.setOptionValue("url", local.url);
+  });
   return withClusterOption(withTokenOptions(command)).optionsGroup("Options:");
 }
 
+function hasDefaultUrl(command: Command): boolean {
+  return command.getOptionValueSource("url") === "default";
+}
+
 export function clientOf({ url, tokenFile }: GatewayOptions): QuorateClient {
-  const token = accessTokenOf(tokenFile);
+  const token = accessTokenOf(tokenFile) ?? localTokenFor(url);
   const timeoutMs = TIMEOUT_MS + (url.includes(",") ? SEARCHES_MS : 0);
   return new QuorateClient({ url, token, timeoutMs, maxTries: MAX_TRIES });
 }
@@ -55,8 +67,10 @@ export function run<A extends unknown[]>(
       if (error instanceof CommandError) throw error;
       const isDenied = requestErrorOf(error)?.status === 403;
       const caller = isDenied ? await client?.caller().catch(() => null) : null;
+      const isMissing = requestErrorOf(error)?.status === null && hasDefaultUrl(this);
       // The message may quote the gateway, whose line breaks must not begin a line of the output.
-      throw new Error(explain(error, caller?.value.principal), { cause: error });
+      const message = explain(error, caller?.value.principal);
+      throw new Error(isMissing ? message + NOT_STARTED : message, { cause: error });
     }
   };
 }

@@ -29,12 +29,8 @@ export function addDeployCheckCommand(program: Command): void {
     .action(checkDeployment);
 }
 
-async function checkDeployment({
-  administrator,
-}: {
-  readonly administrator: string;
-}): Promise<void> {
-  const vars = await readDeploymentVars();
+function checkDeployment({ administrator }: { readonly administrator: string }): void {
+  const vars = readDeploymentVars();
   const problem = superUsersProblem(controllerConfig(vars.CONTROLLER_PROPERTIES), administrator);
   if (problem !== null) throw new Error(`wrangler.toml: ${problem}`);
   const properties = new Map(Object.entries(vars.CONTROLLER_PROPERTIES ?? {}));

@@ -1,93 +1,152 @@
-// `quorate dev`: runs the deployment of wrangler.toml under Miniflare.
+// `quorate dev`, which is `npm start` in a clone: the deployment of wrangler.toml under Miniflare,
+// with a cluster and its bridge.
 
-import { type StdioOptions, spawn } from "node:child_process";
-import { createInterface } from "node:readline";
-import type { Readable } from "node:stream";
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import type { Command } from "commander";
+import { levelOfRelease } from "../../host/local/cluster-release.ts";
+import { DEMO_DATA, startDemo } from "../../host/local/demo/demo.ts";
+import { DEMO_PROPERTIES } from "../../host/local/demo/demo-cluster.ts";
 import { checkPortsFree, LOOPBACK } from "../../host/ports.ts";
-import { withPrivateUmask } from "../../host/storage/secrets/private-files.ts";
-import { DEV_VARS, ensureBootstrapToken } from "../../host/storage/secrets/secret-sources.ts";
+import { lockDataFolder, lockForHost } from "../../host/storage/data/data-lock.ts";
+import { createPrivateFolder, makePrivate } from "../../host/storage/secrets/private-files.ts";
+import {
+  DEV_VARS,
+  ensureBootstrapToken,
+  readSecretFile,
+} from "../../host/storage/secrets/secret-sources.ts";
+import { controllerIds } from "../../workers/bindings/placement.ts";
 import { rootPathOf } from "../../workers/gateway/http/base-path.ts";
-import { logOption, portOf } from "../command/arguments.ts";
+import { bridgeQuorum } from "../bridge/bridge-command.ts";
+import { addProperty, logOption, portOf } from "../command/arguments.ts";
+import { requestErrorOf } from "../command/exit-status.ts";
+import { publishDeployment, RUN_FOLDER, withdrawDeployment } from "../command/local-deployment.ts";
 import { write } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
-import type { LogFormat } from "../server/event-lines.ts";
+import { formatLine, type LogFormat } from "../server/event-lines.ts";
 import { logMessage } from "../server/log-message.ts";
-import { wranglerFilter } from "./dev-output.ts";
-import { readDeploymentVars, wranglerPath } from "./wrangler.ts";
+import { type ClusterOptions, openCluster } from "./dev-cluster.ts";
+import { startDevServer } from "./dev-server.ts";
+import { describeDeployment, describeUnusableCluster } from "./dev-summary.ts";
+import { readDeploymentVars } from "./wrangler.ts";
+
+/** Wrangler's default, so plain `wrangler dev` has the same clusters. */
+const DEFAULT_DATA = ".wrangler/state";
+const HTTP_PORT_ADVICE =
+  "Choose another one with --http-port, as in: npm start -- --http-port 8788";
+const KAFKA_PORT_ADVICE =
+  "Stop the process that uses it: the brokers of this cluster connect to this port. A cluster with another --kafka-port needs its own --data folder.";
+
+interface Options extends Pick<ClusterOptions, "kafkaPort" | "release"> {
+  readonly demo: boolean;
+  readonly data?: string;
+  readonly httpPort: number;
+  readonly property?: Record<string, string>;
+  readonly log?: LogFormat;
+}
 
 export function addDevCommand(program: Command): void {
   program
     .command("dev")
-    .description("run the deployment of wrangler.toml on this machine, under Miniflare")
+    .description("run the deployment of wrangler.toml under Miniflare; this is `npm start`")
+    .option("--demo", "use a cluster with three simulated brokers and some topics", false)
+    .option(
+      "--data <folder>",
+      `data folder (default: ${DEFAULT_DATA}, or ${DEMO_DATA} with --demo)`,
+    )
     .option("--http-port <port>", "port of the HTTP API", portOf, 8787)
+    .option("--kafka-port <port>", "first Kafka port of a new cluster (default: 9093)", portOf)
+    .option(
+      "--release <version>",
+      "Kafka release of a new cluster, such as 3.9 or 4.4 (default: 4.0)",
+    )
+    .option(
+      "--property <name=value>",
+      "set a controller property, which the cluster keeps; repeatable",
+      addProperty,
+    )
     .addOption(logOption())
-    .action(runWranglerDev);
+    .action(runDev);
 }
 
-interface Options {
-  readonly httpPort: number;
-  readonly log?: LogFormat;
+async function runDev(options: Options): Promise<void> {
+  const { httpPort, log = process.stdout.isTTY ? "text" : "json" } = options;
+  const data = options.data ?? (options.demo ? DEMO_DATA : DEFAULT_DATA);
+  const stopped = stopSignal();
+  const vars = readDeploymentVars();
+  await prepareFolders(data, options);
+  logMessage("Building the Worker of wrangler.toml, and starting it under Miniflare.");
+  // The steps of the build and the first election would push the summary off the screen.
+  let isLogShown = false;
+  const print = (line: string): void => {
+    if (isLogShown) write(line);
+  };
+  const server = startDevServer({ httpPort, data, log, print });
+  const serve = async (): Promise<void> => {
+    await server.ready;
+    const cluster: ClusterOptions = {
+      url: `http://${LOOPBACK}:${httpPort}${rootPathOf(vars)}`,
+      data,
+      properties: options.property ?? {},
+      firstProperties: options.demo ? DEMO_PROPERTIES : {},
+      controllerCount: controllerIds(vars).length,
+      kafkaPort: options.kafkaPort,
+      release: options.release,
+    };
+    const printBridge = (line: string): void => print(formatLine(line, log, new Date()) ?? line);
+    const summary = await serveCluster(cluster, options.demo, printBridge).catch((error) => {
+      const failure = requestErrorOf(error);
+      if (
+        failure === null ||
+        failure.status === 400 ||
+        failure.reason === "bootstrap-token-required"
+      )
+        throw error;
+      // The repair of a cluster needs its deployment.
+      return describeUnusableCluster(failure, cluster);
+    });
+    for (const line of summary) logMessage(line);
+    isLogShown = true;
+  };
+  try {
+    await Promise.race([stopped, server.exited, serve().then(() => stopped)]);
+  } finally {
+    isLogShown = false;
+    withdrawDeployment();
+    await server.stop();
+  }
+  // The bridge and the simulated brokers end with this process.
+  process.exit(0);
 }
 
-async function runWranglerDev({
-  httpPort,
-  log = process.stdout.isTTY ? "text" : "json",
-}: Options): Promise<void> {
-  const wrangler = wranglerPath();
+/** Checks what needs no Worker, and locks the folders until this process exits. */
+async function prepareFolders(data: string, { httpPort, release }: Options): Promise<void> {
+  if (release !== undefined) levelOfRelease(release);
+  createPrivateFolder(RUN_FOLDER);
+  const advice = "`npm start` already runs in this folder. Use it, or stop it with Ctrl-C.";
+  process.once("exit", (await lockForHost(RUN_FOLDER, RUN_FOLDER, advice)).release);
+  withdrawDeployment();
   // The error of Wrangler recommends an option that this command does not have.
-  await checkPortsFree([
-    {
-      port: httpPort,
-      advice: "Choose another one with --http-port, as in: npm run dev -- --http-port 8788",
-    },
-  ]);
-  const isNew = ensureBootstrapToken(DEV_VARS);
-  logMessage(
-    `${DEV_VARS} ${isNew ? "has a new" : "keeps its"} bootstrap token. Only you can read the file.`,
-  );
-  logMessage(
-    "Wrangler opens debugging ports without authentication. Use no real secret or data here.",
-  );
-  const args = [wrangler, "dev", "--ip", LOOPBACK, "--port", String(httpPort)];
-  // The explorer runs SQL on the controllers without a token.
-  const env = { ...process.env, X_LOCAL_EXPLORER: "false", CLOUDFLARE_CF_FETCH_ENABLED: "false" };
-  const stdio: StdioOptions = ["ignore", "pipe", "pipe", "ipc"];
-  const child = withPrivateUmask(() => spawn(process.execPath, args, { env, stdio }));
-  forward(child.stdout as Readable, log, write);
-  forward(child.stderr as Readable, log, console.error);
-  // Wrangler sends one message on this channel, when its server is ready.
-  child.once("message", () => void printNextSteps(`http://${LOOPBACK}:${httpPort}`));
-  child.once("close", (code) => process.exit(child.killed ? 0 : (code ?? 1)));
-  void stopSignal().then(() => child.kill());
+  await checkPortsFree([{ port: httpPort, advice: HTTP_PORT_ADVICE }]);
+  // Wrangler creates its folder with the user's umask.
+  if (data === DEFAULT_DATA && existsSync(data)) makePrivate(data);
+  process.once("exit", (await lockDataFolder(data)).release);
+  ensureBootstrapToken(DEV_VARS);
 }
 
-function forward(stream: Readable, format: LogFormat, print: (line: string) => void): void {
-  const filter = wranglerFilter(format);
-  createInterface(stream).on("line", (line) => {
-    const text = filter(line);
-    if (text !== null) print(text);
-  });
-}
-
-/**
- * The request equals the first one of the README. With different cluster ids, the later of the two
- * requests would get 409.
- */
-async function printNextSteps(origin: string): Promise<void> {
-  const vars = await readDeploymentVars().catch(() => undefined);
-  const url = origin + rootPathOf(vars);
-  const lines = [
-    "",
-    "To create a cluster, run this in a second terminal, in the same folder:",
-    "",
-    `  . ./${DEV_VARS}`,
-    `  curl ${url}/kafka/v3/clusters --oauth2-bearer "$BOOTSTRAP_TOKEN" \\`,
-    `    --json '{"cluster_id":"demo"}'`,
-    "",
-    "The response contains the access token of the cluster.",
-    `Next steps: docs/getting-started/http-walkthrough.md. API reference: ${url}/docs`,
-    "",
-  ];
-  for (const line of lines) logMessage(line);
+/** Opens the cluster, and starts its bridge and its simulated brokers. Returns the summary. */
+async function serveCluster(
+  options: ClusterOptions,
+  isDemo: boolean,
+  print: (line: string) => void,
+): Promise<string[]> {
+  const { url, data } = options;
+  const cluster = await openCluster(options);
+  const { client, adminToken, bridgeTokenFile: tokenFile } = cluster;
+  const { value: quorum } = await client.quorum.get();
+  const token = readSecretFile(tokenFile);
+  await bridgeQuorum(quorum, { url, token, tokenFile, print, portAdvice: KAFKA_PORT_ADVICE });
+  if (isDemo) await startDemo(client, resolve(data));
+  publishDeployment({ url, token: adminToken }, quorum.cluster_id);
+  return describeDeployment({ ...options, ...cluster, quorum, isDemo });
 }

@@ -1,9 +1,10 @@
 // Finds Wrangler and reads its configuration. It is a development dependency: a quorum on this
 // machine does not need it.
 
-import { accessSync } from "node:fs";
+import { accessSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
+import { parse } from "smol-toml";
 import { type DeploymentVars, deploymentProblem } from "../../workers/bindings/placement.ts";
 
 interface WranglerConfig {
@@ -41,12 +42,11 @@ function findWrangler(): { readonly path: string; readonly engines: { readonly n
  * Returns the variables of wrangler.toml in the current folder. Throws for an invalid variable,
  * without the binding REGISTRY, and like `wranglerPath`.
  */
-export async function readDeploymentVars(): Promise<DeploymentVars> {
+export function readDeploymentVars(): DeploymentVars {
   wranglerPath();
-  const { experimental_readRawConfig: readConfig } = await import("wrangler");
-  const { vars = {}, durable_objects: objects }: WranglerConfig = readConfig({
-    config: "wrangler.toml",
-  }).rawConfig;
+  // Wrangler has a reader too, but its module takes seconds to load.
+  const config = parse(readFileSync("wrangler.toml", "utf8"));
+  const { vars = {}, durable_objects: objects } = config as WranglerConfig;
   const problem = deploymentProblem(vars);
   if (problem !== null) throw new Error(`wrangler.toml: ${problem}`);
   if (!objects?.bindings?.some(({ name }) => name === "REGISTRY"))

@@ -15,7 +15,9 @@ export function withHelp(program: Command): Command {
     const [task] = Object.entries(TASKS).find(([, names]) => names.includes(command.name())) ?? [];
     if (task !== undefined) command.helpGroup(`${task}:`);
   }
-  program.commandsGroup("Shell:").helpCommand("help [command]", "show the help of a command");
+  program
+    .commandsGroup("Other commands:")
+    .helpCommand("help [command]", "show the help of a command");
   for (const command of commandsOf(program)) {
     command.configureHelp({ subcommandTerm: (one) => one.name(), groupItems });
     command.addHelpText("after", helpEnd(command));

@@ -3,7 +3,8 @@
 
 /** The commands below `quorate`, in the order of the help. */
 export const TASKS: Readonly<Record<string, readonly string[]>> = {
-  "Run controllers": ["start", "demo", "format", "random-uuid", "controller", "container"],
+  "Run on Cloudflare or under Miniflare": ["dev", "deploy", "smoke-test", "cluster", "bridge"],
+  "Inspect a cluster": ["status", "doctor", "log", "watch", "why", "diff", "verify"],
   "Manage metadata": [
     "topic",
     "partition",
@@ -15,17 +16,16 @@ export const TASKS: Readonly<Record<string, readonly string[]>> = {
     "election",
     "feature",
   ],
-  "Inspect a cluster": ["status", "doctor", "log", "watch", "why", "diff", "verify", "follow"],
   "Control access": ["token", "acl"],
   "Maintain the quorum": ["voter", "snapshot", "backup", "restore", "recover"],
-  "Migrate from and to Apache Kafka": ["migrate"],
-  "Run on Cloudflare": ["deploy", "smoke-test", "cluster", "bridge", "dev"],
-  Shell: ["completion"],
+  "Run on your own machines": ["controller", "format", "random-uuid", "container", "start"],
+  "Migrate from and to Apache Kafka": ["follow", "migrate"],
+  "Other commands": ["demo", "completion"],
 };
 
 /** For the help of `quorate` itself. */
 export const FIRST_EXAMPLES = [
-  "quorate start --demo",
+  "quorate dev --demo",
   "quorate status",
   "quorate topic create invoices --partitions 3",
   "quorate topic list --json",
@@ -34,7 +34,7 @@ export const FIRST_EXAMPLES = [
 
 /** Each belongs to the command with which it begins. Every command has one. */
 export const EXAMPLES = `
-quorate start --demo
+quorate start --data /var/lib/quorate
 quorate start --temporary --http-port 0 --kafka-port 0 --json
 quorate start --processes --data .quorate-processes --release 4.1
 quorate demo silence 12
@@ -146,6 +146,8 @@ quorate cluster delete staging --url https://gateway.example
 quorate cluster undelete staging --url https://gateway.example
 quorate bridge --url https://gateway.example --token-file bridge.token
 quorate dev
+quorate dev --demo
+quorate dev --http-port 8788 --kafka-port 9193
 quorate completion bash >~/.local/share/bash-completion/completions/quorate
 quorate completion zsh >~/.zfunc/_quorate
 `

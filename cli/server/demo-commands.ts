@@ -6,7 +6,7 @@ import { DEMO_RACKS, SPARE_BROKER_IDS } from "../../host/local/demo/demo-metadat
 import { changeOutput, show } from "../command/output.ts";
 
 export function addDemoCommands(program: Command): void {
-  const demo = program.command("demo").description("control the brokers of `quorate start --demo`");
+  const demo = program.command("demo").description("control the brokers of `npm start -- --demo`");
   demo
     .command("add")
     .description("add empty brokers to the demo, for example to try a rebalance")

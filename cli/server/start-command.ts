@@ -25,7 +25,7 @@ interface Options extends Omit<StartOptions, "data"> {
 export function addStartCommand(program: Command): void {
   program
     .command("start")
-    .description("run a quorum of three controllers on this machine")
+    .description("run all controllers of a cluster as one service, without Wrangler")
     .option("--data <folder>", `data folder (default: .quorate, or ${DEMO_DATA} with --demo)`)
     .addOption(
       new Option("--temporary", "use a new data folder, and delete it at the end").conflicts(

@@ -29,7 +29,7 @@ const CREATION: Step = {
   name: "create a temporary cluster",
   run: (trial) => trial.createCluster(),
   advice:
-    "Check that --url is the address that `wrangler deploy` or `npm run dev` has printed, without a path, and that the token is its BOOTSTRAP_TOKEN. " +
+    "Check that --url is the address that `wrangler deploy` or `npm start` has printed, without a path, and that the token is its BOOTSTRAP_TOKEN. " +
     "The test needs such a deployment: for `quorate start` and controllers on machines, run `quorate doctor`.",
 };
 

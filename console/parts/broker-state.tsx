@@ -27,12 +27,12 @@ export function JoinCommands() {
   return (
     <>
       <Command
-        label="Save the server.properties that quorate start or quorate bridge has printed, then start a broker"
+        label="Save the server.properties that Quorate has printed at its start, then start a broker"
         text={`kafka-storage.sh format --cluster-id${/^'?-/.test(id) ? "=" : " "}${id} --config server.properties\nkafka-server-start.sh server.properties`}
       />
       <Command
-        label="Without Java: stop this quorum and start one with simulated brokers"
-        text="npx quorate start --demo"
+        label="Without Java: stop this quorum and start one with simulated brokers, in a clone"
+        text="npm start -- --demo"
       />
     </>
   );

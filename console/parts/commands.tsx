@@ -6,7 +6,6 @@ import { atOffset, baseUrl } from "../state/location.ts";
 import { clusterId, needsToken } from "../state/session.ts";
 import { revealed } from "./hidden-characters.ts";
 
-const DEFAULT_URL = "http://127.0.0.1:8080";
 const CONFIRMATION_MS = 2000;
 
 /**
@@ -43,7 +42,7 @@ export function curlRead(path: string): string {
 }
 
 export function quorate(args: string): string {
-  return `quorate ${args}${baseUrl === DEFAULT_URL ? "" : ` --url ${quoted(baseUrl)}`}`;
+  return `quorate ${args} --url ${quoted(baseUrl)}`;
 }
 
 export function kafkaTool(name: string, args: string): string {

@@ -133,8 +133,8 @@ function snapshotSteps(list: KafkaSnapshotList | undefined): Step[] {
       commands: (
         <>
           <Command
-            label="Start the quorum again with a tiny retention. For the demo"
-            text="npx quorate start --demo --property metadata.max.retention.bytes=1"
+            label="Start the demo again with a tiny retention, which lasts until you delete .quorate-demo"
+            text="npm start -- --demo --property metadata.max.retention.bytes=1"
           />
           <Command
             label="Each controller has its own snapshots, so create one on the new leader"
@@ -188,7 +188,7 @@ export function TourScreen() {
     <div class="prose">
       <Heading
         title="A tour of KRaft"
-        about="Run each command in a terminal. A step is ticked when its records reach the log."
+        about="Run each command in a terminal; under npm start, first run “. .wrangler/quorate/env”. A step is ticked when its records reach the log."
       />
       <Loaded query={counts}>
         {({ topics }) =>
@@ -197,8 +197,8 @@ export function TourScreen() {
               title={`The tour is off for ${follower.value ? "a followed cluster" : `clusters with more than ${MAX_TOPICS} topics`}.`}
             >
               <Command
-                label="It stops brokers and controllers. Take it on your own machine"
-                text="npx quorate start --demo"
+                label="It stops brokers and controllers. Take it in a clone of Quorate"
+                text="npm start -- --demo"
               />
             </Empty>
           ) : (

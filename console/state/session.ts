@@ -8,6 +8,8 @@ import { whenActive } from "./activity.ts";
 import { baseUrl, isList } from "./location.ts";
 import { stored } from "./preferences.ts";
 
+/** Browsers send no fragment to a server. */
+const LINKED_TOKEN = /^#token=([\w-]+)$/;
 const RETRY_MS = 2000;
 /**
  * Without an active controller the first calls take seconds to fail. The screens do not wait for
@@ -58,8 +60,9 @@ export function noteOffset(offset: number | null): void {
   newestOffset.value = Math.max(newestOffset.peek(), offset ?? -1);
 }
 
-/** Waits until the cluster exists, and continues with the token that this tab has kept for it. */
+/** Waits until the cluster exists, and continues with the token of the link or of this tab. */
 export async function connect(): Promise<void> {
+  const linkedToken = takeLinkedToken();
   while (!isList && clusterId.value === null) {
     await whenActive();
     try {
@@ -71,8 +74,18 @@ export async function connect(): Promise<void> {
   }
   const name = isList ? "deployment-token" : `token ${baseUrl} ${clusterId.value}`;
   keptToken = stored("sessionStorage", name);
+  if (linkedToken) keptToken.value = linkedToken;
   token = keptToken.value;
   await checkToken();
+}
+
+/** Removes the token of the link that `npm start` prints from the address bar, and returns it. */
+function takeLinkedToken(): string | undefined {
+  const linked = LINKED_TOKEN.exec(location.hash)?.[1];
+  if (linked) history.replaceState(null, "", location.pathname + location.search);
+  // A tab that already shows the console does not load the page for a link to its own path.
+  addEventListener("hashchange", () => LINKED_TOKEN.test(location.hash) && location.reload());
+  return linked;
 }
 
 async function checkToken(): Promise<void> {

@@ -15,7 +15,7 @@ import {
 import { MessageLog } from "./message-log.ts";
 import { Partition } from "./partition.ts";
 
-const { QUORATE_URL: url = "http://127.0.0.1:8080", PORT, DATA_DIR } = process.env;
+const { QUORATE_URL: url = "http://127.0.0.1:8787", PORT, DATA_DIR } = process.env;
 const { QUORATE_CLUSTER: cluster, QUORATE_TOKEN, QUORATE_TOKEN_FILE: tokenPath } = process.env;
 // The client calls the function for each request, so a new token needs no restart.
 const token = tokenPath ? () => fs.readFileSync(tokenPath, "utf8") : QUORATE_TOKEN;

@@ -48,7 +48,7 @@ export function describeQuorum(summary: Summary, isDemo = false): string[] {
     ...(summary.isLaunched ? [OPEN_VOTERS] : []),
     "",
     ...(isDemo
-      ? describeDemo(summary)
+      ? describeDemo(summary.data)
       : [...describeBroker(clusterId, endpoints), "", ...TIMEOUT_ADVICE]),
     "",
     "Try:",
@@ -59,10 +59,11 @@ export function describeQuorum(summary: Summary, isDemo = false): string[] {
   ];
 }
 
-function describeDemo({ baseUrl, data }: Summary): string[] {
+/** Describes how to let a broker of the demo fail. `data` is an absolute path. */
+export function describeDemo(data: string): string[] {
   const option = data === resolve(DEMO_DATA) ? "" : ` --data ${JSON.stringify(data)}`;
   return [
-    `Brokers 11, 12 and 13 are simulated and store no messages. Open ${baseUrl}, then run in another terminal:`,
+    "Brokers 11, 12 and 13 are simulated and store no messages. Open the console, then run in another terminal:",
     "",
     `  npx quorate demo silence 12${option}`,
     `  npx quorate demo revive 12${option}`,

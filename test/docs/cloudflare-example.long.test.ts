@@ -5,7 +5,6 @@ import { cpSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { QuorateClient } from "../../client/quorate-client.ts";
 import { ROOT, runUntil, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 import { packTarball } from "../support/tarball.ts";
@@ -27,25 +26,13 @@ test("the example builds, serves the console and a cluster with a bridge, and re
 
   const port = await freeTriple();
   const url = `http://127.0.0.1:${port}`;
-  const dev = await runUntil([BIN, "dev", `--http-port=${port}`], "Ready on", { cwd });
-  const ports = `--kafka-port=${await freeTriple()}`;
-  const token = await quorate(
-    "cluster",
-    "create",
-    `--url=${url}`,
-    ports,
-    "--bridge-token-file=bridge.token",
-  );
-  expect((await new QuorateClient({ url, token }).quorum.get()).value.voters).toHaveLength(1);
+  const ports = [`--http-port=${port}`, `--kafka-port=${await freeTriple()}`];
+  const dev = await runUntil([BIN, "dev", "--demo", ...ports], "Press Ctrl-C", { cwd, env });
+  expect((await quorate("voter", "list", "--json")).split("\n")).toHaveLength(1);
+  expect(await quorate("broker", "list")).toMatch(/^11 +active/m);
   expect(
     (await fetch(url, { headers: { Accept: "text/html" } })).headers.get("Content-Type"),
   ).toContain("text/html");
-  const bridge = await runUntil(
-    [BIN, "bridge", `--url=${url}`, "--token-file=bridge.token"],
-    "Press Ctrl-C",
-    { cwd },
-  );
-  await bridge.stop();
   await dev.stop();
 
   const config = join(cwd, "wrangler.toml");

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { wranglerPath } from "../../cli/deploy/wrangler.ts";
-import { OFFLINE, project } from "./wrangler-project.ts";
+import { OFFLINE, project } from "../support/dev-project.ts";
 
 test.each([
   ['"num.partitions" = "none"', "Invalid num.partitions=none"],

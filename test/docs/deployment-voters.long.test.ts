@@ -11,9 +11,10 @@ import { metricByController } from "../../cli/command/controllers.ts";
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { startBrokerLoad } from "../support/broker-load.ts";
 import { MAIN, quorate, runUntil } from "../support/command.ts";
+import { project } from "../support/dev-project.ts";
 import { voterCommands } from "../support/voter-changes.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
-import { project, serve } from "./wrangler-project.ts";
+import { serve } from "./wrangler-project.ts";
 
 const TIMEOUT_MS = 900_000;
 

@@ -1,7 +1,4 @@
-/**
- * One Worker under Wrangler and Miniflare: the requests of the README, the HTTP walkthrough, "Write
- * a broker", and the bridge of the Cloudflare guide.
- */
+/** One Worker under Wrangler: "Write a broker", and the bridge of the Cloudflare guide. */
 
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
@@ -9,10 +6,10 @@ import { expect, onTestFinished, test } from "vitest";
 import { buildBridge } from "../../tools/build/package.ts";
 import { ROUTES } from "../../workers/gateway/route-table.ts";
 import { runUntil, testFolder } from "../support/command.ts";
+import { project } from "../support/dev-project.ts";
 import { examplesOf, GuideShell, replaced } from "./guide-shell.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
-import { sendReadmeRequests } from "./readme-requests.ts";
-import { project, serve } from "./wrangler-project.ts";
+import { serve } from "./wrangler-project.ts";
 
 /**
  * Requests every route without a token and with an invented one; returns the paths that succeed.
@@ -51,10 +48,10 @@ function masked(output: string): string {
   return output.replaceAll(/(?<=(?:offset|epoch)":)\d+|(?<="leader_id":)[1-3]\b/g, "N");
 }
 
-async function followGuide(name: string, cwd: string, port: string): Promise<void> {
+async function followBrokerGuide(cwd: string, port: string): Promise<void> {
   const shell = new GuideShell(onTestFinished);
   await shell.run(`cd ${cwd}`);
-  const examples = examplesOf(`docs/getting-started/${name}.md`);
+  const examples = examplesOf("docs/getting-started/write-a-broker.md");
   expect(examples.length).toBeGreaterThan(9);
   for (const { command, output } of examples) {
     const run = async () => masked(await shell.run(replaced(command, { 8787: port })));
@@ -97,10 +94,5 @@ test("anonymous requests create no controller; then the documented requests get 
   expect(deployment.countObjects()).toBe(1);
 
   const { port } = new URL(deployment.url);
-  await sendReadmeRequests(cwd, port);
-  await Promise.all([
-    followGuide("http-walkthrough", cwd, port),
-    followGuide("write-a-broker", cwd, port),
-    joinStockBroker(deployment.url, tokenFile),
-  ]);
+  await Promise.all([followBrokerGuide(cwd, port), joinStockBroker(deployment.url, tokenFile)]);
 });

@@ -10,11 +10,11 @@ import { dirname, join } from "node:path";
 import { promisify, stripVTControlCharacters } from "node:util";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../client/quorate-client.ts";
-import { freePorts } from "../../host/ports.ts";
+import { freePortRange, freePorts } from "../../host/ports.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { ROOT } from "../support/command.ts";
+import { OFFLINE } from "../support/dev-project.ts";
 import { packTarball } from "../support/tarball.ts";
-import { OFFLINE } from "./wrangler-project.ts";
 
 const PAGE = readFileSync(join(ROOT, "docs/getting-started/embedding.md"), "utf8");
 const BLOCKS = [...PAGE.matchAll(/^```(\w+)\n(.*?)^```/gms)].map(([, kind, text = ""]) => ({
@@ -91,25 +91,23 @@ test("the page names the versions of Wrangler, Miniflare and Vitest that this pr
 test("Quorate runs below a path of the same Worker without printing errors, and behind a service binding", async () => {
   const [port, inspectorPort] = await freePorts(2);
   const origin = `http://127.0.0.1:${port}`;
-  const options = `--http-port ${port} --log text`;
-  const first = await serve(`${commandsWith("quorate dev")} ${options}`, "Next steps");
-  expect(first.output()).toContain(`curl ${origin}/quorate/kafka/v3/clusters `);
-  await run(commandsWith("cluster create").replace("8787", `${port}`));
+  const options = `--http-port ${port} --kafka-port ${await freePortRange(6)} --log text`;
+  const first = await serve(`${commandsWith("quorate dev")} ${options}`, "Press Ctrl-C");
+  expect(first.output()).toContain(`Console     ${origin}/quorate/#token=`);
+  await run(commandsWith("token create"));
   await first.stop();
 
-  const dev = await serve(`npx quorate dev ${options}`, "Next steps");
+  const dev = await serve(`npx quorate dev ${options}`, "Press Ctrl-C");
   expect(await (await fetch(origin)).json()).toEqual({ voters: 3 });
   expect(await (await fetch(`${origin}/quorate/`)).text()).toContain("<title>Quorate</title>");
   // It restarts controllers under open feeds and a bridge, and purges its cluster.
   await run(`npx quorate smoke-test --url ${origin}/quorate`);
-  await run(
-    `. ./.dev.vars; export QUORATE_TOKEN; npx quorate voter replace 2 --yes --url ${origin}/quorate`,
-  );
+  await run("npx quorate voter replace 2 --yes");
   await dev.stop();
   // At its exit, Wrangler names its own log file.
   const log = dev
     .output()
-    .split("/quorate/docs\n")[1]!
+    .split("The data is kept.\n")[1]!
     .replace(/.*Logs were written to .*\n$/, "")
     .trim()
     .split("\n");

@@ -1,17 +1,56 @@
-/**
- * The commands of docs/getting-started/first-cluster.md, with the simulated brokers of `--demo`.
- */
+/** A newcomer's first steps: `npm start`, the README's requests, and the first guide. */
 
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
-import { runUntil, startArguments } from "../support/command.ts";
-import { GuideShell, stepsOf } from "./guide-shell.ts";
+import { freePorts } from "../../host/ports.ts";
+import { toolRelease } from "../harness/kafka/releases.ts";
+import { MAIN_CLASSES, toolFlags } from "../harness/kafka/tools.ts";
+import { testFolder } from "../support/command.ts";
+import { startDev } from "../support/dev-project.ts";
+import { shellIn, stepsOf } from "./guide-shell.ts";
+import { sendReadmeRequests } from "./readme-requests.ts";
 
-test("the first commands of a newcomer print the documented output", async ({ onTestFinished }) => {
-  const { args, url, httpPort } = await startArguments("--demo");
-  await runUntil(args, "Press Ctrl-C");
-  const shell = new GuideShell(onTestFinished, { QUORATE_URL: url });
-  await shell.run("export PATH=$PWD/ops:$PATH");
-  const steps = stepsOf("docs/getting-started/first-cluster.md", { 8080: httpPort });
-  expect(steps).toHaveLength(7);
+const SCRIPTS = {
+  "kafka-server-start.sh": "-Xmx512m kafka.Kafka",
+  "kafka-storage.sh": MAIN_CLASSES.StorageTool[0],
+  "kafka-topics.sh": MAIN_CLASSES.TopicCommand[0],
+  "kafka-console-producer.sh": MAIN_CLASSES.ConsoleProducer[0],
+  "kafka-console-consumer.sh": MAIN_CLASSES.ConsoleConsumer[0],
+};
+
+/** Returns a folder with Kafka's scripts. The releases from Maven have only the jars. */
+async function writeKafkaScripts(): Promise<string> {
+  const folder = testFolder();
+  const release = await toolRelease();
+  const flags = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", ...(await toolFlags(release))];
+  for (const [name, main] of Object.entries(SCRIPTS)) {
+    const script = `#!/bin/sh\nexec java ${flags.join(" ")} -cp '${release.classpath}' ${main} "$@"\n`;
+    writeFileSync(join(folder, name), script, { mode: 0o755 });
+  }
+  return folder;
+}
+
+test("after the requests of the README, a stock broker passes messages before and after the loss of the active controller", async () => {
+  const { cwd, output, client } = await startDev();
+  const shell = await shellIn(cwd);
+  await shell.run("export QUORATE_URL=http://127.0.0.1:1 QUORATE_TOKEN=of-another-cluster");
+  const printedRequest = /^ {2}(\. .*)$/m.exec(output())![1]!;
+  expect(JSON.parse(await shell.run(printedRequest))).toMatchObject({ data: [] });
+  expect(await shell.run("env")).not.toMatch(/^QUORATE_(URL|TOKEN)=/m);
+  await sendReadmeRequests(cwd);
+
+  const [port = 0] = await freePorts(1);
+  const properties = output()
+    .match(/^[a-z.]+=.+$/gm)!
+    .join("\n");
+  writeFileSync(join(cwd, "server.properties"), properties.replace(":9092", `:${port}`));
+  await shell.run(`PATH=${await writeKafkaScripts()}:$PATH`);
+  const before = (await client.quorum.get()).value;
+  const steps = stepsOf("docs/getting-started/first-cluster.md", { 9092: port });
+  expect(steps).toHaveLength(16);
   for (const step of steps) await shell.check(step);
+  expect((await client.quorum.get()).value.leader_epoch).toBeGreaterThan(before.leader_epoch);
+  expect(output()).toContain(`controller ${await shell.run("echo $LEADER")} is deleted`);
+  await expect.poll(output).toContain("broker 11 shut down");
 });

@@ -7,8 +7,9 @@ import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { expect, type TestContext } from "vitest";
+import { expect, onTestFinished, type TestContext } from "vitest";
 import { ROOT } from "../support/command.ts";
+import { OFFLINE } from "../support/dev-project.ts";
 
 export interface Step {
   /** The heading above the command. */
@@ -35,9 +36,10 @@ export function replaced(
 /** A command continues on indented lines and on `fi`. */
 export function stepsOf(
   document: string,
-  replacements: Readonly<Record<string, string | number>>,
+  replacements?: Readonly<Record<string, string | number>>,
 ): Step[] {
-  const text = replaced(readFileSync(join(ROOT, document), "utf8"), replacements);
+  const original = readFileSync(join(ROOT, document), "utf8");
+  const text = replacements === undefined ? original : replaced(original, replacements);
   return text.split(/^## /m).flatMap((part) => {
     const section = part.slice(0, part.indexOf("\n"));
     const blocks = [...part.matchAll(/^```sh\n(.*?)\n```$/gms)];
@@ -109,4 +111,11 @@ export class GuideShell {
       command,
     ).toMatchObject(JSON.parse(body));
   }
+}
+
+/** A second terminal in the folder of `npm start`, with `quorate` on its path. */
+export async function shellIn(cwd: string): Promise<GuideShell> {
+  const shell = new GuideShell(onTestFinished, OFFLINE);
+  await shell.run(`export PATH=$PWD/ops:$PATH; cd ${cwd}`);
+  return shell;
 }

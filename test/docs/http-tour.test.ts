@@ -4,11 +4,12 @@
  */
 
 import { setTimeout as wait } from "node:timers/promises";
-import { expect, onTestFinished, test } from "vitest";
-import { QuorateClient } from "../../client/quorate-client.ts";
+import { expect, test } from "vitest";
+import type { QuorateClient } from "../../client/quorate-client.ts";
 import { isLongRun } from "../layers.ts";
-import { runUntil, startArguments, testFolder } from "../support/command.ts";
-import { GuideShell, stepsOf } from "./guide-shell.ts";
+import { testFolder } from "../support/command.ts";
+import { startDev } from "../support/dev-project.ts";
+import { shellIn, stepsOf } from "./guide-shell.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
 
 /**
@@ -19,35 +20,32 @@ const PAUSE_MS = 1000;
 const LONG_PAUSE_MS = 12_000;
 
 /** All metadata, without the lines that name its offset. */
-async function metadataOf(url: string): Promise<object[]> {
+async function metadataOf(client: QuorateClient): Promise<object[]> {
   const lines: object[] = [];
-  for await (const line of new QuorateClient({ url }).log.image()) lines.push(line);
+  for await (const line of client.log.image()) lines.push(line);
   return lines.slice(1, -1);
 }
 
 async function takeTour(
-  { url, httpPort }: { url: string; httpPort: number },
+  { cwd, client }: { cwd: string; client: QuorateClient },
   pace: number,
 ): Promise<void> {
-  const before = await metadataOf(url);
-  const shell = new GuideShell(onTestFinished);
-  const steps = stepsOf("docs/reference/http-api.md", { 8080: httpPort });
+  const before = await metadataOf(client);
+  const shell = await shellIn(cwd);
+  const steps = stepsOf("docs/reference/http-api.md");
   expect(steps.length).toBeGreaterThan(60);
   for (const step of steps) {
     await shell.check(step);
     await wait(pace * (step.command.startsWith("BROKER=") ? LONG_PAUSE_MS : PAUSE_MS));
   }
-  expect(await metadataOf(url)).toEqual(before);
+  expect(await metadataOf(client)).toEqual(before);
 }
 
-test("the tour gets the documented responses with and without a broker, also twice, and leaves the cluster as it was", async () => {
-  const [readme, empty] = [await startArguments("--log", "text"), await startArguments()];
-  const quorum = await runUntil(readme.args, "Press Ctrl-C");
-  await runUntil(empty.args, "Press Ctrl-C");
+test("the tour gets the documented responses without a broker and again with one, and leaves the cluster as it was", async () => {
+  const quorum = await startDev();
+  await takeTour(quorum, isLongRun() ? 1 : 0);
   const { broker, session } = await startPrintedBroker(quorum.output(), testFolder());
-  const pace = isLongRun() ? 1 : 0;
-  await Promise.all([takeTour(readme, pace), takeTour(empty, pace)]);
-  await takeTour(empty, 0);
+  await takeTour(quorum, 0);
   await session.produce("orders", { prefix: "after", count: 10 });
   expect(await session.consume("orders", { group: "g", count: 20 })).toMatchObject({
     consumed: 20,

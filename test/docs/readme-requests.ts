@@ -1,14 +1,15 @@
 /** The requests of the README. */
 
-import { expect, onTestFinished } from "vitest";
-import { GuideShell, stepsOf } from "./guide-shell.ts";
+import { expect } from "vitest";
+import { shellIn, stepsOf } from "./guide-shell.ts";
 
-/** Sends them twice to a deployment on a loopback port. `cwd` has its `.dev.vars`. */
-export async function sendReadmeRequests(cwd: string, port: string): Promise<void> {
-  const shell = new GuideShell(onTestFinished);
-  await shell.run(`cd ${cwd}`);
-  const steps = stepsOf("README.md", { 8787: port }).filter(({ command }) => command !== "");
-  expect(steps.filter(({ expected }) => expected !== undefined)).toHaveLength(5);
-  const beforeDeletion = steps.slice(0, -1);
-  for (const step of [...beforeDeletion, ...steps]) await shell.check(step);
+/** Sends them twice, and a wrong one. `cwd` has the file with the variables of `npm start`. */
+export async function sendReadmeRequests(cwd: string): Promise<void> {
+  const shell = await shellIn(cwd);
+  const steps = stepsOf("README.md").filter(({ command }) => command !== "");
+  expect(steps.filter(({ expected }) => expected !== undefined)).toHaveLength(4);
+  for (const { command, expected = "" } of [...steps, ...steps])
+    expect(await shell.run(command), command).toBe(expected);
+  const readOfDeletedTopic = steps.find(({ command }) => command.includes("/partitions/0"))!;
+  expect(await shell.run(readOfDeletedTopic.command)).toContain('"error_code":40403');
 }

@@ -11,9 +11,10 @@ import { start } from "../../host/local/start.ts";
 import { controllerIdsOf } from "../../host/storage/data/controller-ids.ts";
 import { findDatabase } from "../../host/storage/databases/controller-databases.ts";
 import { quorate, testFolder } from "../support/command.ts";
+import { project } from "../support/dev-project.ts";
 import { freeTriple } from "../support/free-triple.ts";
 import { voterCommands } from "../support/voter-changes.ts";
-import { project, serve } from "./wrangler-project.ts";
+import { serve } from "./wrangler-project.ts";
 
 const MARK = "User:stored-in-every-log";
 const ACCEPT = ["--accept", "unverified", "--execute"];

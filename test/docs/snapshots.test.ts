@@ -1,11 +1,12 @@
 /** The tour of docs/operating/snapshots.md. */
 
 import { expect, test } from "vitest";
+import { project } from "../support/dev-project.ts";
 import { freeTriple } from "../support/free-triple.ts";
-import { GuideShell, stepsOf } from "./guide-shell.ts";
+import { shellIn, stepsOf } from "./guide-shell.ts";
 
-test("every step of the snapshot tour prints the documented output", async ({ onTestFinished }) => {
-  const shell = new GuideShell(onTestFinished);
+test("every step of the snapshot tour prints the documented output", async () => {
+  const shell = await shellIn(project(3));
   const steps = stepsOf("docs/operating/snapshots.md", {
     8280: await freeTriple(),
     9293: await freeTriple(),

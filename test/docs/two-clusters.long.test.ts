@@ -5,9 +5,10 @@
 
 import { expect, test } from "vitest";
 import { MAIN, quorate, runUntil, testFolder } from "../support/command.ts";
+import { project } from "../support/dev-project.ts";
 import { freeTriple } from "../support/free-triple.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
-import { project, serve } from "./wrangler-project.ts";
+import { serve } from "./wrangler-project.ts";
 
 test("two clusters of one deployment each serve a stock broker through their bridge", async () => {
   const cwd = project(3);

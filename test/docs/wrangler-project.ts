@@ -1,26 +1,12 @@
-/** A project in a test folder, and its Worker under `wrangler dev`. */
+/** The Worker of a project under plain `wrangler dev`, which creates no cluster. */
 
-import { globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { globSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { wranglerPath } from "../../cli/deploy/wrangler.ts";
 import { newSecret } from "../../host/storage/secrets/secret-sources.ts";
-import { quorate, ROOT, runUntil, testFolder } from "../support/command.ts";
+import { quorate, runUntil } from "../support/command.ts";
+import { OFFLINE } from "../support/dev-project.ts";
 import { freeTriple } from "../support/free-triple.ts";
-
-export const OFFLINE = { WRANGLER_SEND_METRICS: "false", CLOUDFLARE_CF_FETCH_ENABLED: "false" };
-
-/** A folder with the project's wrangler.toml. */
-export function project(controllerCount: number): string {
-  const cwd = testFolder();
-  const config = readFileSync(join(ROOT, "wrangler.toml"), "utf8");
-  writeFileSync(
-    join(cwd, "wrangler.toml"),
-    config.replace('COUNT = "3"', `COUNT = "${controllerCount}"`),
-  );
-  for (const name of ["cli", "host", "tools", "workers"])
-    symlinkSync(join(ROOT, name), join(cwd, name));
-  return cwd;
-}
 
 /** Runs the Worker of a project. */
 export async function serve(cwd: string) {

@@ -41,7 +41,6 @@ test("the documented commands deploy, create a cluster and join a stock broker, 
   const { url } = platform;
   // For a loopback address, the commands read this file.
   await shell.run("cp deployment.env .dev.vars");
-  await sendReadmeRequests(cwd, new URL(url).port);
 
   const replacements = {
     "https://<your worker>": url,
@@ -54,6 +53,11 @@ test("the documented commands deploy, create a cluster and join a stock broker, 
     await shell.run('[ -n "$FIRST_TOKEN" ] || FIRST_TOKEN=$QUORATE_TOKEN');
     await shell.run(replaced(command, replacements));
   }
+
+  await shell.run(`mkdir -p .wrangler/quorate
+    ID=$(curl -sS $QUORATE_URL/v1/metadata/id | jq -r .id)
+    echo "QUORATE_TOKEN=$QUORATE_TOKEN CLUSTER_URL=$QUORATE_URL/v3/clusters/$ID" >.wrangler/quorate/env`);
+  await sendReadmeRequests(cwd);
 
   const [bridgeCommand = ""] = commandsOf(GUIDE, "The bridge");
   const env = { QUORATE_URL: url };

@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { apiPages } from "../../tools/reference/api-pages.ts";
 import { brokenLinks } from "../../tools/site/links.ts";
 import { navigation, pagesOf } from "../../tools/site/navigation.ts";
 import { type DiagramRenderer, siteFiles } from "../../tools/site/pages.ts";
@@ -24,6 +25,14 @@ function folderWith(files: Readonly<Record<string, string>>): string {
 
 test("every file that a document links to exists", async () => {
   expect([...(await siteFiles(ROOT, render)).keys()]).toContain("ops/alerts.yml.source.md");
+});
+
+test("the site has the pages of the HTTP API, which link to each other", async () => {
+  const files = await siteFiles(ROOT, render, apiPages());
+  expect(files.get("docs/reference/http-operations.md")).toContain(
+    "](./http-schemas.md#kafkatopic)",
+  );
+  expect(files.get("docs/reference/http-schemas.md")).toContain("](./http-operations.md)");
 });
 
 test("the navigation has every page of docs/", () => {

@@ -22,3 +22,12 @@ test("the example for Cloudflare has the Wrangler, the flags, the bindings and t
     wrangler: devDependencies.wrangler,
   });
 });
+
+test.each([".", "examples/cloudflare"])(
+  "the Deploy button of %s has a description of each secret and variable",
+  (folder) => {
+    const settings = textOf(`${folder}/.dev.vars.example`) + textOf(`${folder}/wrangler.toml`);
+    const { bindings } = JSON.parse(textOf(`${folder}/package.json`)).cloudflare;
+    expect(Object.keys(bindings)).toEqual(settings.match(/^[A-Z_]+(?= ?=)/gm));
+  },
+);

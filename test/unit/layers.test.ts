@@ -1,9 +1,10 @@
-/** No test file is forgotten: each belongs to a layer, and the commands of the README run it. */
+/** No test file is forgotten: each belongs to a layer, and the documented commands run it. */
 
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { filesOf, LAYERS, QUICK_TESTS, selectTests } from "../layers.ts";
+import { partsOf } from "../suites.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const TEST_FILES = globSync("**/*.{test,spec}.*", {
@@ -28,13 +29,20 @@ test("each test file belongs to exactly one layer", () => {
   expect(filesRunBy([...LAYERS, "--long"]).sort()).toEqual(TEST_FILES);
 });
 
-test("the commands in the section Test of the README run each file once, except the long tests and those of containers", () => {
-  const [, section = ""] = readFileSync(join(ROOT, "README.md"), "utf8").split("\n## Test\n");
+test("the commands of CI in CONTRIBUTING.md run each file once, except the long tests and those of containers", () => {
+  const [, section = ""] = readFileSync(join(ROOT, "CONTRIBUTING.md"), "utf8").split(
+    "\n## Checks\n",
+  );
   const commands = [...section.matchAll(/^ {4}npm test(?: -- (.*))?$/gm)];
   const files = commands.flatMap(([, args]) => filesRunBy(args?.split(" ") ?? []));
   expect(files.sort()).toEqual(
     TEST_FILES.filter((file) => !/\.long\.|^test\/containers\//.test(file)),
   );
+});
+
+test("test:all and test:release together run each file once, except those of containers", () => {
+  const files = [...partsOf("all"), ...partsOf("release")].flatMap((part) => part.files);
+  expect(files.sort()).toEqual(TEST_FILES.filter((file) => !file.startsWith("test/containers/")));
 });
 
 test("a filter or --long selects among all tests that need only Node", () => {

@@ -36,6 +36,7 @@ const BUNDLED_LIBRARIES = [
   "node-forge",
   "node-int64",
   "preact",
+  "smol-toml",
   "valibot",
   "ws",
 ];
@@ -121,7 +122,7 @@ async function buildCommand(dist: string): Promise<void> {
     conditions: ["quorate-package"],
     plugins: [sharedClient],
     // jks-js loads node-rsa only on Node 10.
-    external: ["wrangler", "node-rsa"],
+    external: ["node-rsa"],
     // `ws` and the readers of key stores are CommonJS and require modules of Node.
     banner: {
       js: 'import Module from "node:module"; const require = Module.createRequire(import.meta.url);',

@@ -8,7 +8,7 @@ import type { Route } from "../../workers/gateway/routing/route.ts";
 import { apiDocument, endpointsOf, type Schema, typeOf } from "../openapi-types.ts";
 import { anchorOf } from "../site/links.ts";
 import { clientMethods } from "./client-methods-page.ts";
-import { GENERATED, prose, table } from "./markdown.ts";
+import { prose, table } from "./markdown.ts";
 
 type Operation = ReturnType<typeof endpointsOf>[number];
 
@@ -28,7 +28,15 @@ export function documentFile(): string {
   return `${format(apiDocument(), 3)}\n`;
 }
 
-export function operationsPage(): string {
+/** The pages that only the site has, by the paths that they would have in the repository. */
+export function apiPages(): Readonly<Record<string, string>> {
+  return {
+    "docs/reference/http-operations.md": operationsPage(),
+    [`docs/reference/${SCHEMAS_PAGE}`]: schemasPage(),
+  };
+}
+
+function operationsPage(): string {
   const document = apiDocument();
   const byTag = Map.groupBy(endpointsOf(document), ({ tags }) => tags[0]);
   const methods = clientMethods();
@@ -141,7 +149,7 @@ function indented(value: unknown, indent = ""): string {
   return `{\n${members.join(",\n")}\n${indent}}`;
 }
 
-export function schemasPage(): string {
+function schemasPage(): string {
   const schemas = Object.entries(apiDocument().components.schemas);
   return page([
     "# HTTP responses",
@@ -187,5 +195,5 @@ function typeText(schema: Schema, isRequired = true): string {
 }
 
 function page([title = "", ...blocks]: readonly string[]): string {
-  return `${[title, GENERATED, ...blocks].filter((block) => block !== "").join("\n\n")}\n`;
+  return `${[title, ...blocks].filter((block) => block !== "").join("\n\n")}\n`;
 }

@@ -5,7 +5,6 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { apiDocument, endpointsOf } from "../openapi-types.ts";
-import { anchorOf } from "../site/links.ts";
 import { GENERATED, prose, table } from "./markdown.ts";
 
 interface ClientMethod {
@@ -66,16 +65,14 @@ export function clientMethodsPage(): string {
   const rows = clientMethods().map(({ name, parameters, summary, operationId }) => [
     `\`${name}(${parameters.join(", ")})\``,
     prose(summary),
-    operationId === undefined
-      ? ""
-      : `[${operationId}](http-operations.md#${anchorOf(operationId)})`,
+    operationId === undefined ? "" : `\`${operationId}\``,
   ]);
   return `# Methods of the client
 
 ${GENERATED}
 
 This page lists each method of \`QuorateClient\`. [Client library](client.md) explains their arguments, results and retries.
-The link leads to the operation that a method calls, with its fields, its errors and an example.
+[The reference of the API](http-api.md) has the fields, the errors and an example of each operation.
 
 ${table(["method", "purpose", "operation"], rows)}
 `;

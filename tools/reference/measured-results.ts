@@ -1,52 +1,42 @@
-/**
- * Copies the main results from the performance page into the two tables of the README and of the
- * comparison.
- */
+/** Copies the main results from the performance page into the table of the README. */
 
-interface Table {
-  /** The first cell of the copied table. */
-  readonly heading: string;
-  /** The beginnings of the labels of the copied rows. */
-  readonly labels: readonly string[];
-  /** Captures the label of a row of the performance page, Quorate's value and Apache's value. */
-  readonly row: RegExp;
+import { table } from "./markdown.ts";
+
+const HEADINGS = ["Measurement", "Quorate under Miniflare", "Quorate on machines", "Apache"];
+
+/** The label of each row in the README, by the beginning of its label on the performance page. */
+const WAITS = {
+  "A broker crashes": "Producer's wait: a broker crashes",
+  "A broker is frozen for 15 s": "… a broker freezes for 15 s",
+  "Rolling restart": "… brokers restart in turn",
+  "All links": "… brokers lose the controllers for 15 s",
+};
+const CHANGES = {
+  "Failover time after the leader's machine fails": "Controller failover, ms",
+  "Throughput, 1 client": "Writes/s, 1 client",
+  "Throughput, 384 clients": "Writes/s, 384 clients",
+};
+
+/** Throws if `readme` lacks the table, or `performancePage` one of the rows. */
+export function withMeasuredResults(readme: string, performancePage: string): string {
+  const waits = Object.entries(WAITS).map(([start, label]) => {
+    const [machines, miniflare, apache] = cellsOf(performancePage, start);
+    return [label, ...[miniflare, machines, apache].map((cell) => `${cell?.[0]} s`)];
+  });
+  const changes = Object.entries(CHANGES).map(([start, label]) => {
+    const [shortestRoundTrip = []] = cellsOf(performancePage, start);
+    return [label, "–", ...shortestRoundTrip.slice(0, 2)];
+  });
+  const blocks = readme.split("\n\n");
+  const index = blocks.findIndex((block) => block.startsWith(`| ${HEADINGS[0]} |`));
+  if (index === -1) throw new Error(`The README has no table "${HEADINGS[0]}".`);
+  return blocks.with(index, table(HEADINGS, [...waits, ...changes])).join("\n\n");
 }
 
-const TABLES: readonly Table[] = [
-  {
-    heading: "Longest wait of a producer, s",
-    labels: ["A broker crashes", "A broker is frozen for 15 s", "The active controller crashes"],
-    // The producer's wait with Quorate on machines, and with Apache's defaults.
-    row: /^\| ([^|]+) \| ([\d.]+) \/[^|]+\|[^|]+\| ([\d.]+) \//,
-  },
-  {
-    heading: "Changes of the metadata",
-    labels: [
-      "Failover time after the leader's machine fails",
-      "Failover time seen by a broker with default timeouts",
-      "Commit latency",
-      "Throughput, 32 clients, writes/s",
-      "Throughput, 384 clients, writes/s",
-      "Memory of all processes",
-    ],
-    // The values for the shortest round trip.
-    row: /^\| ([^|]+) \| \*\*([\d,.]+)\*\* \/ ([\d,.]+) \//,
-  },
-];
-
-/** Throws if `page` lacks one of the tables, or `performancePage` one of the rows. */
-export function withMeasuredResults(page: string, performancePage: string): string {
-  const lines = performancePage.split("\n");
-  const blocks = page.split("\n\n");
-  for (const { heading, labels, row } of TABLES) {
-    const index = blocks.findIndex((block) => block.startsWith(`| ${heading} |`));
-    if (index === -1) throw new Error(`A page with results has no table "${heading}".`);
-    const rows = labels.map((label) => {
-      const match = row.exec(lines.find((line) => line.startsWith(`| ${label}`)) ?? "");
-      if (match === null) throw new Error(`The performance page has no values for "${label}".`);
-      return `| ${match.slice(1).join(" | ")} |`;
-    });
-    blocks[index] = [`| ${heading} | Quorate | Apache |`, "|---|---|---|", ...rows].join("\n");
-  }
-  return blocks.join("\n\n");
+/** The cells after the label of the first such row, each as its values between slashes. */
+function cellsOf(page: string, labelStart: string): string[][] {
+  const row = page.split("\n").find((line) => line.startsWith(`| ${labelStart}`));
+  if (row === undefined) throw new Error(`The performance page has no row "${labelStart}".`);
+  const cells = row.replaceAll("*", "").split("|").slice(2, -1);
+  return cells.map((cell) => cell.trim().split(" / "));
 }

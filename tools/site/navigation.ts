@@ -31,6 +31,19 @@ export function navigation(root: string): Section[] {
   });
 }
 
+/** A section for pages that are not in the repository. `pages` has the Markdown of each path. */
+export function generatedSection(text: string, pages: Readonly<Record<string, string>>): Section {
+  const items = Object.entries(pages).map(([path, markdown]) => ({
+    text: titleOf(markdown) ?? path,
+    link: `/${sitePath(path)}`,
+  }));
+  return { text, items };
+}
+
+function titleOf(markdown: string): string | undefined {
+  return /^# (.*)$/m.exec(markdown)?.[1];
+}
+
 /** The pages of a section, including those in its groups. */
 export function pagesOf({ items }: Section): Page[] {
   return items.flatMap((item) => ("items" in item ? item.items : item));
@@ -46,7 +59,7 @@ function groupOf(root: string, markdown: string): Group {
   const items = [...listed.join(" ").matchAll(PAGE_LINK)].map(([, label = "", link = ""]) => {
     const path = join("docs", link);
     const title = label.endsWith(".md")
-      ? /^# (.*)$/m.exec(readFileSync(join(root, path), "utf8"))?.[1]
+      ? titleOf(readFileSync(join(root, path), "utf8"))
       : undefined;
     return { text: (title ?? label).replaceAll("`", ""), link: `/${sitePath(path)}` };
   });

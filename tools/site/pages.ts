@@ -21,25 +21,30 @@ const LANGUAGES = new Set(["ts", "js", "json", "yml", "yaml", "toml", "sh", "pro
 
 /**
  * The content of all pages and pictures, by their path in the site. Throws for a link to a file
- * that does not exist, and for a diagram that cannot be rendered.
+ * that does not exist, and for a diagram that cannot be rendered. `generated` has the Markdown of
+ * further pages, by their paths.
  */
 export async function siteFiles(
   root: string,
   render: DiagramRenderer,
+  generated: Readonly<Record<string, string>> = {},
 ): Promise<Map<string, string | Uint8Array>> {
   const files = new Map<string, string | Uint8Array>();
+  const written = globSync(["*.md", "docs/**/*.md"], { cwd: root });
   // The loop also visits the paths that it adds.
-  const paths = new Set(globSync(["*.md", "docs/**/*.md"], { cwd: root }));
+  const paths = new Set([...written, ...Object.keys(generated)]);
   for (const path of paths) {
     const target = sitePath(path);
     if (PICTURE.test(path) || path === DOWNLOAD) {
       files.set(path === DOWNLOAD ? `public/${path}` : target, readFileSync(join(root, path)));
       continue;
     }
-    const text = markdownOf(root, path).replaceAll(CODE_OR_LINK, (match, link?: string) => {
+    const markdown = generated[path] ?? markdownOf(root, path);
+    const text = markdown.replaceAll(CODE_OR_LINK, (match, link?: string) => {
       if (link === undefined || /^(#|\w+:)/.test(link)) return match;
       const [file = "", anchor] = link.split("#");
-      const linked = linkedPath(root, path, file);
+      const sibling = join(dirname(path), file);
+      const linked = sibling in generated ? sibling : linkedPath(root, path, file);
       paths.add(linked);
       const hash = anchor !== undefined && linked.endsWith(".md") ? `#${anchor}` : "";
       return `./${relative(dirname(target), sitePath(linked))}${hash}`;

@@ -1,5 +1,5 @@
-// The cluster of `quorate start --demo` and of `quorate/testing`: simulated brokers, whose replicas
-// catch up as soon as they are active, or at the rate of an operation.
+// The cluster of `--demo` and of `quorate/testing`: simulated brokers, whose replicas catch up as
+// soon as they are active, or at the rate of an operation.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KafkaPartition, QuorateClient } from "../../../client/quorate-client.ts";

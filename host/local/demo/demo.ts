@@ -1,9 +1,10 @@
-// Runs the brokers of `quorate start --demo`. A file in the data folder tells the running demo that
-// a broker is silent.
+// Runs the brokers of `--demo`. A file in the data folder tells the running demo that a broker is
+// silent.
 
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { QuorateClient } from "../../../client/quorate-client.ts";
+import { recordedHost } from "../../storage/data/data-lock.ts";
 import { createPrivateFolder, writePrivateFile } from "../../storage/secrets/private-files.ts";
 import { DemoCluster } from "./demo-cluster.ts";
 import { DEMO_RACKS, SPARE_BROKER_IDS } from "./demo-metadata.ts";
@@ -44,9 +45,9 @@ export async function startDemo(client: QuorateClient, data: string): Promise<()
 
 /** Silences or revives a broker. Throws if no demo runs in the data folder. */
 export function setSilent(data: string, brokerId: number, isSilent: boolean): void {
-  if (!existsSync(silentFolder(data))) {
+  if (!existsSync(silentFolder(data)) || recordedHost(data) === null) {
     throw new Error(
-      `No demo runs in ${data}. Start one with \`npx quorate start --demo\`, or pass its folder with --data.`,
+      `No demo runs in ${data}. Start one with \`npm start -- --demo\`, or pass its folder with --data.`,
     );
   }
   const file = join(silentFolder(data), String(brokerId));

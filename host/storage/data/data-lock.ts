@@ -174,7 +174,7 @@ function hasPidFile(folder: string): boolean {
 }
 
 /** Null if the host has ended, or runs in another container. */
-function recordedHost(folder: string): number | null {
+export function recordedHost(folder: string): number | null {
   return (
     pidFilesOf(folder)
       .map(recordedProcess)

@@ -23,7 +23,7 @@ const file = join(folder, "tour.mts");
 /** Nothing listens at port 1. */
 function withAddresses(text: string): string {
   const { baseUrl } = quorate.controller(1);
-  return text.replaceAll(":8079", ":1").replaceAll("http://127.0.0.1:8080", baseUrl);
+  return text.replaceAll(":8079", ":1").replaceAll(/http:\/\/127.0.0.1:(8080|8787)/g, baseUrl);
 }
 
 beforeAll(async () => {
@@ -36,7 +36,8 @@ beforeAll(async () => {
     '"quorate/client"',
     `"${join(ROOT, "client/quorate-client.ts")}"`,
   );
-  writeFileSync(file, withAddresses(text));
+  const token = await quorate.client().accessTokens.create({ principal: "User:app" });
+  writeFileSync(file, withAddresses(text).replace("<access token>", token.value.access_token));
   const registration = {
     broker_id: 101,
     listeners: [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }],

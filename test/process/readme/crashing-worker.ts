@@ -28,12 +28,11 @@ export { RegistryObject };
 
 export default {
   ...worker,
-  /** `PUT /crash/<id>` stops that controller, and `DELETE /crash/<id>` lets it start again. */
+  /** `PUT /crash/<id>` stops that controller for good. */
   async fetch(request, env, ctx) {
     const [, id] = /^\/crash\/(\d+)$/.exec(new URL(request.url).pathname) ?? [];
     if (id === undefined) return worker.fetch(request, env, ctx);
     const name = [...startedNames].find((one) => one.endsWith(`controller-${id}`))!;
-    if (request.method === "DELETE") return Response.json(crashedNames.delete(name));
     const { CONTROLLER } = env as unknown as {
       CONTROLLER: DurableObjectNamespace<ControllerObject>;
     };

@@ -11,8 +11,10 @@ const CURL_OPTIONS = {
   request: { type: "string", short: "X" },
   "oauth2-bearer": { type: "string" },
   json: { type: "string" },
-  header: { type: "string", short: "H" },
 } as const;
+
+/** It only shows an error, for which `curl` throws here. */
+const ERROR_FILTER = / \|\s+jq 'if \.error_code then halt_error else \. end'/;
 
 export class RequestShell {
   readonly #files: Readonly<Record<string, string>>;
@@ -42,9 +44,13 @@ export class RequestShell {
   async #call(command: string): Promise<string> {
     const [, name = "", rest = ""] = /^(\S+) (.*)$/s.exec(command) ?? [];
     const body = this.#functions.get(name);
-    if (body !== undefined) return this.run(body.replace('"$@"', () => rest));
+    if (body !== undefined)
+      return this.run(body.replace(ERROR_FILTER, "").replace('"$@"', () => rest));
     const file = this.#files[rest];
-    if (name === "." && file !== undefined) return this.run(file);
+    if (name === "." && file !== undefined) {
+      for (const line of file.split("\n")) await this.run(line);
+      return "";
+    }
     if (name !== "curl") throw new Error(`Unknown command: ${command}`);
     const [request = "", filter] = rest.split(/ \|\s+jq /);
     const response = await curl(this.#wordsOf(request));
@@ -79,7 +85,6 @@ async function curl(args: string[]): Promise<string> {
   const response = await fetch(positionals[0]!, {
     method: request,
     headers: {
-      ...(values.header !== undefined && Object.fromEntries([values.header.split(": ")])),
       ...(token !== undefined && { Authorization: `Bearer ${token}` }),
       ...(json !== undefined && { "Content-Type": "application/json" }),
     },
@@ -90,11 +95,11 @@ async function curl(args: string[]): Promise<string> {
   return text;
 }
 
-/** Knows `.field`, `-r .field` and `-c '{field, field}'`. */
+/** Knows `.field` and `-c '{field, field}'`. */
 function jq(args: readonly string[], json: string): string {
   const input = JSON.parse(json);
-  const [, raw, field, fields] = /^(?:(-r )?\.(\w+)|-c \{([\w, ]+)\})$/.exec(args.join(" ")) ?? [];
-  if (field !== undefined) return raw ? String(input[field]) : JSON.stringify(input[field] ?? null);
+  const [, field, fields] = /^(?:\.(\w+)|-c \{([\w, ]+)\})$/.exec(args.join(" ")) ?? [];
+  if (field !== undefined) return JSON.stringify(input[field] ?? null);
   if (fields === undefined) throw new Error(`Unknown arguments of jq: ${args.join(" ")}`);
   return JSON.stringify(Object.fromEntries(fields.split(", ").map((one) => [one, input[one]])));
 }

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { expect, onTestFinished, test } from "vitest";
 import { experimental_readRawConfig as readConfig } from "wrangler";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
 import { bundleWorker } from "../../../tools/build/worker.ts";
 import { type Step, stepsOf } from "../../docs/guide-shell.ts";
@@ -54,15 +55,18 @@ async function deploy(bootstrapToken: string): Promise<URL> {
 
 test("the requests of the README get their responses, and again after a crash of the active controller", async () => {
   const bootstrapToken = newSecret();
-  const { origin, port } = await deploy(bootstrapToken);
-  const shell = new RequestShell({ "./.dev.vars": `BOOTSTRAP_TOKEN=${bootstrapToken}` });
-  const steps = stepsOf("README.md", { 8787: port }).filter(({ command }) => command !== "");
+  const { origin } = await deploy(bootstrapToken);
+  const deployment = new QuorateClient({ url: origin, token: bootstrapToken });
+  const { access_token, metadata } = (await deployment.cluster.create({})).value;
+  const variables = `QUORATE_TOKEN=${access_token}\nCLUSTER_URL=${metadata.self}`;
+  const shell = new RequestShell({ ".wrangler/quorate/env": variables });
+  const steps = stepsOf("README.md").filter(({ command }) => command !== "");
   const stepWith = (text: string): Step => steps.find(({ command }) => command.includes(text))!;
   const check = async ({ command, expected = "" }: Step): Promise<void> => {
     expect(await shell.run(command), command).toBe(expected);
   };
   const quorum = async () => JSON.parse(await shell.run("api quorum"));
-  expect(steps.filter(({ expected }) => expected !== undefined)).toHaveLength(5);
+  expect(steps.filter(({ expected }) => expected !== undefined)).toHaveLength(4);
 
   const deletion = stepWith("-X DELETE");
   for (const step of steps.slice(0, steps.indexOf(deletion))) await check(step);
@@ -76,13 +80,6 @@ test("the requests of the README get their responses, and again after a crash of
 
   // The new leader has the broker and the topic, and commits a change with the one remaining
   // follower.
-  const [start, end] = ["EPOCH=", "want_shut_down"].map((text) => steps.indexOf(stepWith(text)));
-  for (const step of steps.slice(start, end)) await check(step);
-  const { command, expected, ...creation } = stepWith("api topics --json");
-  const renamed = (text = "") => text.replaceAll("orders", "payments");
-  await check({ ...creation, command: renamed(command), expected: renamed(expected) });
-
-  // The purge needs every controller.
-  expect(await shell.run(`curl -X DELETE ${crash}`)).toBe("true");
-  await check(deletion);
+  for (const step of steps.slice(steps.indexOf(stepWith("/partitions/0")))) await check(step);
+  for (const step of steps) await check(step);
 });

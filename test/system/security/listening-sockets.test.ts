@@ -3,7 +3,7 @@
  * Reads /proc, so it needs Linux.
  */
 
-import { copyFileSync, readdirSync, readFileSync, readlinkSync, symlinkSync } from "node:fs";
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import {
@@ -13,31 +13,14 @@ import {
   type Running,
   runUntil,
   startArguments,
-  testFolder,
 } from "../../support/command.ts";
+import { startDev } from "../../support/dev-project.ts";
 import { freeTriple } from "../../support/free-triple.ts";
+import { orElse, withDescendants } from "../../support/process-tree.ts";
 
 const TCP_LISTEN = "0A";
 const UNIX_LISTEN = "00010000";
 const LOOPBACK_HEX = "0100007F";
-
-/** Processes and descriptors can disappear while they are listed. */
-function orElse<T>(read: () => T, gone: T): T {
-  try {
-    return read();
-  } catch {
-    return gone;
-  }
-}
-
-function withDescendants(pid: string): string[] {
-  const children = readdirSync("/proc").filter((name) => {
-    return orElse(() => readFileSync(`/proc/${name}/status`, "utf8"), "").includes(
-      `\nPPid:\t${pid}\n`,
-    );
-  });
-  return [pid, ...children.flatMap(withDescendants)];
-}
 
 /** Loopback TCP ports as numbers, Unix sockets by path, and everything else as /proc shows it. */
 function listeningSockets({ child }: Running): string[] {
@@ -77,14 +60,15 @@ function documentedCells(command: string): string {
 function documented(command: string, { httpPort = 0, kafkaPort = 0 }): string[] {
   const sockets = [...documentedCells(command).matchAll(/`([^`]+)`/g)].map(([, name = ""]) => {
     const port = Number(name);
+    if (port === 8787) return String(httpPort);
     return String(port >= 9093 ? kafkaPort + port - 9093 : httpPort + port - 8080);
   });
   return sockets.sort();
 }
 
 test.each([
-  { command: "npm start", options: [], unixSockets: 1 },
-  { command: "npm start -- --processes", options: ["--processes"], unixSockets: 15 },
+  { command: "quorate start", options: [], unixSockets: 1 },
+  { command: "quorate start --processes", options: ["--processes"], unixSockets: 15 },
 ])("$command listens on the documented sockets only", async ({ command, options, unixSockets }) => {
   const start = await startArguments(...options);
   const sockets = listeningSockets(await runUntil(start.args, "Press Ctrl-C"));
@@ -93,27 +77,23 @@ test.each([
   expect(sockets.filter(isUnix)).toHaveLength(unixSockets);
 });
 
-test("npm run dev serves the deployment under Miniflare; it and the bridge listen as documented", async () => {
-  const cwd = testFolder();
-  copyFileSync(join(ROOT, "wrangler.toml"), join(cwd, "wrangler.toml"));
-  for (const name of ["cli", "host", "tools", "workers"])
-    symlinkSync(join(ROOT, name), join(cwd, name));
-  const [httpPort, kafkaPort] = [await freeTriple(), await freeTriple()];
-  const dev = await runUntil([MAIN, "dev", "--http-port", `${httpPort}`], "Next steps", {
-    cwd,
-    env: { WRANGLER_SEND_METRICS: "false" },
-  });
-  const url = `http://127.0.0.1:${httpPort}`;
-  expect(dev.output()).toContain(`curl ${url}/kafka/v3/clusters `);
+test("npm start serves the deployment under Miniflare; it and the bridge listen as documented", async () => {
+  const dev = await startDev();
+  const { cwd, url } = dev;
+  const kafkaPort = await freeTriple();
   const target = ["--url", url, "--kafka-port", `${kafkaPort}`];
-  const env = { QUORATE_TOKEN: quorate(["cluster", "create", ...target], { cwd }).stdout };
-  const bridge = await runUntil([MAIN, "bridge", "--url", url], "Warning:", { env });
+  const env = { QUORATE_TOKEN: quorate(["cluster", "create", "other", ...target], { cwd }).stdout };
+  const bridge = await runUntil([MAIN, "bridge", "--url", url, "--cluster=other"], "Warning:", {
+    env,
+  });
   expect(bridge.output()).toContain("every local process gets the permissions of User:admin");
   expect(listeningSockets(bridge)).toEqual(documented("npm run quorate -- bridge", { kafkaPort }));
 
-  const others = listeningSockets(dev).filter((socket) => socket !== `${httpPort}`);
+  const own = documented("npm start", dev);
+  expect(listeningSockets(dev)).toEqual(expect.arrayContaining(own));
+  const others = listeningSockets(dev).filter((socket) => !own.includes(socket));
   expect(others.filter((socket) => !/^\d+$/.test(socket))).toEqual([]);
-  expect(documentedCells("npm run dev")).toContain(` ${others.length} further ports`);
+  expect(documentedCells("npm start")).toContain(` ${others.length} further ports`);
   const sql = `${url}/cdn-cgi/explorer/api/workers/durable_objects/namespaces`;
   expect((await fetch(sql)).status).toBe(404);
 });

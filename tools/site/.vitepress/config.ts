@@ -7,8 +7,9 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import mermaid from "mermaid";
 import { defineConfig } from "vitepress";
+import { apiPages } from "../../reference/api-pages.ts";
 import { anchorOf, brokenLinks } from "../links.ts";
-import { navigation, pagesOf } from "../navigation.ts";
+import { generatedSection, navigation, pagesOf } from "../navigation.ts";
 import { type DiagramRenderer, siteFiles } from "../pages.ts";
 import { labelCells, renderCode } from "./markdown.ts";
 
@@ -24,14 +25,15 @@ const renderDiagram: DiagramRenderer = async (source, scheme) => {
   return svg.replace('width="100%"', `width="${width}" height="${height}"`);
 };
 
-const files = await siteFiles(ROOT, renderDiagram);
+const generated = apiPages();
+const files = await siteFiles(ROOT, renderDiagram, generated);
 files.set("public/icon.svg", readFileSync(join(ROOT, "console/icon.svg")));
 rmSync(PAGES, { recursive: true, force: true });
 for (const [path, content] of files) {
   mkdirSync(dirname(join(PAGES, path)), { recursive: true });
   writeFileSync(join(PAGES, path), content);
 }
-const sections = navigation(ROOT);
+const sections = [...navigation(ROOT), generatedSection("API", generated)];
 
 export default defineConfig({
   title: "Quorate",

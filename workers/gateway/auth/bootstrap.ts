@@ -43,7 +43,7 @@ function tokenError(access: Access, problem: string): HttpError {
 }
 
 function secretProblem(access: Access): string | null {
-  const put = `npx wrangler secret put BOOTSTRAP_TOKEN (at least ${MIN_BOOTSTRAP_TOKEN_LENGTH} characters) for a deployed Worker. On this machine, use npm run dev, or put BOOTSTRAP_TOKEN=<secret> into the file .dev.vars`;
+  const put = `npx wrangler secret put BOOTSTRAP_TOKEN (at least ${MIN_BOOTSTRAP_TOKEN_LENGTH} characters) for a deployed Worker. On this machine, use npm start, or put BOOTSTRAP_TOKEN=<secret> into the file .dev.vars`;
   if (access.bootstrapToken === null)
     return `The secret BOOTSTRAP_TOKEN is not set; it is required to create the cluster. Set it: ${put}.`;
   if (usableToken(access) === null)

@@ -233,7 +233,7 @@ test.each([
       expect(body.message).toContain(message);
       expect(body.message).toContain("npx wrangler secret put BOOTSTRAP_TOKEN (at least 32 char");
       expect(body.message).toContain(
-        "use npm run dev, or put BOOTSTRAP_TOKEN=<secret> into the file .dev.vars",
+        "use npm start, or put BOOTSTRAP_TOKEN=<secret> into the file .dev.vars",
       );
     }
     for (const id of gateway.cluster.ids) expect(gateway.cluster.status(id).document).toBe(null);

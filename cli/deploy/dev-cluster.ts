@@ -1,0 +1,117 @@
+// The cluster of `quorate dev`: the default cluster of the deployment, and its stored tokens.
+
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { QuorateClient } from "../../client/quorate-client.ts";
+import { checkPortsFree, DEFAULT_KAFKA_PORT } from "../../host/ports.ts";
+import { writeDurableFile } from "../../host/storage/secrets/private-files.ts";
+import {
+  bootstrapTokenIn,
+  DEV_VARS,
+  readSecretFile,
+} from "../../host/storage/secrets/secret-sources.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
+import { DEFAULT_CLUSTER } from "../../workers/bindings/cluster-record.ts";
+import { requestErrorOf } from "../command/exit-status.ts";
+
+export interface ClusterOptions {
+  readonly url: string;
+  readonly data: string;
+  /** They are added to those that the cluster has. */
+  readonly properties: Readonly<Record<string, string>>;
+  /** The other options apply only to a new cluster. */
+  readonly firstProperties: Readonly<Record<string, string>>;
+  readonly controllerCount: number;
+  readonly kafkaPort?: number | undefined;
+  readonly release?: string | undefined;
+}
+
+export interface DevCluster {
+  readonly isNew: boolean;
+  /** It has the token of the administrator. */
+  readonly client: QuorateClient;
+  readonly adminToken: string;
+  readonly bridgeTokenFile: string;
+  /** For the link to the console. Unlike the stored tokens it is printed, so it expires. */
+  readonly consoleToken: string;
+}
+
+const CONSOLE_TOKEN_SECONDS = 86_400;
+
+export function adminTokenFile(data: string): string {
+  return join(data, "admin.token");
+}
+
+/**
+ * Opens the cluster, and creates it first if the deployment has none. Throws a `QuorateError` if
+ * the deployment refuses that, or if the stored token of the administrator is invalid.
+ */
+export async function openCluster(options: ClusterOptions): Promise<DevCluster> {
+  const { url, data, properties } = options;
+  const deployment = new QuorateClient({ url, token: bootstrapTokenIn(DEV_VARS) });
+  const registered = (await unlessStatus(404, deployment.registry.get(DEFAULT_CLUSTER)))?.value;
+  const isNew = registered === undefined || registered.state === "purged";
+  const tokenFile = adminTokenFile(data);
+  if (isNew) rmSync(tokenFile, { force: true });
+  // After an interrupted first start, the repeated request finishes the same cluster.
+  if (!existsSync(tokenFile)) {
+    writeDurableFile(tokenFile, `${await createCluster(deployment, options)}\n`);
+  }
+  const stored = isNew ? properties : registered.properties;
+  if (Object.entries(properties).some(([name, value]) => stored[name] !== value))
+    await deployment.registry.update(DEFAULT_CLUSTER, { properties: { ...stored, ...properties } });
+
+  const adminToken = readSecretFile(tokenFile);
+  const client = new QuorateClient({ url, token: adminToken });
+  const bridgeTokenFile = await ensureBridgeToken(client, options);
+  const { value } = await client.accessTokens.create({
+    principal: DEFAULT_ADMIN_PRINCIPAL,
+    description: "link to the console",
+    expires_in_seconds: CONSOLE_TOKEN_SECONDS,
+  });
+  return { isNew, client, adminToken, bridgeTokenFile, consoleToken: value.access_token };
+}
+
+/** Returns the first access token. */
+async function createCluster(deployment: QuorateClient, options: ClusterOptions): Promise<string> {
+  const { kafkaPort = DEFAULT_KAFKA_PORT, controllerCount, release } = options;
+  // A cluster keeps its ports, so it must not get one that another program uses.
+  const advice = "Choose other ports with --kafka-port, as in: npm start -- --kafka-port 9193";
+  await checkPortsFree(
+    Array.from({ length: controllerCount }, (_, index) => ({ port: kafkaPort + index, advice })),
+  );
+  const properties = { ...options.firstProperties, ...options.properties };
+  const { value } = await deployment.cluster.create({ first_port: kafkaPort, release, properties });
+  if (value.access_token !== undefined) return value.access_token;
+  // A cluster that requires no authentication has no first token.
+  const { accessTokens } = new QuorateClient({ url: options.url });
+  return (await accessTokens.create({ principal: DEFAULT_ADMIN_PRINCIPAL })).value.access_token;
+}
+
+/**
+ * Returns the path of a valid token. Every local process can use the bridge, so it has only the
+ * permissions of a broker.
+ */
+async function ensureBridgeToken(
+  admin: QuorateClient,
+  { url, data }: ClusterOptions,
+): Promise<string> {
+  const path = join(data, "bridge.token");
+  if (existsSync(path)) {
+    const bridge = new QuorateClient({ url, token: readSecretFile(path) });
+    if ((await unlessStatus(401, bridge.caller())) !== null) return path;
+  }
+  const { value } = await admin.accessTokens.create({ principal: "Broker:bridge" });
+  writeDurableFile(path, `${value.access_token}\n`);
+  return path;
+}
+
+/** Null if the request fails with this HTTP status. */
+async function unlessStatus<T>(status: number, request: Promise<T>): Promise<T | null> {
+  try {
+    return await request;
+  } catch (error) {
+    if (requestErrorOf(error)?.status === status) return null;
+    throw error;
+  }
+}

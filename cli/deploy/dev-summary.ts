@@ -1,0 +1,70 @@
+// What `quorate dev` prints after its start.
+
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import type { KafkaQuorum, QuorateError } from "../../client/quorate-client.ts";
+import { bootstrapEndpointsOf, endpointsOf } from "../../host/bridge/endpoints.ts";
+import { describeDemo } from "../../host/local/start-output.ts";
+import { describeBroker } from "../../host/output/broker-properties.ts";
+import { ENV_FILE } from "../command/local-deployment.ts";
+import { adminTokenFile, type ClusterOptions, type DevCluster } from "./dev-cluster.ts";
+
+interface Summary extends ClusterOptions, Pick<DevCluster, "isNew" | "consoleToken"> {
+  readonly quorum: KafkaQuorum;
+  readonly isDemo: boolean;
+}
+
+const LAST_LINE = "Press Ctrl-C to stop. The data is kept.";
+
+/** One line each. The link and the request come last, so that a small terminal shows them. */
+export function describeDeployment(summary: Summary): string[] {
+  const { url, data, quorum, isNew, consoleToken } = summary;
+  const endpoints = endpointsOf(quorum);
+  const seconds = process.uptime().toFixed(1);
+  const hasUnusedOption = !isNew && (summary.kafkaPort ?? summary.release) !== undefined;
+  return [
+    "",
+    ...(summary.isDemo
+      ? describeDemo(resolve(data))
+      : describeBroker(quorum.cluster_id, bootstrapEndpointsOf(quorum), endpoints)),
+    "",
+    `Quorate is ready after ${seconds} s. ${isNew ? "Created a new cluster." : "Opened the existing cluster."}`,
+    ...(hasUnusedOption
+      ? ["--kafka-port and --release apply only to a new cluster. For one, use another --data."]
+      : []),
+    "",
+    `Console     ${url}/#token=${consoleToken}`,
+    `HTTP        ${url}`,
+    `Bridge      ${endpoints.map(({ host, port }) => `${host}:${port}`).join(" ")}`,
+    `Cluster id  ${quorum.cluster_id}`,
+    `Data        ${resolve(data)}`,
+    "",
+    "In a second terminal, in this folder, run `npx quorate status`, or paste this request:",
+    "",
+    `  . ${ENV_FILE} && curl -sS --oauth2-bearer "$QUORATE_TOKEN" "$CLUSTER_URL/brokers"`,
+    "",
+    "Wrangler opens debugging ports without authentication. Use no real secret or data here.",
+    LAST_LINE,
+  ];
+}
+
+export function describeUnusableCluster(
+  { message, status }: QuorateError,
+  { url, data }: ClusterOptions,
+): string[] {
+  return [
+    `Cannot open the cluster: ${message}`,
+    `The deployment runs without a bridge, and commands need --url ${url} and --token-file.`,
+    `${remedyOf(status, adminTokenFile(data))}, and start again.`,
+    `To discard all clusters instead, stop this command and delete ${data}.`,
+    LAST_LINE,
+  ];
+}
+
+function remedyOf(status: number | null, tokenFile: string): string {
+  const writeToken = `a valid token of its administrator to ${tokenFile}`;
+  if (status === 401) return `Write ${writeToken}`;
+  if (!existsSync(tokenFile))
+    return `Pass the options with which the cluster was created, or write ${writeToken}`;
+  return `The token is in ${tokenFile}. Follow the advice of \`quorate status\`, or run \`quorate cluster undelete default\``;
+}
