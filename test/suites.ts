@@ -16,9 +16,9 @@ export const TIMING_TEST = "test/production/large-cluster.long.test.ts";
 
 /** Apache's own test classes, and the migrations from and to Apache's controllers. */
 const RELEASE_TESTS = /^test\/kafka\/(apache-tests|migration|mixed|replacement)\//;
-/** These groups are parts of their own, because the layer `kafka` would outlast all others. */
+/** These groups are parts of their own. They run last, and even out the lanes. */
 const KAFKA_GROUPS = /^test\/kafka\/(configurations|differential|fencing|follow|tls)\b/;
-/** The longest first, so that the lanes end together. The layer `containers` needs root. */
+/** The long layers come first. The layer `containers` needs root. */
 const ORDER: readonly Layer[] = [
   "sim",
   "kafka",
@@ -35,7 +35,7 @@ export function isReleaseTest(path: string): boolean {
 }
 
 export function partsOf(suite: "all" | "release"): Part[] {
-  return ORDER.flatMap((layer) => {
+  const parts = ORDER.flatMap((layer) => {
     const { include } = filesOf(layer, selectTests(["--long"]));
     const paths = globSync(include, { cwd: join(import.meta.dirname, "..") })
       .filter((path) => isReleaseTest(path) === (suite === "release"))
@@ -44,4 +44,6 @@ export function partsOf(suite: "all" | "release"): Part[] {
       (RELEASE_TESTS.exec(path) ?? KAFKA_GROUPS.exec(path))?.[1] ?? layer;
     return [...Map.groupBy(paths, nameOf)].map(([name, files]) => ({ name, layer, files }));
   });
+  const isGroup = ({ name, layer }: Part): boolean => name !== layer;
+  return [...parts.filter((part) => !isGroup(part)), ...parts.filter(isGroup)];
 }
