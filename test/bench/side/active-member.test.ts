@@ -23,6 +23,10 @@ test("a controller that is not running is not asked whether it leads", async () 
   expect((await activeMember(sideOf(members))).id).toBe(2);
 });
 
+test("a leader that responds slowly is found", async () => {
+  expect((await activeMember(sideOf([await member(1, 7, 600)]))).id).toBe(1);
+});
+
 test("a measurement during a failover is repeated on the new leader", async () => {
   let leader = { id: 1, epoch: 7 };
   const epochOf = (id: number) => () => (leader.id === id ? leader.epoch : null);
@@ -81,13 +85,15 @@ function sideOf(members: readonly Member[]): KafkaSide {
 async function member(
   id: number,
   ownEpoch: number | null | (() => number | null),
+  delayMs = 0,
 ): Promise<Member> {
   const epochNow = () => (typeof ownEpoch === "function" ? ownEpoch() : ownEpoch);
   const server = createServer((socket) => {
     const splitter = new FrameSplitter(1024);
     socket.on("data", (bytes) => {
       for (const frame of splitter.push(bytes)) {
-        socket.write(describeQuorum(frame, id, epochNow()));
+        const response = describeQuorum(frame, id, epochNow());
+        setTimeout(() => socket.writable && socket.write(response), delayMs);
       }
     });
   });

@@ -61,12 +61,14 @@ export async function leaderOf<M extends Address>(
   side: Reachable<M>,
   withinMs = FIND_TIMEOUT_MS,
 ): Promise<Leader<M>> {
-  const deadlineMs = performance.now() + withinMs;
-  while (performance.now() < deadlineMs) {
+  const startMs = performance.now();
+  while (performance.now() < startMs + withinMs) {
+    // On a busy machine no response may arrive within the first timeout.
+    const timeoutMs = Math.max(ASK_TIMEOUT_MS, (performance.now() - startMs) / 4);
     const running = side.members.filter(({ pid }) => pid !== null);
     if (running.length === 0) throw new Error(`No controller of ${side.name} runs`);
     const epochs = await Promise.all(
-      running.map((member) => withTimeout(ASK_TIMEOUT_MS, ownEpoch(member), null)),
+      running.map((member) => withTimeout(timeoutMs, ownEpoch(member), null)),
     );
     const newest = Math.max(...epochs.map((epoch) => epoch ?? NO_EPOCH));
     const member = running[epochs.indexOf(newest)];
