@@ -8,8 +8,8 @@ import { levelOfRelease } from "../../host/local/cluster-release.ts";
 import { DEMO_DATA, startDemo } from "../../host/local/demo/demo.ts";
 import { DEMO_PROPERTIES } from "../../host/local/demo/demo-cluster.ts";
 import { checkPortsFree, LOOPBACK } from "../../host/ports.ts";
-import { lockDataFolder, lockForHost } from "../../host/storage/data/data-lock.ts";
-import { createPrivateFolder, makePrivate } from "../../host/storage/secrets/private-files.ts";
+import { lockDataFolder } from "../../host/storage/data/data-lock.ts";
+import { makePrivate } from "../../host/storage/secrets/private-files.ts";
 import {
   DEV_VARS,
   ensureBootstrapToken,
@@ -122,9 +122,8 @@ async function runDev(options: Options): Promise<void> {
 /** Checks what needs no Worker, and locks the folders until this process exits. */
 async function prepareFolders(data: string, { httpPort, release }: Options): Promise<void> {
   if (release !== undefined) levelOfRelease(release);
-  createPrivateFolder(RUN_FOLDER);
   const advice = "`npm start` already runs in this folder. Use it, or stop it with Ctrl-C.";
-  process.once("exit", (await lockForHost(RUN_FOLDER, RUN_FOLDER, advice)).release);
+  process.once("exit", (await lockDataFolder(RUN_FOLDER, advice)).release);
   withdrawDeployment();
   // The error of Wrangler recommends an option that this command does not have.
   await checkPortsFree([{ port: httpPort, advice: HTTP_PORT_ADVICE }]);

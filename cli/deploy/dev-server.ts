@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { LOOPBACK } from "../../host/ports.ts";
+import { killIfRunning } from "../../host/storage/data/running-processes.ts";
 import { withPrivateUmask } from "../../host/storage/secrets/private-files.ts";
 import { afterThisProcess } from "../../host/workerd/watchdog.ts";
 import type { LogFormat } from "../server/event-lines.ts";
@@ -46,7 +47,7 @@ export function startDevServer({ httpPort, data, log, print }: ServerOptions): D
   const group = -Number(child.pid);
   const cancelWatchdog = afterThisProcess("kill", String(group));
   child.once("exit", () => {
-    killGroup(group);
+    killIfRunning(group);
     cancelWatchdog();
   });
   forward(child.stdout as Readable, log, print);
@@ -65,14 +66,6 @@ export function startDevServer({ httpPort, data, log, print }: ServerOptions): D
       clearTimeout(timer);
     },
   };
-}
-
-function killGroup(group: number): void {
-  try {
-    process.kill(group, "SIGKILL");
-  } catch {
-    // All its processes have exited.
-  }
 }
 
 function forward(stream: Readable, format: LogFormat, print: (line: string) => void): void {

@@ -8,6 +8,6 @@ test("every command of the access control guide prints the documented output", a
   const { cwd, httpPort } = await startDev();
   const shell = await shellIn(cwd);
   const steps = stepsOf("docs/operating/access-control.md", { 8787: httpPort });
-  expect(steps.length).toBeGreaterThan(25);
+  expect(steps).toHaveLength(29);
   for (const step of steps) await shell.check(step);
 });

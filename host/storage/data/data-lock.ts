@@ -16,6 +16,7 @@ import { hasApacheLog, isMetadataDirectory } from "./metadata-directory.ts";
 import {
   identityOf,
   isInOwnNamespace,
+  killIfRunning,
   recordedProcess,
   recordProcess,
   runningProcesses,
@@ -220,20 +221,12 @@ interface KnownProcess {
 export async function killProcesses(processes: readonly KnownProcess[]): Promise<void> {
   const isRunning = ({ pid, identity }: KnownProcess): boolean =>
     identity !== null && identityOf(pid) === identity;
-  for (const { pid } of processes.filter(isRunning)) kill(pid);
+  for (const { pid } of processes.filter(isRunning)) killIfRunning(pid);
   for (let polls = 0; processes.some(isRunning); polls++) {
     if (polls === MAX_POLLS) {
       throw new Error(`Cannot end processes ${processes.map(({ pid }) => pid).join(", ")}.`);
     }
     await wait(POLL_MS);
-  }
-}
-
-function kill(pid: number): void {
-  try {
-    process.kill(pid, "SIGKILL");
-  } catch {
-    // The process has exited in the meantime.
   }
 }
 

@@ -48,6 +48,15 @@ export function recordedProcess(path: string): number | null {
   }
 }
 
+/** Sends SIGKILL. A negative `pid` names a process group. */
+export function killIfRunning(pid: number): void {
+  try {
+    process.kill(pid, "SIGKILL");
+  } catch {
+    // The process has exited in the meantime.
+  }
+}
+
 /** All processes whose command this one may read. */
 export function runningProcesses(): RunningProcess[] {
   if (isLinux) {
