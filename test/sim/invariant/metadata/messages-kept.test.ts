@@ -154,6 +154,15 @@ describe("allowed losses", () => {
     expect(counted).toEqual([`messages lost: ${exception}`]);
   });
 
+  test("a reassignment may complete without a leader after all replicas have changed their disks", () => {
+    wipe(1);
+    disks.get(2)!.moveToNewDirectory();
+    register(2);
+    report();
+    change({ replicas: [1], directories: [directoryOf(1)], leader: -1 });
+    expect(counted).toEqual(["messages lost: all-disks-changed"]);
+  });
+
   test.each([
     ["removal-before-report", () => {}],
     ["cancelled-copy", () => change({ addingReplicas: [2], directories: [1, 2].map(directoryOf) })],

@@ -172,11 +172,12 @@ export class MessagesKept implements Invariant {
     const heirs = after.leader >= 0 ? [after.leader] : after.isr;
     if (heirs.some((id) => this.#unreported.has(`${key} ${id}`))) return "unreported-directory";
     const isCancelled = removed.some((id) => before.adding.includes(id));
-    if (isCancelled && heirs.every((id) => after.doubted.includes(id))) return "cancelled-copy";
+    const isHeirDoubted = heirs.every((id) => after.doubted.includes(id));
+    if (isCancelled && isHeirDoubted) return "cancelled-copy";
     const isLossHidden = (id: number) =>
       this.#hasLostAssignedDisk(after, id) || this.#unreported.has(`${key} ${id}`);
     if (removed.length > 0 && after.isr.every(isLossHidden)) return "removal-before-report";
-    if (!after.doubted.includes(after.leader)) return null;
+    if (!isHeirDoubted) return null;
     const undoubted = before.replicas.filter((id) => !before.doubted.includes(id));
     if (undoubted.length === 0) return "all-disks-changed";
     return undoubted.some((id) => this.#log.registeredIds.has(id)) ? null : "unregistered-survivor";
