@@ -26,26 +26,23 @@ async function metadataOf(client: QuorateClient): Promise<object[]> {
   return lines.slice(1, -1);
 }
 
-async function takeTour(
-  { cwd, client }: { cwd: string; client: QuorateClient },
-  pace: number,
-): Promise<void> {
+async function takeTour({ cwd, client }: { cwd: string; client: QuorateClient }): Promise<void> {
   const before = await metadataOf(client);
   const shell = await shellIn(cwd);
   const steps = stepsOf("docs/reference/http-api.md");
   expect(steps.length).toBeGreaterThan(60);
   for (const step of steps) {
     await shell.check(step);
-    await wait(pace * (step.command.startsWith("BROKER=") ? LONG_PAUSE_MS : PAUSE_MS));
+    if (isLongRun()) await wait(step.command.startsWith("BROKER=") ? LONG_PAUSE_MS : PAUSE_MS);
   }
   expect(await metadataOf(client)).toEqual(before);
 }
 
 test("the tour gets the documented responses without a broker and again with one, and leaves the cluster as it was", async () => {
   const quorum = await startDev();
-  await takeTour(quorum, isLongRun() ? 1 : 0);
+  await takeTour(quorum);
   const { broker, session } = await startPrintedBroker(quorum.output(), testFolder());
-  await takeTour(quorum, 0);
+  await takeTour(quorum);
   await session.produce("orders", { prefix: "after", count: 10 });
   expect(await session.consume("orders", { group: "g", count: 20 })).toMatchObject({
     consumed: 20,

@@ -68,15 +68,11 @@ export function deploymentTokenFor(url: string): string | undefined {
   return bootstrapTokenIn(isLoopbackName(new URL(url).hostname) ? DEV_VARS : DEPLOYMENT_SECRETS);
 }
 
-/**
- * Makes a file of secrets private, and adds a bootstrap token unless it has one. Returns whether it
- * added one.
- */
-export function ensureBootstrapToken(path: string): boolean {
+/** Makes a file of secrets private, and adds a bootstrap token unless it has one. */
+export function ensureBootstrapToken(path: string): void {
   const isNew = bootstrapTokenIn(path) === undefined;
   const lines = [readIfPresent(path).trimEnd(), isNew ? `BOOTSTRAP_TOKEN=${newSecret()}` : ""];
   writePrivateFile(path, `${lines.join("\n").trim()}\n`);
-  return isNew;
 }
 
 function readIfPresent(path: string): string {

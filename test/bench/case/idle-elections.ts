@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { waitMs } from "../../harness/wait.ts";
 import { createMachines, type Machines } from "../network/machines.ts";
 import { type Quorum, settle, startQuorateQuorum } from "../network/quorums.ts";
-import { IDLE_MINUTES, networkMetric, ROUND_TRIPS_MS } from "../network/results.ts";
+import { networkMetric, ROUND_TRIPS_MS } from "../network/results.ts";
 import type { Case } from "./case.ts";
 
 const METRICS = ROUND_TRIPS_MS.map((roundTripMs) => networkMetric("elections", roundTripMs));
@@ -30,7 +30,7 @@ export const idleElections: Case = {
     const sample = { case: "idle-elections", side: "quorate", round, unit: "" } as const;
     for (const [index, value] of (await countElections(minutes)).entries())
       samples.add({ ...sample, metric: METRICS[index]!, value });
-    samples.add({ ...sample, metric: IDLE_MINUTES, value: minutes });
+    samples.add({ ...sample, metric: "idle minutes", value: minutes });
   },
 };
 

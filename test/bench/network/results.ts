@@ -26,7 +26,6 @@ export type Metric =
 export type NetworkRun = Pick<Run, "startedAt" | "build" | "machine" | "samples">;
 
 export const FLUSH = "flush of 4 KB, p50 ms";
-export const IDLE_MINUTES = "idle minutes";
 
 export const ROWS: readonly (readonly [Metric, label: string, better: "more" | "less"])[] = [
   ["latency", "Commit latency, 1 client, ms", "less"],
