@@ -10,7 +10,7 @@ import { constants, setPriority } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { forgetPassedFiles, readPassedFiles } from "./passed-files.ts";
-import { isReleaseTest, type Part, partsOf, TIMING_TEST } from "./suites.ts";
+import { isReleaseTest, type Part, partsOf, TIMED_RUNS } from "./suites.ts";
 
 const MAIN = join(import.meta.dirname, "main.ts");
 /** Tests with real processes often wait, so several parts run at a time. */
@@ -54,8 +54,8 @@ await Promise.all([
   runLane(parts.filter(({ layer }) => layer === "sim")),
   ...Array.from({ length: LANES }, () => runLane(queue)),
 ]);
-// It runs alone, because it needs an idle machine.
-if (release) await runTests("timing", [TIMING_TEST], { ...process.env, QUORATE_CHECK_TIMING: "1" });
+for (const { name, args, env } of release ? TIMED_RUNS : [])
+  await runTests(name, args, { ...process.env, ...env });
 
 addToSummary("total", process.exitCode !== 1, 0);
 const times = readPassedFiles(true)

@@ -2,6 +2,7 @@
 
 import { globSync } from "node:fs";
 import { join } from "node:path";
+import { TIMED } from "./kafka/apache-tests/classes.ts";
 import { filesOf, type Layer, selectTests } from "./layers.ts";
 
 export interface Part {
@@ -11,8 +12,19 @@ export interface Part {
   readonly files: readonly string[];
 }
 
-/** `test:release` repeats this file with QUORATE_CHECK_TIMING. */
-export const TIMING_TEST = "test/production/large-cluster.long.test.ts";
+/** The last runs of `test:release`, which need an idle machine. */
+export const TIMED_RUNS = [
+  {
+    name: "timing",
+    args: ["test/production/large-cluster.long.test.ts"],
+    env: { QUORATE_CHECK_TIMING: "1" },
+  },
+  {
+    name: "token expiry",
+    args: ["test/kafka/apache-tests/apache-tests.long.test.ts", "-t", TIMED.className],
+    env: { QUORATE_METHODS: TIMED.methods },
+  },
+];
 
 /** Apache's own test classes, and the migrations from and to Apache's controllers. */
 const RELEASE_TESTS = /^test\/kafka\/(apache-tests|migration|mixed|replacement)\//;

@@ -119,8 +119,18 @@ const OMITTED_METHODS: Readonly<Record<string, Readonly<Record<string, string>>>
  */
 export const WITHOUT_EARLY_FENCING = ["testReplicaCanFetchFromLogStartOffsetAfterDeleteRecords"];
 
+/**
+ * These methods create tokens that last for seconds, and fail if the brokers need that long to load
+ * them. `test:release` runs them at its end, on an idle machine.
+ */
+export const TIMED = {
+  className: "kafka.api.SaslSslAdminIntegrationTest",
+  methods: "testExpire.*",
+};
+
 /** A regular expression for the names of the methods that run. */
 export function methodsOf(className: string): string {
   const omitted = Object.keys(OMITTED_METHODS[className] ?? {}).map((name) => `(?!${name}$)`);
+  if (className === TIMED.className) omitted.push(`(?!${TIMED.methods}$)`);
   return `${omitted.join("")}(${SELECTED_METHODS[className]?.join("|") ?? ".*"})`;
 }
