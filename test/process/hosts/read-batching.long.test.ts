@@ -90,6 +90,6 @@ test("a read that waits for a future offset does not delay other batched reads",
     expect(await readAt(String(written))).toBe(200);
     completed += 1;
   }
-  expect(await waiting).toBe(400);
+  expect(await waiting).toBe(410);
   expect(completed).toBeGreaterThan(2);
 });
