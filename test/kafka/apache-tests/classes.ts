@@ -93,8 +93,17 @@ const SELECTED_METHODS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Methods that are not run, because they examine the Java objects or the files of Apache's
- * controller.
+ * These methods create tokens that last for seconds, and fail if the brokers need that long to load
+ * them. `test:release` runs them at its end, on an idle machine.
+ */
+export const TIMED = {
+  className: "kafka.api.SaslSslAdminIntegrationTest",
+  methods: "testExpire.*",
+};
+
+/**
+ * Methods that do not run with their class, and why. Most examine the Java objects or the files of
+ * Apache's controller.
  */
 const OMITTED_METHODS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "org.apache.kafka.server.KRaftClusterTest": {
@@ -109,6 +118,7 @@ const OMITTED_METHODS: Readonly<Record<string, Readonly<Record<string, string>>>
     "testIncrementalAlterConfigsBy.*": "sets and examines the connection limit of a controller",
   },
   "kafka.server.ControllerMutationQuotaTest": { testQuotaMetric: "reads a metric" },
+  [TIMED.className]: { [TIMED.methods]: "needs an idle machine" },
 };
 
 /**
@@ -119,18 +129,8 @@ const OMITTED_METHODS: Readonly<Record<string, Readonly<Record<string, string>>>
  */
 export const WITHOUT_EARLY_FENCING = ["testReplicaCanFetchFromLogStartOffsetAfterDeleteRecords"];
 
-/**
- * These methods create tokens that last for seconds, and fail if the brokers need that long to load
- * them. `test:release` runs them at its end, on an idle machine.
- */
-export const TIMED = {
-  className: "kafka.api.SaslSslAdminIntegrationTest",
-  methods: "testExpire.*",
-};
-
 /** A regular expression for the names of the methods that run. */
 export function methodsOf(className: string): string {
   const omitted = Object.keys(OMITTED_METHODS[className] ?? {}).map((name) => `(?!${name}$)`);
-  if (className === TIMED.className) omitted.push(`(?!${TIMED.methods}$)`);
   return `${omitted.join("")}(${SELECTED_METHODS[className]?.join("|") ?? ".*"})`;
 }

@@ -136,7 +136,7 @@ describe("allowed losses", () => {
     expect(counted).toEqual(["messages lost: accepted"]);
   });
 
-  test.each([
+  describe.each([
     ["unreported-directory", () => change({ directories: [UNKNOWN_DIRS[1], directoryOf(2)] })],
     ["unregistered-survivor", () => commit(record("unregisterBroker", { brokerId: 2 }))],
     [
@@ -146,21 +146,22 @@ describe("allowed losses", () => {
         register(2);
       },
     ],
-  ])("a wiped replica may lead with the exception %s", (exception, prepare) => {
-    prepare();
-    wipe(1);
-    report();
-    change({ leader: 1 });
-    expect(counted).toEqual([`messages lost: ${exception}`]);
-  });
+  ])("with the exception %s", (exception, prepare) => {
+    beforeEach(() => {
+      prepare();
+      wipe(1);
+      report();
+    });
 
-  test("a reassignment may complete without a leader after all replicas have changed their disks", () => {
-    wipe(1);
-    disks.get(2)!.moveToNewDirectory();
-    register(2);
-    report();
-    change({ replicas: [1], directories: [directoryOf(1)], leader: -1 });
-    expect(counted).toEqual(["messages lost: all-disks-changed"]);
+    test("a wiped replica may lead", () => {
+      change({ leader: 1 });
+      expect(counted).toEqual([`messages lost: ${exception}`]);
+    });
+
+    test("a reassignment to a wiped replica may complete without a leader", () => {
+      change({ replicas: [1], directories: [directoryOf(1)], leader: -1 });
+      expect(counted).toEqual([`messages lost: ${exception}`]);
+    });
   });
 
   test.each([
