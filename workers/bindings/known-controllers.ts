@@ -15,6 +15,16 @@ export function knownQuorum(): KnownQuorum {
   return known;
 }
 
+/**
+ * A controller that makes room in a full database has a log, but has not read its voters. The
+ * endpoints from before its restart then apply, so that its gateway still reaches the leader.
+ */
+export function withLastEndpoints(quorum: KnownQuorum): KnownQuorum {
+  const isLogClosed = !quorum.isEmpty && quorum.logEnd === undefined;
+  if (!isLogClosed || quorum.endpoints.size > 0) return quorum;
+  return { ...quorum, endpoints: known.endpoints };
+}
+
 /** In ascending order. */
 export function knownControllers(ownId: number): readonly number[] {
   return [...new Set([ownId, ...known.endpoints.keys()])].sort((a, b) => a - b);

@@ -2,6 +2,7 @@
 // its host.
 
 import { machineOf } from "../bindings/host.ts";
+import { withLastEndpoints } from "../bindings/known-controllers.ts";
 import type { ConnectPeers } from "../controller/peers/peer-transport.ts";
 import { KafkaTransport } from "./kafka-transport.ts";
 import { RelayedCalls } from "./relayed-calls.ts";
@@ -12,7 +13,7 @@ export const dialPeers: ConnectPeers = (env, { quorum, onEvent, log, controller,
   const transport = new KafkaTransport({
     dialer: host.dialer,
     ownId: host.controllerId,
-    quorum,
+    quorum: () => withLastEndpoints(quorum()),
     onOrigin: (origin) => onEvent({ kind: "peer-origin", origin }),
     onProblem: (id, problem) => onEvent({ kind: "peer-problem", id, problem }),
     onSoftware: (id, software) => onEvent({ kind: "peer-software", id, software }),
