@@ -72,10 +72,13 @@ export class KafkaLink {
       this.close();
       return;
     }
+    const isPipelined = this.#waiting.length > 1;
     const pieces = this.#pieces(frame);
     for (const [i, bytes] of pieces.entries()) {
       this.#atController(() => {
-        if (i === pieces.length - 1) this.#arrives(api, body);
+        // A busy controller reads a pipelined request later, and never if its client has left.
+        const isAbandoned = isPipelined && this.isBroken;
+        if (i === pieces.length - 1 && !isAbandoned) this.#arrives(api, body);
         this.#deliver({ kind: "bytes", connectionId: this.#connectionId, bytes });
       });
     }
