@@ -14,6 +14,7 @@ import { Loaded } from "../parts/loaded.tsx";
 import { OperationSummary } from "../parts/operation-progress.tsx";
 import { PARTITION_STATES } from "../parts/partition-table.tsx";
 import { Mark, PartitionLink, Time } from "../parts/text.tsx";
+import { whenActive } from "../state/activity.ts";
 import { quickCounts, withTotals } from "../state/counts.ts";
 import { atOffset, href } from "../state/location.ts";
 import { useEvents } from "../state/log-window.ts";
@@ -50,6 +51,7 @@ async function loadQuorum(read: Read): Promise<QuorumView> {
     };
   }
   const { value: live } = await api().quorum.get(read);
+  await whenActive(read.signal);
   const outage = await whyUnavailable(api().gateway.isReady({ signal: read.signal }));
   const election =
     live.elections.find((one) => one.leader_epoch === live.leader_epoch) ?? live.last_leader_change;

@@ -66,7 +66,7 @@ test("each cluster has its own console, and a token is sent only to the cluster 
   const { url, create, owner, bootstrapToken } = await deployed();
   const same = { cluster_id: "same" };
   const tokens = {
-    "/kafka": await create("default", same),
+    "/": await create("default", same),
     "/clusters/a": await create("a", same),
     [`/clusters/${LONG_NAME}`]: await create(LONG_NAME, same),
     "/registry": bootstrapToken,
@@ -75,11 +75,13 @@ test("each cluster has its own console, and a token is sent only to the cluster 
   const page = await browser.open(url, {}, async (opened) =>
     opened.on("request", (request) => {
       const token = request.headers().authorization?.slice("Bearer ".length);
-      const [base] = /^(?:\/clusters)?\/[^/]+/.exec(new URL(request.url()).pathname) ?? [];
+      const { pathname } = new URL(request.url());
+      // All other paths belong to the cluster `default`.
+      const [base = "/"] = /^\/(?:clusters\/[^/]+|registry)/.exec(pathname) ?? [];
       if (token !== undefined) sent.add(`${base} ${token}`);
     }),
   );
-  await signIn(page, tokens["/kafka"] ?? "");
+  await signIn(page, tokens["/"] ?? "");
   await page.getByRole("button", { name: "User:admin · Settings" }).click();
   await page.getByRole("link", { name: "All clusters" }).click();
   await signIn(page, bootstrapToken);
