@@ -10,7 +10,7 @@ import { constants, setPriority } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { forgetPassedFiles, readPassedFiles } from "./passed-files.ts";
-import { isReleaseTest, type Part, partsOf, TIMED_RUNS } from "./suites.ts";
+import { isReleaseTest, needsIdleMachine, type Part, partsOf, TIMED_RUNS } from "./suites.ts";
 
 const MAIN = join(import.meta.dirname, "main.ts");
 /** Tests with real processes often wait, so several parts run at a time. */
@@ -48,12 +48,13 @@ const isSelected = (path: string): boolean => isReleaseTest(path) === release;
 if (!resume) forgetPassedFiles(isSelected);
 
 const parts = partsOf(release ? "release" : "all");
-const queue = parts.filter(({ layer }) => layer !== "sim");
+const queue = parts.filter((part) => part.layer !== "sim" && !needsIdleMachine(part));
 await Promise.all([
   // The simulator needs only CPU time, and gets what the others leave.
   runLane(parts.filter(({ layer }) => layer === "sim")),
   ...Array.from({ length: LANES }, () => runLane(queue)),
 ]);
+await runLane(parts.filter(needsIdleMachine));
 for (const { name, args, env } of release ? TIMED_RUNS : [])
   await runTests(name, args, { ...process.env, ...env });
 

@@ -30,6 +30,8 @@ export const TIMED_RUNS = [
 const RELEASE_TESTS = /^test\/kafka\/(apache-tests|migration|mixed|replacement)\//;
 /** These groups are parts of their own. They run last, and even out the lanes. */
 const KAFKA_GROUPS = /^test\/kafka\/(configurations|differential|fencing|follow|tls)\b/;
+/** These files assert that no session expires, which does not hold on an overloaded machine. */
+const IDLE_TESTS = /^test\/(?:kafka\/fencing|production)\/(restarted-proxy|stock-brokers)\.long/;
 /** The long layers come first. The layer `containers` needs root. */
 const ORDER: readonly Layer[] = [
   "sim",
@@ -46,6 +48,10 @@ export function isReleaseTest(path: string): boolean {
   return RELEASE_TESTS.test(path);
 }
 
+export function needsIdleMachine({ files }: Part): boolean {
+  return files.some((path) => IDLE_TESTS.test(path));
+}
+
 export function partsOf(suite: "all" | "release"): Part[] {
   const parts = ORDER.flatMap((layer) => {
     const { include } = filesOf(layer, selectTests(["--long"]));
@@ -53,7 +59,7 @@ export function partsOf(suite: "all" | "release"): Part[] {
       .filter((path) => isReleaseTest(path) === (suite === "release"))
       .sort();
     const nameOf = (path: string): string =>
-      (RELEASE_TESTS.exec(path) ?? KAFKA_GROUPS.exec(path))?.[1] ?? layer;
+      (RELEASE_TESTS.exec(path) ?? IDLE_TESTS.exec(path) ?? KAFKA_GROUPS.exec(path))?.[1] ?? layer;
     return [...Map.groupBy(paths, nameOf)].map(([name, files]) => ({ name, layer, files }));
   });
   const isGroup = ({ name, layer }: Part): boolean => name !== layer;
