@@ -5,7 +5,7 @@
 
 import { type TestContext, test } from "vitest";
 import { waitMs } from "../harness/wait.ts";
-import { type HostedCluster, untilAsleep } from "./hosted-cluster.ts";
+import { type HostedCluster, platformOf, untilAsleep } from "./hosted-cluster.ts";
 import { sleepingCluster } from "./sleeping-cluster.ts";
 
 async function untilAlarm({ expect }: TestContext, { takeUsage }: HostedCluster): Promise<void> {
@@ -39,6 +39,15 @@ test.concurrent("after the last brokers have disappeared, the hold ends and the 
   cluster.first.isSilent = false;
   await context.expect.poll(() => cluster.isFenced(11)).toBe(false);
   await untilAsleep(context, cluster);
+});
+
+test.concurrent("three parked controllers are billed for no duration", async (context) => {
+  const properties = { "quorate.park.idle.ms": "3000" };
+  const platform = await platformOf(context, { controllerCount: 3, properties });
+  await platform.createCluster();
+  await platform.untilParked();
+  const awakeMs = async () => (await platform.takeUsage()).awakeMs;
+  await context.expect.poll(awakeMs, { interval: 1000 }).toBe(0);
 });
 
 test.concurrent("brokers reconnect to the next instance of a sleeping controller, which fences one that has disappeared meanwhile", async (context) => {

@@ -55,11 +55,17 @@ useHostedClock();
 observeTimers();
 const { accept: acceptUnobserved } = WebSocket.prototype;
 meterObjects(quorate.ControllerObject.prototype);
-const { accept } = WebSocket.prototype;
+const { accept, close } = WebSocket.prototype;
 WebSocket.prototype.accept = function (this: WebSocket) {
   accept.call(this);
   beginAwake(this);
   for (const type of ["close", "error"] as const) this.addEventListener(type, () => endAwake(this));
+};
+// Cloudflare replies to a Close frame by itself (`web_socket_auto_reply_to_close`). The old workerd
+// does not, so the side that closes a link would never get its event.
+WebSocket.prototype.close = function (this: WebSocket, ...args) {
+  close.apply(this, args);
+  endAwake(this);
 };
 
 /**
