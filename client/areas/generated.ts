@@ -330,7 +330,8 @@ export class BrokersEndpoints extends Area {
   /**
    * Register a broker. The broker is fenced until its heartbeats report that it has read the
    * log up to its registration. Registering the same incarnation again returns the same broker
-   * epoch. After a crash, the registration is refused with 40904 until the session of the
+   * epoch. It must name the same log directories, and changes nothing once one of them has
+   * failed. After a crash, the registration is refused with 40904 until the session of the
    * previous process has expired.
    * @returns Registered.
    */

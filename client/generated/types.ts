@@ -2778,7 +2778,8 @@ export type AlterBrokerConfigsRequest = AlterClusterConfigsRequest;
 /**
  * The request body of registerBroker ("Register a broker"). The broker is fenced until its
  * heartbeats report that it has read the log up to its registration. Registering the same
- * incarnation again returns the same broker epoch. After a crash, the registration is
+ * incarnation again returns the same broker epoch. It must name the same log directories,
+ * and changes nothing once one of them has failed. After a crash, the registration is
  * refused with 40904 until the session of the previous process has expired.
  */
 export interface RegisterBrokerRequest {

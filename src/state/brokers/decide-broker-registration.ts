@@ -69,6 +69,31 @@ export function decideBrokerRegistration(
   return { records, sessionChanges, atomic: false, response: { brokerEpoch: BigInt(epoch) } };
 }
 
+/**
+ * The rule for a registered process that registers again over HTTP: it keeps its directories. With
+ * other disks it would keep its epoch, and so lead and count as in sync without its messages.
+ * Returns LOG_DIR_NOT_FOUND for that, and null if `decideBrokerRegistration` decides.
+ */
+export function decideRepeatedHttpRegistration(
+  request: Request,
+  view: MetadataView,
+): BrokerDecision<ResponseInit<"brokerRegistration">> | null {
+  const current = view.broker(request.brokerId);
+  if (current?.incarnationId !== request.incarnationId) return null;
+  if (!hasSameLogDirs(request, current)) return refusal({ errorCode: ErrorCode.LOG_DIR_NOT_FOUND });
+  if (current.failedLogDirs.length === 0) return null;
+  // A new record would bring the failed directories back, or forget that they have failed.
+  const response = { brokerEpoch: BigInt(current.epoch) };
+  return { records: [], sessionChanges: [], atomic: false, response };
+}
+
+/** Ignores failed directories, because the request can be older or newer than their failure. */
+function hasSameLogDirs({ logDirs }: Request, current: BrokerState): boolean {
+  const online = new Set(logDirs);
+  for (const dir of current.failedLogDirs) online.delete(dir);
+  return online.size === current.logDirs.length && current.logDirs.every((dir) => online.has(dir));
+}
+
 /** True for a valid registration of a process that is not registered yet. */
 export function isNewIncarnation(
   request: Request,

@@ -172,6 +172,13 @@ async function currentDirectories(quorumClient: QuorumClient, id: number): Promi
   return logDirs.length > 0 ? [...logDirs] : [defaultDirectory(id)];
 }
 
+function otherDirectories(id: number) {
+  return kafkaError(
+    "INVALID_REGISTRATION",
+    `Broker ${id} is registered with this incarnation_id and other log_dirs. A running broker cannot change its disks, because it would count as in sync without its messages. Stop it, and register with a new incarnation_id. Report a failed disk in offline_log_dirs of a heartbeat.`,
+  );
+}
+
 const register = route({
   method: "POST",
   path: BROKERS,
@@ -180,7 +187,7 @@ const register = route({
   tag: "Brokers",
   summary: "Register a broker",
   description:
-    "The broker is fenced until its heartbeats report that it has read the log up to its registration. Registering the same incarnation again returns the same broker epoch. After a crash, the registration is refused with 40904 until the session of the previous process has expired.",
+    "The broker is fenced until its heartbeats report that it has read the log up to its registration. Registering the same incarnation again returns the same broker epoch. It must name the same log directories, and changes nothing once one of them has failed. After a crash, the registration is refused with 40904 until the session of the previous process has expired.",
   body: registration,
   responses: {
     201: {
@@ -191,7 +198,8 @@ const register = route({
   },
   errors: {
     400: "A controller has this id.",
-    40002: "The broker does not support a finalized feature level, or a log directory is invalid.",
+    40002:
+      "The broker does not support a finalized feature level, a log directory is invalid, or this incarnation is registered with other log_dirs.",
     40904:
       "Another process with this broker id has a session. Repeat the request until that has ended.",
   },
@@ -232,6 +240,7 @@ const register = route({
     // Registering the same incarnation again returns the same epoch.
     const options = { idempotent: true };
     const response = await call.quorumClient.write("brokerRegistration", request, options);
+    if (response.errorCode === ErrorCode.LOG_DIR_NOT_FOUND) throw otherDirectories(body.broker_id);
     requireNoError(response.errorCode, null);
     const registered = {
       ...links.item("KafkaBrokerRegistration", [["brokers", body.broker_id]]),

@@ -9,6 +9,8 @@ import { LiveGateway } from "../live-gateway.ts";
 
 const DISK = "zdKvEI4lRsWZmUEvvq0fsQ";
 const OTHER_DISK = "MkU3OEVBNTcwNTJENDM2Qg";
+const NEW_DISK = "new-directory-AAAAAAAA";
+const incarnation_id = "incarnation-1-AAAAAAAA";
 const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }];
 
 let gateway: LiveGateway;
@@ -115,6 +117,39 @@ test("a registration without log_dirs keeps those of the previous one", async ()
   await start(101, { log_dirs: ["cdd2af10-8e25-46c5-9999-412fbead1fb1", OTHER_DISK] });
   await stop(101);
   expect((await register(101)).body.log_dirs).toEqual([DISK, OTHER_DISK]);
+});
+
+test.each([
+  ["replace", [DISK, NEW_DISK]],
+  ["add", [DISK, OTHER_DISK, NEW_DISK]],
+  ["remove", [DISK]],
+])("a broker can %s a directory only with a restart", async (_, log_dirs) => {
+  await start(101, { incarnation_id, log_dirs: [DISK, OTHER_DISK] });
+  const offset = await newestOffset();
+  expect((await register(101, { incarnation_id, log_dirs })).body).toEqual({
+    error_code: 40002,
+    message: expect.stringContaining("register with a new incarnation_id"),
+  });
+  expect(await newestOffset()).toBe(offset);
+  await stop(101);
+  await start(101, { log_dirs });
+});
+
+test.each([
+  ["the same log_dirs", [DISK, OTHER_DISK]],
+  ["log_dirs in another order", [OTHER_DISK, DISK]],
+  ["no log_dirs", undefined],
+])("a repeated registration with %s succeeds, and a failed disk stays failed", async (_, dirs) => {
+  await start(101, { incarnation_id, log_dirs: [DISK, OTHER_DISK] });
+  const accepted = { status: 201, body: { broker_epoch: epochs.get(101) } };
+  const repeat = () => register(101, { incarnation_id, log_dirs: dirs });
+  expect(await repeat()).toMatchObject(accepted);
+  await beat(101, { offline_log_dirs: [OTHER_DISK] });
+  expect(await repeat()).toMatchObject(accepted);
+  expect((await gateway.get("/brokers/101")).body).toMatchObject({
+    log_dirs: [DISK],
+    failed_log_dirs: [OTHER_DISK],
+  });
 });
 
 test("a controlled shutdown names the brokers that it waits for, and the next process registers at once", async () => {

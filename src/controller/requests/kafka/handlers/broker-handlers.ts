@@ -6,6 +6,7 @@
 import { decideBrokerHeartbeat } from "../../../../state/brokers/decide-broker-heartbeat.ts";
 import {
   decideBrokerRegistration,
+  decideRepeatedHttpRegistration,
   isNewIncarnation,
 } from "../../../../state/brokers/decide-broker-registration.ts";
 import { decideAllocateProducerIds } from "../../../../state/brokers/decide-producer-ids.ts";
@@ -23,8 +24,11 @@ export const BROKER_HANDLERS = {
     const decision = decideAlterPartition(request, view, { version });
     return { ...decision, cause: completionCause(view, decision.records) };
   }),
-  brokerRegistration: mutation((view, request, { nowMs }, scope) => {
+  brokerRegistration: mutation((view, request, { nowMs, responder }, scope) => {
     scope.budget.spend(comparisonUnits(view));
+    const repeated =
+      responder.transport === "http" ? decideRepeatedHttpRegistration(request, view) : null;
+    if (repeated !== null) return scope.sessions.apply(repeated);
     const { clusterId } = scope.settings.document;
     const context = () => ({ clusterId, ...departureContext(scope, nowMs) });
     const register = () =>
