@@ -419,7 +419,7 @@ export class BrokersEndpoints extends Area {
    * Change the ISRs of partitions that the broker leads. A change is made only if both epochs
    * are current. The errors of a partition are UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION,
    * NOT_CONTROLLER, FENCED_LEADER_EPOCH, INVALID_UPDATE_VERSION, INVALID_REQUEST,
-   * INELIGIBLE_REPLICA, NEW_LEADER_ELECTED. All but the last change nothing.
+   * INELIGIBLE_REPLICA, NEW_LEADER_ELECTED. All but the last leave the ISR unchanged.
    * @returns The result for each partition, in the order of the request.
    */
   changeIsrs(

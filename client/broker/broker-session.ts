@@ -10,6 +10,7 @@ import { type CacheChange, MetadataCache } from "../cache/metadata-cache.ts";
 import type { RegisterBrokerRequest, SendHeartbeatRequest } from "../generated/types.ts";
 import { MAX_TIMER_MS } from "../http/abort-timer.ts";
 import { sleep } from "../http/backoff.ts";
+import type { CallOptions } from "../http/call-options.ts";
 import { isLostHistory, requireField } from "../http/quorate-error.ts";
 import { Heartbeats } from "./heartbeats.ts";
 import { type Replica, type ReplicaId, type ReplicaListener, Replicas } from "./replicas.ts";
@@ -43,6 +44,7 @@ type Client = {
   readonly brokers: BrokersArea;
   readonly cluster: ClusterArea;
   readonly log: LogArea;
+  caller(options: CallOptions): Promise<{ readonly offset: number | null }>;
 };
 
 const MAX_PARTITIONS_PER_REQUEST = 250;
@@ -224,7 +226,12 @@ export class BrokerSession {
       log_dirs: [directoryId],
       previous_broker_epoch: cleanEpoch,
     };
-    return (await this.#retrying(() => this.#client.brokers.register(request, { signal }))).value;
+    return this.#retrying(async () => {
+      // With this offset, a request that outlives this process cannot replace the next one.
+      const { offset } = await this.#client.caller({ signal });
+      const body = { ...request, observed_offset: offset };
+      return (await this.#client.brokers.register(body, { signal })).value;
+    });
   }
 
   /** Repeats a request until the deadline of the start ends the session. */

@@ -33,8 +33,6 @@ export class Heartbeats {
   #isStarted = false;
   /** Whether a heartbeat with a read is on its way. */
   #isWaiting = false;
-  /** The heartbeats on their way that do not ask for a shutdown. */
-  readonly #ordinary = new Set<SendHeartbeatRequest>();
   #answeredMs = Number.NEGATIVE_INFINITY;
 
   constructor(client: Client, options: HeartbeatOptions) {
@@ -128,16 +126,11 @@ export class Heartbeats {
   async #send(
     send: (request: SendHeartbeatRequest) => Promise<HeartbeatState>,
   ): Promise<HeartbeatState> {
-    const request = this.#options.request();
-    // A gateway may still repeat an earlier heartbeat, which would unfence the broker after its
-    // shutdown.
-    const canBeOvertaken = request.want_shut_down && this.#ordinary.size > 0;
-    if (!request.want_shut_down) this.#ordinary.add(request);
-    const state = await send(request).finally(() => this.#ordinary.delete(request));
+    const state = await send(this.#options.request());
     requireField(state, "is_fenced", "boolean");
     this.#answeredMs = performance.now();
     if (!state.is_fenced && state.waiting_for === null) void this.socket.open();
-    if (!canBeOvertaken) for (const listener of this.#listeners) listener(state);
+    for (const listener of this.#listeners) listener(state);
     return state;
   }
 }

@@ -2812,6 +2812,12 @@ export interface RegisterBrokerRequest {
    */
   readonly previous_broker_epoch?: number | null | undefined;
   /**
+   * The header Quorate-Offset of a read that this process has just made. The request replaces
+   * no newer registration, so it is harmless if it arrives after the end of its process.
+   * Default: the offset at which the gateway gets the request.
+   */
+  readonly observed_offset?: number | null | undefined;
+  /**
    * The supported features, which limit upgrades. The name `*` stands for all that are not
    * listed. Default: every level of every feature.
    */
@@ -2872,7 +2878,7 @@ export interface SendHeartbeatRequest {
  * change is made only if both epochs are current. The errors of a partition are
  * UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_CONTROLLER, FENCED_LEADER_EPOCH,
  * INVALID_UPDATE_VERSION, INVALID_REQUEST, INELIGIBLE_REPLICA, NEW_LEADER_ELECTED. All but
- * the last change nothing.
+ * the last leave the ISR unchanged.
  */
 export interface ChangeIsrsRequest {
   /** The broker_epoch from the registration of this process. */

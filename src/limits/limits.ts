@@ -206,6 +206,13 @@ export const WORK = {
    * The same for brokers that wait for their own metadata. Other clients cannot take these places.
    */
   waitingBrokerReads: 2048,
+  /**
+   * Read barriers per second that confirm the statuses 401 and 403. Further denials share the next
+   * one.
+   */
+  denialBarriersPerSecond: 50,
+  /** Requests that wait for such a barrier. A further one gets 429 in place of its denial. */
+  waitingDenials: 512,
 
   /**
    * Concurrent changes that the gateway of `quorate controller` sends to one controller. Reads have

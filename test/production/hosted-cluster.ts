@@ -61,13 +61,12 @@ export async function hostedCluster(context: Context, options?: Options) {
     /** Returns the function that ends its heartbeats. */
     async runHttpBroker(broker_id: number): Promise<() => void> {
       const listeners = [{ name: "PLAINTEXT", host: "localhost", port: 9092 }];
-      const { value, offset } = await client.brokers.register({ broker_id, listeners });
-      // After a timeout the gateway repeats the registration, whose record then follows the broker
-      // epoch.
-      const body = { broker_epoch: value.broker_epoch, current_metadata_offset: offset! };
+      const { broker_epoch } = (await client.brokers.register({ broker_id, listeners })).value;
+      const body = { broker_epoch, current_metadata_offset: broker_epoch };
       const sendHeartbeat = async () => {
-        const response = await platform.clientOf(token).brokers.heartbeat(broker_id, body);
-        body.current_metadata_offset = response.offset!;
+        const { value, offset } = await platform.clientOf(token).brokers.heartbeat(broker_id, body);
+        // The epoch must suffice for the unfencing. Later, an offset that stays behind is a fault.
+        if (!value.is_fenced) body.current_metadata_offset = offset!;
       };
       const timer = setInterval(() => sendHeartbeat().catch(() => undefined), 1000);
       onTestFinished(() => clearInterval(timer));

@@ -18,6 +18,7 @@ import type { Settings } from "../config/settings.ts";
 import type { EventLog } from "../engine/reporting/event-log.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
 import { missingRegistrationRecords } from "../quorum/membership/own-registration.ts";
+import type { LeaderHint } from "../quorum/not-controller.ts";
 import type { QuorumClock } from "../quorum/peers/quorum-clock.ts";
 import { electionRecords, missingBootstrapRecords } from "./activation.ts";
 import { BrokerMonitor } from "./broker-monitor.ts";
@@ -26,6 +27,7 @@ import { controllerTasks } from "./controller-tasks.ts";
 import type { DecisionScope } from "./decision-scope.ts";
 import { LeadershipTransfer } from "./leadership-transfer.ts";
 import { OperationExecutor } from "./operation-executor.ts";
+import { PendingDenials } from "./pending-denials.ts";
 import { PeriodicTasks } from "./periodic-tasks.ts";
 import { PolicyEnforcer } from "./policy-enforcer.ts";
 
@@ -33,6 +35,7 @@ interface ActiveParts extends PipelineParts {
   readonly replica: PipelineParts["replica"] &
     VoterStatus &
     LeaderHistory &
+    LeaderHint &
     Pick<Replica, "resign" | "answerBrokerFetches">;
   readonly settings: Settings;
   readonly clock: QuorumClock;
@@ -47,6 +50,7 @@ const NEW_MS = 1000;
 
 export class ActiveController {
   readonly pipeline: CommitPipeline;
+  readonly denials: PendingDenials;
   readonly scope: DecisionScope;
   readonly transfer: LeadershipTransfer;
   readonly brokers: BrokerMonitor;
@@ -69,6 +73,7 @@ export class ActiveController {
     this.#parts = parts;
     this.#sinceMs = nowMs;
     this.pipeline = pipeline;
+    this.denials = new PendingDenials(pipeline, replica);
     const policies = new PolicyEnforcer(parts);
     this.scope = {
       settings,
@@ -127,6 +132,7 @@ export class ActiveController {
   /** To be called after each event. */
   settle(nowMs: number): void {
     this.#logBrokerEvents();
+    this.denials.settle(nowMs);
     this.pipeline.settle(nowMs);
     this.transfer.settle(nowMs);
   }
@@ -151,6 +157,7 @@ export class ActiveController {
   nextDeadlineMs(): number {
     return Math.min(
       this.pipeline.nextDeadlineMs(),
+      this.denials.nextDeadlineMs(),
       this.brokers.nextDeadlineMs(),
       this.#tasks.nextDeadlineMs(),
       this.#executor.nextDeadlineMs(),
@@ -162,6 +169,7 @@ export class ActiveController {
   close(): void {
     this.#parts.scheduler.abortChanges();
     this.pipeline.close();
+    this.denials.close();
     this.transfer.close();
     this.#logBrokerEvents();
   }

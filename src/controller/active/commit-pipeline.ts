@@ -43,8 +43,8 @@ export type ResponseRecords = (decision: Decision<object>) => readonly NewRecord
 export interface WriteOptions {
   readonly deadlineMs: number;
   /**
-   * Whether a response without records waits for a read barrier. False for heartbeats: a stale
-   * response does no harm there, a missing one does.
+   * Whether a response without records waits for a read barrier. False for accepted heartbeats: a
+   * stale response does no harm there, a missing one does.
    */
   readonly linearizable: boolean;
   readonly responseRecords?: ResponseRecords | undefined;

@@ -207,3 +207,9 @@ const FAILURES: Readonly<Record<ApiFailure["kind"], true>> = {
 export function isFailure(reply: { readonly kind: string }): reply is ApiFailure {
   return Object.hasOwn(FAILURES, reply.kind);
 }
+
+/** Whether a failure refuses the token of the sender, or its permissions. */
+export function isDenial(failure: ApiFailure): boolean {
+  if (failure.kind === "refused") return failure.error.endsWith("_AUTHORIZATION_FAILED");
+  return failure.kind === "unauthenticated";
+}

@@ -2,6 +2,7 @@
  * Passes each call of the gateway to its entry of `call-table.ts`, if this controller can serve it.
  */
 
+import { isDenial, isFailure } from "../call-data/api.ts";
 import type { OffsetAndEpoch } from "../call-data/offset-and-epoch.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import { type ApiReply, type ApiRequest, callEntryOf } from "./call-table.ts";
@@ -23,15 +24,27 @@ export class CallDispatcher {
   onCall(request: ApiRequest, nowMs: number, send: Reply): void {
     const node = this.#node;
     const entry = callEntryOf(request);
-    const reply: Reply = entry.reportsFaults
+    const report: Reply = entry.reportsFaults
       ? (response) => send({ ...response, ...node.faults.report })
       : send;
+    const reply = entry.allowsStaleDenial ? report : this.#withConfirmedDenial(report);
     node.metrics.countApiCall(request.kind);
     const state = node.state();
     if (entry.servedBy === "node") entry.execute(node, request, reply, nowMs);
     else if (state.kind === "open") this.#onQuorumCall(state.parts, request, reply, nowMs);
     else if (state.kind === "recovering") reply({ kind: "not-controller", leaderId: -1, epoch: 0 });
     else reply({ kind: "not-formatted" });
+  }
+
+  /** Returns a `send` that passes a denial of the active controller through `PendingDenials`. */
+  #withConfirmedDenial(send: Reply): Reply {
+    return (reply) => {
+      if (!isFailure(reply) || !isDenial(reply)) return send(reply);
+      const state = this.#node.state();
+      const active = state.kind === "open" ? state.parts.leadership.active : null;
+      if (active === null) send(reply);
+      else active.denials.add(reply, send);
+    };
   }
 
   #onQuorumCall(parts: ControllerParts, request: ApiRequest, send: Reply, nowMs: number): void {

@@ -109,7 +109,7 @@ function registeredBroker(edits: RowEdits, brokerId: number, epoch: bigint): Bro
 }
 
 /** Sorted by name: the record has them in the order of a hash table. */
-function featureRanges(
+export function featureRanges(
   features: readonly {
     readonly name: string;
     readonly minSupportedVersion: number;

@@ -12,6 +12,7 @@ import { ANY_FEATURE, ELR_FEATURE, kraftVersionOf } from "../features/features.t
 import { MetadataVersion, registerBrokerRecordVersion } from "../features/metadata-version.ts";
 import { type BrokerState, MAX_LOG_DIRS, type MetadataView } from "../model/metadata-view.ts";
 import { departureCause } from "./broker-departures.ts";
+import { featureRanges } from "./broker-writer.ts";
 import {
   beginDeparture,
   type DepartureContext,
@@ -72,7 +73,8 @@ export function decideBrokerRegistration(
 /**
  * The rule for a registered process that registers again over HTTP: it keeps its directories. With
  * other disks it would keep its epoch, and so lead and count as in sync without its messages.
- * Returns LOG_DIR_NOT_FOUND for that, and null if `decideBrokerRegistration` decides.
+ * Returns LOG_DIR_NOT_FOUND for that. A mere repetition changes nothing. Returns null if
+ * `decideBrokerRegistration` decides.
  */
 export function decideRepeatedHttpRegistration(
   request: Request,
@@ -81,10 +83,22 @@ export function decideRepeatedHttpRegistration(
   const current = view.broker(request.brokerId);
   if (current?.incarnationId !== request.incarnationId) return null;
   if (!hasSameLogDirs(request, current)) return refusal({ errorCode: ErrorCode.LOG_DIR_NOT_FOUND });
-  if (current.failedLogDirs.length === 0) return null;
-  // A new record would bring the failed directories back, or forget that they have failed.
+  if (current.failedLogDirs.length === 0 && !hasSameSettings(request, current)) return null;
+  // A new record would move the offset that the broker must reach, interrupt its shutdown, and
+  // forget which of its directories are failed or cordoned.
   const response = { brokerEpoch: BigInt(current.epoch) };
   return { records: [], sessionChanges: [], atomic: false, response };
+}
+
+function hasSameSettings({ listeners, features, rack }: Request, current: BrokerState): boolean {
+  const textOf = (settings: Pick<BrokerState, "endpoints" | "features" | "rack">) =>
+    JSON.stringify([
+      settings.endpoints.map((one) => [one.name, one.host, one.port, one.securityProtocol]),
+      settings.features.map((one) => [one.name, one.minVersion, one.maxVersion]),
+      settings.rack,
+    ]);
+  const requested = { endpoints: listeners, features: featureRanges(features), rack };
+  return textOf(requested) === textOf(current);
 }
 
 /** Ignores failed directories, because the request can be older or newer than their failure. */

@@ -60,7 +60,7 @@ const REASONS: Partial<Record<ErrorName, string>> = {
   INVALID_REQUEST:
     "The broker is not the leader, or isr has a broker without a replica, or leader_recovery_state is 1 for a recovered partition or with a follower in isr.",
   INELIGIBLE_REPLICA:
-    "A broker in isr is fenced, is shutting down, or is registered with another broker_epoch.",
+    "A broker in isr is fenced, is shutting down, or is registered with another broker_epoch. partition_epoch has increased, so that no late copy of this request succeeds.",
   NEW_LEADER_ELECTED:
     "The change is made. It has completed a reassignment, and another broker leads now.",
 };
@@ -112,7 +112,7 @@ const changeIsrs = route({
     REASONS,
   )
     .filter((name) => name !== "NOT_LEADER_OR_FOLLOWER")
-    .join(", ")}. All but the last change nothing.`,
+    .join(", ")}. All but the last leave the ISR unchanged.`,
   body: fields({ broker_epoch: brokerEpoch, partitions: partitionsOf(isrChange) }),
   responses: {
     200: {

@@ -9,7 +9,13 @@ import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
 import { SECURITY_PROTOCOLS } from "../../../src/controller/config/properties/listeners.ts";
 import type { RequestInit } from "../../../src/protocol/apis.ts";
 import { ANY_FEATURE, SUPPORTED_FEATURES } from "../../../src/state/features/features.ts";
-import { badRequest, kafkaError, lostHistory, requireNoError } from "../http/kafka-error.ts";
+import {
+  badRequest,
+  HttpError,
+  kafkaError,
+  lostHistory,
+  requireNoError,
+} from "../http/kafka-error.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import {
   areDistinct,
@@ -128,6 +134,15 @@ const registration = fields({
     ),
     null,
   ),
+  observed_offset: v.optional(
+    v.pipe(
+      v.nullable(offset),
+      v.description(
+        "The header Quorate-Offset of a read that this process has just made. The request replaces no newer registration, so it is harmless if it arrives after the end of its process. Default: the offset at which the gateway gets the request.",
+      ),
+    ),
+    null,
+  ),
   features: v.optional(
     v.pipe(
       v.array(fields({ name, min_version: level, max_version: level }), "must be an array"),
@@ -164,12 +179,20 @@ function defaultDirectory(id: number): Uuid {
   return uuidFromBytes(bytes);
 }
 
-async function currentDirectories(quorumClient: QuorumClient, id: number): Promise<Uuid[]> {
-  // As the gateway, so that a caller without permission is refused by the registration, which is
-  // audited.
-  const { broker } = await quorumClient.readAsGateway({ what: "broker", brokerId: id });
-  const logDirs = broker?.logDirs ?? [];
-  return logDirs.length > 0 ? [...logDirs] : [defaultDirectory(id)];
+/** The two fields whose defaults depend on the current metadata. */
+async function withDefaults(quorumClient: QuorumClient, body: v.InferOutput<typeof registration>) {
+  const { broker_id: brokerId, log_dirs: logDirs, observed_offset: observedOffset } = body;
+  if (logDirs !== undefined && observedOffset !== null) return { logDirs, observedOffset };
+  const broker = await registrationOf(quorumClient, brokerId).catch(async (error: unknown) => {
+    if (!(error instanceof HttpError) || error.status !== 403) throw error;
+    // The registration itself refuses a caller without permission, because that is audited.
+    return (await quorumClient.readAsGateway({ what: "broker", brokerId })).broker;
+  });
+  const current = broker?.logDirs ?? [];
+  return {
+    logDirs: logDirs ?? (current.length > 0 ? [...current] : [defaultDirectory(brokerId)]),
+    observedOffset: observedOffset ?? quorumClient.request.asOf?.offset,
+  };
 }
 
 function otherDirectories(id: number) {
@@ -201,7 +224,7 @@ const register = route({
     40002:
       "The broker does not support a finalized feature level, a log directory is invalid, or this incarnation is registered with other log_dirs.",
     40904:
-      "Another process with this broker id has a session. Repeat the request until that has ended.",
+      "Another process with this broker id has a session, or has registered after observed_offset. Repeat the request, with a newer offset.",
   },
   permission: CLUSTER_ACTION,
   async handle(call) {
@@ -214,8 +237,7 @@ const register = route({
       );
     }
     const incarnationId: Uuid = body.incarnation_id ?? (await call.newUuid("incarnation"));
-    const logDirs: Uuid[] =
-      body.log_dirs ?? (await currentDirectories(call.quorumClient, body.broker_id));
+    const { logDirs, observedOffset } = await withDefaults(call.quorumClient, body);
     const features =
       body.features?.map((feature) => ({
         name: feature.name,
@@ -237,8 +259,8 @@ const register = route({
       logDirs,
       previousBrokerEpoch: BigInt(body.previous_broker_epoch ?? -1),
     };
-    // Registering the same incarnation again returns the same epoch.
-    const options = { idempotent: true };
+    // Not idempotent: the broker may have been unregistered between two attempts.
+    const options = { idempotent: false, observedOffset };
     const response = await call.quorumClient.write("brokerRegistration", request, options);
     if (response.errorCode === ErrorCode.LOG_DIR_NOT_FOUND) throw otherDirectories(body.broker_id);
     requireNoError(response.errorCode, null);

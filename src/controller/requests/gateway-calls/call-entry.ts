@@ -53,6 +53,8 @@ export interface CallEntry<Fields extends v.ObjectEntries, Parts, Reply> {
   readonly hasLargeReply?: true;
   /** A reply that is no failure shows that the access token of the sender is valid. */
   readonly provesToken?: true;
+  /** The call must work without a majority, so its denial waits for no read barrier. */
+  readonly allowsStaleDenial?: true;
   /** The reply also has the current faults of the controller. */
   readonly reportsFaults?: true;
   /**

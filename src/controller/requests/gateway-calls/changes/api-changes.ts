@@ -6,8 +6,8 @@
 import * as v from "valibot";
 import { ErrorCode } from "../../../../base/error-code.ts";
 import type { Steps } from "../../../../base/steps.ts";
-import type { InputOf } from "../../../../limits/call-input.ts";
-import { APIS, type Api, type ResponseOf } from "../../../../protocol/apis.ts";
+import { type InputOf, natural } from "../../../../limits/call-input.ts";
+import { APIS, type Api, type RequestOf, type ResponseOf } from "../../../../protocol/apis.ts";
 import { withDefaults } from "../../../../protocol/codec.ts";
 import { BATCH_TOO_LARGE } from "../../../../state/model/decision.ts";
 import { PRECONDITION, WRITE_API, type WrittenReply } from "../../../call-data/api.ts";
@@ -23,7 +23,7 @@ import { CHANGE_SENDER, gatewayCall, type Send } from "../call-entry.ts";
 import type { ApiReads } from "../reads/api-reads.ts";
 import { activeOf, type ChangeParts, gatewayResponder } from "./gateway-change.ts";
 import { replayStoredResponse } from "./idempotent-changes.ts";
-import { checkPrecondition } from "./precondition.ts";
+import { checkPrecondition, checkRegistrationOrder } from "./precondition.ts";
 
 const WRITE_INPUT = {
   sender: CHANGE_SENDER,
@@ -32,6 +32,8 @@ const WRITE_INPUT = {
   body: v.unknown(),
   precondition: v.optional(PRECONDITION),
   idempotency: v.optional(IDEMPOTENCY),
+  /** Only for a registration: a committed offset from after the start of its process. */
+  observedOffset: v.optional(natural),
   /** Only for a heartbeat: the read of its broker's watch, which follows it. */
   watch: v.optional(v.object(WATCH_START)),
 };
@@ -121,7 +123,7 @@ class WriteRequest extends KafkaApiRequest {
   }
 
   override decide(turn: Turn): Steps<void> | undefined {
-    const { api, idempotency, precondition } = this.#write;
+    const { api, idempotency, precondition, observedOffset } = this.#write;
     const { body } = this;
     if (isTooLarge(body)) {
       const message = BATCH_TOO_LARGE;
@@ -136,6 +138,10 @@ class WriteRequest extends KafkaApiRequest {
     if (responseRecords === "replied") return undefined;
     if (precondition !== undefined && !checkPrecondition(active, precondition, turn))
       return undefined;
+    if (api === "brokerRegistration" && observedOffset !== undefined) {
+      const registration = body as RequestOf<typeof api>;
+      if (!checkRegistrationOrder(active, registration, observedOffset, turn)) return undefined;
+    }
     return super.decide(turn, responseRecords);
   }
 }

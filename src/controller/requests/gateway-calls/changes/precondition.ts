@@ -1,5 +1,10 @@
-/** Preconditions of changes (`If-Match`), checked on the state by which the change is decided. */
+/**
+ * Preconditions of changes (`If-Match`, and the offset that a registering broker has observed),
+ * checked on the state by which the change is decided.
+ */
 
+import { ErrorCode } from "../../../../base/error-code.ts";
+import type { RequestOf } from "../../../../protocol/apis.ts";
 import type { MetadataView } from "../../../../state/model/metadata-view.ts";
 import type { ActiveController } from "../../../active/active-controller.ts";
 import type { Precondition, TaggedResource } from "../../../call-data/api.ts";
@@ -51,5 +56,26 @@ export function checkPrecondition(
   pipeline.confirm(responder.refuse, (at) => {
     replyToGateway(responder, { kind: "precondition-failed", etag, ...at });
   });
+  return false;
+}
+
+/**
+ * Returns false after refusing a registration that another process has overtaken. Its sender may be
+ * dead, and must not replace its successor. No session protects the successor before its first
+ * heartbeat, or while it is fenced after a failover. A live sender observes a newer offset and
+ * tries again, so the refusal needs no read barrier.
+ */
+export function checkRegistrationOrder(
+  { scope }: ActiveController,
+  { brokerId, incarnationId }: RequestOf<"brokerRegistration">,
+  observedOffset: number,
+  { responder }: Turn,
+): boolean {
+  const current = scope.metadata.view().broker(brokerId);
+  if (current === null || current.incarnationId === incarnationId) return true;
+  // A broker epoch is an offset of the log.
+  if (current.epoch <= observedOffset) return true;
+  const message = `Another process has registered as broker ${brokerId} after offset ${observedOffset}. Repeat the request, and if it has an observed_offset, read that again first.`;
+  responder.refuse(ErrorCode.DUPLICATE_BROKER_REGISTRATION, message, true);
   return false;
 }

@@ -30,6 +30,7 @@ export const copyCalls = {
     input: COPY_INPUT,
     servedBy: "member",
     hasLargeReply: true,
+    allowsStaleDenial: true,
     execute(parts: CopyParts, request, reply: Send<CopyReply>) {
       const run = (nowMs: number): undefined => {
         reply(executeCopyCall(parts, request, nowMs));

@@ -9,6 +9,7 @@ import {
   decideRepeatedHttpRegistration,
   isNewIncarnation,
 } from "../../../../state/brokers/decide-broker-registration.ts";
+import { decideHttpHeartbeat } from "../../../../state/brokers/decide-http-heartbeat.ts";
 import { decideAllocateProducerIds } from "../../../../state/brokers/decide-producer-ids.ts";
 import { decideUnregisterBroker } from "../../../../state/brokers/decide-unregister-broker.ts";
 import { comparisonUnits } from "../../../../state/brokers/registration-size.ts";
@@ -20,8 +21,9 @@ import { divisibleMutation } from "./divisible-mutation.ts";
 import { type Handlers, inParts, mutation } from "./handler.ts";
 
 export const BROKER_HANDLERS = {
-  alterPartition: divisibleMutation<"alterPartition">("topics", (view, request, { version }) => {
-    const decision = decideAlterPartition(request, view, { version });
+  alterPartition: divisibleMutation<"alterPartition">("topics", (view, request, context) => {
+    const isUnordered = context.responder.transport === "http";
+    const decision = decideAlterPartition(request, view, { version: context.version, isUnordered });
     return { ...decision, cause: completionCause(view, decision.records) };
   }),
   brokerRegistration: mutation((view, request, { nowMs, responder }, scope) => {
@@ -40,7 +42,8 @@ export const BROKER_HANDLERS = {
   // while this one waits.
   brokerHeartbeat: mutation((view, request, { nowMs, responder }, scope) => {
     const context = departureContext(scope, nowMs);
-    const decision = scope.sessions.apply(decideBrokerHeartbeat(request, view, context));
+    const decide = responder.transport === "http" ? decideHttpHeartbeat : decideBrokerHeartbeat;
+    const decision = scope.sessions.apply(decide(request, view, context));
     const accepted = decision.sessionChanges.find((change) => change.kind === "heartbeat");
     if (accepted === undefined) return decision;
     const { broker, metadataOffset } = accepted;

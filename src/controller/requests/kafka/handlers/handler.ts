@@ -116,8 +116,9 @@ export function mutation<N extends ApiName>(
       return undefined;
     }
     const { pipeline, scope } = leadership.active;
-    const options = { deadlineMs, linearizable, responseRecords };
     const decision = decide(metadata.view(), request, context, scope);
+    const isFinal = linearizable || isFinalOverHttp(decision, context);
+    const options = { deadlineMs, linearizable: isFinal, responseRecords };
     if (isSteps(decision)) {
       const steps = isBrokerApi(api) ? decision : withinWorkLimit(parts, decision, context);
       return refusedWhenAborted(writing(pipeline, steps, context, options), responder);
@@ -125,6 +126,16 @@ export function mutation<N extends ApiName>(
     pipeline.write(explained(decision, context), responder, options);
     return undefined;
   };
+}
+
+/**
+ * A gateway can return to a replaced leader, and a broker on HTTP acts on each response, for
+ * example by exiting. Only an accepted heartbeat may be outdated, because the next one corrects it.
+ */
+function isFinalOverHttp(decision: ReturnType<Decide<ApiName>>, context: RequestContext): boolean {
+  if (context.responder.transport !== "http") return false;
+  if (context.api !== "brokerHeartbeat" || isSteps(decision)) return true;
+  return "errorCode" in decision.response;
 }
 
 /**
