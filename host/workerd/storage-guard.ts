@@ -7,7 +7,7 @@ import { accessSync, constants, existsSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { Damage } from "../../src/base/damage-error.ts";
 import { logJson } from "../../src/base/log-json.ts";
-import type { Salvaged } from "../../src/controller/node/node-event.ts";
+import type { Salvaged } from "../../src/controller/node/part-event.ts";
 import { type LogEvent, parseEvent } from "../output/log-event.ts";
 import { databaseOf } from "../storage/databases/controller-databases.ts";
 import { databaseDamage } from "../storage/databases/database-damage.ts";

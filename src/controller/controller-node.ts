@@ -6,20 +6,14 @@
 
 import type { Sql } from "../base/sql.ts";
 import { CallDispatcher } from "./node/call-dispatcher.ts";
-import type { ApiRequest } from "./node/call-table.ts";
 import type { ControllerParts } from "./node/controller-parts.ts";
 import { NodeConnections } from "./node/node-connections.ts";
 import { createContext, type NodeContext } from "./node/node-context.ts";
-import type {
-  ControllerNode,
-  KnownQuorum,
-  NodeEffect,
-  NodeEvent,
-  NodeOptions,
-  SendBeforeWrite,
-} from "./node/node-event.ts";
+import type { ControllerNode, NodeEffect, NodeEvent, SendBeforeWrite } from "./node/node-event.ts";
+import { NodeOutbox } from "./node/node-outbox.ts";
 import { NodePeers } from "./node/node-peers.ts";
 import { NodeStorage, type State } from "./node/node-storage.ts";
+import type { KnownQuorum, NodeOptions } from "./node/part-event.ts";
 import { type Database, sqlDatabase } from "./storage/node-stores.ts";
 
 /** Creates a controller on its database, which may be empty. */
@@ -41,6 +35,7 @@ const SETTLED_TOGETHER: ReadonlySet<NodeEvent["kind"]> = new Set(["bytes", "peer
 
 /** A controller on any implementation of the storage. */
 export class QuorumNode implements NodeWithParts {
+  readonly #outbox = new NodeOutbox<NodeEffect>();
   readonly #context: NodeContext;
   readonly #storage: NodeStorage;
   /** Events come from three sides: other controllers, Kafka connections, and the gateway. */
@@ -51,7 +46,7 @@ export class QuorumNode implements NodeWithParts {
 
   constructor(database: Database, options: NodeOptions) {
     const state = () => this.#state;
-    const context = createContext(options, state);
+    const context = createContext(options, this.#outbox, state);
     this.#context = context;
     this.#storage = new NodeStorage(database, context, options);
     this.#peers = new NodePeers(context, state);
@@ -78,7 +73,7 @@ export class QuorumNode implements NodeWithParts {
     nowMs: number,
     sendBeforeWrite?: SendBeforeWrite,
   ): NodeEffect[] {
-    const { budget, outbox, peerWatch } = this.#context;
+    const { budget, peerWatch } = this.#context;
     budget.reset();
     this.#state.beginBatch(nowMs);
     this.#handleEvents(events, nowMs);
@@ -88,13 +83,13 @@ export class QuorumNode implements NodeWithParts {
     // From the first write on, the output gate holds every message until the write is on disk. The
     // new batches for the followers therefore leave before the log writes them, and all other
     // effects after that.
-    const early = outbox.takeBeforeWrite();
+    const early = this.#outbox.takeBeforeWrite();
     if (early.length > 0) sendBeforeWrite?.(early);
     this.#state.endBatch(nowMs);
     peerWatch.endBatch(nowMs);
 
-    outbox.pushReports(this.#context.events, this.parts, nowMs);
-    const effects = outbox.take();
+    this.#outbox.pushReports(this.#context.events, this.parts, nowMs);
+    const effects = this.#outbox.take();
     return sendBeforeWrite === undefined ? [...early, ...effects] : effects;
   }
 
@@ -133,7 +128,7 @@ export class QuorumNode implements NodeWithParts {
   }
 
   #dispatch(event: NodeEvent, nowMs: number): void {
-    const { metrics, outbox } = this.#context;
+    const { metrics } = this.#context;
     switch (event.kind) {
       case "connected":
         this.#connections.connect(event, nowMs);
@@ -149,8 +144,8 @@ export class QuorumNode implements NodeWithParts {
         this.#connections.onListenersChecked(event, nowMs);
         return;
       case "api":
-        this.#calls.onCall(event.request as ApiRequest, nowMs, (reply) => {
-          outbox.push({ kind: "api-reply", callId: event.callId, reply });
+        this.#calls.onCall(event.request, nowMs, (reply) => {
+          this.#outbox.push({ kind: "api-reply", callId: event.callId, reply });
         });
         return;
       case "peer-request":

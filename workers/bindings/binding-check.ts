@@ -34,7 +34,7 @@ export function classProblem(binding: ObjectBinding, errorText: string): string 
   return null;
 }
 
-function isNamespace(binding: DurableObjectNamespace | undefined): boolean {
+function isNamespace(binding: Env[ObjectBinding]): boolean {
   return typeof binding?.getByName === "function";
 }
 

@@ -44,7 +44,7 @@ export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
  * controller. Calls reject after a timeout.
  */
 export function registryOf(env: Env): RegistryRpc {
-  const stub = registryObject<RegistryRpc>(env, "registry", 0);
+  const stub = registryObject(env, "registry", 0);
   const timed = <T>(call: Promise<T>) => withDeadline(realTimers, REGISTRY_TIMEOUT_MS, call);
   return {
     find: (name) => timed(stub.find(name)),
@@ -62,10 +62,14 @@ export function registryCopyOf(env: Env): RegistryCopyRpc {
   return registryObject(env, "registry-copy", 1);
 }
 
-function registryObject<T>(env: Env, name: string, controllerIndex: number): T {
+function registryObject(
+  env: Env,
+  name: string,
+  controllerIndex: number,
+): RegistryRpc & RegistryCopyRpc {
   const deployment = env.CLUSTER?.deployment ?? env;
   if (deployment.REGISTRY === undefined) throw new Error("Cannot call the registry: no binding");
   const ids = controllerIds(deployment);
   const options = stubOptions(deployment, ids[controllerIndex] ?? ids[0] ?? 0);
-  return deployment.REGISTRY.getByName(name, options) as T;
+  return deployment.REGISTRY.getByName(name, options);
 }

@@ -2,9 +2,9 @@
 
 import { logJson } from "../../src/base/log-json.ts";
 import { faultOfError } from "../../src/controller/call-data/faults.ts";
-import type { ControllerStub } from "./controller-rpc.ts";
+import type { ControllerObjectRpc, ControllerStub } from "./controller-rpc.ts";
 
-import { clusterKeyOf, type Env, isControllerId } from "./env.ts";
+import { clusterKeyOf, type Env, isControllerId, type ObjectNamespace } from "./env.ts";
 import { hostOf, isCloudflare } from "./host.ts";
 
 import { hostFaultsOf } from "./host-faults.ts";
@@ -41,13 +41,13 @@ export function localController(
   env: Env,
   controllerId: number,
   region?: string,
-): DurableObjectStub {
+): ControllerObjectRpc & DurableObjectStub {
   const name = objectName(env, controllerName(controllerId));
   return namespaceOf(env).getByName(name, stubOptions(env, controllerId, region));
 }
 
 /** The Durable Objects of the controllers, in the jurisdiction of the cluster. */
-export function namespaceOf(env: Env): DurableObjectNamespace {
+export function namespaceOf(env: Env): ObjectNamespace<ControllerObjectRpc> {
   const namespace = env.CONTROLLER;
   if (namespace === undefined) throw new Error("Cannot call a controller: no binding");
   const jurisdiction = env.CLUSTER?.record?.jurisdiction;
@@ -80,7 +80,7 @@ export function controllerStub(env: Env, controllerId: number): ControllerStub |
  * failed.
  */
 function observedStub(env: Env, controllerId: number): ControllerStub {
-  const stub = localController(env, controllerId) as unknown as ControllerStub;
+  const stub = localController(env, controllerId);
   const onError = (error: unknown): never => {
     const reason = error instanceof Error ? error.message : "";
     // Calls also fail when a controller parks, which must leave no entry.

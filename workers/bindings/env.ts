@@ -1,7 +1,8 @@
 // The bindings of the Worker. The documented ones are in `worker.d.ts`, and the variables of the
 // local hosts in `host.ts`.
 
-import type { ClusterRecord } from "./cluster-record.ts";
+import type { ClusterRecord, RegistryCopyRpc, RegistryRpc } from "./cluster-record.ts";
+import type { ControllerObjectRpc } from "./controller-rpc.ts";
 import { isCloudflare } from "./host.ts";
 import type { QuorateEnv } from "./worker.d.ts";
 
@@ -15,8 +16,19 @@ export interface ClusterScope {
   isStale: boolean;
 }
 
+/**
+ * A binding whose objects implement `Methods`. `DurableObjectNamespace<T>` maps each request and
+ * reply recursively, which exceeds the depth that the compiler allows (TS2589).
+ */
+export interface ObjectNamespace<Methods> extends DurableObjectNamespace {
+  getByName(...args: Parameters<DurableObjectNamespace["getByName"]>): Methods & DurableObjectStub;
+  jurisdiction(jurisdiction: DurableObjectJurisdiction): ObjectNamespace<Methods>;
+}
+
 /** Local hosts have one cluster, and no REGISTRY. */
-export interface Env extends Partial<QuorateEnv> {
+export interface Env extends Partial<Omit<QuorateEnv, "CONTROLLER" | "REGISTRY">> {
+  CONTROLLER?: ObjectNamespace<ControllerObjectRpc>;
+  REGISTRY?: ObjectNamespace<RegistryRpc & RegistryCopyRpc>;
   /** No binding: `clusterEnv` adds it. */
   CLUSTER?: ClusterScope;
   /** More properties, as a JSON object that may contain secrets. The gateway does not read them. */

@@ -115,7 +115,7 @@ export class HostFaults {
   /**
    * Adds a restart loop to a reply that reports faults. An object that can reply can also write.
    */
-  addTo(reply: Partial<FaultReport>, nowMs: number): Partial<FaultReport> {
+  addTo<Reply extends Partial<FaultReport>>(reply: Reply, nowMs: number): Reply {
     if (reply.faults === undefined) return reply;
     this.#expireFailures(nowMs);
     this.#log(nowMs);

@@ -4,7 +4,7 @@
 import { assert } from "../../src/base/assert.ts";
 import type { Damage } from "../../src/base/damage-error.ts";
 import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
-import type { Salvaged } from "../../src/controller/node/node-event.ts";
+import type { Salvaged } from "../../src/controller/node/part-event.ts";
 
 export type Host =
   /**

@@ -2,7 +2,7 @@
 // local controller knows them from its log or its properties. It keeps this up to date for the
 // entry points in its isolate.
 
-import type { KnownQuorum } from "../../src/controller/node/node-event.ts";
+import type { KnownQuorum } from "../../src/controller/node/part-event.ts";
 
 let known: KnownQuorum = { clusterId: null, generation: 0, isEmpty: true, endpoints: new Map() };
 

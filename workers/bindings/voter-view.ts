@@ -3,7 +3,7 @@
 // are only where the search begins.
 
 import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
-import type { KnownQuorum } from "../../src/controller/node/node-event.ts";
+import type { KnownQuorum } from "../../src/controller/node/part-event.ts";
 import { compareEnds, type EpochEnd } from "../../src/raft/storage/raft-log.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 

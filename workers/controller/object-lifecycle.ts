@@ -4,10 +4,10 @@
 
 import type { Uuid } from "../../src/base/uuid.ts";
 import type { ControllerStatus } from "../../src/controller/call-data/controller-status.ts";
-import type { ApiReply } from "../../src/controller/node/call-table.ts";
-import type { GatewayCall } from "../../src/controller/node/node-event.ts";
+import type { ApiReply, ApiRequest } from "../../src/controller/node/call-table.ts";
 import { createParkingNode } from "../../src/controller/parking/parking-node.ts";
 import { RECORD_KEY } from "../bindings/cluster-record.ts";
+import type { GatewayReply } from "../bindings/controller-rpc.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { clusterKeyOf, type Env } from "../bindings/env.ts";
 import { hostOf, isCloudflare } from "../bindings/host.ts";
@@ -91,12 +91,12 @@ export class ObjectLifecycle {
   }
 
   /** The replies of a parked controller; null if it has to handle the calls as a running one. */
-  parkedReplies(requests: readonly GatewayCall[]): Promise<(ApiReply & WithView)[] | null> {
+  parkedReplies(requests: readonly ApiRequest[]): Promise<GatewayReply[] | null> {
     return this.#parked.replies(requests);
   }
 
   /** The reply of a deleted controller to every call. */
-  get referral(): ApiReply & WithView {
+  get referral(): GatewayReply {
     const view = this.#state.kind === "deleted" ? this.#state.tombstone.view : undefined;
     return { kind: "not-controller", leaderId: -1, epoch: 0, view };
   }

@@ -1,10 +1,7 @@
 // Creates the node of a controller on the database of its object, with what the host knows.
 
-import type {
-  ControllerNode,
-  NodeFactory,
-  NodeOptions,
-} from "../../src/controller/node/node-event.ts";
+import type { ControllerNode, NodeFactory } from "../../src/controller/node/node-event.ts";
+import type { NodeOptions } from "../../src/controller/node/part-event.ts";
 import { hostOf, isCloudflare, listenerCheckerOf, localStorageOf } from "../bindings/host.ts";
 import type { ControllerContext } from "./platform/controller-context.ts";
 import { durableSql } from "./platform/durable-sql.ts";

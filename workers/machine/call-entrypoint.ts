@@ -2,7 +2,12 @@
 // private socket.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
-import type { ProcessCall, Relay, RelayedCall } from "../bindings/controller-rpc.ts";
+import type {
+  ProcessCall,
+  RelayedCall,
+  RelayedReply,
+  SentCall,
+} from "../bindings/controller-rpc.ts";
 import { controllerStub, deployedIds, localController } from "../bindings/controller-stub.ts";
 import type { Env } from "../bindings/env.ts";
 import { machineOf } from "../bindings/host.ts";
@@ -37,19 +42,20 @@ async function execute(env: Env, processCall: ProcessCall | null): Promise<Uint8
   if (processCall === null) return new Uint8Array();
   const { controllerId, call } = processCall;
   const stub = controllerStub(env, controllerId);
-  if (stub === null) return encodeReply(call.method, await relay(env, controllerId, call));
-  const reply = await (call.method === "api" ? stub.api(call.request) : stub.reads(call.requests));
-  return encodeReply(call.method, reply);
+  if (stub === null) return encodeReply(await relay(env, controllerId, call));
+  // The gateway replaces no hash by a secret in a call for its own controller.
+  const own = call as RelayedCall;
+  const reply = await (own.method === "api" ? stub.api(own.request) : stub.reads(own.requests));
+  return encodeReply(reply);
 }
 
 /**
  * Calls a controller on another machine over the connections of the local one, because those of a
  * request end with it.
  */
-async function relay(env: Env, controllerId: number, call: RelayedCall): Promise<unknown> {
+async function relay(env: Env, controllerId: number, call: SentCall): Promise<RelayedReply> {
   const { controllerId: ownId, dialer } = machineOf(env);
-  if (!hostFaultsOf(ownId).isFailing)
-    return (localController(env, ownId) as unknown as Relay).relay(controllerId, call);
+  if (!hostFaultsOf(ownId).isFailing) return localController(env, ownId).relay(controllerId, call);
   // A connection for each call is slow, but keeps the API available beside a controller with a full
   // or damaged disk.
   const transport = new KafkaTransport({ dialer, ownId, quorum: knownQuorum, log: () => {} });

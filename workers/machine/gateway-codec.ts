@@ -8,7 +8,13 @@ import {
   MAX_BATCH_SIZE,
   sharedQueryOf,
 } from "../bindings/batched-reads.ts";
-import type { CallResult, ProcessCall, RelayedCall } from "../bindings/controller-rpc.ts";
+import type {
+  CallResult,
+  GatewayReply,
+  ProcessCall,
+  RelayedCall,
+  RelayedReply,
+} from "../bindings/controller-rpc.ts";
 
 const CALL = v.variant("method", [
   v.object({ method: v.literal("api"), request: RELAYED_REQUEST }),
@@ -35,6 +41,7 @@ const FIELD = v.union([
 const REPLIES = v.object({ distinct: v.array(v.array(FIELD)), indexes: v.array(v.number()) });
 
 type Field = v.InferOutput<typeof FIELD>;
+type ReplyOf<Method> = Method extends "reads" ? readonly GatewayReply[] : GatewayReply;
 
 /**
  * The replies of a call stay in memory until the last one is ready, so no read may wait longer than
@@ -46,7 +53,7 @@ function isBatch(requests: ApiRequest[]): boolean {
   return new Set(requests.map(sharedQueryOf)).size === 1;
 }
 
-export function encodeCall(call: RelayedCall): Uint8Array {
+export function encodeCall(call: RelayedCall<unknown>): Uint8Array {
   return encode(call);
 }
 
@@ -82,15 +89,18 @@ export function decodeResult(bytes: Uint8Array): [id: number, result: CallResult
  * Replies to `reads` that are the same object are encoded once, as in a call between Durable
  * Objects.
  */
-export function encodeReply(method: RelayedCall["method"], reply: unknown): Uint8Array {
-  const replies = (method === "reads" ? reply : [reply]) as readonly object[];
+export function encodeReply(reply: RelayedReply): Uint8Array {
+  const replies = [reply].flat();
   const distinct = [...new Set(replies)];
   const indexes = replies.map((one) => distinct.indexOf(one));
   return encode({ distinct: distinct.map((one) => Object.entries(one).map(fieldOf)), indexes });
 }
 
 /** Throws for invalid bytes. */
-export function decodeReply(method: RelayedCall["method"], bytes: Uint8Array): unknown {
+export function decodeReply<M extends RelayedCall["method"]>(
+  method: M,
+  bytes: Uint8Array,
+): ReplyOf<M> {
   const { distinct, indexes } = v.parse(REPLIES, decode(bytes));
   const decoded = distinct.map((fields) => Object.fromEntries(fields.map(entryOf)));
   const replyAt = (index = -1): object => {
@@ -98,7 +108,7 @@ export function decodeReply(method: RelayedCall["method"], bytes: Uint8Array): u
     if (reply === undefined) throw new Error(`Cannot decode replies: none has the index ${index}`);
     return reply;
   };
-  return method === "reads" ? indexes.map((index) => replyAt(index)) : replyAt(indexes[0]);
+  return (method === "reads" ? indexes.map(replyAt) : replyAt(indexes[0])) as ReplyOf<M>;
 }
 
 /**

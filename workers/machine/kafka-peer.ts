@@ -2,7 +2,7 @@
 
 import type { RestoreOrigin } from "../../src/controller/call-data/restore.ts";
 import { clipped, type LogFields } from "../../src/controller/engine/reporting/event-lines.ts";
-import type { KnownQuorum } from "../../src/controller/node/node-event.ts";
+import type { KnownQuorum } from "../../src/controller/node/part-event.ts";
 import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
 import type { PeerProblem } from "../../src/controller/quorum/peers/peer-watch.ts";
 import { FIRST_BOOTSTRAP_ID } from "../../src/raft/membership/peer-endpoints.ts";

@@ -3,7 +3,7 @@
 
 import { attempt } from "../../src/base/malformed-error.ts";
 import type { RestoreOrigin } from "../../src/controller/call-data/restore.ts";
-import type { ApiReply, ApiRequest } from "../../src/controller/node/call-table.ts";
+import type { ApiReply } from "../../src/controller/node/call-table.ts";
 import { isPeerMessage, type PeerCall } from "../../src/controller/quorum/peers/peer-messages.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import {
@@ -13,7 +13,7 @@ import {
   MAX_CALL_PAYLOAD_BYTES,
 } from "../../src/protocol/controller-call.ts";
 import { inCommonVersion } from "../../src/protocol/raft-versions.ts";
-import type { RelayedCall } from "../bindings/controller-rpc.ts";
+import type { RelayedReply, SentCall } from "../bindings/controller-rpc.ts";
 import { setKnownQuorum } from "../bindings/known-controllers.ts";
 import type {
   CallResolvers,
@@ -103,7 +103,7 @@ export class KafkaTransport implements PeerTransport {
    * Sends a call of the gateway to another controller. After a rejection, it may or may not have
    * been executed.
    */
-  async relay(controllerId: number, call: RelayedCall): Promise<unknown> {
+  async relay(controllerId: number, call: SentCall): Promise<RelayedReply> {
     const payload = encodeCall(call);
     let isSent = false;
     const onConnection = (connection: DialedConnection): void => {
@@ -190,8 +190,8 @@ export class KafkaTransport implements PeerTransport {
   }
 }
 
-function isChange(call: RelayedCall): boolean {
-  return call.method === "api" && (call.request as ApiRequest).kind === "write";
+function isChange(call: SentCall): boolean {
+  return call.method === "api" && call.request.kind === "write";
 }
 
 /** The node id, or the address for a call without one. */

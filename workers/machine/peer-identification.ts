@@ -3,7 +3,7 @@
 import * as v from "valibot";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import type { RestoreOrigin } from "../../src/controller/call-data/restore.ts";
-import type { KnownQuorum } from "../../src/controller/node/node-event.ts";
+import type { KnownQuorum } from "../../src/controller/node/part-event.ts";
 import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
 import { COUNT, ID } from "../../src/controller/quorum/peers/peer-messages.ts";
 import type { QuorumConflict } from "../../src/controller/quorum/peers/peer-watch.ts";

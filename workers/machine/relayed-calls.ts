@@ -3,10 +3,9 @@
 
 import { ErrorCode } from "../../src/base/error-code.ts";
 import type { RelayedCallEffect } from "../../src/controller/call-data/relayed-call.ts";
-import type { ApiRequest } from "../../src/controller/node/call-table.ts";
 import { MEMORY, SIZE } from "../../src/limits/limits.ts";
 import { encodeCallError, encodeCallResponse } from "../../src/protocol/controller-call.ts";
-import type { ControllerRpc, RelayedCall } from "../bindings/controller-rpc.ts";
+import type { ControllerRpc, RelayedCall, RelayedReply } from "../bindings/controller-rpc.ts";
 import { asError } from "../controller/peers/peer-transport.ts";
 import { decodeCall, encodeReply } from "./gateway-codec.ts";
 
@@ -44,15 +43,15 @@ export class RelayedCalls {
       throw new Error(`Cannot handle call: ${this.#pendingBytes} bytes are pending`);
     }
     const call = decodeCall(effect.payload);
-    const bytes = encodeReply(call.method, await this.#replyTo(call, effect));
+    const bytes = encodeReply(await this.#replyTo(call, effect));
     if (bytes.length <= SIZE.responseBytes) return bytes;
     throw new Error(`Cannot send reply: it has ${bytes.length} bytes`);
   }
 
-  async #replyTo(call: RelayedCall, { forwardedBy }: RelayedCallEffect): Promise<unknown> {
+  async #replyTo(call: RelayedCall, { forwardedBy }: RelayedCallEffect): Promise<RelayedReply> {
     const { controller } = this.#options;
     if (call.method === "reads") return await controller.reads(call.requests);
-    const request = call.request as ApiRequest;
+    const { request } = call;
     if (!("sender" in request) || request.sender === null) return await controller.api(request);
     const sender = { ...request.sender, forwardedBy };
     return await controller.api({ ...request, sender });

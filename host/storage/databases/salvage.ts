@@ -3,7 +3,7 @@
 // the controller can rejoin while another voter is down.
 
 import { constants, copyFileSync, rmSync } from "node:fs";
-import type { Salvaged } from "../../../src/controller/node/node-event.ts";
+import type { Salvaged } from "../../../src/controller/node/part-event.ts";
 import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { endOf } from "../../../src/raft/storage/raft-log.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";

@@ -6,6 +6,8 @@
 
 import * as v from "valibot";
 import { type InputOf, inputOfAny } from "../../limits/call-input.ts";
+import type { FaultReport } from "../call-data/faults.ts";
+import type { Staleness } from "../call-data/follower.ts";
 import type { CallEntry } from "../requests/gateway-calls/call-entry.ts";
 import { writeCalls } from "../requests/gateway-calls/changes/api-changes.ts";
 import { brokerCalls } from "../requests/gateway-calls/changes/broker-calls.ts";
@@ -46,7 +48,10 @@ export type CallInput<K extends CallKind> = InputOf<Calls[K]["input"]>;
 export type CallReply<K extends CallKind> = Parameters<Parameters<Calls[K]["execute"]>[2]>[0];
 
 export type ApiRequest = { [K in CallKind]: { readonly kind: K } & CallInput<K> }[CallKind];
-export type ApiReply = { [K in CallKind]: CallReply<K> }[CallKind];
+/** The reply of a handler, with the fields that `CallDispatcher` adds. */
+export type ApiReply = { [K in CallKind]: CallReply<K> }[CallKind] &
+  Partial<FaultReport> &
+  Staleness;
 
 export type AnyCallEntry = CallEntry<v.ObjectEntries, CalledNode | ControllerParts, ApiReply>;
 

@@ -30,8 +30,8 @@ import type { Success } from "../requests/sasl/sasl-outcome.ts";
 import type { SaslParts } from "../requests/sasl/sasl-parts.ts";
 import { SaslServer } from "../requests/sasl/sasl-server.ts";
 import { SecretRandom } from "../requests/sasl/secret-random.ts";
-import type { NodeEvent } from "./node-event.ts";
-import type { NodeOutbox } from "./node-outbox.ts";
+import type { PartOutbox } from "./node-outbox.ts";
+import type { PartEvent } from "./part-event.ts";
 
 /**
  * A controller probes its connections every few seconds. After a longer silence, TCP can deliver a
@@ -40,7 +40,7 @@ import type { NodeOutbox } from "./node-outbox.ts";
 const MAX_GATEWAY_SILENCE_MS = GATEWAY_RETENTION_MS / 2;
 
 interface NodeConnectionsOptions {
-  readonly outbox: NodeOutbox;
+  readonly outbox: PartOutbox;
   readonly memory: MemoryBudget;
   readonly metrics: ControllerMetrics;
   readonly config: ControllerConfig;
@@ -55,7 +55,7 @@ interface NodeConnectionsOptions {
 }
 
 export class NodeConnections {
-  readonly #outbox: NodeOutbox;
+  readonly #outbox: PartOutbox;
   readonly #metrics: ControllerMetrics;
   readonly #config: ControllerConfig;
   readonly #parts: NodeConnectionsOptions["parts"];
@@ -123,7 +123,7 @@ export class NodeConnections {
     );
   }
 
-  connect(event: Extract<NodeEvent, { kind: "connected" }>, nowMs: number): void {
+  connect(event: Extract<PartEvent, { kind: "connected" }>, nowMs: number): void {
     const { connectionId, listener: name } = event;
     const { listenerSecurity } = this.#config;
     const listener = name === undefined ? null : listenerSecurity.get(name);
@@ -205,7 +205,7 @@ export class NodeConnections {
    * heartbeat.
    */
   onListenersChecked(
-    event: Extract<NodeEvent, { kind: "listeners-checked" }>,
+    event: Extract<PartEvent, { kind: "listeners-checked" }>,
     nowMs: number,
   ): void {
     const { report, connectionId } = event;

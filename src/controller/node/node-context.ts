@@ -18,8 +18,8 @@ import {
   type UnaddressedCall,
 } from "../quorum/peers/peer-messages.ts";
 import { PeerWatch } from "../quorum/peers/peer-watch.ts";
-import type { NodeOptions } from "./node-event.ts";
-import { NodeOutbox } from "./node-outbox.ts";
+import type { PartOutbox } from "./node-outbox.ts";
+import type { NodeOptions } from "./part-event.ts";
 
 /** What the current state of the node knows about the addresses of the other controllers. */
 interface Addresses {
@@ -29,10 +29,13 @@ interface Addresses {
 
 export type NodeContext = ReturnType<typeof createContext>;
 
-export function createContext(options: NodeOptions, currentState: () => Addresses) {
+export function createContext(
+  options: NodeOptions,
+  outbox: PartOutbox,
+  currentState: () => Addresses,
+) {
   const { nowMs } = options;
   const config = controllerConfig(options.properties);
-  const outbox = new NodeOutbox();
   const events = new EventLog();
   const faults = new Faults(events, options.faultCounts);
   const peerMessages = new PeerMessages(

@@ -4,14 +4,18 @@ import type { AuditLog } from "../engine/reporting/audit-log.ts";
 import type { DenialLog } from "../engine/reporting/denial-log.ts";
 import type { EventLog } from "../engine/reporting/event-log.ts";
 import type { KafkaConnection } from "../requests/kafka/kafka-connection.ts";
-import type { EarlyReply, NodeEffect } from "./node-event.ts";
+import type { EarlyReply, PartEffect } from "./part-event.ts";
 
-export class NodeOutbox {
-  #effects: NodeEffect[] = [];
+/** The outbox as the parts use it. Only the node takes the effects. */
+export type PartOutbox = Omit<NodeOutbox<never>, "take">;
+
+/** `Effect` includes the replies to calls, whose type this file cannot import. */
+export class NodeOutbox<Effect> {
+  #effects: (PartEffect | Effect)[] = [];
   #beforeWrite: EarlyReply[] = [];
   readonly #ready = new Set<KafkaConnection>();
 
-  push(effect: NodeEffect): void {
+  push(effect: PartEffect | Effect): void {
     this.#effects.push(effect);
   }
 
@@ -55,8 +59,8 @@ export class NodeOutbox {
    * Removes and returns all effects, with one write for each connection that has responses. The
    * writes come first, because clients wait for them and a call to another process takes longer.
    */
-  take(): NodeEffect[] {
-    const writes: NodeEffect[] = [];
+  take(): (PartEffect | Effect)[] {
+    const writes: PartEffect[] = [];
     for (const connection of this.#ready) {
       const bytes = connection.takeReady();
       if (bytes !== null) {

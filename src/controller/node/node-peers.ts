@@ -10,12 +10,12 @@ import { generationOf, identityOf } from "../migration/restore/generation.ts";
 import { isPeerMessage } from "../quorum/peers/peer-messages.ts";
 import type { CallHandlers } from "../requests/kafka/voter-connections.ts";
 import type { NodeContext } from "./node-context.ts";
-import type { KnownQuorum, NodeEvent } from "./node-event.ts";
 import type { PeerReply } from "./node-state.ts";
 import type { State } from "./node-storage.ts";
+import type { KnownQuorum, PartEvent } from "./part-event.ts";
 
-type PeerEvent = Extract<NodeEvent, { kind: `peer-${string}` }>;
-type PeerResult = Extract<NodeEvent, { kind: "peer-response" | "peer-failure" }>;
+type PeerEvent = Extract<PartEvent, { kind: `peer-${string}` }>;
+type PeerResult = Extract<PartEvent, { kind: "peer-response" | "peer-failure" }>;
 
 export class NodePeers implements CallHandlers {
   readonly #context: NodeContext;

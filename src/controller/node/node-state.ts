@@ -12,13 +12,13 @@ import type { Endpoint, Voter } from "../../raft/membership/voter-set.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
 import type { EpochEnd } from "../../raft/storage/raft-log.ts";
 import type { FormatDocument } from "../call-data/format-document.ts";
-import type { NodeEvent } from "./node-event.ts";
+import type { PartEvent } from "./part-event.ts";
 
 /** No valid response is empty, so a peer treats an empty one as a failed call. */
 export const FAILED = new Uint8Array(0);
 
 export type RaftEvent = Extract<
-  NodeEvent,
+  PartEvent,
   { kind: "peer-response" | "peer-failure" | "tick" | "resign" }
 >;
 

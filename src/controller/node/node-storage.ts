@@ -17,8 +17,8 @@ import { DamagedNode, FullNode, UnformattedNode } from "./closed-node.ts";
 import { createParts, type Opening } from "./controller-parts.ts";
 import { formatController } from "./formatting.ts";
 import type { NodeContext } from "./node-context.ts";
-import type { NodeOptions } from "./node-event.ts";
 import { OpenNode } from "./open-node.ts";
+import type { NodeOptions } from "./part-event.ts";
 
 const FAULT_OF_PART: Readonly<Record<StoragePart, FaultName>> = {
   state: "state-damaged",

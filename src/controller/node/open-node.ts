@@ -9,7 +9,7 @@ import { handleFrame, readFrame } from "../requests/kafka/kafka-requests.ts";
 import type { NodeStores } from "../storage/node-stores.ts";
 import type { ControllerParts } from "./controller-parts.ts";
 import { addressed } from "./node-context.ts";
-import type { NodeOutbox } from "./node-outbox.ts";
+import type { PartOutbox } from "./node-outbox.ts";
 import { FAILED, type NodeState, type PeerReply, type RaftEvent } from "./node-state.ts";
 import { type OrderedPart, orderParts } from "./part-order.ts";
 import { PeerCalls } from "./peer-calls.ts";
@@ -19,10 +19,10 @@ export class OpenNode implements NodeState {
   readonly stores: NodeStores;
   readonly parts: ControllerParts;
   readonly #order: readonly OrderedPart[];
-  readonly #outbox: NodeOutbox;
+  readonly #outbox: PartOutbox;
   readonly #peerCalls: PeerCalls;
 
-  constructor(stores: NodeStores, parts: ControllerParts, outbox: NodeOutbox) {
+  constructor(stores: NodeStores, parts: ControllerParts, outbox: PartOutbox) {
     this.stores = stores;
     this.parts = parts;
     this.#order = orderParts(parts, () => this.#sendRaftMessages());

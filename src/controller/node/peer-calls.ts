@@ -24,9 +24,9 @@ import type { Replica } from "../../raft/replica.ts";
 import type { Settings } from "../config/settings.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
 import type { UnaddressedCall } from "../quorum/peers/peer-messages.ts";
-import type { NodeEvent } from "./node-event.ts";
+import type { PartEvent } from "./part-event.ts";
 
-type PeerResponse = Extract<NodeEvent, { kind: "peer-response" }>;
+type PeerResponse = Extract<PartEvent, { kind: "peer-response" }>;
 type Call = Exclude<RaftEffect, { kind: "reply" }>;
 
 interface Caller {

@@ -4,7 +4,6 @@
  */
 
 import { PARKED, type ParkedState } from "../call-data/parked.ts";
-import type { ApiRequest } from "../node/call-table.ts";
 import type { ControllerParts } from "../node/controller-parts.ts";
 import type { NodeEvent } from "../node/node-event.ts";
 import { voterEndpoints } from "../quorum/quorum-description.ts";
@@ -33,7 +32,7 @@ export class Idleness {
       const requiresToken = parts.settings.config.httpAuthenticationRequired;
       const view = () => parts.metadata.view();
       const timeMs = parts.clock.timeMs(nowMs);
-      if (!isActivity(event.request as ApiRequest, { requiresToken, view, timeMs })) return;
+      if (!isActivity(event.request, { requiresToken, view, timeMs })) return;
     }
     this.#activeMs = nowMs;
     this.#hasCleanedUp = false;

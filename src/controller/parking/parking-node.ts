@@ -11,13 +11,8 @@ import type { ParkedState } from "../call-data/parked.ts";
 import { controllerConfig } from "../config/controller-config.ts";
 import { createControllerNode, type NodeWithParts } from "../controller-node.ts";
 import type { ControllerParts } from "../node/controller-parts.ts";
-import type {
-  KnownQuorum,
-  NodeEffect,
-  NodeEvent,
-  NodeOptions,
-  SendBeforeWrite,
-} from "../node/node-event.ts";
+import type { NodeEffect, NodeEvent, SendBeforeWrite } from "../node/node-event.ts";
+import type { KnownQuorum, NodeOptions } from "../node/part-event.ts";
 import {
   COUNT,
   ID,
@@ -118,7 +113,7 @@ export class ParkingNode implements NodeWithParts {
     const own: NodeEvent[] = [];
     const others: NodeEvent[] = [];
     for (const event of events) (this.#isOwn(event) ? own : others).push(event);
-    if (this.#stopped !== null) for (const event of others) this.#refuse(event);
+    if (this.#stopped !== null) for (const event of others) this.#refuse(event, this.#stopped);
     else if (others.length > 0) {
       for (const event of others) this.#observe(event, nowMs);
       this.#effects = this.#node.handle(others, nowMs, sendBeforeWrite);
@@ -157,9 +152,9 @@ export class ParkingNode implements NodeWithParts {
   }
 
   /** Requests of peers get no response: they fail when the host ends the connections. */
-  #refuse(event: NodeEvent): void {
+  #refuse(event: NodeEvent, { status }: ParkedState): void {
     if (event.kind === "api") {
-      const reply = { kind: "not-controller", leaderId: -1, epoch: this.#stopped?.status.epoch };
+      const reply = { kind: "not-controller", leaderId: -1, epoch: status.epoch } as const;
       this.#effects.push({ kind: "api-reply", callId: event.callId, reply });
     }
   }

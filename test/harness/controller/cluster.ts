@@ -19,11 +19,8 @@ import {
 import type { QuorumChange } from "../../../src/controller/engine/reporting/event-log.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { ControllerParts } from "../../../src/controller/node/controller-parts.ts";
-import type {
-  NodeEffect,
-  NodeEvent,
-  NodeOptions,
-} from "../../../src/controller/node/node-event.ts";
+import type { NodeEffect, NodeEvent } from "../../../src/controller/node/node-event.ts";
+import type { NodeOptions } from "../../../src/controller/node/part-event.ts";
 import type { ConnectionSource } from "../../../src/controller/requests/kafka/kafka-connection.ts";
 import {
   APIS,
@@ -369,7 +366,7 @@ export class Cluster {
   #perform(from: number, effect: NodeEffect): void {
     switch (effect.kind) {
       case "api-reply":
-        this.#apiReplies.set(effect.callId, effect.reply as ApiReply);
+        this.#apiReplies.set(effect.callId, effect.reply);
         return;
       case "log":
         this.logged.push(effect);

@@ -113,7 +113,7 @@ export class LargeCluster {
 
   /** Creates a snapshot of all records. */
   snapshot(): void {
-    const action = { what: "create", endOffset: this.parts.log.endOffset };
+    const action = { what: "create", endOffset: this.parts.log.endOffset } as const;
     this.#handle({ kind: "api", callId: 2, request: { kind: "snapshot", sender: null, action } });
     this.finish();
   }
@@ -389,7 +389,7 @@ export class LargeCluster {
     for (const effect of this.#turn(() => this.#node.handle(events, this.nowMs))) {
       if (effect.kind === "write") this.#frames.push(...this.#splitter.push(effect.bytes));
       if (effect.kind === "close") throw new Error(`the connection was closed: ${effect.reason}`);
-      if (effect.kind === "api-reply") this.#reply = effect.reply as ApiReply;
+      if (effect.kind === "api-reply") this.#reply = effect.reply;
     }
   }
 

@@ -2,13 +2,13 @@
 // are length-prefixed texts; some texts are commands.
 
 import type { Sql } from "../../../src/base/sql.ts";
+import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import type {
   ControllerNode,
-  KnownQuorum,
   NodeEffect,
   NodeEvent,
-  NodeOptions,
 } from "../../../src/controller/node/node-event.ts";
+import type { KnownQuorum, NodeOptions } from "../../../src/controller/node/part-event.ts";
 
 /** A gateway call the echo node understands. */
 export type EchoRequest =
@@ -132,11 +132,11 @@ class EchoNode implements ControllerNode {
   #onPeerEnd(correlationId: number, outcome: string): NodeEffect[] {
     const callId = this.#callIds.get(correlationId)!;
     this.#callIds.delete(correlationId);
-    return [{ kind: "api-reply", callId, reply: { outcome } }];
+    return replyWith(callId, { outcome });
   }
 
   #onApi(callId: number, request: EchoRequest, nowMs: number): NodeEffect[] {
-    const reply = (value: unknown): NodeEffect[] => [{ kind: "api-reply", callId, reply: value }];
+    const reply = (value: object) => replyWith(callId, value);
     switch (request.kind) {
       case "get": {
         const rows = this.#sql.all("SELECT value FROM pairs WHERE key = ?", request.key);
@@ -181,12 +181,17 @@ class EchoNode implements ControllerNode {
     const callId = this.#tickCallId;
     this.#deadlineMs = Number.POSITIVE_INFINITY;
     this.#tickCallId = null;
-    return [{ kind: "api-reply", callId, reply: { hasTicked: true } }];
+    return replyWith(callId, { hasTicked: true });
   }
 
   #put(key: string, value: string): void {
     this.#sql.exec("INSERT OR REPLACE INTO pairs (key, value) VALUES (?, ?)", key, value);
   }
+}
+
+/** The host passes on requests and replies that are not in the table of calls. */
+function replyWith(callId: number, reply: object): NodeEffect[] {
+  return [{ kind: "api-reply", callId, reply: reply as ApiReply }];
 }
 
 function text(bytes: Uint8Array): string {

@@ -34,12 +34,12 @@ async function serve(request: Request, env: Env): Promise<Response> {
 /** Creates the only cluster; its id contains the request body. */
 async function createCluster(request: Request, env: Env): Promise<Response> {
   const value = `cluster-of-${await request.text()}`;
-  await controllerStub(env, 1)?.api({ kind: "put", key: "cluster", value });
+  await controllerStub(env, 1)?.api({ kind: "put", key: "cluster", value } as never);
   return Response.json({ cluster_id: value }, { status: 201 });
 }
 
 async function findCluster(env: Env): Promise<Response> {
-  const found = await controllerStub(env, 1)?.api({ kind: "get", key: "cluster" });
+  const found = await controllerStub(env, 1)?.api({ kind: "get", key: "cluster" } as never);
   const id = (found as { value: string | null } | undefined)?.value ?? null;
   return Response.json({ id }, { status: id === null ? 404 : 200 });
 }

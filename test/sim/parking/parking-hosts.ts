@@ -6,7 +6,8 @@
 import type { ParkedState } from "../../../src/controller/call-data/parked.ts";
 import type { NodeWithParts } from "../../../src/controller/controller-node.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
-import type { NodeEvent, NodeOptions } from "../../../src/controller/node/node-event.ts";
+import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
+import type { NodeOptions } from "../../../src/controller/node/part-event.ts";
 import type { Disk } from "../storage/disk.ts";
 import type { ControllerHost } from "../world/controller-host.ts";
 import type { ControllerInstance } from "../world/controller-instance.ts";
@@ -141,7 +142,7 @@ export class ParkingHosts {
  */
 function isOfClient(event: NodeEvent): boolean {
   if (event.kind !== "api") return event.kind === "bytes";
-  const request = event.request as ApiRequest;
+  const { request } = event;
   if (request.kind === "read") return request.sender === null && request.read.what !== "cluster";
   return request.kind === "write";
 }

@@ -6,11 +6,8 @@
 
 import { inspect } from "node:util";
 import type { Damage, DamageError } from "../../../src/base/damage-error.ts";
-import type {
-  NodeEffect,
-  NodeEvent,
-  NodeOptions,
-} from "../../../src/controller/node/node-event.ts";
+import type { NodeEffect, NodeEvent } from "../../../src/controller/node/node-event.ts";
+import type { NodeOptions } from "../../../src/controller/node/part-event.ts";
 import type { ReplicaKey } from "../../../src/raft/membership/voter-set.ts";
 import { type Disk, DiskFailure, type LogChange, StaleInstance } from "../storage/disk.ts";
 import { ownFormatOf } from "../voters/own-format.ts";

@@ -4,11 +4,8 @@ import type { WorkBudget } from "../../../src/base/work-budget.ts";
 import type { ParkedReplies } from "../../../src/controller/call-data/parked.ts";
 import type { NodeWithParts } from "../../../src/controller/controller-node.ts";
 import type * as renumbering from "../../../src/controller/migration/restore/renumbering.ts";
-import type {
-  NodeEffect,
-  NodeEvent,
-  NodeOptions,
-} from "../../../src/controller/node/node-event.ts";
+import type { NodeEffect, NodeEvent } from "../../../src/controller/node/node-event.ts";
+import type { NodeOptions } from "../../../src/controller/node/part-event.ts";
 import type { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
 import type { ParkingNode } from "../../../src/controller/parking/parking-node.ts";
 import type { Database, sqlDatabase } from "../../../src/controller/storage/node-stores.ts";

@@ -5,7 +5,7 @@
 
 import type { WorkBudget } from "../../../src/base/work-budget.ts";
 import type { NodeWithParts } from "../../../src/controller/controller-node.ts";
-import type { NodeOptions } from "../../../src/controller/node/node-event.ts";
+import type { NodeOptions } from "../../../src/controller/node/part-event.ts";
 import { MirroredDatabase, type MirrorOptions } from "../damage/mirrored-database.ts";
 import { SavepointDatabase } from "../damage/savepoint-database.ts";
 import { Disk } from "../storage/disk.ts";

@@ -7,7 +7,6 @@ import { errorName } from "../../../src/base/error-code.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { randomUuid } from "../../../src/base/uuid.ts";
 import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
-import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import type { NodeEffect } from "../../../src/controller/node/node-event.ts";
 import { ConfigResource, type MetadataView } from "../../../src/state/model/metadata-view.ts";
 import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
@@ -295,7 +294,7 @@ export class World {
         this.peerCalls.reply(instance, effect.callId, effect.bytes);
         return;
       case "api-reply": {
-        const reply = effect.reply as ApiReply;
+        const reply = effect.reply;
         const hasOffset = reply.kind === "written" || reply.kind === "result";
         if (hasOffset && reply.offset >= this.committedEndOffset) {
           const fact = `${instance.host.id} answers at ${reply.offset}, committed up to ${this.committedEndOffset}`;

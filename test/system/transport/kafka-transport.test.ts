@@ -13,6 +13,7 @@ import {
   encodeConfirmLeaderRequest,
 } from "../../../src/protocol/confirm-leader.ts";
 import { decodeResponse, encodeRequest } from "../../../src/protocol/request-frame.ts";
+import type { SentRequest } from "../../../workers/bindings/controller-rpc.ts";
 import { Authority, openssl } from "../../harness/certificates.ts";
 import { testFolder } from "../../support/command.ts";
 import {
@@ -324,8 +325,8 @@ test("each request to a bootstrap server gets a new connection, but only three i
 test("a change that could not be sent to an unreachable peer is reported as not executed", async () => {
   const client = await Client.create(await Server.start());
   [client.port = 0] = await freePorts(1);
-  const relay = (request: object) =>
+  const relay = (request: SentRequest) =>
     client.transport.relay(client.peerId, { method: "api", request });
-  expect(await relay({ kind: "write" })).toMatchObject({ kind: "not-controller" });
+  expect(await relay({ kind: "write", sender: {} })).toMatchObject({ kind: "not-controller" });
   await expect(relay({ kind: "status" })).rejects.toThrow("ECONNREFUSED");
 });

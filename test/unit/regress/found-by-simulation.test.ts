@@ -103,7 +103,7 @@ test("a stale instance of a sole controller does not serve reads from memory", (
     disk.begin();
     const [effect] = node.handle([event], 2000);
     disk.commit();
-    return effect?.kind === "api-reply" ? (effect.reply as ApiReply) : undefined;
+    return effect?.kind === "api-reply" ? effect.reply : undefined;
   };
   const read: NodeEvent = {
     kind: "api",

@@ -235,8 +235,8 @@ test("replies keep big integers, bytes and the order of fields, and equal replie
   const plain = { y: 2 ** 40, x: [null, "a".repeat(1000)] };
   const exact = { big: { n: 1n }, bytes: [Uint8Array.of(1)], infinite: [Number.POSITIVE_INFINITY] };
   const reply = { kind: "written", plain, ...exact, gap: [undefined], none: undefined };
-  const bytes = encodeReply("reads", [reply, reply, reply]);
-  const decoded = decodeReply("reads", bytes) as object[];
+  const bytes = encodeReply([reply, reply, reply] as never);
+  const decoded = decodeReply("reads", bytes);
   expect(decoded).toEqual([reply, reply, reply]);
   expect(Object.keys(decoded[0]!)).toEqual(Object.keys(reply));
   expect(bytes.length).toBeLessThan(2000);
@@ -326,7 +326,7 @@ test("reads cannot share a call with a request that waits longer", () => {
 
 test("the strings of digits in a reply do not reach JSON.parse", () => {
   const reply = { result: { names: ["65536"] } };
-  const bytes = encodeReply("api", reply);
+  const bytes = encodeReply(reply as never);
   const parse = vi.spyOn(JSON, "parse");
   onTestFinished(() => parse.mockRestore());
   expect(decodeReply("api", bytes)).toEqual(reply);

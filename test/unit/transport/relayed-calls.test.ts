@@ -7,7 +7,13 @@ import { RelayedCalls } from "../../../workers/machine/relayed-calls.ts";
 test("a relayed call is attributed to its connection, even if it names another one", async () => {
   const received: unknown[] = [];
   const calls = new RelayedCalls({
-    controller: { api: async (request) => void received.push(request), reads: async () => [] },
+    controller: {
+      api: async (request) => {
+        received.push(request);
+        return { kind: "not-formatted" };
+      },
+      reads: async () => [],
+    },
     write: () => undefined,
   });
   const forwardedBy = { principal: "User:broker", host: "192.0.2.2" };

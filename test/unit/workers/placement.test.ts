@@ -15,7 +15,7 @@ test("every stub has the location of its controller and no retries of the platfo
   const CONTROLLER = { getByName: (...args: unknown[]) => ({ api: async () => args }) };
   const env = { CONTROLLER, CONTROLLER_LOCATIONS: "weur, enam,mars" };
   const stubs = [1, 2, 3].map((id) => controllerStub(env as unknown as Env, id));
-  expect(await Promise.all(stubs.map((stub) => stub?.api({})))).toEqual([
+  expect(await Promise.all(stubs.map((stub) => stub?.api({ kind: "status" })))).toEqual([
     ["controller-1", { locationHint: "weur", retry }],
     ["controller-2", { locationHint: "enam", retry }],
     ["controller-3", { retry }],
@@ -26,7 +26,7 @@ test("a first voter has the location at its position, and later ids take those l
   const CONTROLLER = { getByName: (...args: unknown[]) => ({ api: async () => args }) };
   const env = { CONTROLLER, CONTROLLER_IDS: "2147483647, 0", CONTROLLER_LOCATIONS: "weur,enam" };
   const stubs = [0, 1, 2, 2_147_483_647].map((id) => controllerStub(env as unknown as Env, id));
-  expect(await Promise.all(stubs.map((stub) => stub?.api({})))).toEqual([
+  expect(await Promise.all(stubs.map((stub) => stub?.api({ kind: "status" })))).toEqual([
     ["controller-0", { locationHint: "enam", retry }],
     ["controller-1", { locationHint: "weur", retry }],
     ["controller-2", { locationHint: "enam", retry }],

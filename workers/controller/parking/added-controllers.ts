@@ -3,8 +3,7 @@
 // object of its own.
 
 import { UNFORMATTED_MEMBER } from "../../../src/controller/call-data/controller-facts.ts";
-import type { ApiReply } from "../../../src/controller/node/call-table.ts";
-import type { RecordRpc } from "../../bindings/cluster-record.ts";
+import type { ControllerObjectRpc } from "../../bindings/controller-rpc.ts";
 import { controllerStub, namespaceOf, objectName } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";
 import { controllerIds, stubOptions } from "../../bindings/placement.ts";
@@ -12,13 +11,7 @@ import { controllerIds, stubOptions } from "../../bindings/placement.ts";
 const OBJECT_NAME = "added-controllers";
 const KEY = "ids";
 
-/** The RPC method of the object with the list. */
-export interface AddedControllersRpc {
-  /** Adds `newId`, if there is one, and returns the list. */
-  addedIds(newId?: number): Promise<readonly number[]>;
-}
-
-/** Implements `addedIds` on the storage of that object. */
+/** Implements `addedIds` on the storage of the object with the list. */
 export function updateAddedIds({ kv }: DurableObjectStorage, newId?: number): readonly number[] {
   const ids = kv.get<readonly number[]>(KEY) ?? [];
   if (newId === undefined || ids.includes(newId)) return ids;
@@ -45,7 +38,7 @@ export async function findAddedControllers(
   if (ids === null) return null;
   const find = async (id: number): Promise<number[]> => {
     const status = controllerStub(env, id)?.api({ kind: "status" });
-    const reply = (await status?.catch(() => null)) as ApiReply | null;
+    const reply = await status?.catch(() => null);
     const isEmpty = reply?.kind === "status" && reply.status.role === UNFORMATTED_MEMBER.role;
     return isEmpty || reply?.kind === "not-controller" ? [] : [id];
   };
@@ -53,8 +46,7 @@ export async function findAddedControllers(
 }
 
 /** The object is beside the first controller of the configuration, which never changes. */
-export function listOf(env: Env): AddedControllersRpc & RecordRpc {
+export function listOf(env: Env): Pick<ControllerObjectRpc, "addedIds" | "configure"> {
   const [firstId = 0] = controllerIds(env);
-  const stub = namespaceOf(env).getByName(objectName(env, OBJECT_NAME), stubOptions(env, firstId));
-  return stub as unknown as AddedControllersRpc & RecordRpc;
+  return namespaceOf(env).getByName(objectName(env, OBJECT_NAME), stubOptions(env, firstId));
 }

@@ -3,10 +3,10 @@
 
 import type { ParkedState } from "../../../src/controller/call-data/parked.ts";
 import { controllerConfig } from "../../../src/controller/config/controller-config.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
-import type { GatewayCall } from "../../../src/controller/node/node-event.ts";
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
 import { sqlStores } from "../../../src/controller/storage/node-stores.ts";
+import type { GatewayReply } from "../../bindings/controller-rpc.ts";
 import { controllerProperties, type Env } from "../../bindings/env.ts";
 import { isCloudflare } from "../../bindings/host.ts";
 import type { WithView } from "../../bindings/voter-view.ts";
@@ -51,14 +51,14 @@ export class ParkedObject {
   }
 
   /** Null if one of the calls wakes the controller, or if it is not parked any more. */
-  async replies(requests: readonly GatewayCall[]): Promise<(ApiReply & WithView)[] | null> {
+  async replies(requests: readonly ApiRequest[]): Promise<GatewayReply[] | null> {
     const stored = this.#load();
     if (stored === undefined) return null;
     const { state, view } = stored;
     const controller = this.#verified ?? this.#open(state);
-    const replies: (ApiReply & WithView)[] = [];
+    const replies: GatewayReply[] = [];
     for (const request of requests) {
-      const reply = controller.reply(request as ApiRequest, Date.now());
+      const reply = controller.reply(request, Date.now());
       if (reply === null) return null;
       replies.push({ ...reply, view });
     }

@@ -4,9 +4,10 @@
 
 import type { RelayedCallEffect } from "../../../src/controller/call-data/relayed-call.ts";
 import type { LogFields } from "../../../src/controller/engine/reporting/event-lines.ts";
-import type { KnownQuorum, NodeEvent } from "../../../src/controller/node/node-event.ts";
+import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
+import type { KnownQuorum } from "../../../src/controller/node/part-event.ts";
 import type { PeerCall } from "../../../src/controller/quorum/peers/peer-messages.ts";
-import type { ControllerRpc, RelayedCall } from "../../bindings/controller-rpc.ts";
+import type { ControllerRpc, RelayedReply, SentCall } from "../../bindings/controller-rpc.ts";
 import type { Env } from "../../bindings/env.ts";
 
 /** Settles one request. Unlike a promise, it runs in the turn in which the response arrives. */
@@ -52,7 +53,7 @@ export interface PeerConnections {
   /** Called once the node exists. */
   start(): void;
   /** Sends a call of the gateway to a controller in another process. Throws except on machines. */
-  relay(controllerId: number, call: RelayedCall): Promise<unknown>;
+  relay(controllerId: number, call: SentCall): Promise<RelayedReply>;
   /** Executes a call that another controller has relayed, and writes its response. */
   serve(effect: RelayedCallEffect): void;
 }

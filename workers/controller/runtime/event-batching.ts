@@ -3,6 +3,7 @@
 // than a single change. A batch therefore waits until as many requests have arrived as there were
 // concurrent ones lately, but only for a few milliseconds. A single client never waits.
 
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
 
 // More concurrent requests than this form two batches that alternate: one is written to disk while
@@ -28,7 +29,7 @@ const DECAY = 7 / 8;
  * The gateway has batched its reads already. The others report faults, which must not depend on a
  * timer.
  */
-const URGENT_CALLS: ReadonlySet<unknown> = new Set(["read", "member", "metrics"]);
+const URGENT_CALLS: ReadonlySet<ApiRequest["kind"]> = new Set(["read", "member", "metrics"]);
 
 /** The requests that are queued, and those that are handled and wait for a commit. */
 export interface Load {
@@ -82,7 +83,7 @@ export function isUrgent(event: NodeEvent): boolean {
     case "resign":
       return true;
     case "api":
-      return URGENT_CALLS.has((event.request as { kind?: unknown } | null)?.kind);
+      return URGENT_CALLS.has(event.request.kind);
     default:
       return false;
   }

@@ -40,7 +40,7 @@ export function serveHeartbeats(
 ): Response {
   const { host = "", credentials = null } = sourceOf(request.headers);
   const brokerId = Number(new URL(request.url).searchParams.get("broker_id"));
-  const call = (one: ApiRequest) => calls.api(one) as Promise<ApiReply>;
+  const call = (one: ApiRequest) => calls.api(one);
   const source = { host, credentials, brokerId, call };
   const close = (connectionId: number) => sockets.closed(connectionId, "send a plain request");
   let isBusy = false;

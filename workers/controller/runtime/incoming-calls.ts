@@ -6,13 +6,9 @@ import {
   type ApiRequest,
   maxWaitMsOf,
 } from "../../../src/controller/node/call-table.ts";
-import type {
-  GatewayCall,
-  GatewayReply,
-  NodeEvent,
-} from "../../../src/controller/node/node-event.ts";
+import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
 import { repliesOfCall } from "../../bindings/batched-reads.ts";
-import type { ControllerRpc } from "../../bindings/controller-rpc.ts";
+import type { ControllerRpc, GatewayReply } from "../../bindings/controller-rpc.ts";
 import type { FaultReports } from "../faults/fault-reports.ts";
 import type { Resolvers } from "../peers/peer-transport.ts";
 import type { NodeClock } from "../platform/node-clock.ts";
@@ -44,32 +40,32 @@ export class IncomingCalls implements GatewayCalls {
   }
 
   /** Handles a call of the gateway. */
-  async api(request: GatewayCall): Promise<GatewayReply> {
+  async api(request: ApiRequest): Promise<GatewayReply> {
     const { runtime, clock, pendingCalls, faultReports } = this.#parts;
     const nowMs = clock.nowMs();
     const maxPending = isHeartbeat(request) ? MAX_PENDING_WITH_HEARTBEATS : MAX_PENDING_API_CALLS;
     pendingCalls.requireCapacity(1, maxPending, nowMs);
-    const reply = Promise.withResolvers<GatewayReply>();
+    const reply = Promise.withResolvers<ApiReply>();
     const callId = pendingCalls.add(reply, nowMs, isPoll(request));
     runtime.enqueue({ kind: "api", callId, request }, nowMs);
     return faultReports.addTo(await reply.promise, request);
   }
 
   /** Handles reads at once and in one transaction: the gateway has batched them already. */
-  async reads(requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]> {
+  async reads(requests: readonly ApiRequest[]): Promise<readonly GatewayReply[]> {
     const { runtime, clock, pendingCalls, faultReports } = this.#parts;
     const nowMs = clock.nowMs();
     pendingCalls.requireCapacity(requests.length, MAX_PENDING_API_CALLS, nowMs);
     const events: NodeEvent[] = [];
-    const replies: Promise<GatewayReply>[] = [];
+    const replies: Promise<ApiReply>[] = [];
     for (const request of requests) {
-      const reply = Promise.withResolvers<GatewayReply>();
+      const reply = Promise.withResolvers<ApiReply>();
       const callId = pendingCalls.add(reply, nowMs, isPoll(request));
       events.push({ kind: "api", callId, request });
       replies.push(reply.promise);
     }
     runtime.enqueueUrgent(events, nowMs);
-    const returned = repliesOfCall((await Promise.all(replies)) as ApiReply[]);
+    const returned = repliesOfCall(await Promise.all(replies));
     return returned.map((reply, index) => faultReports.addTimersTo(reply, requests[index]));
   }
 
@@ -78,15 +74,15 @@ export class IncomingCalls implements GatewayCalls {
     const { runtime, clock, pendingCalls } = this.#parts;
     const nowMs = clock.nowMs();
     pendingCalls.requireCapacity(1, MAX_PENDING_CALLS, nowMs);
-    const callId = pendingCalls.add(resolvers as Resolvers<unknown>, nowMs, false);
+    const callId = pendingCalls.add(resolvers, nowMs, false);
     runtime.enqueue({ kind: "peer-request", callId, bytes }, nowMs);
   }
 }
 
-function isHeartbeat(call: GatewayCall): boolean {
-  return (call as { api?: unknown } | null)?.api === "brokerHeartbeat";
+function isHeartbeat(call: ApiRequest): boolean {
+  return call.kind === "write" && call.api === "brokerHeartbeat";
 }
 
-function isPoll(call: GatewayCall): boolean {
-  return typeof call === "object" && call !== null && maxWaitMsOf(call as ApiRequest) > 0;
+function isPoll(call: ApiRequest): boolean {
+  return maxWaitMsOf(call) > 0;
 }

@@ -1,5 +1,6 @@
 // The calls of the gateway and of peers that wait for a response of the node, by id.
 
+import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { WORK } from "../../../src/limits/limits.ts";
 import type { Resolvers } from "../peers/peer-transport.ts";
 
@@ -9,9 +10,12 @@ const MAX_CALL_MS = 120_000;
 /** As many as the node lets wait. They must not keep out the calls that have work. */
 const MAX_POLLS = WORK.waitingLogReads + WORK.waitingBrokerReads;
 
+/** Bytes for a peer. Only the id of a call tells which of the two it expects. */
+type Reply = ApiReply | Uint8Array;
+
 interface PendingCall {
   readonly startedMs: number;
-  readonly resolvers: Resolvers<unknown>;
+  readonly resolvers: Resolvers<Reply>;
   readonly isPoll: boolean;
 }
 
@@ -39,14 +43,14 @@ export class PendingCalls {
   }
 
   /** Returns the id of the call. A poll may wait for a change. */
-  add(resolvers: Resolvers<unknown>, nowMs: number, isPoll: boolean): number {
+  add(resolvers: Resolvers<ApiReply> | Resolvers, nowMs: number, isPoll: boolean): number {
     const callId = this.#nextId++;
     this.#calls.set(callId, { startedMs: nowMs, resolvers, isPoll });
     if (isPoll) this.#polls += 1;
     return callId;
   }
 
-  resolve(callId: number, value: unknown): void {
+  resolve(callId: number, value: Reply): void {
     const call = this.#calls.get(callId);
     this.#calls.delete(callId);
     if (call?.isPoll) this.#polls -= 1;

@@ -1,14 +1,9 @@
 // Adds the measurements for `quorate doctor` to the replies of a controller. They change neither
 // the log nor the state.
 
-import type {
-  Measurements,
-  ProbeReport,
-  ProbeRequest,
-} from "../../../src/controller/call-data/probe.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
-import type { GatewayCall, GatewayReply } from "../../../src/controller/node/node-event.ts";
-import type { ControllerRpc, Relay } from "../../bindings/controller-rpc.ts";
+import type { Measurements, ProbeRequest } from "../../../src/controller/call-data/probe.ts";
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { GatewayReply, Relay } from "../../bindings/controller-rpc.ts";
 import { localController } from "../../bindings/controller-stub.ts";
 import { hostOf } from "../../bindings/host.ts";
 import { realTimers, withDeadline } from "../../bindings/timers.ts";
@@ -44,19 +39,18 @@ export class ProbedCalls implements GatewayCalls {
     this.#peers = peers;
   }
 
-  api(call: GatewayCall): Promise<GatewayReply> {
-    const request = call as ApiRequest | null;
-    if (request?.kind !== "member" || request.probe === undefined) return this.#calls.api(call);
-    return this.#probe(call, request.probe);
+  api(call: ApiRequest): Promise<GatewayReply> {
+    if (call.kind !== "member" || call.probe === undefined) return this.#calls.api(call);
+    return this.#probe(call, call.probe);
   }
 
-  reads(requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]> {
+  reads(requests: readonly ApiRequest[]): Promise<readonly GatewayReply[]> {
     return this.#calls.reads(requests);
   }
 
-  async #probe(call: GatewayCall, request: ProbeRequest): Promise<ApiReply & ProbeReport> {
+  async #probe(call: ApiRequest, request: ProbeRequest): Promise<GatewayReply> {
     const receivedMs = Date.now();
-    const reply = (await this.#calls.api(call)) as ApiReply;
+    const reply = await this.#calls.api(call);
     if (reply.kind !== "member" || reply.refusal !== null || reply.isRebuilding) return reply;
     const measurements = await this.#sharedMeasurements(request, reply.voterIds);
     return { ...reply, probe: { ...measurements, receivedMs, repliedMs: Date.now() } };
@@ -93,9 +87,7 @@ export class ProbedCalls implements GatewayCalls {
     const sampleCalls = async (): Promise<void> => {
       const stub = hostOf(env).kind === "machine" ? null : localController(env, id);
       await sample(durations, () =>
-        stub === null
-          ? this.#peers.relay(id, { method: "reads", requests: [] })
-          : (stub as unknown as ControllerRpc).reads([]),
+        stub === null ? this.#peers.relay(id, { method: "reads", requests: [] }) : stub.reads([]),
       );
     };
     // The calls before a failure count, and without any the result is the failure.

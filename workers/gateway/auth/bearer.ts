@@ -4,10 +4,9 @@
  */
 
 import { parseToken } from "../../../src/controller/call-data/access-token-text.ts";
-import type {
-  Credentials,
-  RequestIdentity,
-} from "../../../src/controller/call-data/request-identity.ts";
+import type { Credentials } from "../../../src/controller/call-data/request-identity.ts";
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { SentRequest } from "../../bindings/controller-rpc.ts";
 import { type ErrorReason, HttpError, reasonHeader } from "../http/kafka-error.ts";
 
 /** The syntax of a bearer token (RFC 6750). */
@@ -101,12 +100,12 @@ export async function secretHash(secret: string): Promise<Uint8Array> {
  * A request as it is relayed to another machine: with the secret of its access token instead of the
  * hash. The hash would prove nothing there, because brokers read it in the log.
  */
-export function withSecret(request: unknown): unknown {
-  const { sender } = request as { readonly sender?: RequestIdentity | null };
+export function withSecret(request: ApiRequest): SentRequest {
+  const sender = "sender" in request ? request.sender : null;
   if (sender?.credentials == null) return request;
   const { tokenId, secretHash } = sender.credentials;
   const credentials = { tokenId, secret: secrets.get(secretHash) };
-  return { ...(request as object), sender: { ...sender, credentials } };
+  return { ...request, sender: { ...sender, credentials } };
 }
 
 /**

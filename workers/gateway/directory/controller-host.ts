@@ -2,7 +2,6 @@
 
 import { registryOf } from "../../bindings/cluster-env.ts";
 import type { ClusterRecord } from "../../bindings/cluster-record.ts";
-import type { LifecycleRpc } from "../../bindings/controller-rpc.ts";
 import { localController } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";
 import { isCloudflare } from "../../bindings/host.ts";
@@ -99,8 +98,7 @@ async function sendToObject(
   request: LifecycleRequest,
 ): Promise<LifecycleReply> {
   const region = request.kind === "create" ? request.region : undefined;
-  const send = () =>
-    (localController(env, controllerId, region) as unknown as LifecycleRpc).lifecycle(request);
+  const send = () => localController(env, controllerId, region).lifecycle(request);
   try {
     return await send();
   } catch {

@@ -1,19 +1,19 @@
 // Calls the controllers of this deployment: frequent reads in batches, everything else in calls of
 // its own.
 
-import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import {
   isBatchedRead,
   isCoalescedLogRead,
   lacksOffset,
   sharedQueryOf,
 } from "../../bindings/batched-reads.ts";
-import type { ControllerRpc } from "../../bindings/controller-rpc.ts";
+import type { ControllerRpc, GatewayReply } from "../../bindings/controller-rpc.ts";
 import { controllerStub, deployedIds } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";
 import { hostOf } from "../../bindings/host.ts";
 import { realTimers, wait } from "../../bindings/timers.ts";
-import { learnVoters, type WithView } from "../../bindings/voter-view.ts";
+import { learnVoters } from "../../bindings/voter-view.ts";
 import { executionContext } from "../../bindings/wait-until.ts";
 import type { ControllerDirectory } from "../quorum/controller-directory.ts";
 import { controllerHostOf } from "./controller-host.ts";
@@ -26,15 +26,15 @@ type StubOf = (id: number) => Omit<ControllerRpc, "fetch">;
 
 /** The reads that are sent to one controller in batches. */
 interface BatchedReads {
-  readonly metadata: ReadBatcher<ApiRequest, ApiReply>;
-  readonly log: LogReadCoalescer<ApiRequest, ApiReply>;
+  readonly metadata: ReadBatcher<ApiRequest, GatewayReply>;
+  readonly log: LogReadCoalescer<ApiRequest, GatewayReply>;
 }
 
 function batchedReads(stubOf: StubOf, id: number): BatchedReads {
-  const options: BatchingOptions<ApiRequest, ApiReply> = {
+  const options: BatchingOptions<ApiRequest, GatewayReply> = {
     nowMs: Date.now,
     waitUntil: (work) => executionContext.waitUntil?.(work),
-    send: async (reads) => (await stubOf(id).reads(reads)) as readonly ApiReply[],
+    send: (reads) => stubOf(id).reads(reads),
   };
   const log = new LogReadCoalescer({ ...options, wait: (ms) => wait(realTimers, ms) });
   return { metadata: new ReadBatcher(options), log };
@@ -43,7 +43,7 @@ function batchedReads(stubOf: StubOf, id: number): BatchedReads {
 /** Returns the function that calls a controller through its stubs. */
 export function batchingCalls(
   stubOf: StubOf,
-): (id: number, request: ApiRequest) => Promise<ApiReply> {
+): (id: number, request: ApiRequest) => Promise<GatewayReply> {
   const readsByController = new Map<number, BatchedReads>();
   const readsOf = (id: number): BatchedReads => {
     const known = readsByController.get(id) ?? batchedReads(stubOf, id);
@@ -58,7 +58,7 @@ export function batchingCalls(
     } else if (isCoalescedLogRead(request)) {
       return readsOf(id).log.read(sharedQueryOf(request), request);
     }
-    return (await stubOf(id).api(request)) as ApiReply;
+    return await stubOf(id).api(request);
   };
 }
 
@@ -76,13 +76,13 @@ export function directoryOf(env: Env): ControllerDirectory {
     host: controllerHostOf(env),
     isSingleProcess: hostOf(env).kind === "single-process",
     ids: () => deployedIds(env),
-    call: async (id: number, request: ApiRequest): Promise<ApiReply> => {
+    call: async (id: number, request: ApiRequest): Promise<GatewayReply> => {
       if (env.CLUSTER?.record === null) return { kind: "not-formatted" };
       // A call would create the object of any other id.
       if (!deployedIds(env).includes(id)) return { kind: "not-controller", leaderId: -1, epoch: 0 };
       const reply = await send(id, request);
-      learnVoters((reply as WithView).view, env);
-      if (env.CLUSTER !== undefined && "isAbsent" in reply) env.CLUSTER.isStale = true;
+      learnVoters(reply.view, env);
+      if (env.CLUSTER !== undefined && reply.isAbsent) env.CLUSTER.isStale = true;
       return reply;
     },
   };

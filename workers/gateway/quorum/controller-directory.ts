@@ -1,7 +1,8 @@
 /** How the gateway calls controllers, independent of the host that runs them. */
 
 import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { GatewayReply } from "../../bindings/controller-rpc.ts";
 import type { LifecycleReply } from "../../bindings/lifecycle.ts";
 
 /** Creates and deletes the controllers of a hosted quorum. See `LifecycleRequest`. */
@@ -32,7 +33,7 @@ export interface ControllerDirectory {
    * Calls a controller. After a rejection, the request may or may not have been applied. A call
    * that has to wait for its turn is not sent once `isAbandoned` is true.
    */
-  call(id: number, request: ApiRequest, isAbandoned?: () => boolean): Promise<ApiReply>;
+  call(id: number, request: ApiRequest, isAbandoned?: () => boolean): Promise<GatewayReply>;
 }
 
 /**

@@ -8,7 +8,6 @@ import {
   type Fault,
   type FaultCounts,
   type FaultName,
-  type FaultReport,
   faultOfError,
 } from "../../../src/controller/call-data/faults.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
@@ -61,7 +60,7 @@ export class FaultObserver {
   #onReply(controllerId: number, reply: ApiReply, stoppedMs: number | null): Observation {
     const stopped = stoppedMs === null ? null : stoppedTimersFault(stoppedMs);
     this.#setFailure(controllerId, stopped);
-    const { faults = [], faultCounts } = reply as Partial<FaultReport>;
+    const { faults = [], faultCounts } = reply;
     return {
       controllerId,
       reply,

@@ -4,8 +4,7 @@
  * time of its timers with its own clock.
  */
 
-import type { TimerReport } from "../../../src/controller/call-data/faults.ts";
-import type { ApiReply } from "../../../src/controller/node/call-table.ts";
+import type { GatewayReply } from "../../bindings/controller-rpc.ts";
 import { type Timers, wait } from "../../bindings/timers.ts";
 
 /**
@@ -21,15 +20,15 @@ const RECHECK_MS = 250;
  * they run. The request must be one whose reply is a `TimerReport`. Rejects if a call fails.
  */
 export async function callCheckingTimers(
-  call: () => Promise<ApiReply>,
+  call: () => Promise<GatewayReply>,
   timers: Timers,
-): Promise<{ readonly reply: ApiReply; readonly stoppedMs: number | null }> {
+): Promise<{ readonly reply: GatewayReply; readonly stoppedMs: number | null }> {
   const first = await call();
-  const { timersMs } = first as TimerReport;
+  const { timersMs } = first;
   if (timersMs === undefined || Math.abs(timers.nowMs() - timersMs) < MAX_DISTANCE_MS)
     return { reply: first, stoppedMs: null };
   // A wrong clock or a slow reply is just as far away, but its time advances.
   await wait(timers, RECHECK_MS);
   const reply = await call();
-  return { reply, stoppedMs: (reply as TimerReport).timersMs === timersMs ? timersMs : null };
+  return { reply, stoppedMs: reply.timersMs === timersMs ? timersMs : null };
 }

@@ -7,7 +7,6 @@ import { clusterEnv, registryCopyOf } from "../../bindings/cluster-env.ts";
 import type {
   ClusterRecord,
   Lookup,
-  RecordRpc,
   RegistryChange,
   RegistryCopyRpc,
   RegistryRefusal,
@@ -187,7 +186,7 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc, R
 
   #configure(record: ClusterRecord, id: number, region: string | undefined): Promise<void> {
     const env = clusterEnv(this.env, record);
-    const send = () => (localController(env, id, region) as unknown as RecordRpc).configure(record);
+    const send = () => localController(env, id, region).configure(record);
     // A controller that restarts for the record ends the call with an error. Its next instance
     // confirms it.
     return send().catch(send);

@@ -124,10 +124,10 @@ describe("an interrupted change", () => {
     const parts = cluster.parts(1);
     let steps = 0;
     parts.scheduler.schedule({ lane: "client", run: () => change(parts, () => ++steps > 9) });
-    const consistency = { kind: "min-offset", offset: 0, anywhere: true };
+    const consistency = { kind: "min-offset", offset: 0, anywhere: true } as const;
     for (let callId = 1; callId <= 10; callId++) {
-      const read = { what: "topic", name: `t${callId}` };
-      const request = { kind: "read", sender: null, read, consistency };
+      const read = { what: "topic", name: `t${callId}` } as const;
+      const request = { kind: "read", sender: null, read, consistency } as const;
       cluster.deliver(1, { kind: "api", callId, request }, { kind: "tick" });
     }
     expect(steps).toBe(10);

@@ -1,7 +1,6 @@
 /** The route with the facts for `quorate doctor` that neither the members nor the metrics have. */
 
 import { present } from "../../../../src/base/assert.ts";
-import type { ProbeReport } from "../../../../src/controller/call-data/probe.ts";
 import { withDeadline } from "../../../bindings/timers.ts";
 import { isLoopbackName } from "../../auth/access.ts";
 import { backupFolder, storedBackups } from "../../backup/stored-backups.ts";
@@ -82,7 +81,7 @@ async function probe({ directory, timers, request }: QuorumClient, id: number, l
   if (reply.kind !== "member" || reply.isRebuilding)
     return { probe: null, error: "its state is empty or incomplete" };
   if (reply.refusal !== null) return { probe: null, error: "it does not accept the token yet" };
-  const { probe: found } = reply as ProbeReport;
+  const { probe: found } = reply;
   if (found === undefined) return { probe: null, error: "it has sent no measurements" };
   // The call has arrived after it was sent, and so has the reply.
   const bounds = [found.repliedMs - timers.nowMs(), found.receivedMs - sentMs];
