@@ -6,6 +6,7 @@
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { drawPlan } from "./features.ts";
+import { drawHttpPlan, type HttpPlan } from "./http/plan.ts";
 import { everyMutant } from "./mutant/every-mutant.ts";
 import type { Plan } from "./plan.ts";
 import type { Run } from "./simulate.ts";
@@ -16,6 +17,7 @@ import { Pool } from "./tool/pool.ts";
 const USAGE = `usage: npm run sim -- [options], or npm run sim -- soak [options]
   --seed N        the seed to run (default 1)
   --seeds COUNT   number of seeds from there on (default 1)
+  --http          simulate the HTTP path: brokers, clients, gateways and controllers
   --plan FILE     the plan in this file instead of a seed
   --mutant NAME   run with this planted bug (test/sim/mutant)
   --timeline      print all events
@@ -38,6 +40,7 @@ function options() {
       options: {
         seed: { type: "string", default: "1" },
         seeds: { type: "string", default: "1" },
+        http: { type: "boolean", default: false },
         plan: { type: "string" },
         mutant: { type: "string" },
         timeline: { type: "boolean", default: false },
@@ -62,7 +65,11 @@ function readPlan(path: string): Plan {
   process.exit(2);
 }
 
-async function runOne(plan: Plan, mutant: string | null, timeline: boolean): Promise<boolean> {
+async function runOne(
+  plan: Plan | HttpPlan,
+  mutant: string | null,
+  timeline: boolean,
+): Promise<boolean> {
   const startedMs = performance.now();
   const run = await runJob({ plan, mutant, keepLines: timeline });
   if (timeline) for (const line of run.timeline) print(line);
@@ -86,7 +93,7 @@ async function runMany(from: number, count: number, mutant: string | null): Prom
   const startedMs = performance.now();
   let next = from;
   let events = 0;
-  const job = () => (next < from + count ? { plan: next++, mutant, keepLines: false } : null);
+  const job = () => (next < from + count ? { plan: draw(next++), mutant, keepLines: false } : null);
   await pool.runAll(job, (run) => {
     events += run.events;
     if (run.failure === null) return;
@@ -106,7 +113,7 @@ if (process.argv[2] === "soak") {
   await import("./tool/soak.ts");
   process.exit();
 }
-const { seed, seeds, plan, mutant = null, timeline } = options();
+const { seed, seeds, http, plan, mutant = null, timeline } = options();
 const first = numberOf("seed", seed);
 const count = numberOf("seeds", seeds);
 if (count < 1 || (count > 1 && (plan !== undefined || timeline))) {
@@ -119,10 +126,12 @@ if (mutant !== null && !everyMutant.some(({ name }) => name === mutant)) {
   );
   process.exit(2);
 }
+const isHttp = http || everyMutant.some((one) => one.name === mutant && one.isHttp);
+const draw = isHttp ? drawHttpPlan : drawPlan;
 // The reader of the output, such as `head`, may close it early.
 process.stdout.on("error", () => process.exit(1));
 const passed =
   count > 1
     ? await runMany(first, count, mutant)
-    : await runOne(plan === undefined ? drawPlan(first) : readPlan(plan), mutant, timeline);
+    : await runOne(plan === undefined ? draw(first) : readPlan(plan), mutant, timeline);
 process.exitCode = passed ? 0 : 1;

@@ -22,6 +22,8 @@ export interface Failure {
 
 export interface Run {
   readonly seed: number;
+  /** Set for a run of the HTTP path (`http/simulate.ts`). */
+  readonly isHttp?: true;
   readonly failure: Failure | null;
   readonly events: number;
   readonly virtualMs: number;

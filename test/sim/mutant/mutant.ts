@@ -23,6 +23,8 @@ export interface Mutant {
   readonly knownSeed?: number;
   /** Changes each plan so that it favours the bug. */
   readonly favour?: (plan: Plan) => Plan;
+  /** The simulation of the HTTP path must detect it, with its ordinary seeds. */
+  readonly isHttp?: boolean;
   /** Only requests of administrators can show it. */
   readonly needsAdministrators?: boolean;
   /** Only requests with idempotency keys can show it. */

@@ -26,6 +26,7 @@ export interface Patch {
 
 const ROOT = new URL("../../../", import.meta.url);
 const ENTRY_POINT = "src/controller/controller-node.ts";
+const PLATFORM = new URL("test/sim/http/platform/cloudflare-workers.ts", ROOT).href;
 const patchesOfBuild = new Map<string, readonly Patch[]>();
 /** The patches that were applied, by build. */
 const applied = new Map<string, Set<Patch>>();
@@ -37,9 +38,9 @@ const scripts = new Map<string, string>();
 
 registerHooks({
   resolve(specifier, context, next) {
-    const resolved = next(specifier, context);
+    const resolved = next(specifier === "cloudflare:workers" ? PLATFORM : specifier, context);
     const build = buildOf(context.parentURL);
-    if (build === null || !resolved.url.startsWith(new URL("src/", ROOT).href)) return resolved;
+    if (build === null || !isOwn(resolved.url)) return resolved;
     return { ...resolved, url: inBuild(resolved.url, build) };
   },
   load(url, context, next) {
@@ -74,10 +75,7 @@ export const CURRENT_BUILD: Build = {
  * not apply.
  */
 export async function loadBuild(name: string, patches: readonly Patch[]): Promise<Build> {
-  patchesOfBuild.set(name, patches);
-  const fitting = new Set<Patch>();
-  applied.set(name, fitting);
-  const load = (file: string) => import(inBuild(new URL(file, ROOT).href, name));
+  const load = loaderOf(name, patches);
   const loaded = await load(ENTRY_POINT);
   const { WriteBehindStore } = await load("src/state/table/write-behind-store.ts");
   const { LogTail } = await load("src/raft/storage/log-tail.ts");
@@ -86,10 +84,7 @@ export async function loadBuild(name: string, patches: readonly Patch[]): Promis
   const { ParkedReplies } = await load("src/controller/call-data/parked.ts");
   const { ListenerHistory } = await load("src/state/brokers/listener-history.ts");
   const renumbering = await load("src/controller/migration/restore/renumbering.ts");
-  const unused = patches.filter((patch) => !fitting.has(patch));
-  if (unused.length > 0) {
-    throw new Error(`Build ${name} never loads ${unused.map(({ file }) => file).join(", ")}`);
-  }
+  requireApplied(name, patches);
   return {
     name,
     QuorumNode: loaded.QuorumNode,
@@ -99,6 +94,32 @@ export async function loadBuild(name: string, patches: readonly Patch[]): Promis
     writeBehindCode: { WriteBehindStore, LogTail },
     parkingCode: { ParkingNode, ParkedController, ParkedReplies },
   };
+}
+
+/** The same for the simulation of the HTTP path, with the Worker, the client and the example. */
+export async function loadHttpBuild(name: string, patches: readonly Patch[]) {
+  const load = loaderOf(name, patches);
+  const loaded: typeof import("../http/simulate.ts") = await load("test/sim/http/simulate.ts");
+  requireApplied(name, patches);
+  return loaded;
+}
+
+function loaderOf(name: string, patches: readonly Patch[]) {
+  patchesOfBuild.set(name, patches);
+  if (!applied.has(name)) applied.set(name, new Set());
+  return (file: string) => import(inBuild(new URL(file, ROOT).href, name));
+}
+
+function requireApplied(name: string, patches: readonly Patch[]): void {
+  const unused = patches.filter((patch) => !applied.get(name)?.has(patch));
+  if (unused.length > 0) {
+    throw new Error(`Build ${name} never loads ${unused.map(({ file }) => file).join(", ")}`);
+  }
+}
+
+/** All builds share the libraries. */
+function isOwn(url: string): boolean {
+  return url.startsWith(ROOT.href) && url.endsWith(".ts");
 }
 
 function applyPatch(source: string, patch: Patch): string {

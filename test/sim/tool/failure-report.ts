@@ -3,6 +3,7 @@
  * timeline.
  */
 
+import type { HttpPlan } from "../http/plan.ts";
 import type { Plan } from "../plan.ts";
 import type { Failure, Run } from "../simulate.ts";
 import { runJob } from "./job.ts";
@@ -11,15 +12,18 @@ import { shrink } from "./shrink.ts";
 const LINES = 60;
 
 /** The broken invariant, and the command that reproduces it. */
-export function summarizeFailure({ seed, failure }: Run, mutant: string | null = null): string {
+export function summarizeFailure(
+  { seed, isHttp, failure }: Run,
+  mutant: string | null = null,
+): string {
   if (failure === null) return `seed ${seed}: nothing broke`;
   const { invariant, fact, atEvent } = failure;
-  return `seed ${seed}: ${invariant} at event ${atEvent}: ${fact}\n  npm run sim -- --seed ${seed}${mutant === null ? "" : ` --mutant ${mutant}`}`;
+  return `seed ${seed}: ${invariant} at event ${atEvent}: ${fact}\n  npm run sim -- ${isHttp ? "--http " : ""}--seed ${seed}${mutant === null ? "" : ` --mutant ${mutant}`}`;
 }
 
 /** The failure with a shrunk plan that reproduces it, and the end of its timeline. */
-export async function reportFailure(plan: Plan, mutant: string | null): Promise<string> {
-  const attempt = async (smaller: Plan): Promise<Failure | null> =>
+export async function reportFailure(plan: Plan | HttpPlan, mutant: string | null): Promise<string> {
+  const attempt = async (smaller: Plan | HttpPlan): Promise<Failure | null> =>
     (await runJob({ plan: smaller, mutant, keepLines: false })).failure;
   const smallest = await shrink(plan, attempt);
   const run = await runJob({ plan: smallest, mutant, keepLines: true });

@@ -1,6 +1,7 @@
 /** Finds the first seed that detects a planted bug. */
 
 import { withDamage } from "../damage/damage-plan.ts";
+import { drawHttpPlan, type HttpPlan } from "../http/plan.ts";
 import type { Mutant } from "../mutant/mutant.ts";
 import { drawBasePlan, type Plan } from "../plan.ts";
 import type { Failure } from "../simulate.ts";
@@ -12,6 +13,7 @@ import {
 } from "../smaller-plans.ts";
 import { drawSnapshotLimits } from "../snapshot-limits.ts";
 import type { Pool } from "./pool.ts";
+import { seedsUpTo } from "./run-plans.ts";
 
 const MAX_VARIATIONS = 200;
 
@@ -29,7 +31,8 @@ export interface Detection {
  * streams: a change of the code changes every run, but the same faults and speeds still favour the
  * bug.
  */
-function* plansFor(mutant: Mutant, maxSeeds: number): Generator<Plan> {
+function* plansFor(mutant: Mutant, maxSeeds: number): Generator<Plan | HttpPlan> {
+  if (mutant.isHttp) return yield* seedsUpTo(maxSeeds).map(drawHttpPlan);
   if (mutant.knownSeed !== undefined) {
     const known = worldFor(mutant, mutant.knownSeed);
     yield known;
@@ -60,7 +63,7 @@ export async function findDetectingSeed(
   maxSeeds: number,
 ): Promise<Detection> {
   const startedMs = performance.now();
-  const failureOf = async (plan: Plan, name: string | null) =>
+  const failureOf = async (plan: Plan | HttpPlan, name: string | null) =>
     (await runner.run({ plan, mutant: name, keepLines: false })).failure;
   for (const plan of plansFor(mutant, maxSeeds)) {
     const failure = await failureOf(plan, mutant.name);

@@ -11,7 +11,7 @@ import type { Pool } from "./pool.ts";
  */
 export async function runPlans(
   pool: Pool,
-  plans: Iterable<number | Plan>,
+  plans: Iterable<Job["plan"]>,
   onRun: (run: Run) => void,
 ): Promise<void> {
   const remaining = plans[Symbol.iterator]();

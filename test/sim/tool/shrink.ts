@@ -1,21 +1,22 @@
 /** Shrinks a failing plan: removes everything without which the same invariant still breaks. */
 
+import type { HttpPlan } from "../http/plan.ts";
 import type { Plan, Rates, Speeds } from "../plan.ts";
 import type { Failure } from "../simulate.ts";
 
 /** Runs a plan; null when no invariant breaks. */
-export type Attempt = (plan: Plan) => Promise<Failure | null>;
+export type Attempt<P = Plan> = (plan: P) => Promise<Failure | null>;
 
 const MAX_ATTEMPTS = 400;
 
 /** The smallest plan found that breaks the same invariant as `plan`. */
-export async function shrink(plan: Plan, attempt: Attempt): Promise<Plan> {
+export async function shrink<P extends Plan | HttpPlan>(plan: P, attempt: Attempt<P>): Promise<P> {
   const first = await attempt(plan);
   if (first === null) throw new Error(`Cannot shrink seed ${plan.seed}: no invariant breaks`);
   let attempts = 0;
   let smallest = plan;
   let failure = first;
-  const accepts = async (smaller: Plan): Promise<boolean> => {
+  const accepts = async (smaller: P): Promise<boolean> => {
     attempts += 1;
     if (attempts > MAX_ATTEMPTS) return false;
     const found = await attempt(smaller);
@@ -28,9 +29,14 @@ export async function shrink(plan: Plan, attempt: Attempt): Promise<Plan> {
     ...smallest,
     faults: smallest.faults.filter(({ atMs }) => atMs <= failure.atMs),
   });
-  for (const simpler of simplerWorlds(plan)) await accepts({ ...smallest, ...simpler(smallest) });
+  const simplify = async (): Promise<unknown> => {
+    if ("isHttp" in plan) return accepts({ ...smallest, faultsPerMille: 0 });
+    for (const simpler of simplerWorlds(plan))
+      await accepts({ ...smallest, ...simpler(smallest as Plan) });
+  };
+  await simplify();
   await shrinkFaults(() => smallest, accepts);
-  for (const simpler of simplerWorlds(plan)) await accepts({ ...smallest, ...simpler(smallest) });
+  await simplify();
   return smallest;
 }
 
@@ -85,9 +91,9 @@ function simplerWorlds(plan: Plan): Simpler[] {
 }
 
 /** Removes ever smaller groups of faults (delta debugging). */
-async function shrinkFaults(
-  now: () => Plan,
-  accepts: (plan: Plan) => Promise<boolean>,
+async function shrinkFaults<P extends Plan | HttpPlan>(
+  now: () => P,
+  accepts: (plan: P) => Promise<boolean>,
 ): Promise<void> {
   for (
     let size = Math.ceil(now().faults.length / 2);

@@ -1,0 +1,89 @@
+/** Compares what brokers are told with the committed log, at that time and later. */
+
+import type {
+  ChangeIsrsRequest,
+  KafkaIsrChangeResultList,
+} from "../../../../client/quorate-client.ts";
+import type { MetadataRecord } from "../../../../src/protocol/metadata-record.ts";
+import type { Answered, HttpWorld } from "../world.ts";
+
+/** After these the guide tells a leader to stop waiting for the follower. */
+const FINAL_ERRORS: readonly unknown[] = ["INELIGIBLE_REPLICA", "INVALID_REQUEST"];
+
+export class BrokerResponses {
+  readonly #world: HttpWorld;
+  readonly #incarnations = new Set<string>();
+  readonly #stoppedEpochs = new Set<number>();
+  /** By topic id, partition and partition epoch. */
+  readonly #committedIsrs = new Map<string, readonly number[]>();
+  /** The same for the ISRs that refused expansions would have made. */
+  readonly #refusedIsrs = new Map<string, readonly number[]>();
+
+  constructor(world: HttpWorld) {
+    this.#world = world;
+    world.responseListeners.push((answered) => this.#onResponse(answered));
+    world.committed.listeners.push((records) => {
+      for (const record of records) this.#onCommitted(record);
+    });
+  }
+
+  /** A leader waits for a new follower again, so an equal change may come from its new proposal. */
+  onProposal(topicId: string, partitionId: number): void {
+    for (const key of this.#refusedIsrs.keys())
+      if (key.startsWith(`${topicId}/${partitionId} `)) this.#refusedIsrs.delete(key);
+  }
+
+  #onResponse({ name, body, status, text }: Answered): void {
+    const [, id, route] = /^POST \/brokers\/(\d+)\/(.*)/.exec(name) ?? [];
+    if (id === undefined) return;
+    const request = JSON.parse(body);
+    const response = JSON.parse(text);
+    const isRegistered =
+      this.#world.committed.view.broker(Number(id))?.epoch === request.broker_epoch;
+    if (isRegistered && status >= 400 && status < 500 && status !== 429)
+      this.#world.fail("refusal-is-true", `${name} of the registered process gets ${text}`);
+    if (response.should_shut_down) this.#stoppedEpochs.add(request.broker_epoch);
+    if (route === "isr-changes" && status === 200) this.#onIsrResults(request, response);
+    this.#checkStopped(Number(id));
+  }
+
+  #onIsrResults({ partitions }: ChangeIsrsRequest, { data }: KafkaIsrChangeResultList): void {
+    for (const [i, { topic_id, partition_id, partition_epoch, isr }] of partitions.entries()) {
+      // The controller itself can make the same change as a refused shrink.
+      const isExpansion = isr.some((member) => member.broker_epoch !== undefined);
+      if (!isExpansion || !FINAL_ERRORS.includes(data[i]?.error)) continue;
+      this.#world.coverage.count("expansion refused");
+      const key = keyOf(topic_id, partition_id, partition_epoch + 1);
+      const ids = isr.map((member) => member.broker_id);
+      this.#refusedIsrs.set(key, ids);
+      if (this.#committedIsrs.get(key)?.join() === ids.join())
+        this.#world.fail("refusal-is-true", `${key} has the ISR ${ids}, but got ${data[i]?.error}`);
+    }
+  }
+
+  #onCommitted({ type, data }: MetadataRecord): void {
+    const world = this.#world;
+    if (type === "registerBroker") {
+      if (this.#incarnations.has(data.incarnationId))
+        world.fail("applied-once", `a process of broker ${data.brokerId} is registered twice`);
+      this.#incarnations.add(data.incarnationId);
+    }
+    if (type === "brokerRegistrationChange") this.#checkStopped(data.brokerId);
+    if (type !== "partitionChange") return;
+    const { isr, partitionEpoch } = world.committed.view.partition(data.topicId, data.partitionId)!;
+    const key = keyOf(data.topicId, data.partitionId, partitionEpoch);
+    this.#committedIsrs.set(key, isr);
+    if (this.#refusedIsrs.get(key)?.join() === isr.join())
+      world.fail("refusal-is-final", `${key} gets the ISR ${isr}, which was refused`);
+  }
+
+  #checkStopped(id: number): void {
+    const broker = this.#world.committed.view.broker(id);
+    if (broker?.fenced === false && this.#stoppedEpochs.has(broker.epoch))
+      this.#world.fail("shutdown-is-final", `broker ${id} is unfenced after its shutdown`);
+  }
+}
+
+function keyOf(topicId: string, partitionId: number, partitionEpoch: number): string {
+  return `${topicId}/${partitionId} in partition epoch ${partitionEpoch}`;
+}

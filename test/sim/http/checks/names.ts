@@ -1,0 +1,14 @@
+/** What users observe on the HTTP path. docs/internals/testing.md states each rule. */
+export const HTTP_CHECKS = [
+  "acknowledged-messages-stay",
+  "leader-awaits-isr",
+  "refusal-is-true",
+  "refusal-is-final",
+  "applied-once",
+  "shutdown-is-final",
+  "cache-equals-image",
+  "session-ends-with-cause",
+  "recovers",
+] as const;
+
+export type CheckName = (typeof HTTP_CHECKS)[number] | "no-unexpected-exception";

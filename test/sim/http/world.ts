@@ -1,0 +1,114 @@
+/** What the users, the faults and the checks of one run share. */
+
+import { abortable } from "../../../client/http/abort-timer.ts";
+import { QuorateClient, type QuorateClientOptions } from "../../../client/quorate-client.ts";
+import { Prng } from "../../../src/base/prng.ts";
+import { pick } from "../pick.ts";
+import type { Failure } from "../simulate.ts";
+import { Coverage } from "../tool/coverage.ts";
+import { Trace } from "../world/trace.ts";
+import type { CheckName } from "./checks/names.ts";
+import { CommittedLog } from "./committed-log.ts";
+import type { HttpPlan } from "./plan.ts";
+import { Clock, Program } from "./platform/clock.ts";
+import { Deployment } from "./platform/deployment.ts";
+import { Network } from "./platform/network.ts";
+
+/** A request with its response, when that reaches a client that still waits for it. */
+export interface Answered {
+  /** The method, and the path below the cluster. */
+  readonly name: string;
+  readonly body: string;
+  readonly status: number;
+  readonly text: string;
+}
+
+interface ClientOptions extends Pick<QuorateClientOptions, "token" | "maxTries" | "timeoutMs"> {
+  /** A header that does not reach the gateway. */
+  readonly without?: "Idempotency-Key" | "Upgrade" | undefined;
+}
+
+const SAFE_TO_REPEAT = /^GET |heartbeats$|isr-changes$|directory-assignments$/;
+const NOISE = /\n|"(kind|cluster_id|position|description)":"[^"]*",?|"metadata":\{[^}]*\},?/g;
+
+export class HttpWorld {
+  readonly plan: HttpPlan;
+  readonly prng: Prng;
+  readonly clock = new Clock();
+  readonly coverage = new Coverage();
+  readonly committed = new CommittedLog();
+  readonly trace: Trace;
+  readonly network: Network;
+  readonly deployment: Deployment;
+  readonly responseListeners: ((answered: Answered) => void)[] = [];
+  readonly requests = { sent: 0, answered: 0 };
+  /** True while users with a valid token begin nothing, so that the cluster can park. */
+  isLull = false;
+  failure: Failure | null = null;
+
+  constructor(plan: HttpPlan, keepLines: boolean) {
+    this.plan = plan;
+    this.prng = Prng.fromNumber(plan.seed + 2 ** 48);
+    this.trace = new Trace({ now: () => this.clock.elapsedMs, keepLines });
+    this.network = new Network(this.clock, this.prng, this.coverage, plan.hopMs);
+    const log = (text: string) => this.log(text);
+    this.deployment = new Deployment({ network: this.network, properties: plan.properties, log });
+  }
+
+  /** Adds a line of the current program to the timeline and to the hash of the run. */
+  log(text: string): void {
+    this.trace.mix(this.clock.elapsedMs, this.clock.steps);
+    this.trace.mixBytes(Buffer.from(text));
+    this.trace.log(this.clock.current.name, () => text.replaceAll(NOISE, "").slice(0, 500));
+  }
+
+  /** Ends the run after the current step. It does not throw, because the product would catch that. */
+  fail(invariant: CheckName, fact: string): void {
+    this.failure ??= { invariant, fact, atMs: this.clock.elapsedMs, atEvent: this.clock.steps };
+    this.trace.log("broken", () => `${invariant}: ${fact}`);
+  }
+
+  start(name: string, main: () => Promise<void>): void {
+    this.clock.after(new Program(name), 0, main);
+  }
+
+  async step(): Promise<void> {
+    await this.clock.step();
+    for (const host of this.deployment.controllers) {
+      if (host.hasWritten) this.committed.readDisk(host);
+      host.hasWritten = false;
+    }
+  }
+
+  /** A client whose requests each reach any of the gateways. */
+  client({ without, ...options }: ClientOptions): QuorateClient {
+    const fetch = (url: string, init: RequestInit) => {
+      const headers = new Headers(init.headers);
+      if (without !== undefined) headers.delete(without);
+      return this.#fetch(url, init, headers);
+    };
+    return new QuorateClient({ url: "https://quorate.test", fetch, ...options });
+  }
+
+  async #fetch(url: string, init: RequestInit, headers: Headers): Promise<Response> {
+    const { method = "GET", signal } = init;
+    const body = String(init.body ?? "");
+    const name = `${method} ${url.replace(/^.*\.test(\/kafka\/v3\/clusters\/[^/]+)?|\?.*/g, "")}`;
+    const source = `${this.clock.current.name} at ${this.clock.elapsedMs}`;
+    const to = pick(this.prng, this.deployment.gateways);
+    const isRepeatable = SAFE_TO_REPEAT.test(name) || headers.has("Idempotency-Key");
+    this.requests.sent += 1;
+    const exchange = this.network.exchange({ to, name, isRepeatable }, async () => {
+      const response = await to.fetch(new Request(url, { method, headers, body: body || null }));
+      const text = await response.text();
+      this.log(`${name} of ${source} ${body} -> ${response.status} ${text}`);
+      if (response.status === 500) this.fail("no-unexpected-exception", `${name} returns 500`);
+      return { response, text };
+    });
+    const { response, text } = await abortable(exchange, signal!);
+    this.requests.answered += 1;
+    for (const listener of this.responseListeners)
+      listener({ name, body, status: response.status, text });
+    return new Response(text || null, response);
+  }
+}
