@@ -33,6 +33,10 @@ jobs:
   new-seeds:
     runs-on: ubuntu-24.04
     timeout-minutes: 75
+    strategy:
+      fail-fast: false
+      matrix:
+        world: ["", --http]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -40,4 +44,4 @@ jobs:
           node-version: 22
           cache: npm
       - run: npm ci --no-audit --no-fund
-      - run: npm run sim -- soak --minutes 60
+      - run: npm run sim -- soak --minutes 60 ${{ matrix.world }}

@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { HTTP_CHECKS } from "../http/checks/names.ts";
 import { OLDER_BUILD } from "../tool/older-build.ts";
 import { everyInvariant } from "../world/every-invariant.ts";
 import { everyMutant } from "./every-mutant.ts";
@@ -41,6 +42,6 @@ test("every invariant has a planted bug that it must detect", () => {
     "request-wakes",
     "newer-metadata-kept",
   ];
-  const names = [...everyInvariant().map(({ name }) => name), ...rules];
+  const names = [...everyInvariant().map(({ name }) => name), ...rules, ...HTTP_CHECKS];
   expect([...named].sort()).toEqual(names.sort());
 });

@@ -13,6 +13,7 @@ import { DISK_MUTANTS } from "./disks.ts";
 import { DOUBLE_FAULT_MUTANTS } from "./double-faults.ts";
 import { ELECTION_MUTANTS } from "./elections.ts";
 import { FENCING_MUTANTS } from "./fencing.ts";
+import { HTTP_MUTANTS } from "./http-path.ts";
 import { IDEMPOTENCY_MUTANTS } from "./idempotency.ts";
 import { MAINTENANCE_MUTANTS } from "./maintenance.ts";
 import { METADATA_MUTANTS } from "./metadata.ts";
@@ -51,4 +52,5 @@ export const everyMutant: readonly Mutant[] = [
   ...RESTORE_MUTANTS.map((mutant) => ({ ...mutant, favour: withRestores })),
   ...ATTACK_MUTANTS.map((mutant) => ({ ...mutant, needsAdministrators: true })),
   ...ADMINISTRATION_MUTANTS.map((mutant) => ({ ...mutant, needsAdministrators: true })),
+  ...HTTP_MUTANTS.map((mutant) => ({ ...mutant, isHttp: true })),
 ];

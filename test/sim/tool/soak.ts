@@ -5,6 +5,8 @@
  */
 
 import { parseArgs } from "node:util";
+import { drawPlan } from "../features.ts";
+import { drawHttpPlan } from "../http/plan.ts";
 import { formatLines, type Lines } from "./code-coverage.ts";
 import { summarizeFailure } from "./failure-report.ts";
 import { Pool } from "./pool.ts";
@@ -14,6 +16,7 @@ import { Tally } from "./tally.ts";
 const USAGE = `usage: npm run sim -- soak [options]
   --minutes M   duration (default 10)
   --seed N      the first seed (default: from the current time)
+  --http        simulate the HTTP path
   --code        also print the lines of src/raft, src/state and src/controller that no seed reached (slower)
 `;
 const PRINT_INTERVAL_MS = 60_000;
@@ -22,12 +25,13 @@ function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
-function options(): { minutes: number; seed: number; code: boolean } {
+function options(): { minutes: number; seed: number; code: boolean; http: boolean } {
   try {
     const { values } = parseArgs({
       options: {
         minutes: { type: "string", default: "10" },
         seed: { type: "string", default: String(Math.floor(Date.now() / 1000)) },
+        http: { type: "boolean", default: false },
         code: { type: "boolean", default: false },
       },
     });
@@ -37,7 +41,7 @@ function options(): { minutes: number; seed: number; code: boolean } {
     if (!Number.isSafeInteger(seed) || seed < 0) {
       throw new Error(`--seed must be a whole number of 0 or more, not "${values.seed}"`);
     }
-    return { minutes, seed, code: values.code };
+    return { minutes, seed, code: values.code, http: values.http };
   } catch (error) {
     print(`${(error as Error).message}\n${USAGE}`);
     process.exit(2);
@@ -45,7 +49,7 @@ function options(): { minutes: number; seed: number; code: boolean } {
 }
 
 function printCounts(title: string, counts: readonly (readonly [string, number])[]): void {
-  print(`\n${title}`);
+  if (counts.length > 0) print(`\n${title}`);
   for (const [what, count] of counts) print(`  ${String(count).padStart(10)}  ${what}`);
 }
 
@@ -56,7 +60,8 @@ function printUnreachedLines(lines: Lines): void {
   }
 }
 
-const { minutes, seed, code } = options();
+const { minutes, seed, code, http } = options();
+const draw = http ? drawHttpPlan : drawPlan;
 const tally = new Tally();
 const pool = new Pool({ countsCode: code });
 let next = seed;
@@ -64,7 +69,9 @@ let printedMs = 0;
 print(`soak of ${minutes} minutes from seed ${seed} on ${pool.size} cores`);
 await pool.runAll(
   () =>
-    tally.elapsedMs < minutes * 60_000 ? { plan: next++, mutant: null, keepLines: false } : null,
+    tally.elapsedMs < minutes * 60_000
+      ? { plan: draw(next++), mutant: null, keepLines: false }
+      : null,
   (run) => {
     tally.add(run);
     if (run.failure !== null) print(summarizeFailure(run));
@@ -81,8 +88,10 @@ printCounts(
   "responses and other events",
   others.sort(([a], [b]) => (a < b ? -1 : 1)),
 );
-print("\nstates that no seed reached");
-for (const { state, why } of unreachedStates(tally.counts)) print(`  ${state}: ${why}`);
+if (!http) {
+  print("\nstates that no seed reached");
+  for (const { state, why } of unreachedStates(tally.counts)) print(`  ${state}: ${why}`);
+}
 if (code) printUnreachedLines(await pool.unreached());
 await pool.close();
 print(`\n${tally.summary()}`);

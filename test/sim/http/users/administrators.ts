@@ -42,7 +42,7 @@ async function changeTopic({ world, client, plain, id, pause }: Turn): Promise<v
       );
     } else {
       const configs = [{ name: "retention.ms", value: String(step) }];
-      const reason = exists ? /already exists/ : /All brokers are currently fenced/;
+      const reason = exists ? /already exists/ : /No broker can take a replica/;
       await topic.change(
         String(step),
         () => topics.create({ topic_name, configs }),
@@ -63,7 +63,9 @@ async function changePolicy({ world, client, plain, id, pause }: Turn): Promise<
     return null;
   });
   for (const pattern of ["first", "second"]) {
-    await policy.change(pattern, () => policies.set(name, { pattern_type: "LITERAL", pattern, deletion_protection: true }));
+    await policy.change(pattern, () =>
+      policies.set(name, { pattern_type: "LITERAL", pattern, deletion_protection: true }),
+    );
     await pause();
   }
   await policy.change(null, () => policies.delete(name));

@@ -1,0 +1,227 @@
+/**
+ * Planted bugs of the HTTP path: one in the client or the gateway for each check that allows that,
+ * and the removal of each rule of the controller for late and repeated requests.
+ */
+
+import type { Patch } from "../tool/build.ts";
+import type { Mutant } from "./mutant.ts";
+
+const HANDLERS = "src/controller/requests/kafka/handlers";
+const CHANGES = "src/controller/requests/gateway-calls/changes";
+
+const WITHOUT_NEW_EPOCH: Patch = {
+  file: `${HANDLERS}/broker-handlers.ts`,
+  find: 'const isUnordered = context.responder.transport === "http";',
+  replace: "const isUnordered = false;",
+};
+
+function withoutBarrier(api: string): Patch {
+  return {
+    file: `${HANDLERS}/handler.ts`,
+    find: "isFinalOverHttp(decision, context);",
+    replace: `(api !== "${api}" && isFinalOverHttp(decision, context));`,
+  };
+}
+
+const OF_CLIENT_AND_GATEWAY: readonly Mutant[] = [
+  {
+    name: "leader-ignores-proposal",
+    description: "a leader does not wait for the follower that it has proposed",
+    detectedBy: "leader-awaits-isr",
+    patches: [{ file: "client/broker/replicas.ts", find: "...proposedIds, ", replace: "" }],
+  },
+  {
+    name: "crash-reported-as-clean",
+    description:
+      "a session stores its epoch at the start, so a power loss counts as a clean shutdown",
+    detectedBy: "acknowledged-messages-stay",
+    patches: [
+      {
+        file: "client/broker/broker-session.ts",
+        find: "this.#brokerEpoch = epoch;",
+        replace:
+          "this.#brokerEpoch = epoch; store.write(JSON.stringify({ ...this.#identity, cleanEpoch: epoch }));",
+      },
+    ],
+  },
+  {
+    name: "cache-keeps-deleted",
+    description: "a cache ignores deletions",
+    detectedBy: "cache-equals-image",
+    patches: [
+      {
+        file: "client/cache/item-store.ts",
+        find: "write(event.item, null);",
+        replace: "continue;",
+      },
+    ],
+  },
+  {
+    name: "outage-ends-session",
+    description: "a session takes an unreachable gateway for a stale epoch",
+    detectedBy: "session-ends-with-cause",
+    patches: [
+      {
+        file: "client/broker/session-errors.ts",
+        find: "error.errorCode === STALE_BROKER_EPOCH;",
+        replace: "(error.errorCode ?? STALE_BROKER_EPOCH) === STALE_BROKER_EPOCH;",
+      },
+    ],
+  },
+  {
+    name: "loop-ends-at-error",
+    description: "a session sends no further ISR change after one has failed",
+    detectedBy: "recovers",
+    patches: [
+      {
+        file: "client/broker/request-loop.ts",
+        find: "await sleep(RETRY_MS, signal);",
+        replace: "return;",
+      },
+    ],
+  },
+  {
+    name: "retry-with-new-key",
+    description: "the gateway repeats a change with another key",
+    detectedBy: "refusal-is-true",
+    patches: [
+      {
+        file: "workers/gateway/quorum/idempotency.ts",
+        find: "isOnlyAttempt: false",
+        replace: "isOnlyAttempt: false, key: newUuid()",
+      },
+    ],
+  },
+  {
+    name: "retry-claims-only-attempt",
+    description: "the gateway does not tell the controller that an earlier attempt may follow",
+    detectedBy: "refusal-is-final",
+    patches: [
+      {
+        file: "workers/gateway/quorum/idempotency.ts",
+        find: "isOnlyAttempt: false",
+        replace: "isOnlyAttempt: true",
+      },
+    ],
+  },
+  {
+    name: "registration-without-key",
+    description: "a late call of the gateway registers a broker that was unregistered",
+    detectedBy: "applied-once",
+    patches: [
+      {
+        file: "workers/gateway/routes/broker-sessions.ts",
+        find: "idempotent: false",
+        replace: "idempotent: true",
+      },
+    ],
+  },
+  {
+    name: "registration-without-offset",
+    description: "the late registration of a dead process replaces its successor",
+    detectedBy: "session-ends-with-cause",
+    patches: [
+      {
+        file: "client/broker/broker-session.ts",
+        find: "observed_offset: offset",
+        replace: "observed_offset: null",
+      },
+    ],
+  },
+  {
+    name: "gateway-grants-shutdown",
+    description: "the gateway lets a broker shut down while the controller still waits",
+    detectedBy: "shutdown-is-final",
+    patches: [
+      {
+        file: "workers/gateway/routes/heartbeats.ts",
+        find: "      waiting_for: wait &&",
+        replace: "should_shut_down: body.want_shut_down, waiting_for: wait &&",
+      },
+    ],
+  },
+];
+
+const OF_CONTROLLER: readonly Mutant[] = [
+  {
+    name: "unconfirmed-stale-epoch",
+    description: "a replaced leader refuses the heartbeat of a registration that it has missed",
+    detectedBy: "refusal-is-true",
+    patches: [withoutBarrier("brokerHeartbeat")],
+  },
+  {
+    name: "unconfirmed-isr-refusal",
+    description: "a replaced leader refuses an ISR expansion that its successor has committed",
+    detectedBy: "refusal-is-true",
+    // The commit of the new epoch would confirm the refusal too.
+    patches: [withoutBarrier("alterPartition"), WITHOUT_NEW_EPOCH],
+  },
+  {
+    name: "unconfirmed-denial",
+    description: "a replaced leader refuses a new token",
+    detectedBy: "refusal-is-true",
+    patches: [
+      {
+        file: "src/controller/node/call-dispatcher.ts",
+        find: "active.denials.add(reply, send);",
+        replace: "send(reply);",
+      },
+    ],
+  },
+  {
+    name: "late-expansion-commits",
+    description: "an ISR expansion succeeds after its repetition was refused",
+    detectedBy: "refusal-is-final",
+    patches: [WITHOUT_NEW_EPOCH],
+  },
+  {
+    name: "late-heartbeat-unfences",
+    description: "a heartbeat unfences a broker that has shut down",
+    detectedBy: "shutdown-is-final",
+    patches: [
+      {
+        file: `${HANDLERS}/broker-handlers.ts`,
+        find: "? decideHttpHeartbeat",
+        replace: "? decideBrokerHeartbeat",
+      },
+    ],
+  },
+  {
+    name: "registration-written-again",
+    description: "a repeated registration moves the offset that its broker must reach",
+    detectedBy: "applied-once",
+    patches: [
+      {
+        file: "src/state/brokers/decide-broker-registration.ts",
+        find: " && !hasSameSettings(request, current)",
+        replace: "",
+      },
+    ],
+  },
+  {
+    name: "refusal-not-stored",
+    description: "a late attempt creates or deletes a topic after its repetition was refused",
+    detectedBy: "refusal-is-final",
+    patches: [
+      {
+        file: `${CHANGES}/idempotent-changes.ts`,
+        find: "Math.min(idempotency.retentionMs, REFUSAL_RETENTION_MS)",
+        replace: "null",
+      },
+    ],
+  },
+  {
+    name: "own-change-ignores-key",
+    description: "a late attempt brings back a revoked token or a deleted policy",
+    detectedBy: "applied-once",
+    patches: [
+      {
+        file: `${CHANGES}/gateway-change.ts`,
+        find: "this.#idempotency = idempotency;",
+        replace: "",
+      },
+    ],
+  },
+];
+
+export const HTTP_MUTANTS = [...OF_CLIENT_AND_GATEWAY, ...OF_CONTROLLER];
