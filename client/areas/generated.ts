@@ -280,7 +280,7 @@ export class BrokersEndpoints extends Area {
   enableMaintenance(
     brokerId: number,
     body: types.EnableMaintenanceRequest,
-    options: common.CallOptions = {},
+    options: common.WriteOptions = {},
   ): Promise<ApiResponse<types.KafkaBroker>> {
     return this.calls.call("enableMaintenance", { params: { broker_id: brokerId }, body }, options);
   }
@@ -293,7 +293,7 @@ export class BrokersEndpoints extends Area {
    */
   disableMaintenance(
     brokerId: number,
-    options: common.CallOptions & {
+    options: common.WriteOptions & {
       /** Change nothing if the maintenance has another holder. */
       readonly holder?: string | undefined;
       /** Do not wait until the broker is in sync. Default: false. */
@@ -464,7 +464,7 @@ export class BrokersEndpoints extends Area {
   /** Let decommissioned brokers get replicas again. Moves nothing. A rebalance fills them. */
   recommission(
     brokerIds: types.RecommissionBrokersRequest["broker_ids"],
-    options: common.CallOptions = {},
+    options: common.WriteOptions = {},
   ): Promise<ApiResponse<null>> {
     return this.calls.call("recommissionBrokers", { body: { broker_ids: brokerIds } }, options);
   }
@@ -1084,7 +1084,7 @@ export class TopicsEndpoints extends Area {
    */
   protect(
     topicName: string,
-    options: common.CallOptions = {},
+    options: common.WriteOptions = {},
   ): Promise<ApiResponse<types.KafkaTopicProtection>> {
     return this.calls.call("protectTopic", { params: { topic_name: topicName } }, options);
   }
@@ -1096,7 +1096,7 @@ export class TopicsEndpoints extends Area {
    */
   unprotect(
     topicName: string,
-    options: common.CallOptions = {},
+    options: common.WriteOptions = {},
   ): Promise<ApiResponse<types.KafkaTopicProtection>> {
     return this.calls.call("unprotectTopic", { params: { topic_name: topicName } }, options);
   }
@@ -1120,13 +1120,13 @@ export class PoliciesEndpoints extends Area {
   set(
     policyName: string,
     body: types.SetPolicyRequest,
-    options: common.CallOptions = {},
+    options: common.WriteOptions = {},
   ): Promise<ApiResponse<types.KafkaPolicy>> {
     return this.calls.call("setPolicy", { params: { policy_name: policyName }, body }, options);
   }
 
   /** Delete a topic policy. */
-  delete(policyName: string, options: common.CallOptions = {}): Promise<ApiResponse<null>> {
+  delete(policyName: string, options: common.WriteOptions = {}): Promise<ApiResponse<null>> {
     return this.calls.call("deletePolicy", { params: { policy_name: policyName } }, options);
   }
 
@@ -1178,7 +1178,7 @@ export class OperationsEndpoints extends Area {
    * Pause the operation. The moves in progress finish. No further one starts.
    * @returns The operation after the change.
    */
-  pause(options: common.CallOptions = {}): Promise<ApiResponse<types.KafkaOperation>> {
+  pause(options: common.WriteOptions = {}): Promise<ApiResponse<types.KafkaOperation>> {
     return this.calls.call("pauseOperation", {}, options);
   }
 
@@ -1186,7 +1186,7 @@ export class OperationsEndpoints extends Area {
    * Resume the operation. Also after the controller has paused it.
    * @returns The operation after the change.
    */
-  resume(options: common.CallOptions = {}): Promise<ApiResponse<types.KafkaOperation>> {
+  resume(options: common.WriteOptions = {}): Promise<ApiResponse<types.KafkaOperation>> {
     return this.calls.call("resumeOperation", {}, options);
   }
 
@@ -1195,7 +1195,7 @@ export class OperationsEndpoints extends Area {
    * moves stay.
    * @returns The operation after the change.
    */
-  cancel(options: common.CallOptions = {}): Promise<ApiResponse<types.KafkaOperation>> {
+  cancel(options: common.WriteOptions = {}): Promise<ApiResponse<types.KafkaOperation>> {
     return this.calls.call("cancelOperation", {}, options);
   }
 
@@ -1205,7 +1205,7 @@ export class OperationsEndpoints extends Area {
    */
   setRate(
     rateBytesPerSecond: types.ThrottleOperationRequest["rate_bytes_per_second"],
-    options: common.CallOptions = {},
+    options: common.WriteOptions = {},
   ): Promise<ApiResponse<types.KafkaOperation>> {
     return this.calls.call(
       "throttleOperation",

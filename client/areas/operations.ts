@@ -7,7 +7,7 @@ import type {
   StartOperationRequest,
 } from "../generated/types.ts";
 import { type ApiResponse, mapValue } from "../http/api-response.ts";
-import type { CallOptions, ListOptions, ReadOptions } from "../http/call-options.ts";
+import type { ListOptions, ReadOptions, WriteOptions } from "../http/call-options.ts";
 import { OperationsEndpoints } from "./generated.ts";
 
 interface Destinations {
@@ -51,11 +51,9 @@ export class OperationsArea extends OperationsEndpoints {
    */
   start(
     request: StartOperationRequest,
-    options: CallOptions = {},
+    options: WriteOptions = {},
   ): Promise<ApiResponse<KafkaOperation>> {
-    // With the same id in all attempts, a retry starts no second operation.
-    const body = { ...request, operation_id: request.operation_id ?? randomUuid() };
-    return this.calls.call("startOperation", { body }, options);
+    return this.calls.call("startOperation", { body: request }, options);
   }
 
   /** The current operation, or else the last one; null before the first. */

@@ -237,10 +237,12 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
   enableMaintenance: {
     method: "PUT",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/maintenance",
+    takesKey: true,
   },
   disableMaintenance: {
     method: "DELETE",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/maintenance",
+    takesKey: true,
   },
   listClusterConfigs: {
     method: "GET",
@@ -525,10 +527,15 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     takesOffset: true,
     maxPageSize: 1000,
   },
-  setPolicy: { method: "PUT", path: "/kafka/v3/clusters/{cluster_id}/policies/{policy_name}" },
+  setPolicy: {
+    method: "PUT",
+    path: "/kafka/v3/clusters/{cluster_id}/policies/{policy_name}",
+    takesKey: true,
+  },
   deletePolicy: {
     method: "DELETE",
     path: "/kafka/v3/clusters/{cluster_id}/policies/{policy_name}",
+    takesKey: true,
   },
   checkPolicies: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/policy-check" },
   getTopicProtection: {
@@ -539,10 +546,12 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
   protectTopic: {
     method: "PUT",
     path: "/kafka/v3/clusters/{cluster_id}/topics/{topic_name}/protection",
+    takesKey: true,
   },
   unprotectTopic: {
     method: "DELETE",
     path: "/kafka/v3/clusters/{cluster_id}/topics/{topic_name}/protection",
+    takesKey: true,
   },
   listExemptions: {
     method: "GET",
@@ -565,17 +574,35 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     path: "/kafka/v3/clusters/{cluster_id}/operations",
     takesOffset: true,
   },
-  startOperation: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/operations" },
-  pauseOperation: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/operations:pause" },
-  resumeOperation: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/operations:resume" },
-  cancelOperation: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/operations:cancel" },
+  startOperation: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/operations",
+    takesKey: true,
+  },
+  pauseOperation: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/operations:pause",
+    takesKey: true,
+  },
+  resumeOperation: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/operations:resume",
+    takesKey: true,
+  },
+  cancelOperation: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/operations:cancel",
+    takesKey: true,
+  },
   throttleOperation: {
     method: "POST",
     path: "/kafka/v3/clusters/{cluster_id}/operations:throttle",
+    takesKey: true,
   },
   recommissionBrokers: {
     method: "POST",
     path: "/kafka/v3/clusters/{cluster_id}/brokers:recommission",
+    takesKey: true,
   },
   listAccessTokens: {
     method: "GET",

@@ -19,7 +19,7 @@ export const IDEMPOTENCY = v.object({
   retentionMs: integer(0, MAX_RETENTION_MS),
   /**
    * True when no other attempt with this key can be in progress, and none follows a reply. Only the
-   * gateway knows that, for its own keys. A success without a change is then not stored.
+   * gateway knows that, for its own keys. A response without a change is then not stored.
    */
   isOnlyAttempt: flag,
 });

@@ -1,6 +1,6 @@
 /** Reads the outcome of a change from its Kafka response, whatever its API. */
 
-import { ErrorCode } from "../../base/error-code.ts";
+import { ErrorCode, type ErrorName, errorName } from "../../base/error-code.ts";
 
 /** The first error code in a response, at any depth; 0 when there is none. */
 export function firstErrorCode(response: object): number {
@@ -21,6 +21,24 @@ export function isSuccess(response: object): boolean {
     hasRefusal = true;
   }
   return !hasRefusal;
+}
+
+/** The errors after which a client repeats its request with the same idempotency key. */
+const TEMPORARY_ERRORS: readonly ErrorName[] = [
+  "THROTTLING_QUOTA_EXCEEDED",
+  "BROKER_NOT_AVAILABLE",
+  "NOT_CONTROLLER",
+  "REQUEST_TIMED_OUT",
+];
+
+/**
+ * Whether a refusal can be stored under an idempotency key: none of its errors is temporary, and
+ * not all are about a missing permission.
+ */
+export function isStorableRefusal(response: object): boolean {
+  const errors = [...new Set(errorCodes(response))].map(errorName);
+  if (errors.some((name) => TEMPORARY_ERRORS.includes(name))) return false;
+  return errors.some((name) => name !== "NONE" && !name.endsWith("_AUTHORIZATION_FAILED"));
 }
 
 function* errorCodes(part: unknown): Generator<number> {

@@ -13,17 +13,21 @@ export const IDEMPOTENCY_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: IDEMPOTENT_CHANGES,
-        find: "return isSuccess(",
-        replace: "return false && isSuccess(",
+        find: "if (isSuccess(complete)) return idempotency.retentionMs;",
+        replace: "if (isSuccess(complete)) return null;",
       },
     ],
   },
   {
-    name: "refusal-stored",
+    name: "refusal-not-stored",
     detectedBy: "idempotency",
-    description: "a refusal is stored like the response to a change",
+    description: "a refusal is not stored, so a late attempt can make the refused change",
     patches: [
-      { file: IDEMPOTENT_CHANGES, find: "return isSuccess(", replace: "return true || isSuccess(" },
+      {
+        file: IDEMPOTENT_CHANGES,
+        find: "return Math.min(idempotency.retentionMs, REFUSAL_RETENTION_MS);",
+        replace: "return null;",
+      },
     ],
   },
   {

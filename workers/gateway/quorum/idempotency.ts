@@ -56,7 +56,7 @@ export function gatewayIdempotency(): Idempotency {
 
 /** A request as it is sent after an attempt without a reply, which may still be in progress. */
 export function asRetry(request: ApiRequest): ApiRequest {
-  if (request.kind !== "write" || request.idempotency === undefined) return request;
+  if (!("idempotency" in request) || request.idempotency === undefined) return request;
   return { ...request, idempotency: { ...request.idempotency, isOnlyAttempt: false } };
 }
 

@@ -1,5 +1,7 @@
 /** Maps failed calls to controllers to HTTP errors. */
 
+import { ErrorCode } from "../../../src/base/error-code.ts";
+import { isStorableRefusal, isSuccess } from "../../../src/controller/call-data/response-errors.ts";
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { unauthenticated } from "../auth/bearer.ts";
 import {
@@ -40,9 +42,9 @@ export class ClusterExistsError extends HttpError {
 export function replyOf(outcome: LeaderOutcome): ApiReply {
   switch (outcome.kind) {
     case "answered":
-      // An earlier attempt may have been authorized and applied, so this refusal does not decide
+      // An earlier attempt may have been applied, or may still be, so this refusal does not decide
       // the outcome.
-      if (outcome.isRepeated && isRefusedBeforeKeyCheck(outcome.reply)) throw outcomeUnknown();
+      if (outcome.isRepeated && isUnstoredRefusal(outcome.reply)) throw outcomeUnknown();
       return outcome.reply;
     case "not-formatted":
       throw new NotFormattedError();
@@ -56,13 +58,22 @@ export function replyOf(outcome: LeaderOutcome): ApiReply {
 }
 
 /**
- * Whether the request was refused before its idempotency key was checked: by authentication,
- * authorization or the request rate, or because an Apache controller leads.
+ * Whether a refusal is not stored under the idempotency key, and so describes only one attempt: it
+ * is temporary, or about the token, a permission or `If-Match`.
  */
-function isRefusedBeforeKeyCheck(reply: ApiReply): boolean {
-  if (reply.kind === "refused")
-    return reply.error.endsWith("_AUTHORIZATION_FAILED") || reply.error === "BROKER_NOT_AVAILABLE";
-  return reply.kind === "unauthenticated" || reply.kind === "throttled";
+function isUnstoredRefusal(reply: ApiReply): boolean {
+  switch (reply.kind) {
+    case "refused":
+      return !isStorableRefusal({ errorCode: ErrorCode[reply.error] });
+    case "written":
+      return !isSuccess(reply.body as object) && !isStorableRefusal(reply.body as object);
+    case "unauthenticated":
+    case "throttled":
+    case "precondition-failed":
+      return true;
+    default:
+      return false;
+  }
 }
 
 function outcomeUnknown(): HttpError {

@@ -9,6 +9,7 @@ import type { DescribedConfig } from "../../../src/state/configs/described-confi
 import { ConfigResource } from "../../../src/state/model/metadata-view.ts";
 import { HttpError, kafkaError, notFound, requireNoError } from "../http/kafka-error.ts";
 import { areDistinct, boolean, fields, freeText, listOf, oneOf } from "../routing/input.ts";
+import { UNKNOWN_TOPIC } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { suggestion } from "../routing/similar-names.ts";
 
@@ -145,13 +146,15 @@ export async function alterExistingConfigs(
   if (problem === null) return alterConfigs(call, resource, changes, options);
   if (call.request.idempotency === null) throw problem;
   // Only the controller knows whether a response is stored. A validation changes nothing and is not
-  // stored itself.
-  const validation = alterConfigs(call, resource, changes, { validateOnly: true });
-  const response = await validation.catch((error: unknown) => {
+  // stored itself. The refusal for a missing topic must be stored, because a late attempt could
+  // change a new topic with that name.
+  const isMissing = problem.errorCode in UNKNOWN_TOPIC;
+  const sent = alterConfigs(call, resource, changes, isMissing ? options : { validateOnly: true });
+  const response = await sent.catch((error: unknown) => {
     const isRefusal = error instanceof HttpError && (error.status === 400 || error.status === 404);
     throw isRefusal ? problem : error;
   });
-  if (!call.request.isReplayed) throw problem;
+  if (!isMissing && !call.request.isReplayed) throw problem;
   return response;
 }
 

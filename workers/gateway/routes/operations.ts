@@ -35,7 +35,6 @@ const MAX_ASSIGNMENTS = 10_000;
 const OPERATION_CHANGE = {
   tag: "Operations",
   permission: ALTER_CLUSTER,
-  noIdempotencyReason: "it is safe to repeat.",
   followerAdvice: APACHE_ADVICE,
 } as const;
 
@@ -89,7 +88,6 @@ const start = route({
   summary: "Start an operation",
   description:
     "The goal decommission takes broker_ids, replication-factor takes topic_name and replication_factor, and assignments takes assignments. The goal repair replaces the replicas on failed disks. A decommission during another one extends that operation, which keeps its id, its brokers and the options that the request omits. Otherwise refused during another operation, with a risk that is not accepted, and in a quorum with Apache controllers.",
-  noIdempotencyReason: "a request with an operation_id is safe to repeat.",
   body: fields({
     goal: oneOf(GOALS),
     broker_ids: v.optional(brokerIds),

@@ -42,7 +42,6 @@ export const CHANGE = {
   tag: "Policies",
   permission: ALTER_CLUSTER,
   followerAdvice: POLICY_ADVICE,
-  noIdempotencyReason: "it is safe to repeat.",
 } as const;
 
 function policyJson(links: Links, policy: TopicPolicy) {

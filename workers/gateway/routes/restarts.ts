@@ -161,7 +161,6 @@ const MAINTENANCE = {
   responses: { 200: { description: "The broker.", schema: CLUSTER_SCHEMAS.KafkaBroker } },
   permission: ALTER_CLUSTER,
   followerAdvice: RESTART_ADVICE,
-  noIdempotencyReason: "it is safe to repeat with the same holder.",
 } as const;
 
 const enable = route({

@@ -43,6 +43,8 @@ export function causeOf(batch: Batch, records: readonly BatchRecord[]): BatchCau
     if (cause !== undefined) return cause;
     if (type !== "rememberedAnswer") continue;
     const api = apiNameOf(data.apiKey);
+    // The response to a change that Kafka does not have names no request.
+    if (api === "envelope") continue;
     const request = api === null ? String(data.apiKey) : APIS[api].name;
     return { reason: "http-request", principal: data.principal, request };
   }

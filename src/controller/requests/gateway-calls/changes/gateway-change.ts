@@ -3,19 +3,22 @@
  * not have.
  */
 
-import type * as v from "valibot";
+import * as v from "valibot";
 import { present } from "../../../../base/assert.ts";
 import { ErrorCode, errorName } from "../../../../base/error-code.ts";
 import { Refusal } from "../../../../base/refusal.ts";
 import { isSteps, type Steps } from "../../../../base/steps.ts";
 import type { InputOf } from "../../../../limits/call-input.ts";
 import { requestMemoryBytes } from "../../../../limits/memory-budget.ts";
+import type { ResponseOf } from "../../../../protocol/apis.ts";
 import type { RoleStatus } from "../../../../raft/replica-views.ts";
 import type { Decision } from "../../../../state/model/decision.ts";
 import type { ActiveController } from "../../../active/active-controller.ts";
+import type { ResponseRecords } from "../../../active/commit-pipeline.ts";
 import type { Leadership } from "../../../active/leadership.ts";
-import type { ApiFailure } from "../../../call-data/api.ts";
+import type { ApiFailure, WrittenReply } from "../../../call-data/api.ts";
 import type { ApiRefusal } from "../../../call-data/api-refusal.ts";
+import { IDEMPOTENCY, type Idempotency } from "../../../call-data/idempotency.ts";
 import { lastCommitted, type OffsetAndEpoch } from "../../../call-data/offset-and-epoch.ts";
 import type { RequestIdentity } from "../../../call-data/request-identity.ts";
 import type { LeaderHint } from "../../../quorum/not-controller.ts";
@@ -27,6 +30,8 @@ import { causeOf, type HandlerParts } from "../../kafka/handlers/handler.ts";
 import type { RequiredAction } from "../../queries/read-entry.ts";
 import { permissionDenial } from "../../queries/read-permissions.ts";
 import { type CallEntry, CHANGE_SENDER, type Send } from "../call-entry.ts";
+import { replayStoredResponse } from "./idempotent-changes.ts";
+import { fromEnvelope, toEnvelope } from "./stored-reply.ts";
 
 /** Below the gateway's timeout for one attempt. */
 export const CHANGE_TIMEOUT_MS = 3000;
@@ -40,7 +45,10 @@ interface ChangeTurn extends Turn {
   readonly cause: ReturnType<typeof causeOf>;
 }
 
-/** The response is the reply without its kind, offset and epoch. */
+/**
+ * The response is the reply without its kind, offset and epoch. It is stored in the log as JSON, so
+ * it must contain no secret, bytes or bigint.
+ */
 interface ChangeDecision<Body> extends Decision<Body | Refusal> {
   /**
    * When the wait for the commit ends. By default `CHANGE_TIMEOUT_MS` after the start of the turn.
@@ -49,11 +57,13 @@ interface ChangeDecision<Body> extends Decision<Body | Refusal> {
   onAppended?(): void;
 }
 
-type ChangeFields<Fields> = Fields & { readonly sender: typeof CHANGE_SENDER };
+const COMMON_INPUT = { sender: CHANGE_SENDER, idempotency: v.optional(IDEMPOTENCY) };
+
+type ChangeFields<Fields> = Fields & typeof COMMON_INPUT;
 type ChangeReply<Kind, Body> = { readonly kind: Kind } & Readonly<Body> & OffsetAndEpoch;
 
 interface Change<Fields extends v.ObjectEntries, Kind, Body> {
-  /** The fields of the request besides `kind` and `sender`. */
+  /** The fields of the request besides `kind`, `sender` and `idempotency`. */
   readonly input: Fields;
   /** The `kind` of the reply. */
   readonly reply: Kind;
@@ -70,20 +80,19 @@ interface Change<Fields extends v.ObjectEntries, Kind, Body> {
   ): ApiRefusal | null;
   /** Whether the rate of the principal must not delay the change. */
   isEssential?(input: InputOf<Fields>): boolean;
+  /** Whether the request only validates a change. Its response is then not stored. */
+  isValidation?(input: InputOf<Fields>): boolean;
   /** Returns null if it has arranged the response by itself, with the responder of the turn. */
   decide(
     input: InputOf<Fields>,
     turn: ChangeTurn,
   ): ChangeDecision<Body> | null | Steps<ChangeDecision<Body>>;
-  /** False if the call appends no metadata record. */
+  /** False if the call appends no metadata record. It then gets no idempotency key. */
   readonly isChange?: false;
   readonly underApache?: CallEntry<Fields, never, ChangeReply<Kind, Body>>["underApache"];
 }
 
-/**
- * Declares a change that Kafka's protocol does not have. The gateway repeats it without an
- * idempotency key.
- */
+/** Declares a change that Kafka's protocol does not have. */
 export function changeCall<
   Fields extends v.ObjectEntries,
   const Kind extends string,
@@ -93,7 +102,7 @@ export function changeCall<
 ): CallEntry<ChangeFields<Fields>, ChangeParts, ChangeReply<Kind, Body>> {
   const { input, isChange = true, underApache } = change as Change<v.ObjectEntries, Kind, Body>;
   const entry: CallEntry<ChangeFields<unknown>, ChangeParts, object> = {
-    input: { sender: CHANGE_SENDER, ...input },
+    input: { ...COMMON_INPUT, ...input },
     servedBy: "leader",
     isChange,
     provesToken: true,
@@ -113,23 +122,35 @@ class ChangeRequest implements Request {
   readonly responder: Responder;
   readonly isAudited = true;
   readonly isEssential: boolean;
+  readonly idempotencyKey: string | undefined;
+  readonly #idempotency: Idempotency | undefined;
   readonly #parts: HandlerParts;
   readonly #change: AnyChange;
   readonly #input: InputOf<v.ObjectEntries>;
 
   constructor(
-    parts: HandlerParts,
+    parts: ChangeParts,
     change: AnyChange,
-    { sender, ...input }: InputOf<ChangeFields<unknown>>,
+    { sender, idempotency, ...input }: InputOf<ChangeFields<unknown>>,
     reply: Send<object>,
   ) {
     this.name = change.name(input);
     this.sender = { kind: "http", identity: sender };
-    this.responder = gatewayResponder(parts.replica, reply, (response, at) =>
+    const replyOf = (response: object, { offset, epoch }: OffsetAndEpoch) =>
       response instanceof Refusal
         ? { kind: "refused", error: errorName(response.errorCode), message: response.message ?? "" }
-        : { kind: change.reply, ...response, ...at },
-    );
+        : { kind: change.reply, ...response, offset, epoch };
+    const replayOf = (stored: WrittenReply) => ({
+      ...replyOf(fromEnvelope(stored.body as ResponseOf<"envelope">), stored),
+      replayed: true,
+    });
+    const send: Send<{ readonly kind: string }> = (message) => {
+      reply(message.kind === "written" ? replayOf(message as WrittenReply) : message);
+      parts.dispatcher.onResponded(this);
+    };
+    this.responder = gatewayResponder(parts.replica, send, replyOf);
+    this.idempotencyKey = idempotency?.key;
+    this.#idempotency = idempotency;
     this.isEssential = change.isEssential?.(input) ?? false;
     this.#parts = parts;
     this.#change = change;
@@ -159,13 +180,26 @@ class ChangeRequest implements Request {
   *#changing(turn: Turn): Steps<void> {
     const parts = this.#parts;
     const active = activeOf(parts);
+    const responseRecords = this.#checkKey(active, turn);
+    if (responseRecords === "replied") return;
     const cause = causeOf(turn.caller, this.name, true);
     const deciding = this.#change.decide(this.#input, { ...turn, parts, active, cause });
     if (deciding === null) return;
     const decision = isSteps(deciding) ? yield* deciding : deciding;
     const { deadlineMs = turn.nowMs + CHANGE_TIMEOUT_MS } = decision;
-    yield* active.pipeline.writing(decision, turn.responder, { deadlineMs, linearizable: true });
+    const options = { deadlineMs, linearizable: true, responseRecords };
+    yield* active.pipeline.writing(decision, turn.responder, options);
     decision.onAppended?.();
+  }
+
+  #checkKey(active: ActiveController, turn: Turn): ResponseRecords | "replied" | undefined {
+    const idempotency = this.#idempotency;
+    if (idempotency === undefined) return undefined;
+    const body = { validateOnly: this.#change.isValidation?.(this.#input) };
+    const write = { api: "envelope", version: 0, body, idempotency, ...turn } as const;
+    const recordsOf = replayStoredResponse(active, write);
+    if (recordsOf === "replied") return recordsOf;
+    return (decision) => recordsOf({ ...decision, response: toEnvelope(decision.response) });
   }
 }
 
@@ -194,7 +228,7 @@ export function gatewayResponder<Reply>(
 ): HttpResponder {
   return {
     transport: "http",
-    // Only the handler of a `write` passes a `WrittenReply`.
+    // A `WrittenReply` is passed only for a stored response, which both kinds of changes expect.
     reply: reply as HttpResponder["reply"],
     respond(response, asOf) {
       const { offset, epoch } = asOf ?? lastCommitted(replica);

@@ -1,11 +1,12 @@
 /**
  * Changes with an idempotency key. The response is stored in the batch of the change itself, and a
- * retry with the same key gets the stored response.
+ * retry with the same key gets the stored response. A refusal is stored too, so that an attempt
+ * that arrives after it cannot make the change.
  */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
 import { AclOperation } from "../../../../protocol/acl-vocabulary.ts";
-import { APIS, type Api, type RequestOf } from "../../../../protocol/apis.ts";
+import { APIS, type Api, apiNameOf, type RequestOf } from "../../../../protocol/apis.ts";
 import { decode, encode, withDefaults } from "../../../../protocol/codec.ts";
 import { requiredPermission } from "../../../../state/configs/config-resources.ts";
 import {
@@ -21,7 +22,7 @@ import {
   type Idempotency,
   MAX_RETENTION_MS,
 } from "../../../call-data/idempotency.ts";
-import { isSuccess } from "../../../call-data/response-errors.ts";
+import { isStorableRefusal, isSuccess } from "../../../call-data/response-errors.ts";
 import type { ControllerConfig } from "../../../config/controller-config.ts";
 import type { ApachePeers } from "../../../quorum/apache-peers.ts";
 import { replyToGateway } from "../../../quorum/responder.ts";
@@ -31,7 +32,8 @@ import type { Turn } from "../../dispatch/request.ts";
 
 /** A change with an idempotency key, after the check of the permission for its API. */
 interface IdempotentWrite extends Turn {
-  readonly api: WriteApi;
+  /** "envelope" for a change that Kafka does not have (`stored-reply.ts`). */
+  readonly api: WriteApi | "envelope";
   /** The version in which the response is stored. */
   readonly version: number;
   /** The decoded request. */
@@ -51,6 +53,8 @@ const MIN_RETENTION_MS = 1000;
  * expires soon. So clients cannot block the keys that the gateway generates for its own retries.
  */
 const UNLIMITED_RETENTION_MS = 30_000;
+/** Short, so that a client that polls with new keys does not use up its share of the limits. */
+const REFUSAL_RETENTION_MS = 60_000;
 /** One principal can use a quarter of the limits on stored responses. */
 const MAX_PRINCIPAL_SHARE = 1 / 4;
 
@@ -64,46 +68,41 @@ export function replayStoredResponse(
   write: IdempotentWrite,
 ): ResponseRecords | "replied" {
   const { api, idempotency, caller, responder, nowMs } = write;
-  const { settings, metadata, clock, apachePeers } = active.scope;
+  const { metadata, clock, apachePeers } = active.scope;
   const timeMs = clock.timeMs(nowMs);
   const invalid = invalidIdempotency(idempotency);
   if (invalid !== null) {
     replyToGateway(responder, { kind: "refused", error: "INVALID_REQUEST", message: invalid });
     return "replied";
   }
-  const view = metadata.view();
-  const earlier = view.storedResponse(caller.principal, idempotency.key);
+  const earlier = metadata.view().storedResponse(caller.principal, idempotency.key);
   const isLive = earlier !== null && earlier.expirationTimestampMs > timeMs;
-  if (!isLive && isKeyUnreliable(apachePeers, write)) return withoutStoring(apachePeers, write);
-  const totalLimit = totalLimitReached(settings.config, {
-    count: view.storedResponseCount(),
-    bytes: view.storedResponseBytes(),
-  });
-  const principalLimit = principalLimitReached(settings.config, caller.principal, {
-    count: view.storedResponseCountOf(caller.principal),
-    bytes: view.storedResponseBytesOf(caller.principal),
-  });
-  const isLimited = earlier === null && idempotency.retentionMs > UNLIMITED_RETENTION_MS;
-  const canRemoveExpired =
-    totalLimit !== null && hasExpiredResponse(view, timeMs) && clock.mayDelete(nowMs);
-  const isStorable =
-    !isLimited || (principalLimit === null && (totalLimit === null || canRemoveExpired));
+  // A corrected request may reuse the key of a refusal.
+  const isCorrection = isLive && !isSameRequest(earlier, write) && isRefusal(earlier);
+  const isTaken = isLive && !isCorrection;
+  if (!isTaken && isKeyUnreliable(apachePeers, write)) return withoutStoring(apachePeers, write);
+  const { limit, canRemoveExpired } = checkLimits(active, write);
+  const isLimited =
+    (earlier === null || isCorrection) && idempotency.retentionMs > UNLIMITED_RETENTION_MS;
+  const isStorable = !isLimited || limit === null;
   // A caller without permission is not told about keys: the change is executed, and refused as it
   // is without a key.
-  if ((isLive || !isStorable) && isAuthorized(write)) {
-    if (isLive && isSameRequest(earlier, write)) replay(active, write, earlier);
+  if ((isTaken || !isStorable) && isAuthorized(write)) {
+    if (isTaken && isSameRequest(earlier, write)) replay(active, write, earlier);
     else {
-      const reply = isLive ? KEY_REUSED : throttled(principalLimit ?? totalLimit ?? "");
+      const reply = isTaken ? KEY_REUSED : throttled(limit ?? "");
       active.pipeline.confirm(responder.refuse, () => replyToGateway(responder, reply));
     }
     return "replied";
   }
   return ({ records, response }) => {
-    if (records.length === 0 && !needsStoring(write, response)) return [];
+    const retentionMs =
+      records.length > 0 ? idempotency.retentionMs : unchangedRetentionMs(write, response);
+    if (retentionMs === null) return [];
     const removed = canRemoveExpired ? [removeExpiredResponsesRecord(nowMs)] : [];
     // By a clock that is behind, the key would expire as soon as the time is corrected.
-    const stored = storedResponseRecord(APIS[api], write, response, clock.latestTimeMs(nowMs));
-    return [...removed, stored];
+    const expirationMs = clock.latestTimeMs(nowMs) + retentionMs;
+    return [...removed, storedResponseRecord(APIS[api], write, response, expirationMs)];
   };
 }
 
@@ -112,19 +111,21 @@ function isKeyUnreliable(
   { isMixed, mixedMs }: Pick<ApachePeers, "isMixed" | "mixedMs">,
   write: IdempotentWrite,
 ): boolean {
-  if (isMixed) return true;
+  if (isMixed || write.api === "envelope") return isMixed;
   return write.idempotency.isOnlyAttempt === false && write.nowMs < mixedMs + GATEWAY_RETENTION_MS;
 }
 
 /**
  * A mixed quorum stores no responses, because a controller that installs a snapshot of Apache would
- * forget them. It executes only the attempt that the gateway knows to be the first.
+ * forget them. It executes only the attempt that the gateway knows to be the first. The changes
+ * that Kafka does not have are always executed: a repetition in order does no harm, and a
+ * revocation must not fail.
  */
 function withoutStoring(
   { description }: Pick<ApachePeers, "description">,
-  { idempotency: { isOnlyAttempt }, responder }: IdempotentWrite,
+  { api, idempotency: { isOnlyAttempt }, responder }: IdempotentWrite,
 ): ResponseRecords | "replied" {
-  if (isOnlyAttempt === true) return () => [];
+  if (isOnlyAttempt === true || api === "envelope") return () => [];
   const message = `${description}, which would lose the stored response. Send the request without an Idempotency-Key. Nothing was changed.`;
   if (isOnlyAttempt === undefined) replyToGateway(responder, { kind: "key-unsupported", message });
   else responder.refuse(ErrorCode.REQUEST_TIMED_OUT, "An earlier attempt may have been executed.");
@@ -132,18 +133,52 @@ function withoutStoring(
 }
 
 /**
- * Whether the response to a request that has changed nothing is stored. Another attempt may run
- * after other clients have written, and must not undo their changes then.
+ * For how long the response to a request that has changed nothing is stored; null if it is not.
+ * Another attempt may run after other clients have written, and must not take effect then.
  */
-function needsStoring(
-  { api, version, body, idempotency }: IdempotentWrite,
-  response: object,
-): boolean {
+function unchangedRetentionMs(write: IdempotentWrite, response: object): number | null {
+  const { api, version, body, idempotency } = write;
   const { validateOnly = false } = body as { readonly validateOnly?: boolean };
-  if (validateOnly || idempotency.isOnlyAttempt === true) return false;
+  if (validateOnly || idempotency.isOnlyAttempt === true) return null;
   // A decision leaves out the error code of a successful entry, and the codec adds it.
   const schema: Api["response"] = APIS[api].response;
-  return isSuccess(withDefaults(schema, version, response as never));
+  const complete = withDefaults(schema, version, response as never);
+  if (isSuccess(complete)) return idempotency.retentionMs;
+  // A broker repeats its registration with one key until the session of its predecessor has ended.
+  if (api === "brokerRegistration" || !isStorableRefusal(complete) || !isAuthorized(write))
+    return null;
+  return Math.min(idempotency.retentionMs, REFUSAL_RETENTION_MS);
+}
+
+function isRefusal(stored: StoredResponse): boolean {
+  const body = bodyOf(stored);
+  return body !== null && !isSuccess(body);
+}
+
+/** Null if this release does not know the API or its version. */
+function bodyOf({ apiKey, apiVersion, response }: StoredResponse): object | null {
+  const api = apiNameOf(apiKey);
+  if (api === null) return null;
+  const schema: Api["response"] = APIS[api].response;
+  if (apiVersion < schema.minVersion || apiVersion > schema.maxVersion) return null;
+  return decode(schema, apiVersion, response);
+}
+
+/** `limit` is the error message if no further response can be stored. */
+function checkLimits({ scope }: ActiveController, { caller, nowMs }: IdempotentWrite) {
+  const { settings, metadata, clock } = scope;
+  const view = metadata.view();
+  const totalLimit = totalLimitReached(settings.config, {
+    count: view.storedResponseCount(),
+    bytes: view.storedResponseBytes(),
+  });
+  const principalLimit = principalLimitReached(settings.config, caller.principal, {
+    count: view.storedResponseCountOf(caller.principal),
+    bytes: view.storedResponseBytesOf(caller.principal),
+  });
+  const canRemoveExpired =
+    totalLimit !== null && hasExpiredResponse(view, clock.timeMs(nowMs)) && clock.mayDelete(nowMs);
+  return { limit: principalLimit ?? (canRemoveExpired ? null : totalLimit), canRemoveExpired };
 }
 
 /** The stored responses of one principal, or of all. */
@@ -202,9 +237,9 @@ function storedResponseRecord(
   { key: apiKey, response: schema }: Api,
   { version, caller, idempotency }: IdempotentWrite,
   response: object,
-  timeMs: number,
+  expirationMs: number,
 ) {
-  const { key, fingerprint, retentionMs } = idempotency;
+  const { key, fingerprint } = idempotency;
   const data = {
     principal: caller.principal,
     key,
@@ -212,7 +247,7 @@ function storedResponseRecord(
     apiKey,
     apiVersion: version,
     answer: encode(schema, version, response as never),
-    expirationTimestamp: BigInt(timeMs + retentionMs),
+    expirationTimestamp: BigInt(expirationMs),
   };
   return { type: "rememberedAnswer", version: 0, data } as const;
 }
@@ -221,15 +256,15 @@ function storedResponseRecord(
 function replay(
   { scope, pipeline }: ActiveController,
   { api, responder }: IdempotentWrite,
-  { offset, epoch, apiVersion, response }: StoredResponse,
+  stored: StoredResponse,
 ): void {
-  const schema: Api["response"] = APIS[api].response;
-  if (apiVersion < schema.minVersion || apiVersion > schema.maxVersion) {
+  const { offset, epoch, apiVersion } = stored;
+  const body = bodyOf(stored);
+  if (body === null) {
     const message = `The stored response has the unsupported version ${apiVersion}; another release wrote it.`;
     responder.refuse(ErrorCode.UNSUPPORTED_VERSION, message);
     return;
   }
-  const body = decode(schema, apiVersion, response);
   const reply = {
     kind: "written",
     api,

@@ -41,6 +41,7 @@ export const operationCalls = {
     },
     // The permission of AlterPartitionReassignments.
     permission: alterCluster,
+    isValidation: ({ change }) => change.what === "start" && change.validateOnly === true,
     *decide({ change }, { parts, active, caller, cause, nowMs }) {
       const { metadata, clock, replica, peerMessages } = parts;
       const { isMixed, description } = peerMessages.apachePeers;

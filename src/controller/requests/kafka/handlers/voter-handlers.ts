@@ -33,6 +33,8 @@ interface ChangeRequest {
 
 /** From the append. As in Kafka, the timeout of AddRaftVoter has no effect. */
 const COMMIT_TIMEOUT_MS = 30_000;
+/** For the commit of a stored refusal. Below the gateway's timeout for one attempt. */
+const REFUSAL_TIMEOUT_MS = 3000;
 /** Each voter is part of one record, which every replica and every snapshot holds. */
 const MAX_LISTENERS = 16;
 const MAX_NAME_LENGTH = 255;
@@ -184,10 +186,11 @@ function append(
  * has the client repeat its request instead: it may have been elected to remove its predecessor.
  */
 function respondWith(active: ActiveController, refusal: Refusal, context: RequestContext): void {
-  const { responder, nowMs } = context;
+  const { responder, responseRecords, nowMs } = context;
+  const options = { deadlineMs: nowMs + REFUSAL_TIMEOUT_MS, linearizable: true, responseRecords };
   const response = errorFields(refusal);
   if (refusal.errorCode !== ErrorCode.REQUEST_TIMED_OUT)
-    active.pipeline.write(responseOnly(response), responder, { deadlineMs: 0, linearizable: true });
+    active.pipeline.write(responseOnly(response), responder, options);
   else if (active.isNew(nowMs))
     responder.refuse(ErrorCode.NOT_CONTROLLER, refusal.message ?? "", true);
   else responder.respond(response, null);
