@@ -146,7 +146,7 @@ function configViolations(log: readonly LogRecord[], changes: readonly Change[])
 
 /**
  * Each success with a key is stored once, also if it changed nothing: otherwise a repeated request
- * could take effect.
+ * could take effect. A refusal is stored at most once: a 412, for example, is not.
  */
 function keyViolations(log: readonly LogRecord[], changes: readonly Change[]): string[] {
   const answers = ofType(log, "REMEMBERED_ANSWER_RECORD");
@@ -155,7 +155,12 @@ function keyViolations(log: readonly LogRecord[], changes: readonly Change[]): s
     GATEWAY_KEY.test(key) && count > 1 ? [`The key ${key} is stored ${count} times`] : [],
   );
   const ofClients = new Map([...found].filter(([key]) => !GATEWAY_KEY.test(key)));
-  const keyed = changes.filter(({ key }) => key !== null);
+  const keyed = changes
+    .filter(({ key }) => key !== null)
+    .map(
+      (change): Change =>
+        change.outcome === "refused" ? { ...change, outcome: "unknown" } : change,
+    );
   const asked = Map.groupBy(keyed, ({ key }) => String(key));
   return [...countViolations("The key", ofClients, asked), ...own];
 }

@@ -3,6 +3,7 @@
  */
 
 import { beforeEach, expect, test } from "vitest";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { APIS } from "../../../../src/protocol/apis.ts";
 import { decode, encode } from "../../../../src/protocol/codec.ts";
 import type { NewRecord } from "../../../../src/protocol/metadata-record.ts";
@@ -16,15 +17,15 @@ const OTHER_FINGERPRINT = new Uint8Array(32).fill(2);
 
 let invariant: Idempotency;
 
-function bodyOf(topicId: string): unknown {
-  const body = { responses: [{ name: "orders", topicId, errorCode: 0 }] };
+function bodyOf(topicId: string, errorCode = 0): unknown {
+  const body = { responses: [{ name: "orders", topicId, errorCode }] };
   return decode(response, apiVersion, encode(response, apiVersion, body));
 }
 
 function answer(
   key: string,
   dueMs: number,
-  { principal = "User:a", fingerprint = FINGERPRINT } = {},
+  { principal = "User:a", fingerprint = FINGERPRINT, errorCode = 0 } = {},
 ): NewRecord {
   return record("rememberedAnswer", {
     principal,
@@ -32,7 +33,7 @@ function answer(
     fingerprint,
     apiKey,
     apiVersion,
-    answer: encode(response, apiVersion, bodyOf(TOPIC_A) as never),
+    answer: encode(response, apiVersion, bodyOf(TOPIC_A, errorCode) as never),
     expirationTimestamp: BigInt(dueMs),
   });
 }
@@ -51,9 +52,9 @@ function commit(timestampMs: number, ...records: readonly NewRecord[]): void {
 function respond(
   topicId: string,
   replayed: boolean,
-  { fingerprint = FINGERPRINT, offset = 1, epoch = 1, isSuccess = true } = {},
+  { fingerprint = FINGERPRINT, offset = 1, epoch = 1, errorCode = 0 } = {},
 ): void {
-  const body = bodyOf(topicId);
+  const body = bodyOf(topicId, errorCode);
   invariant.onIdempotentResponse({
     key: "k",
     fingerprint,
@@ -61,7 +62,7 @@ function respond(
     offset,
     epoch,
     replayed,
-    isSuccess,
+    isSuccess: errorCode === 0,
   });
 }
 
@@ -103,7 +104,7 @@ test("a response may be stored again with another expiration, but only with its 
   );
 });
 
-test("a stored response to DeleteTopics in a batch without a change is reported", () => {
+test("a stored success of DeleteTopics in a batch without a change is reported", () => {
   expect(broken(() => commit(1500, forget(1500), answer("l", 2000)))).toEqual([
     "idempotency",
     "the response for key l at offset 0 has no change",
@@ -133,9 +134,24 @@ test("a request that is executed again after a success without a change is repor
   ]);
 });
 
-test("a request may be executed again after a refusal", () => {
+test("a final refusal that is not stored is reported", () => {
+  const refused = { fingerprint: OTHER_FINGERPRINT, errorCode: ErrorCode.UNKNOWN_TOPIC_ID };
+  expect(broken(() => respond(TOPIC_A, false, refused))[1]).toBe(
+    "the refusal for key k is not stored",
+  );
+});
+
+test("only another request may replace a stored refusal", () => {
+  commit(1000, answer("l", 2000, { errorCode: ErrorCode.UNKNOWN_TOPIC_ID }));
+  const again = () => commit(1500, change, answer("l", 3000));
+  expect(broken(again)[1]).toContain("a second change with key l");
+  commit(1500, change, answer("l", 3000, { fingerprint: OTHER_FINGERPRINT }));
+  expect(broken(again)[1]).toContain("a second change with key l");
+});
+
+test("a request may be executed again after a temporary refusal", () => {
   const other = { fingerprint: OTHER_FINGERPRINT };
-  respond(TOPIC_A, false, { ...other, isSuccess: false });
+  respond(TOPIC_A, false, { ...other, errorCode: ErrorCode.THROTTLING_QUOTA_EXCEEDED });
   expect(() => commit(2000, change, answer("k", 3000, other))).not.toThrow();
 });
 

@@ -2,12 +2,14 @@
  * A request with an idempotency key is not executed again after it has succeeded, with or without a
  * change. Its response is stored in the batch of the change, is the only one for the key until it
  * expires, is not removed earlier, and is returned to every retry, with the original offset and
- * epoch.
+ * epoch. A refusal is stored too, unless it is temporary, but another request may replace it.
  */
 
+import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { APIS, type Api } from "../../../../src/protocol/apis.ts";
 import { decode } from "../../../../src/protocol/codec.ts";
 import type { MetadataRecord } from "../../../../src/protocol/metadata-record.ts";
+import { codesOf } from "../../clients/response-error-codes.ts";
 import {
   type CommittedEntry,
   type IdempotentResponse,
@@ -26,6 +28,10 @@ const ALWAYS_CHANGING: readonly number[] = [
   APIS.deleteTopics,
   APIS.createPartitions,
 ].map(({ key }) => key);
+const TEMPORARY_ERRORS: readonly number[] = [
+  ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+  ErrorCode.REQUEST_TIMED_OUT,
+];
 const API_BY_KEY = new Map(Object.values(APIS).map((api: Api) => [api.key, api]));
 
 export class Idempotency implements Invariant {
@@ -36,6 +42,8 @@ export class Idempotency implements Invariant {
   readonly #answers = new Map<string, string>();
   /** The offsets of successes that have no stored response, by key and fingerprint. */
   readonly #unstoredSuccesses = new Map<string, number>();
+  /** For each key whose stored response is a refusal: the key and fingerprint of its request. */
+  readonly #refused = new Map<string, string>();
 
   onCommitted(entry: CommittedEntry): void {
     const { baseOffset, timestampMs, records } = entry;
@@ -43,9 +51,11 @@ export class Idempotency implements Invariant {
     for (const { type, data } of records) {
       if (type === "rememberedAnswer" && data.offset > 0n && !isChange) this.#redate(data);
       else if (type === "rememberedAnswer") {
-        if (!isChange && ALWAYS_CHANGING.includes(data.apiKey))
+        const isRefusal =
+          !isChange && [...codesOf(this.#bodyOf(data))].some((code) => code !== ErrorCode.NONE);
+        if (!isChange && !isRefusal && ALWAYS_CHANGING.includes(data.apiKey))
           this.#fail(`the response for key ${data.key} at offset ${baseOffset} has no change`);
-        this.#remember(data, entry);
+        this.#remember(data, entry, isRefusal);
       } else if (type === "forgetAnswers") {
         const throughMs = Number(data.throughTimestamp);
         if (throughMs > timestampMs) {
@@ -69,13 +79,19 @@ export class Idempotency implements Invariant {
     if (written === undefined) {
       if (replayed) this.#fail(`key ${key} gets a response that is not in the log`);
       if (isSuccess) this.#unstoredSuccesses.set(nameOf(key, fingerprint), offset);
+      else if (![...codesOf(body as object)].some((code) => TEMPORARY_ERRORS.includes(code)))
+        this.#fail(`the refusal for key ${key} is not stored`);
       return;
     }
     const received = responseText(body, offset, epoch);
     if (received !== written) this.#fail(`key ${key} gets ${received}, stored is ${written}`);
   }
 
-  #remember(data: Remembered, { lastOffset, epoch, timestampMs: atMs }: Place): void {
+  #remember(
+    data: Remembered,
+    { lastOffset, epoch, timestampMs: atMs }: Place,
+    isRefusal: boolean,
+  ): void {
     const { principal, key, fingerprint, expirationTimestamp } = data;
     const succeededAt = this.#unstoredSuccesses.get(nameOf(key, fingerprint));
     if (succeededAt !== undefined) {
@@ -85,9 +101,13 @@ export class Idempotency implements Invariant {
     }
     const place = `${principal} ${key}`;
     const standsUntilMs = this.#expirationMs.get(place);
-    if (standsUntilMs !== undefined && standsUntilMs > atMs) {
+    const refused = this.#refused.get(place);
+    const isCorrection = refused !== undefined && refused !== nameOf(key, fingerprint);
+    if (!isCorrection && standsUntilMs !== undefined && standsUntilMs > atMs) {
       this.#fail(`a second change with key ${key} at ${atMs} ms, before ${standsUntilMs} ms`);
     }
+    if (isRefusal) this.#refused.set(place, nameOf(key, fingerprint));
+    else this.#refused.delete(place);
     this.#expirationMs.set(place, Number(expirationTimestamp));
     this.#answers.set(nameOf(key, fingerprint), this.#textOf(data, lastOffset, epoch));
   }
@@ -103,11 +123,15 @@ export class Idempotency implements Invariant {
     this.#expirationMs.set(`${principal} ${key}`, Number(expirationTimestamp));
   }
 
-  #textOf({ key, apiKey, apiVersion, answer }: Remembered, offset: number, epoch: number): string {
+  #textOf(data: Remembered, offset: number, epoch: number): string {
+    return responseText(this.#bodyOf(data), offset, epoch);
+  }
+
+  #bodyOf({ key, apiKey, apiVersion, answer }: Remembered): object {
     const api = API_BY_KEY.get(apiKey);
     if (api === undefined)
       this.#fail(`the response for key ${key} has the unknown API key ${apiKey}`);
-    return responseText(decode(api.response, apiVersion, answer), offset, epoch);
+    return decode(api.response, apiVersion, answer);
   }
 
   #forget(throughMs: number, most: number): void {

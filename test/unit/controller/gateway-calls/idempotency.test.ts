@@ -205,10 +205,11 @@ describe("idempotency keys", () => {
     expect(topicOf(admin.ask(create("orders", key)))).toEqual(topicOf(first));
     cluster.run(startMs + 1000 - cluster.nowMs);
     expect(topicOf(admin.ask(create("orders", key)))).toMatchObject({ errorCode: 36 });
-    const next = written(admin.ask(create("payments", key)));
+    const other = keyed("k", { asked: "payments" });
+    const next = written(admin.ask(create("payments", other)));
     expect(topicOf(next)).toMatchObject({ errorCode: 0 });
     expect(next.offset).toBeGreaterThan(written(first).offset);
-    expect(admin.ask(create("payments", key))).toEqual({ ...next, replayed: true });
+    expect(admin.ask(create("payments", other))).toEqual({ ...next, replayed: true });
   });
 
   it.each([
@@ -252,15 +253,15 @@ describe("idempotency keys", () => {
 });
 
 describe("requests without a change", () => {
-  it("A refusal is not stored under its idempotency key, and a retry is decided again", () => {
+  it("A refusal is stored under its idempotency key, and a retry is not decided again", () => {
     const before = cluster.status(admin.target).logEndOffset;
     const tooMany = { topics: [{ name: "orders", numPartitions: 1, replicationFactor: 2 }] };
     const asked = create("orders", keyed("k"), tooMany);
     // INVALID_REPLICATION_FACTOR
     expect(topicOf(admin.ask(asked))).toMatchObject({ errorCode: 38 });
-    expect(cluster.status(admin.target).logEndOffset).toBe(before);
+    expect(cluster.status(admin.target).logEndOffset).toBe(before + 1);
     join(cluster, admin.target, 102);
-    expect(topicOf(admin.ask(asked))).toMatchObject({ errorCode: 0 });
+    expect(topicOf(admin.ask(asked))).toMatchObject({ errorCode: 38 });
   });
 
   it("The response to a request with validateOnly is not stored under its idempotency key", () => {

@@ -90,6 +90,18 @@ test("a mixed quorum replays stored responses, stores none, and executes no atte
   expect(write("retried", false).kind).toBe("written");
 });
 
+test("a mixed quorum ignores the key of a change that Kafka does not have", () => {
+  const cluster = new StandIns();
+  const [leader, apache] = cluster.byRole;
+  cluster.replace([apache]);
+  const change = { what: "delete", name: "p" } as const;
+  for (const idempotency of [keyed("of-client"), keyed("retried", { isOnlyAttempt: false })]) {
+    const request = { kind: "change-policy", sender: ANONYMOUS, change, idempotency } as const;
+    expect(cluster.api(leader, request).kind).toBe("policy-changed");
+  }
+  expect(cluster.parts(leader).metadata.view().storedResponseCount()).toBe(0);
+});
+
 test("a mixed quorum creates and rotates no access token, and revokes also one that its leader has lost", () => {
   const cluster = new StandIns();
   const [leader, apache] = cluster.byRole;

@@ -125,11 +125,10 @@ test("idempotency keys belong to their principal", async () => {
   expect((await secured.ask("POST", "/topics", { topic_name: "b" }, headers)).status).toBe(201);
 });
 
-test("refusals are not stored, so a corrected request can use the same Idempotency-Key", async () => {
+test("a corrected request can use the Idempotency-Key of a refused one", async () => {
   const body = { topic_name: "a", replication_factor: 3 };
   expect((await keyed("POST", "/topics", body)).status).toBe(400);
-  await gateway.join(103);
-  const { status, headers } = await keyed("POST", "/topics", body);
+  const { status, headers } = await keyed("POST", "/topics", { ...body, replication_factor: 2 });
   expect([status, headers.get("Idempotency-Replayed")]).toEqual([201, null]);
 });
 
@@ -271,28 +270,16 @@ test("routes for changes support Idempotency-Key or give a reason", () => {
   expect(refusing.map(({ operationId }) => operationId).toSorted()).toEqual([
     "allocateProducerIds",
     "assignDirectories",
-    "cancelOperation",
     "changeIsrs",
     "createAccessToken",
     "createCluster",
     "createSnapshot",
-    "deletePolicy",
-    "disableMaintenance",
-    "enableMaintenance",
     "finishRestore",
-    "pauseOperation",
-    "protectTopic",
-    "recommissionBrokers",
-    "resumeOperation",
     "revokeAccessToken",
     "rotateAccessToken",
     "sendHeartbeat",
-    "setPolicy",
-    "startOperation",
     "startVerification",
-    "throttleOperation",
     "transferLeadership",
-    "unprotectTopic",
     "uploadRestorePart",
   ]);
   for (const { takesIdempotencyKey: takesKey, headers = {} } of ROUTES) {
