@@ -33,7 +33,9 @@ export class PendingDenials {
     this.#replica = replica;
   }
 
-  /** Calls `send` once: with the denial, or with a reply after which the request can be repeated. */
+  /**
+   * Calls `send` once: with the denial, or with a reply after which the request can be repeated.
+   */
   add(denial: ApiFailure, send: PendingDenial["send"]): void {
     // Each one occupies a pending call of the host, which valid tokens need too.
     if (this.#count >= WORK.waitingDenials) {

@@ -102,7 +102,9 @@ export const AIMED_FAULTS = {
       },
     );
   },
-  /** A proposal is repeated while its follower is fenced, and arrives when that is unfenced again. */
+  /**
+   * A proposal is repeated while its follower is fenced, and arrives when that is unfenced again.
+   */
   async "late-expansion"(target: Target) {
     const { world } = target;
     const { clock, network } = world;

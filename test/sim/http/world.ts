@@ -62,7 +62,9 @@ export class HttpWorld {
     this.trace.log(this.clock.current.name, () => text.replaceAll(NOISE, "").slice(0, 500));
   }
 
-  /** Ends the run after the current step. It does not throw, because the product would catch that. */
+  /**
+   * Ends the run after the current step. It does not throw, because the product would catch that.
+   */
   fail(invariant: CheckName, fact: string): void {
     this.failure ??= { invariant, fact, atMs: this.clock.elapsedMs, atEvent: this.clock.steps };
     this.trace.log("broken", () => `${invariant}: ${fact}`);

@@ -24,6 +24,7 @@ function sessionWith(faults: Faults = {}) {
   const cluster = { faults, requests: [] as Kind[], errors: [] as unknown[] };
   const fetch = async (url: string, init: RequestInit) => {
     if (url.endsWith("/metadata/id")) return Response.json({ id: "c" });
+    if (url.endsWith("/caller")) return Response.json({});
     const body = JSON.parse((init.body as string | undefined) ?? "{}");
     const kind = kindOf(url, body);
     cluster.requests.push(kind);
@@ -94,13 +95,11 @@ test.each([200, 401, 403])(
   },
 );
 
-test("a shutdown is complete only when no earlier heartbeat can unfence the broker again", async () => {
+test("a shutdown does not wait for the response to an earlier heartbeat", async () => {
   const { session } = await running();
   const flush = vi.fn();
   void session.shutDown(flush);
-  await vi.advanceTimersByTimeAsync(900);
-  expect(flush).not.toHaveBeenCalled();
-  await vi.advanceTimersByTimeAsync(900);
+  await vi.advanceTimersByTimeAsync(10);
   expect(flush).toHaveBeenCalledOnce();
 });
 

@@ -34,8 +34,8 @@ test("quorate log prints one sentence for each event, also with --follow and as 
   const range = { from: live.created + 1, follow: false };
   const text = await textOf(logLines(live.client, range));
   expect(text).toMatchInlineSnapshot(`
-    "27 <time> topic solo was created with 2 partitions, by User:admin
-    32 <time> broker 101 went silent and was fenced: solo/0 lost its leader, broker 102 now leads orders/0, the ISR of orders/1 is now 102"
+    "29 <time> topic solo was created with 2 partitions, by User:admin
+    34 <time> broker 101 went silent and was fenced: solo/0 lost its leader, broker 102 now leads orders/0, the ISR of orders/1 is now 102"
   `);
   expect(await textOf(logLines(live.client, { ...range, follow: true }), 2)).toBe(text);
   const json = await textOf(logLines(live.client, { ...range, json: true }), 1);
@@ -57,10 +57,10 @@ test("quorate why names the failed broker as the cause of the new leader", async
     Leadership can return to the preferred replica, broker 101, once it is in the ISR again.
 
     OFFSET  TIME                      CHANGE
-    32      <time>  leader 101 → 102; ISR 101, 102 → 102
+    34      <time>  leader 101 → 102; ISR 101, 102 → 102
                                         because broker 101 went silent and was fenced (written)
                                         because the controller received no heartbeat from it for 10 s (written)
-    23      <time>  orders/0 was created: leader 101; replicas 101, 102; ISR 101, 102
+    25      <time>  orders/0 was created: leader 101; replicas 101, 102; ISR 101, 102
                                         because User:admin sent CreateTopics over HTTP (written)"
   `);
   const limited = (await explainPartition(client, "orders", 1, { limit: 1 })).lines;
@@ -75,7 +75,7 @@ test("quorate diff prints the changed fields, and takes an offset inside a batch
   expect(
     await textOf(diffLines(client, { offset: healthy }, { offset: fenced - 1 }, {})),
   ).toMatchInlineSnapshot(`
-    "From offset 27 (<time>) to offset 32 (<time>)
+    "From offset 29 (<time>) to offset 34 (<time>)
     ~ orders/0: leader 101 → 102; ISR 101, 102 → 102
     ~ orders/1: ISR 101, 102 → 102
     ~ solo/0: leader 101 → none; ISR 101 → none; ELR none → 101
@@ -85,10 +85,10 @@ test("quorate diff prints the changed fields, and takes an offset inside a batch
   expect(
     await textOf(diffLines(client, { timestampMs: 0 }, { offset: fenced }, { type: ["topic"] })),
   ).toMatchInlineSnapshot(`
-    "From offset 12 (the oldest state) to offset 32 (<time>)
+    "From offset 12 (the oldest state) to offset 34 (<time>)
     + topic orders: partitions 2
     + topic solo: partitions 2
-    20 records: 2 added, 0 removed, 0 changed"
+    22 records: 2 added, 0 removed, 0 changed"
   `);
   await expect(textOf(diffLines(client, { offset: 9999 }, {}, {}))).rejects.toThrow(
     /^Offset 9999 is outside the history. Allowed: \d+ to \d+.$/,
@@ -106,7 +106,7 @@ test("quorate status --at shows the cluster before the failure", async () => {
 
     BROKER  STATE   ADDRESS         RACK  EPOCH
     101     active  127.0.0.1:9092  -     14
-    102     active  127.0.0.1:9092  -     17"
+    102     active  127.0.0.1:9092  -     18"
   `);
 });
 

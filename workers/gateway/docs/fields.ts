@@ -150,7 +150,8 @@ const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, str
   is_default: "Whether the value is Kafka's default.",
   is_fenced:
     "Whether the broker is fenced. A fenced broker leads no partition and cannot join an ISR.",
-  is_in_controlled_shutdown: "Whether the broker hands over its partitions in order to stop.",
+  is_in_controlled_shutdown:
+    "Whether the broker hands over its partitions in order to stop. It stays true until the next registration.",
   is_in_sync: "Whether the replica is in the ISR.",
   is_internal: "Whether Kafka itself uses the topic, as it does __consumer_offsets.",
   is_leader: "Whether this replica is the leader.",

@@ -63,7 +63,9 @@ export class Clock {
     }, Math.ceil(delayMs));
   }
 
-  /** Resolves after the first step that fulfils the condition; to false if the time passes before. */
+  /**
+   * Resolves after the first step that fulfils the condition; to false if the time passes before.
+   */
   until(isDone: () => boolean, timeoutMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     const program = this.current;
     const endMs = this.elapsedMs + timeoutMs;

@@ -1,4 +1,6 @@
-/** What the Worker imports from "cloudflare:workers". `tool/build.ts` resolves that name to this. */
+/**
+ * What the Worker imports from "cloudflare:workers". `tool/build.ts` resolves that name to this.
+ */
 
 export class DurableObject {
   readonly ctx: unknown;

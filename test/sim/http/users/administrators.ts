@@ -103,7 +103,9 @@ async function isAccepted(world: HttpWorld, token: string): Promise<boolean> {
     );
 }
 
-/** The requests of the README, without a `BrokerSession`. An operator then unregisters the broker. */
+/**
+ * The requests of the README, without a `BrokerSession`. An operator then unregisters the broker.
+ */
 async function runPlainBroker({ world, client, plain, id, pause }: Turn): Promise<void> {
   const listeners = [{ name: "HTTP", host: "brokers.test", port: id }];
   const request = { broker_id: id, incarnation_id: crypto.randomUUID(), listeners };

@@ -217,7 +217,9 @@ test("a principal's denials beyond a burst of 1,000 are only counted, and hide n
   const { cluster, admin, alice } = clusterWithTopic();
   const bob = admin.newClient("User:bob");
   cluster.logged.length = 0;
-  for (let i = 0; i < 1001; i++) alice.read({ what: "cluster" });
+  // All at once: the limit recovers while a denial waits for its barrier.
+  for (let i = 0; i < 1001; i++)
+    cluster.call(1, { kind: "read", sender: alice.sender, read: { what: "cluster" } });
   bob.read({ what: "cluster" });
   expect(cluster.logged.slice(999).map(({ fields }) => fields)).toMatchObject([
     { principal: "User:alice" },

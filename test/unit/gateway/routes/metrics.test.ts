@@ -63,7 +63,7 @@ describe("controller metrics", () => {
       [`${RAFT}_current_epoch`, 1],
       [`${RAFT}_number_of_voters`, 3],
       ["kafka_server_metadataloader_currentmetadataversion", 33],
-      ["quorate_remembered_answers", 1],
+      ["quorate_remembered_answers", 3],
     ] as const) {
       expect([name, byController(page, name)]).toEqual([name, ofAll(value)]);
     }
