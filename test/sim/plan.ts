@@ -134,11 +134,8 @@ export interface Plan {
    * their replicas to them.
    */
   readonly replacesDisks?: boolean;
-  /**
-   * With `replacesDisks`: brokers also get their former disks back, and register new ones without a
-   * restart.
-   */
-  readonly swapsDisks?: boolean;
+  /** With `replacesDisks`: brokers also restart with their former disks. */
+  readonly returnsDisks?: boolean;
   readonly rates: Rates;
   readonly speeds: Speeds;
   /** By controller: initial clock skew. */

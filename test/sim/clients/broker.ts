@@ -210,12 +210,6 @@ export class Broker {
   }
 
   #heartbeat(incarnation: number): void {
-    const maySwap = this.#world.plan.swapsDisks && !this.#world.isHealed && !this.isFenced;
-    if (maySwap && this.#shutDownForMs === null && this.prng.below(8) === 0) {
-      this.#replaceDisks();
-      this.#register(incarnation);
-      return;
-    }
     const body: RequestInit<"brokerHeartbeat"> = {
       brokerId: this.id,
       brokerEpoch: this.epoch,
@@ -259,7 +253,7 @@ export class Broker {
   #replaceDisks(): void {
     this.#world.coverage.count("broker: disks replaced");
     this.#world.checker.brokerDisksLeaving(this.id);
-    if (this.#world.plan.swapsDisks) this.disks.swap();
+    if (this.#world.plan.returnsDisks) this.disks.swap();
     else this.disks.replace();
   }
 

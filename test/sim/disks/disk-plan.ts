@@ -7,8 +7,8 @@ import { withFewerRequests } from "../smaller-plans.ts";
 
 const DISK_PLAN_STREAM = 26;
 
-export function withSwappedDisks(plan: Plan): Plan {
-  return { ...withReplacedDisks(plan), swapsDisks: true };
+export function withReturningDisks(plan: Plan): Plan {
+  return { ...withReplacedDisks(plan), returnsDisks: true };
 }
 
 /** The same plan with more restarts of brokers, many of them with new disks. */

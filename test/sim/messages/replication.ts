@@ -27,13 +27,7 @@ const COPIED_SLOWLY = [...Array<number>(9).fill(0), 1, 1, ALL];
 /** What a leader keeps in memory for one leader epoch. */
 interface Leadership {
   readonly leaderEpoch: number;
-  readonly brokerEpoch: bigint;
   readonly log: ReplicaLog;
-  /**
-   * False after this process has changed its disks within the leader epoch. Followers could not
-   * tell the messages of the two logs apart (KIP-101), so the broker guide rules them out.
-   */
-  readonly mayAppend: boolean;
   /** The end of the log at the election. */
   readonly startOffset: number;
   /** The messages from `startOffset` up to this offset are acknowledged. */
@@ -62,12 +56,11 @@ export class Replication {
    * before that.
    */
   currentView(): MetadataView | null {
-    const { id, epoch, image, disks, isPaused } = this.#broker;
+    const { id, epoch, image, isPaused } = this.#broker;
     if (epoch < 0n || isPaused) return null;
     const view = image.view();
     const registered = view.broker(id);
-    if (registered === null || BigInt(registered.epoch) !== epoch) return null;
-    return registered.logDirs.every((dir) => disks.directories.includes(dir)) ? view : null;
+    return registered !== null && BigInt(registered.epoch) === epoch ? view : null;
   }
 
   /** Deletes the replicas that a reassignment has removed, and those of deleted topics. */
@@ -90,8 +83,8 @@ export class Replication {
     if (!UNKNOWN_DIRS.includes(assigned) && !disks.directories.includes(assigned)) return caughtUp;
     const key = partitionKey(at.topicId, at.partitionIndex);
     const leadership = this.#leadershipOf(key, leaderEpoch, disks.open(key, assigned));
-    const { log, fetches, mayAppend } = leadership;
-    if (!this.#world.areBrokersIdle && prng.below(2) === 0 && mayAppend) log.append(leaderEpoch);
+    const { log, fetches } = leadership;
+    if (!this.#world.areBrokersIdle && prng.below(2) === 0) log.append(leaderEpoch);
     for (const follower of this.#world.brokers) {
       if (follower.id === id || !replicas.includes(follower.id)) continue;
       const endOffset = follower.replication.#fetch(at, log);
@@ -121,9 +114,7 @@ export class Replication {
     if (known?.leaderEpoch === leaderEpoch && known.log === log) return known;
     const { endOffset } = log;
     const offsets = { startOffset: endOffset, highWatermark: endOffset };
-    const brokerEpoch = this.#broker.epoch;
-    const mayAppend = known?.leaderEpoch !== leaderEpoch || known.brokerEpoch !== brokerEpoch;
-    const leadership = { leaderEpoch, brokerEpoch, log, mayAppend, ...offsets, fetches: new Map() };
+    const leadership = { leaderEpoch, log, ...offsets, fetches: new Map() };
     this.#leaderships.set(key, leadership);
     return leadership;
   }

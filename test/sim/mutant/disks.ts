@@ -1,6 +1,6 @@
 /** Planted bugs in the elections after the loss of a disk. */
 
-import { withReplacedDisks, withSwappedDisks } from "../disks/disk-plan.ts";
+import { withReplacedDisks, withReturningDisks } from "../disks/disk-plan.ts";
 import type { Plan } from "../plan.ts";
 import type { Mutant } from "./mutant.ts";
 
@@ -88,7 +88,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "snapshot-without-history",
-    favour: withSwappedDisks,
+    favour: withReturningDisks,
     needsSnapshots: true,
     description: "a controller that loads a snapshot forgets which replicas are emptied",
     patches: [

@@ -104,6 +104,15 @@ describe("reported losses", () => {
     expect(broken(complete)).toEqual(lost(0, "its last replica 2 is removed"));
   });
 
+  test.each([
+    ["no disk has changed", () => {}],
+    ["a reassignment is cancelled", () => change({ addingReplicas: [1] })],
+  ])("the last copy is removed while the ISR is empty, and %s", (_, prepare) => {
+    prepare();
+    const remove = () => change({ replicas: [2], directories: [directoryOf(2)], isr: [] });
+    expect(broken(remove)).toEqual(lost(1, "its last replica 1 is removed"));
+  });
+
   test("an accepted election does not cover the messages that its leader had", () => {
     invariant.onUncleanElectionRequested({ id: 1, partitions: null });
     change({ leader: 2, isr: [2] });

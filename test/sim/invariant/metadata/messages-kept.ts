@@ -64,15 +64,6 @@ export class MessagesKept implements Invariant {
     const known = this.#acknowledged.get(key) ?? new Set();
     for (const message of messages) known.add(message);
     this.#acknowledged.set(key, known);
-    const partition = this.#log.partitions.get(key);
-    // A leader cannot know that a running follower has changed its disk since its fetch, or has
-    // fetched to an unreported one.
-    for (const id of partition?.isr ?? []) {
-      if (partition === undefined || !this.#disksOf(id).isReplaced) continue;
-      const own = this.#messagesOf(id, key);
-      if (this.#hasLostAssignedDisk(partition, id) || !messages.every((one) => own.includes(one)))
-        this.#unreported.add(`${key} ${id}`);
-    }
   }
 
   onBrokerDisksLeaving(brokerId: number): void {
@@ -80,8 +71,6 @@ export class MessagesKept implements Invariant {
       const partition = this.#log.partitions.get(key);
       if (partition === undefined || directoryOf(partition, brokerId) === directory) continue;
       this.#unreported.add(`${key} ${brokerId}`);
-      if (partition.leader === brokerId)
-        this.#allow(key, "unreported-directory", partition.leaderEpoch, []);
     }
   }
 
@@ -91,7 +80,7 @@ export class MessagesKept implements Invariant {
     for (const record of entry.records) {
       const change = this.#log.apply(record);
       if (change === null) continue;
-      this.#checkJoins(change);
+      this.#noteJoins(change);
       const removed = change.before.replicas.filter((id) => !change.after.replicas.includes(id));
       if (removed.length === 0 && !this.#hasNewLeaderLog(change)) continue;
       const reason = this.#reasonForLoss(change, removed, entry.baseOffset);
@@ -169,6 +158,8 @@ export class MessagesKept implements Invariant {
   ): AllowedLoss["reason"] | null {
     if (this.#consent.isEnabled(after.topicId, offset)) return "accepted";
     if (before.leader < 0 && this.#consent.isRequested(after)) return "accepted";
+    // Each exception is about a replica that the controller takes for complete.
+    if (after.isr.length === 0) return null;
     const heirs = after.leader >= 0 ? [after.leader] : after.isr;
     if (heirs.some((id) => this.#unreported.has(`${key} ${id}`))) return "unreported-directory";
     const isCancelled = removed.some((id) => before.adding.includes(id));
@@ -183,11 +174,8 @@ export class MessagesKept implements Invariant {
     return undoubted.some((id) => this.#log.registeredIds.has(id)) ? null : "unregistered-survivor";
   }
 
-  /**
-   * A report of the leader can be older than the loss of a disk, if the follower keeps its broker
-   * epoch.
-   */
-  #checkJoins({ key, before, after }: LoggedChange): void {
+  /** A replica that joins the ISR with all messages has made up for its unreported loss. */
+  #noteJoins({ key, before, after }: LoggedChange): void {
     for (const id of after.isr) {
       if (before.leader < 0 || before.isr.includes(id)) continue;
       const own = new Set(this.#messagesOf(id, key));
@@ -195,8 +183,6 @@ export class MessagesKept implements Invariant {
         !own.has(message) && this.#allowanceOf(key, message) === undefined;
       const isComplete = ![...(this.#acknowledged.get(key) ?? [])].some(isLacking);
       if (isComplete) this.#unreported.delete(`${key} ${id}`);
-      else if (before.doubted.includes(id) && this.#hasLostAssignedDisk(after, id))
-        this.#unreported.add(`${key} ${id}`);
     }
   }
 
