@@ -163,7 +163,10 @@ export interface KafkaBroker {
   readonly incarnation_id: string;
   /** Whether the broker is fenced. A fenced broker leads no partition and cannot join an ISR. */
   readonly is_fenced: boolean;
-  /** Whether the broker hands over its partitions in order to stop. */
+  /**
+   * Whether the broker hands over its partitions in order to stop. It stays true until the
+   * next registration.
+   */
   readonly is_in_controlled_shutdown: boolean;
   /** Absent without a maintenance. The broker can be stopped in the state drained. */
   readonly maintenance?:
@@ -2371,7 +2374,10 @@ export interface MetadataItemBroker {
   readonly incarnation_id: string;
   /** Whether the broker is fenced. A fenced broker leads no partition and cannot join an ISR. */
   readonly is_fenced: boolean;
-  /** Whether the broker hands over its partitions in order to stop. */
+  /**
+   * Whether the broker hands over its partitions in order to stop. It stays true until the
+   * next registration.
+   */
   readonly is_in_controlled_shutdown: boolean;
   /** Absent without a maintenance. The broker can be stopped in the state drained. */
   readonly maintenance?:

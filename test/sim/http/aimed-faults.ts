@@ -1,6 +1,6 @@
 /**
- * The faults that wait for a request, and hold it or lose its reply. Chance alone would rarely hit
- * the moments at which that matters. Other faults continue meanwhile, so each wait has a limit.
+ * The faults that wait for a request or a state, because chance alone would rarely hit the moments
+ * at which they matter. Other faults continue meanwhile, so each wait has a limit.
  */
 
 import { pick } from "../pick.ts";
@@ -121,6 +121,17 @@ export const AIMED_FAULTS = {
       heal();
       await clock.until(() => !registrationOf(target).fenced, WAIT_MS);
     });
+  },
+  /** The last member of the ISRs loses its unflushed messages, and returns first (KIP-966). */
+  async "last-replica-power-loss"({ world, fleet, broker }: Target) {
+    const others = fleet.brokers
+      .filter((one) => one !== broker)
+      .map((one) => ({ world, fleet, broker: one }));
+    const heals = others.map(cutFromQuorum);
+    await world.clock.until(() => others.every((one) => registrationOf(one).fenced), WAIT_MS);
+    fleet.crash(broker, { losesPower: true });
+    await world.clock.until(() => broker.state === "serving", WAIT_MS);
+    for (const heal of heals) heal();
   },
   /** The change of an administrator arrives after its repetition and the next changes. */
   async "late-change"({ world }: Target) {

@@ -23,6 +23,7 @@ export const FAULT_KINDS = [
   "late-registration",
   "late-expansion",
   "late-change",
+  "last-replica-power-loss",
 ] as const;
 
 export type FaultKind = (typeof FAULT_KINDS)[number];
