@@ -23,7 +23,11 @@ export function remainingDamage(world: World, host: ControllerHost): string | nu
   disk.accessesUntilFailure = Number.POSITIVE_INFINITY;
   disk.begin();
   try {
+    const liveCount = () => disk.retention.rows.entries.filter((one) => !one.deletion).length;
+    const expectedCount = liveCount();
     readAll(disk, new MirroredDatabase(disk, owner, { ...options, count() {} }).stores());
+    // New stores forget a snapshot whose entry is lost, but the running controller still misses it.
+    compare("the number of snapshots", liveCount(), expectedCount);
     return null;
   } catch (error) {
     return (error as Error).message;

@@ -60,6 +60,13 @@ describe("accepted reassignments", () => {
     commit(change({ isr: [3], leader: 3 }), election);
   });
 
+  test("with unclean elections enabled, one may replace the ISR that completes a reassignment", () => {
+    const name = "unclean.leader.election.enable";
+    commit(record("config", { resourceType: 4, resourceName: "", name, value: "true" }));
+    commit(change({ replicas: [3, 1, 2], isr: [2], addingReplicas: [3], removingReplicas: [2] }));
+    commit(change({ ...OVER, replicas: [3, 1], isr: [1], leader: 1 }));
+  });
+
   test("a reassignment may be cancelled", () => {
     commit(BEGIN, change({ ...OVER, replicas: [1, 2] }));
   });

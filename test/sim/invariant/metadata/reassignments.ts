@@ -65,7 +65,12 @@ export class Reassignments implements Invariant {
     // another replica uncleanly.
     const isUnclean =
       data.isr?.length === 1 && data.isr[0] === data.leader && !before.isr.includes(data.leader);
-    const isCompletedFirst = isUnclean && problemOf(before, { ...after, isr: before.isr }) === null;
+    // If the config allows that election, it can also replace an ISR that the leader has just
+    // reported with the new replicas.
+    const isr = this.#consent.isEnabled(data.topicId, at)
+      ? [...before.isr, ...before.adding.filter((id) => id !== data.leader)]
+      : before.isr;
+    const isCompletedFirst = isUnclean && problemOf(before, { ...after, isr }) === null;
     const isRestartedEmpty =
       isUnclean &&
       !before.replicas.includes(data.leader) &&
