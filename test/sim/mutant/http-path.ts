@@ -199,7 +199,7 @@ const OF_CONTROLLER: readonly Mutant[] = [
     ],
   },
   {
-    name: "refusal-not-stored",
+    name: "late-change-after-refusal",
     description: "a late attempt creates or deletes a topic after its repetition was refused",
     detectedBy: "refusal-is-final",
     patches: [
