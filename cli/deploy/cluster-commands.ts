@@ -94,9 +94,10 @@ export function addClusterCommands(program: Command): void {
     .addOption(yesOption())
     .action(async (name: string, options: Options) => {
       const { registry } = clientOf(options);
+      const createdTimestampMs = (await registry.get(name)).value.created_timestamp_ms;
       const when = options.purge ? "now, for good" : "after the grace period";
       await confirm(options, `This stops cluster ${name}, and removes its storage ${when}.`);
-      const { value } = await registry.delete(name, { purge: options.purge });
+      const { value } = await registry.delete(name, { purge: options.purge, createdTimestampMs });
       print([value]);
       if (value.state === "deleted")
         note(`Until the purge, \`quorate cluster undelete ${name}\` brings it back.`);

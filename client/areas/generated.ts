@@ -1554,11 +1554,19 @@ export class RegistryEndpoints extends Area {
     options: common.CallOptions & {
       /** Remove the storage now, and free the name. Default: false. */
       readonly purge?: boolean | undefined;
+      /**
+       * Delete the cluster only if it has this created_timestamp_ms. A late or repeated request
+       * then spares a newer cluster of the same name.
+       */
+      readonly createdTimestampMs?: number | undefined;
     } = {},
   ): Promise<ApiResponse<types.RegisteredCluster>> {
     return this.calls.call(
       "deleteCluster",
-      { params: { cluster_name: clusterName }, query: { purge: options.purge } },
+      {
+        params: { cluster_name: clusterName },
+        query: { purge: options.purge, created_timestamp_ms: options.createdTimestampMs },
+      },
       options,
     );
   }

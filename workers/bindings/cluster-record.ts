@@ -50,7 +50,8 @@ export type RegistryChange =
   /** Creates empty controllers, unless the cluster exists with these settings. */
   | { readonly kind: "register"; readonly settings: ClusterSettings }
   | { readonly kind: "update"; readonly settings: ClusterSettings }
-  | { readonly kind: "delete"; readonly purges: boolean }
+  /** With `createdMs`, it spares a later cluster of the same name. */
+  | { readonly kind: "delete"; readonly purges: boolean; readonly createdMs?: number | undefined }
   | { readonly kind: "undelete" }
   /**
    * These three come from a cluster's own administrator, so they apply only to the cluster with

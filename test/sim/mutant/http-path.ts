@@ -15,11 +15,12 @@ const WITHOUT_NEW_EPOCH: Patch = {
   replace: "const isUnordered = false;",
 };
 
-function withoutBarrier(api: string): Patch {
+/** For the responses of brokers that have this field. */
+function withoutBarrier(field: "errorCode" | "topics"): Patch {
   return {
     file: `${HANDLERS}/handler.ts`,
     find: "isFinalOverHttp(decision, context);",
-    replace: `(api !== "${api}" && isFinalOverHttp(decision, context));`,
+    replace: `(!decision.response?.${field} && isFinalOverHttp(decision, context));`,
   };
 }
 
@@ -145,16 +146,16 @@ const OF_CLIENT_AND_GATEWAY: readonly Mutant[] = [
 const OF_CONTROLLER: readonly Mutant[] = [
   {
     name: "unconfirmed-stale-epoch",
-    description: "a replaced leader refuses the heartbeat of a registration that it has missed",
+    description: "a replaced leader refuses the epoch of a registration that it has missed",
     detectedBy: "refusal-is-true",
-    patches: [withoutBarrier("brokerHeartbeat")],
+    patches: [withoutBarrier("errorCode")],
   },
   {
     name: "unconfirmed-isr-refusal",
     description: "a replaced leader refuses an ISR expansion that its successor has committed",
     detectedBy: "refusal-is-true",
     // The commit of the new epoch would confirm the refusal too.
-    patches: [withoutBarrier("alterPartition"), WITHOUT_NEW_EPOCH],
+    patches: [withoutBarrier("topics"), WITHOUT_NEW_EPOCH],
   },
   {
     name: "unconfirmed-denial",

@@ -51,7 +51,13 @@ export function decideChange(
   if (record === null && change.kind === "register") return newRecord(change.settings, scope);
   if (record === null || ("key" in change && change.key !== record.key))
     return { status: 404, message: unknownNameMessage(name) };
-  if (change.kind === "delete") return deleted(record, change.purges, scope);
+  if (change.kind === "delete") {
+    const { createdMs = record.createdMs, purges } = change;
+    if (createdMs === record.createdMs) return deleted(record, purges, scope);
+    return conflict(
+      `Cluster ${name} has the created_timestamp_ms ${record.createdMs}, not ${createdMs}. Nothing was deleted.`,
+    );
+  }
   if (record.state === "purged")
     return conflict(`The storage of cluster ${name} is being removed.`);
   if (change.kind === "undelete")

@@ -236,10 +236,23 @@ const remove = route({
   client: "registry.delete",
   summary: "Delete a cluster",
   description: "Its controllers stop at once. Their storage is removed after the grace period.",
-  query: { purge: v.optional(booleanText("Remove the storage now, and free the name."), "false") },
-  errors: UNKNOWN_CLUSTER,
+  query: {
+    purge: v.optional(booleanText("Remove the storage now, and free the name."), "false"),
+    created_timestamp_ms: v.optional(
+      integerText(
+        0,
+        Number.MAX_SAFE_INTEGER,
+        "Delete the cluster only if it has this created_timestamp_ms. A late or repeated request then spares a newer cluster of the same name.",
+      ),
+    ),
+  },
+  errors: { ...UNKNOWN_CLUSTER, 409: "The cluster has another created_timestamp_ms." },
   handle: ({ context, params, query }) =>
-    respond(context, params.cluster_name, { kind: "delete", purges: query.purge }),
+    respond(context, params.cluster_name, {
+      kind: "delete",
+      purges: query.purge,
+      createdMs: query.created_timestamp_ms,
+    }),
 });
 
 const undelete = route({
