@@ -207,12 +207,10 @@ export const WORK = {
    */
   waitingBrokerReads: 2048,
   /**
-   * Read barriers per second that confirm the statuses 401 and 403. Further denials share the next
-   * one.
+   * Invalid tokens per second that get 401, in bursts of 400. Each needs a read barrier. A further
+   * one gets 429.
    */
-  denialBarriersPerSecond: 50,
-  /** Requests that wait for such a barrier. A further one gets 429 in place of its denial. */
-  waitingDenials: 512,
+  invalidTokensPerSecond: 20,
 
   /**
    * Concurrent changes that the gateway of `quorate controller` sends to one controller. Reads have

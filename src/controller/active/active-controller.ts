@@ -132,7 +132,7 @@ export class ActiveController {
   /** To be called after each event. */
   settle(nowMs: number): void {
     this.#logBrokerEvents();
-    this.denials.settle(nowMs);
+    this.denials.settle();
     this.pipeline.settle(nowMs);
     this.transfer.settle(nowMs);
   }

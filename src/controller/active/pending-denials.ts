@@ -1,7 +1,7 @@
 /**
  * Holds the refusals of tokens and permissions until a read barrier confirms them: a replaced
  * leader does not know a new token or ACL, and clients take 401 and 403 as final. Strangers can
- * cause such refusals, so they share a limited number of barriers.
+ * cause a 401, so its rate is limited.
  */
 
 import { WORK } from "../../limits/limits.ts";
@@ -16,17 +16,14 @@ interface PendingDenial {
   send(reply: ApiFailure): void;
 }
 
-const RETRY_AFTER_MS = 1000;
+const BURST_SECONDS = 20;
 
 export class PendingDenials {
   readonly #pipeline: CommitPipeline;
   readonly #replica: RoleStatus & LeaderHint;
-  readonly #barriers = new RateLimit(WORK.denialBarriersPerSecond);
+  readonly #rate = new RateLimit(WORK.invalidTokensPerSecond, { burstSeconds: BURST_SECONDS });
   /** The denials that share the next barrier. */
   readonly #queued: PendingDenial[] = [];
-  #nextBarrierMs = 0;
-  /** Includes the denials whose barrier has begun. */
-  #count = 0;
 
   constructor(pipeline: CommitPipeline, replica: RoleStatus & LeaderHint) {
     this.#pipeline = pipeline;
@@ -36,21 +33,16 @@ export class PendingDenials {
   /**
    * Calls `send` once: with the denial, or with a reply after which the request can be repeated.
    */
-  add(denial: ApiFailure, send: PendingDenial["send"]): void {
-    // Each one occupies a pending call of the host, which valid tokens need too.
-    if (this.#count >= WORK.waitingDenials) {
-      send({ kind: "throttled", retryAfterMs: RETRY_AFTER_MS });
-      return;
-    }
-    this.#count += 1;
-    this.#queued.push({ denial, send });
+  add(denial: ApiFailure, nowMs: number, send: PendingDenial["send"]): void {
+    // The excess must not wait: it would occupy the few calls with which a gateway verifies tokens.
+    const retryAfterMs = denial.kind === "unauthenticated" ? this.#rate.take("", nowMs) : 0;
+    if (retryAfterMs > 0) send({ kind: "throttled", retryAfterMs });
+    else this.#queued.push({ denial, send });
   }
 
   /** To be called after each event, before the pipeline settles. */
-  settle(nowMs: number): void {
+  settle(): void {
     if (this.#queued.length === 0) return;
-    this.#nextBarrierMs = nowMs + this.#barriers.take("", nowMs);
-    if (this.#nextBarrierMs > nowMs) return;
     const denials = this.#queued.splice(0);
     this.#pipeline.confirm(
       () => this.#send(denials, { isConfirmed: false }),
@@ -59,7 +51,7 @@ export class PendingDenials {
   }
 
   nextDeadlineMs(): number {
-    return this.#queued.length > 0 ? this.#nextBarrierMs : Number.POSITIVE_INFINITY;
+    return this.#queued.length > 0 ? 0 : Number.POSITIVE_INFINITY;
   }
 
   /** Refers the queued requests to the next leader. */
@@ -68,7 +60,6 @@ export class PendingDenials {
   }
 
   #send(denials: readonly PendingDenial[], { isConfirmed }: { isConfirmed: boolean }): void {
-    this.#count -= denials.length;
     for (const { denial, send } of denials)
       send(isConfirmed ? denial : notControllerReply(this.#replica));
   }

@@ -41,9 +41,10 @@ export class CallDispatcher {
     return (reply) => {
       if (!isFailure(reply) || !isDenial(reply)) return send(reply);
       const state = this.#node.state();
-      const active = state.kind === "open" ? state.parts.leadership.active : null;
-      if (active === null) send(reply);
-      else active.denials.add(reply, send);
+      if (state.kind !== "open") return send(reply);
+      const { leadership, scheduler } = state.parts;
+      if (leadership.active === null) send(reply);
+      else leadership.active.denials.add(reply, scheduler.nowMs, send);
     };
   }
 

@@ -103,6 +103,8 @@ function hasSameSettings({ listeners, features, rack }: Request, current: Broker
 
 /** Ignores failed directories, because the request can be older or newer than their failure. */
 function hasSameLogDirs({ logDirs }: Request, current: BrokerState): boolean {
+  // Before KIP-858 a registration stores no directories.
+  if (current.logDirs.length === 0) return true;
   const online = new Set(logDirs);
   for (const dir of current.failedLogDirs) online.delete(dir);
   return online.size === current.logDirs.length && current.logDirs.every((dir) => online.has(dir));

@@ -164,7 +164,7 @@ const OF_CONTROLLER: readonly Mutant[] = [
     patches: [
       {
         file: "src/controller/node/call-dispatcher.ts",
-        find: "active.denials.add(reply, send);",
+        find: "leadership.active.denials.add(reply, scheduler.nowMs, send);",
         replace: "send(reply);",
       },
     ],
@@ -172,7 +172,8 @@ const OF_CONTROLLER: readonly Mutant[] = [
   {
     name: "late-expansion-commits",
     description: "an ISR expansion succeeds after its repetition was refused",
-    detectedBy: "refusal-is-final",
+    // Without a new epoch, `refusal-is-final` would also report an equal new proposal.
+    detectedBy: "leader-awaits-isr",
     patches: [WITHOUT_NEW_EPOCH],
   },
   {

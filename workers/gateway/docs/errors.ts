@@ -21,7 +21,8 @@ export const COMMON_ERRORS: RouteErrors = {
   42201: "The Idempotency-Key was already used for another request.",
   42202: "The quorum has Apache voters, and accepts no Idempotency-Key.",
   42901: "A quota or a limit of the controller is exceeded. Wait for Retry-After seconds.",
-  42902: "The principal sends too many requests, or the gateway has no free memory.",
+  42902:
+    "The principal sends too many requests, too many have invalid tokens, or the gateway has no free memory.",
   42903: "Too many authentications from this address have failed.",
   50002: "Internal error. The gateway's log has the reason under the request id.",
   50003: "No controller is active, or the outcome is unknown. The message says which.",

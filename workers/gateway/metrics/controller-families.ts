@@ -79,7 +79,7 @@ const KAFKA_CONTROLLER: readonly ControllerFamily[] = [
   ),
   gauge(
     `${CONTROLLER}_controlledshutdownbrokercount`,
-    "Registered brokers that are in a controlled shutdown.",
+    "Registered brokers that are in a controlled shutdown, or have not registered again since.",
     brokersThat(({ inControlledShutdown }) => inControlledShutdown),
   ),
   gauge(

@@ -109,7 +109,8 @@ export function replyError(reply: ApiReply): HttpError | null {
 
 function throttled(retryAfterMs: number): HttpError {
   const seconds = Math.max(Math.ceil(retryAfterMs / 1000), 1);
-  const message = "Too many requests from this principal. Nothing was changed.";
+  const message =
+    "Too many requests from this principal, or with invalid tokens. Nothing was changed.";
   return new HttpError(429, 42902, message, { "Retry-After": String(seconds) });
 }
 

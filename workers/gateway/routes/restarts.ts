@@ -180,7 +180,7 @@ const enable = route({
     ...UNKNOWN_BROKER,
     40002: "The quorum has Apache voters.",
     40905:
-      "Partitions need the broker, or another holder has reserved it. Repeat the request later.",
+      "Partitions need the broker, or another holder has reserved it. Repeat the request later, but not with the same Idempotency-Key.",
   },
   async handle(call) {
     const { broker } = await call.quorumClient.call("change-maintenance", {

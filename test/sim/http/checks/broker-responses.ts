@@ -27,10 +27,10 @@ export class BrokerResponses {
     });
   }
 
-  /** A leader waits for a new follower again, so an equal change may come from its new proposal. */
-  onProposal(topicId: string, partitionId: number): void {
-    for (const key of this.#refusedIsrs.keys())
-      if (key.startsWith(`${topicId}/${partitionId} `)) this.#refusedIsrs.delete(key);
+  /** A session reports this itself, because it can get the response over its socket. */
+  onShutDown(id: number, epoch: number): void {
+    this.#stoppedEpochs.add(epoch);
+    this.#checkStopped(id);
   }
 
   #onResponse({ name, body, status, text }: Answered): void {
@@ -42,9 +42,8 @@ export class BrokerResponses {
       this.#world.committed.view.broker(Number(id))?.epoch === request.broker_epoch;
     if (isRegistered && status >= 400 && status < 500 && status !== 429)
       this.#world.fail("refusal-is-true", `${name} of the registered process gets ${text}`);
-    if (response.should_shut_down) this.#stoppedEpochs.add(request.broker_epoch);
+    if (response.should_shut_down) this.onShutDown(Number(id), request.broker_epoch);
     if (route === "isr-changes" && status === 200) this.#onIsrResults(request, response);
-    this.#checkStopped(Number(id));
   }
 
   #onIsrResults({ partitions }: ChangeIsrsRequest, { data }: KafkaIsrChangeResultList): void {

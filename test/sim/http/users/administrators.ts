@@ -91,6 +91,8 @@ async function useToken({ world, client, id, pause }: Turn): Promise<void> {
       if (error.status !== 404) throw error;
     }),
   );
+  if (await isAccepted(world, token))
+    world.fail("applied-once", `the revoked token of ${principal} is accepted`);
 }
 
 async function isAccepted(world: HttpWorld, token: string): Promise<boolean> {

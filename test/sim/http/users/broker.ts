@@ -7,13 +7,17 @@ import { BrokerSession, type Replica, type ReplicaId } from "../../../../client/
 import type { Message, MessageLog } from "../../../../examples/broker/message-log.ts";
 import { Partition } from "../../../../examples/broker/partition.ts";
 import { pick } from "../../pick.ts";
+import type { BrokerResponses } from "../checks/broker-responses.ts";
 import { checkCache } from "../checks/caches.ts";
+import type { Leaders } from "../checks/leaders.ts";
 import { Program, sleep } from "../platform/clock.ts";
 import type { HttpWorld } from "../world.ts";
 
 /** Only this topic has messages. */
 export const TOPIC = "messages";
 export const PARTITION_IDS = [0, 1, 2];
+
+type Checks = { readonly leaders: Leaders; readonly responses: BrokerResponses };
 
 class MemoryLog implements Pick<MessageLog, "messages" | "endOffset" | "append" | "truncate"> {
   readonly messages: Message[] = [];
@@ -42,15 +46,15 @@ export class Broker extends Program {
   /** While this is true, its fetches get no response. */
   isSlow = false;
   readonly #world: HttpWorld;
-  readonly #onReplica: (replica: Replica) => void;
+  readonly #checks: Checks;
   readonly #logs = PARTITION_IDS.map(() => new MemoryLog());
   #identity: string | null = null;
 
-  constructor(world: HttpWorld, id: number, onReplica: (replica: Replica) => void) {
+  constructor(world: HttpWorld, id: number, checks: Checks) {
     super(`broker ${id}`);
     this.id = id;
     this.#world = world;
-    this.#onReplica = onReplica;
+    this.#checks = checks;
   }
 
   async supervise(token: string): Promise<void> {
@@ -98,6 +102,7 @@ export class Broker extends Program {
       world.log(`serves with epoch ${session.brokerEpoch}`);
       await session.ended();
       world.log("has shut down");
+      this.#checks.responses.onShutDown(this.id, session.brokerEpoch);
     } catch (error) {
       // No two processes run with one id, and no operator unregisters these brokers.
       world.fail("session-ends-with-cause", `${this.name} ends: ${error}`);
@@ -140,6 +145,6 @@ export class Broker extends Program {
     this.#world.log(
       `partition ${partitionId}: leader ${leaderId}, ISR ${isr}, requires ${requiredIds}`,
     );
-    this.#onReplica(replica);
+    this.#checks.leaders.check();
   }
 }

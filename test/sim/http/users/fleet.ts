@@ -1,7 +1,6 @@
 /** The brokers, the links between them, and the writers of their messages. */
 
 import { abortable } from "../../../../client/http/abort-timer.ts";
-import type { Replica } from "../../../../client/quorate-client.ts";
 import { BrokerResponses } from "../checks/broker-responses.ts";
 import { Leaders } from "../checks/leaders.ts";
 import { BROKER_IDS } from "../plan.ts";
@@ -22,15 +21,11 @@ export class Fleet {
 
   constructor(world: HttpWorld) {
     this.#world = world;
-    const responses = new BrokerResponses(world);
     this.leaders = new Leaders(world, () =>
       this.brokers.flatMap((one) => [...one.partitions.values()]),
     );
-    const onReplica = ({ isLeader, topicId, partitionId, isr, requiredIds }: Replica) => {
-      if (isLeader && requiredIds.length > isr.length) responses.onProposal(topicId, partitionId);
-      this.leaders.check();
-    };
-    this.brokers = BROKER_IDS.map((id) => new Broker(world, id, onReplica));
+    const checks = { leaders: this.leaders, responses: new BrokerResponses(world) };
+    this.brokers = BROKER_IDS.map((id) => new Broker(world, id, checks));
   }
 
   broker(id: number): Broker {

@@ -130,10 +130,11 @@ test("a late rotation does not replace a newer secret", async () => {
   expect((await gateway.get("/caller")).status).toBe(200);
 });
 
-test("the limits on stored responses do not block a revocation", async () => {
+test("the limits on stored responses block neither a revocation nor a policy", async () => {
   await start({ "quorate.idempotency.max.answers": "1" });
   await gateway.makeToken("User:alice");
-  expect((await ask(SET_POLICY, KEY)).status).toBe(429);
+  expect((await ask(CREATE_B, KEY)).status).toBe(429);
+  expect((await ask(SET_POLICY, KEY)).status).toBe(200);
   delayNextChange();
   await succeed([["DELETE", `/access-tokens/${gateway.tokenId}`]]);
 });

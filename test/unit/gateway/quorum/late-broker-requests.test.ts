@@ -1,6 +1,6 @@
 /** The requests of brokers on HTTP, when they arrive twice or after later ones. */
 
-import { beforeEach, expect, onTestFinished, test } from "vitest";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { BrokerSession, type QuorateClientOptions } from "../../../../client/quorate-client.ts";
 import { liveClient } from "../../client/live-client.ts";
 import { LiveGateway } from "../live-gateway.ts";
@@ -60,6 +60,52 @@ test.each(["gateway", "broker"])(
     expect((await beat(broker)).is_fenced).toBe(false);
   },
 );
+
+test("a registration can be repeated at a metadata.version without directories", async () => {
+  gateway = LiveGateway.formatted(11, { metadataVersion: 14 });
+  const broker = await register(11, { incarnation_id });
+  expect(await register(11, { incarnation_id })).toEqual(broker);
+});
+
+test("the gateway repeats a registration also in a quorum with Apache voters", async () => {
+  const { apachePeers } = gateway.cluster.parts(gateway.cluster.leader());
+  vi.spyOn(apachePeers, "isMixed", "get").mockReturnValue(true);
+  gateway.intercept = (call) => {
+    const reply = call();
+    if (reply.kind !== "written") return reply;
+    gateway.intercept = null;
+    throw new Error("Network connection lost.");
+  };
+  expect((await beat(await register(11))).is_fenced).toBe(false);
+});
+
+test("a late registration does not undo a newer one of its own process", async () => {
+  const observed_offset = Number((await gateway.get("/caller")).headers.get("Quorate-Offset"));
+  const first = { incarnation_id, observed_offset, rack: "old" };
+  await register(11, first);
+  await register(11, { incarnation_id, rack: "new" });
+  expect((await register(11, first)).error_code).toBe(40904);
+  expect((await gateway.get("/brokers/11")).body.rack).toBe("new");
+});
+
+test("a broker can keep its key while its predecessor is removed from many partitions", async () => {
+  gateway = await LiveGateway.secured(11, { metadataVersion: 27 });
+  await gateway.join(11);
+  await post("/topics", { topic_name: "t", partitions_count: 5000 });
+  gateway.cluster.run(12_000);
+  const send = async () =>
+    (
+      await gateway.ask(
+        "POST",
+        "/brokers",
+        { broker_id: 11, listeners },
+        { "Idempotency-Key": "k" },
+      )
+    ).status;
+  expect(await send()).toBe(409);
+  gateway.cluster.run(1000);
+  expect(await send()).toBe(201);
+});
 
 test("a late call does not register a broker that was unregistered", async () => {
   await register(11);

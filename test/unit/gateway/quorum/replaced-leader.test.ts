@@ -107,28 +107,17 @@ test.each([
     // The first request reads the cluster id.
     await gateway.get("/caller");
     const [firstBarrier, startMs] = [replica.completedReadBarrier, cluster.nowMs];
-    for (let i = 0; i < 300; i++)
-      expect(
-        (await gateway.raw(gateway.clusterPath + path, { method, headers, body })).status,
-      ).toBe(401);
-    // The limit allows a burst of two seconds.
-    const allowed = WORK.denialBarriersPerSecond * (2 + (cluster.nowMs - startMs) / 1000);
-    expect(replica.completedReadBarrier - firstBarrier).toBeLessThanOrEqual(allowed);
+    const send = async () =>
+      (await gateway.raw(gateway.clusterPath + path, { method, headers, body })).status;
+    let denials = 0;
+    while (denials < 1000 && (await send()) === 401) denials += 1;
+    const { nowMs } = cluster;
+    expect(denials).toBe(
+      400 + Math.floor((WORK.invalidTokensPerSecond * (nowMs - startMs)) / 1000),
+    );
+    // A wait would occupy a call that a valid token needs.
+    expect([await send(), cluster.nowMs]).toEqual([429, nowMs]);
+    expect(replica.completedReadBarrier - firstBarrier).toBe(denials);
+    expect((await gateway.get("/caller")).status).toBe(200);
   },
 );
-
-test("a flood of unknown tokens occupies a limited number of calls", async () => {
-  const gateway = await LiveGateway.secured();
-  const { cluster } = gateway;
-  const leaderId = cluster.leader();
-  await gateway.ask("GET", "/caller", undefined, bearer(UNKNOWN_TOKEN));
-  const request = gateway.requests.at(-1)!;
-  const calls = Array.from({ length: WORK.waitingDenials + 1 }, () =>
-    cluster.call(leaderId, request),
-  );
-  expect(calls.pop()?.()?.kind).toBe("throttled");
-  expect((await gateway.get("/caller")).status).toBe(200);
-  cluster.run(100);
-  expect(new Set(calls.map((reply) => reply()?.kind))).toEqual(new Set(["unauthenticated"]));
-  expect(cluster.api(leaderId, request).kind).toBe("unauthenticated");
-});

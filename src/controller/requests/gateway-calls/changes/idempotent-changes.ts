@@ -82,9 +82,10 @@ export function replayStoredResponse(
   const isTaken = isLive && !isCorrection;
   if (!isTaken && isKeyUnreliable(apachePeers, write)) return withoutStoring(apachePeers, write);
   const { limit, canRemoveExpired } = checkLimits(active, write);
-  const isLimited =
-    (earlier === null || isCorrection) && idempotency.retentionMs > UNLIMITED_RETENTION_MS;
-  const isStorable = !isLimited || limit === null;
+  const isNew = earlier === null || isCorrection;
+  const isAtLimit = isNew && limit !== null && idempotency.retentionMs > UNLIMITED_RETENTION_MS;
+  // Other clients must not keep an operator from cancelling an operation or protecting a topic.
+  const isStorable = !isAtLimit || api === "envelope";
   // A caller without permission is not told about keys: the change is executed, and refused as it
   // is without a key.
   if ((isTaken || !isStorable) && isAuthorized(write)) {
@@ -96,12 +97,12 @@ export function replayStoredResponse(
     return "replied";
   }
   return ({ records, response }) => {
-    const retentionMs =
-      records.length > 0 ? idempotency.retentionMs : unchangedRetentionMs(write, response);
+    const retentionMs = retentionMsOf(write, response, records.length > 0);
     if (retentionMs === null) return [];
     const removed = canRemoveExpired ? [removeExpiredResponsesRecord(nowMs)] : [];
     // By a clock that is behind, the key would expire as soon as the time is corrected.
-    const expirationMs = clock.latestTimeMs(nowMs) + retentionMs;
+    const expirationMs =
+      clock.latestTimeMs(nowMs) + (isAtLimit ? UNLIMITED_RETENTION_MS : retentionMs);
     return [...removed, storedResponseRecord(APIS[api], write, response, expirationMs)];
   };
 }
@@ -119,13 +120,14 @@ function isKeyUnreliable(
  * A mixed quorum stores no responses, because a controller that installs a snapshot of Apache would
  * forget them. It executes only the attempt that the gateway knows to be the first. The changes
  * that Kafka does not have are always executed: a repetition in order does no harm, and a
- * revocation must not fail.
+ * revocation must not fail. So are the gateway's retries of a registration.
  */
 function withoutStoring(
   { description }: Pick<ApachePeers, "description">,
   { api, idempotency: { isOnlyAttempt }, responder }: IdempotentWrite,
 ): ResponseRecords | "replied" {
   if (isOnlyAttempt === true || api === "envelope") return () => [];
+  if (isOnlyAttempt === false && api === "brokerRegistration") return () => [];
   const message = `${description}, which would lose the stored response. Send the request without an Idempotency-Key. Nothing was changed.`;
   if (isOnlyAttempt === undefined) replyToGateway(responder, { kind: "key-unsupported", message });
   else responder.refuse(ErrorCode.REQUEST_TIMED_OUT, "An earlier attempt may have been executed.");
@@ -133,20 +135,25 @@ function withoutStoring(
 }
 
 /**
- * For how long the response to a request that has changed nothing is stored; null if it is not.
- * Another attempt may run after other clients have written, and must not take effect then.
+ * For how long a response is stored; null if it is not. Most are stored also without a change:
+ * another attempt may run after other clients have written, and must not take effect then.
  */
-function unchangedRetentionMs(write: IdempotentWrite, response: object): number | null {
+function retentionMsOf(
+  write: IdempotentWrite,
+  response: object,
+  isChanged: boolean,
+): number | null {
   const { api, version, body, idempotency } = write;
+  // A broker may repeat its registration with one key until its predecessor is removed.
+  if (api === "brokerRegistration" && !isSuccess(response)) return null;
+  if (isChanged) return idempotency.retentionMs;
   const { validateOnly = false } = body as { readonly validateOnly?: boolean };
   if (validateOnly || idempotency.isOnlyAttempt === true) return null;
   // A decision leaves out the error code of a successful entry, and the codec adds it.
   const schema: Api["response"] = APIS[api].response;
   const complete = withDefaults(schema, version, response as never);
   if (isSuccess(complete)) return idempotency.retentionMs;
-  // A broker repeats its registration with one key until the session of its predecessor has ended.
-  if (api === "brokerRegistration" || !isStorableRefusal(complete) || !isAuthorized(write))
-    return null;
+  if (!isStorableRefusal(complete) || !isAuthorized(write)) return null;
   return Math.min(idempotency.retentionMs, REFUSAL_RETENTION_MS);
 }
 

@@ -5,6 +5,7 @@
 
 import { ErrorCode } from "../../../../base/error-code.ts";
 import type { RequestOf } from "../../../../protocol/apis.ts";
+import { decideRepeatedHttpRegistration } from "../../../../state/brokers/decide-broker-registration.ts";
 import type { MetadataView } from "../../../../state/model/metadata-view.ts";
 import type { ActiveController } from "../../../active/active-controller.ts";
 import type { Precondition, TaggedResource } from "../../../call-data/api.ts";
@@ -60,22 +61,23 @@ export function checkPrecondition(
 }
 
 /**
- * Returns false after refusing a registration that another process has overtaken. Its sender may be
+ * Returns false after refusing a registration that a newer one has overtaken. Its sender may be
  * dead, and must not replace its successor. No session protects the successor before its first
  * heartbeat, or while it is fenced after a failover. A live sender observes a newer offset and
  * tries again, so the refusal needs no read barrier.
  */
 export function checkRegistrationOrder(
   { scope }: ActiveController,
-  { brokerId, incarnationId }: RequestOf<"brokerRegistration">,
+  request: RequestOf<"brokerRegistration">,
   observedOffset: number,
   { responder }: Turn,
 ): boolean {
-  const current = scope.metadata.view().broker(brokerId);
-  if (current === null || current.incarnationId === incarnationId) return true;
-  // A broker epoch is an offset of the log.
-  if (current.epoch <= observedOffset) return true;
-  const message = `Another process has registered as broker ${brokerId} after offset ${observedOffset}. Repeat the request, and if it has an observed_offset, read that again first.`;
+  const view = scope.metadata.view();
+  const current = view.broker(request.brokerId);
+  if (current === null || current.registrationOffset <= observedOffset) return true;
+  // That decision writes nothing.
+  if (decideRepeatedHttpRegistration(request, view) !== null) return true;
+  const message = `Another request has registered broker ${request.brokerId} after offset ${observedOffset}. Repeat the request, and if it has an observed_offset, read that again first.`;
   responder.refuse(ErrorCode.DUPLICATE_BROKER_REGISTRATION, message, true);
   return false;
 }
