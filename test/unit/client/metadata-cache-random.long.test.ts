@@ -101,12 +101,15 @@ test.each(SEEDS)("each state of a cache equals the image at its offset (seed %i)
     }
     if (round % 5 === 0) gateway.cluster.run(500);
     // This batch, and from now on each image, takes several responses.
-    if (round === 44)
+    if (round === 44) {
+      // The random changes can have fenced or unregistered every broker.
+      await changes.start();
       await client.topics.create({
         topic_name: "large",
         partitions_count: 900,
         replication_factor: 1,
       });
+    }
     const { offset } = await client.log.batch();
     for (const { filter, states, reach } of caches) {
       if (round < ROUNDS && random.below(3) === 0) continue;
