@@ -23,6 +23,8 @@ import { Follower } from "../../support/follower.ts";
 async function startCluster(options: Partial<ControllersOptions> = {}): Promise<Controllers> {
   const quorum = await startControllers({ folder: testFolder(), ...options });
   onTestFinished(quorum.close);
+  // A controller reveals its cluster id only after the first election, which this read awaits.
+  await new QuorateClient({ url: quorum.controllers[0].baseUrl }).quorum.get();
   return quorum;
 }
 
