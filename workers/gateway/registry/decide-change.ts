@@ -55,7 +55,7 @@ export function decideChange(
     const { createdMs = record.createdMs, purges } = change;
     if (createdMs === record.createdMs) return deleted(record, purges, scope);
     return conflict(
-      `Cluster ${name} has the created_timestamp_ms ${record.createdMs}, not ${createdMs}. Nothing was deleted.`,
+      `Cluster ${name} has the created_timestamp_ms ${record.createdMs}, not ${createdMs}.`,
     );
   }
   if (record.state === "purged")

@@ -89,10 +89,10 @@ test("a late registration does not undo a newer one of its own process", async (
 });
 
 test("a broker can keep its key while its predecessor is removed from many partitions", async () => {
-  gateway = await LiveGateway.secured(11, { metadataVersion: 27 });
   await gateway.join(11);
-  await post("/topics", { topic_name: "t", partitions_count: 5000 });
-  gateway.cluster.run(12_000);
+  await post("/topics", { topic_name: "t", partitions_count: 9000 });
+  // The session has expired, but the fencing has not begun, so the refusal comes with records.
+  gateway.cluster.run(9500);
   const send = async () =>
     (
       await gateway.ask(
