@@ -89,6 +89,7 @@ export class Clock {
   }
 
   uninstall(): void {
+    this.#fake.setTimeout = this.#setTimeout;
     this.#fake.uninstall();
     syncBuiltinESMExports();
   }

@@ -50,7 +50,7 @@ export function replaceGlobals({ prng, network, fetch, log }: GlobalOptions): ()
     ...replace(crypto, { getRandomValues, randomUUID }),
     ...replace(crypto.subtle, { digest }),
     ...replace(Math, { random: () => prng.next() / 2 ** 32 }),
-    ...replace(AbortSignal, { timeout }),
+    ...replace(AbortSignal, { timeout, any }),
     ...replace(console, { log }),
   ];
   // The gateway draws random bytes in bulk. Those of an earlier run must not reach this one.
@@ -67,6 +67,18 @@ async function digest(algorithm: string, bytes: Uint8Array): Promise<ArrayBuffer
 function timeout(delayMs: number): AbortSignal {
   const controller = new AbortController();
   setTimeout(() => controller.abort(), delayMs);
+  return controller.signal;
+}
+
+/** Node keeps such a signal while it has a listener, and with it the whole run. */
+function any(signals: readonly AbortSignal[]): AbortSignal {
+  const controller = new AbortController();
+  for (const signal of signals) {
+    const abort = () => controller.abort(signal.reason);
+    if (signal.aborted) abort();
+    signal.addEventListener("abort", abort);
+    controller.signal.addEventListener("abort", () => signal.removeEventListener("abort", abort));
+  }
   return controller.signal;
 }
 
