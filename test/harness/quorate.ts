@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { QuorateError } from "../../client/http/quorate-error.ts";
-import { QuorateClient } from "../../client/quorate-client.ts";
+import { QuorateClient, type QuorateClientOptions } from "../../client/quorate-client.ts";
 import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { freePorts, LOOPBACK } from "../../host/ports.ts";
 import { databaseOf, processFolder } from "../../host/storage/databases/controller-databases.ts";
@@ -201,9 +201,9 @@ export class Quorate {
   }
 
   /** A client of the gateway at a controller; by default at any running one. */
-  client(id?: number): QuorateClient {
+  client(id?: number, fetch?: QuorateClientOptions["fetch"]): QuorateClient {
     const { baseUrl } = id === undefined ? this.#alive() : this.controller(id);
-    return new QuorateClient({ url: baseUrl, clusterId: this.clusterId });
+    return new QuorateClient({ url: baseUrl, clusterId: this.clusterId, fetch });
   }
 
   #alive(): ControllerProcess {

@@ -32,7 +32,7 @@ export const FEATURE_TOPICS = ["emptied", "moving", "prod.exempt", "prod.orders"
  * time.
  */
 export async function useEveryFeature(quorate: Quorate): Promise<void> {
-  const client = quorate.client();
+  const client = quorate.client(undefined, fetchFromAnyBuild);
   for (const id of [201, 202, 204, 205]) await join(client, id, [randomKafkaId()]);
   const failed = randomKafkaId();
   await join(client, 203, [randomKafkaId(), failed]);
@@ -54,6 +54,16 @@ export async function useEveryFeature(quorate: Quorate): Promise<void> {
     rate_bytes_per_second: 1_000_000,
   });
   await runningMove(client);
+}
+
+/** The first builds refuse a key for the changes that Kafka does not have. */
+async function fetchFromAnyBuild(url: string, init: RequestInit): Promise<Response> {
+  const response = await fetch(url, init);
+  if (!(await response.clone().text()).includes("Idempotency-Key is not supported"))
+    return response;
+  const headers = new Headers(init.headers);
+  headers.delete("Idempotency-Key");
+  return fetch(url, { ...init, headers });
 }
 
 /** Always has the same idempotency key, so a repetition gets the stored response. */

@@ -140,6 +140,8 @@ async function upgradeAndDowngrade(previous: PreviousBuild): Promise<void> {
       if (!(isMixed && previous.hasOtherDigest)) await expectEqualStates(quorate);
     }
     await expectTakeover(quorate, operation);
+    // This stores a reply that the earlier build never writes, but must read after the downgrade.
+    if (program === MAIN) await quorate.client().policies.delete("absent");
   }
   load.isRunning = false;
   await done;
