@@ -144,6 +144,7 @@ export type ApiFailure =
   /** Not executed: the resource has another ETag, which is in the reply. */
   | {
       readonly kind: "precondition-failed";
+      readonly replayed?: boolean;
       readonly etag: string;
       readonly offset: number;
       readonly epoch: number;

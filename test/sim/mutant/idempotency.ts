@@ -25,7 +25,7 @@ export const IDEMPOTENCY_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: IDEMPOTENT_CHANGES,
-        find: "return Math.min(idempotency.retentionMs, REFUSAL_RETENTION_MS);",
+        find: "return isStorableRefusal(complete) ? refusalMs : null;",
         replace: "return null;",
       },
     ],
@@ -49,8 +49,8 @@ export const IDEMPOTENCY_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: IDEMPOTENT_CHANGES,
-        find: "fingerprint.every((byte, i) => byte === requested[i]);",
-        replace: "fingerprint.every((_, i) => requested[i] !== undefined);",
+        find: "fingerprint.some((byte, i) => byte !== requested[i])",
+        replace: "fingerprint.some((_, i) => requested[i] === undefined)",
       },
     ],
   },
@@ -61,7 +61,7 @@ export const IDEMPOTENCY_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: IDEMPOTENT_CHANGES,
-        find: "offset,\n    epoch: epoch ?? scope.metadata.log.epochAt(offset),",
+        find: "offset, epoch: epoch ?? scope.metadata.log.epochAt(offset),",
         replace: "offset: scope.metadata.log.endOffset - 1, epoch: scope.metadata.epoch,",
       },
     ],

@@ -59,7 +59,7 @@ export function replyOf(outcome: LeaderOutcome): ApiReply {
 
 /**
  * Whether a refusal is not stored under the idempotency key, and so describes only one attempt: it
- * is temporary, or about the token, a permission or `If-Match`.
+ * is temporary, or about the token or a permission.
  */
 function isUnstoredRefusal(reply: ApiReply): boolean {
   switch (reply.kind) {
@@ -69,7 +69,6 @@ function isUnstoredRefusal(reply: ApiReply): boolean {
       return !isSuccess(reply.body as object) && !isStorableRefusal(reply.body as object);
     case "unauthenticated":
     case "throttled":
-    case "precondition-failed":
       return true;
     default:
       return false;

@@ -146,7 +146,7 @@ function configViolations(log: readonly LogRecord[], changes: readonly Change[])
 
 /**
  * Each success with a key is stored once, also if it changed nothing: otherwise a repeated request
- * could take effect. A refusal is stored at most once: a 412, for example, is not.
+ * could take effect. A refusal is stored at most once: a 403, for example, is not.
  */
 function keyViolations(log: readonly LogRecord[], changes: readonly Change[]): string[] {
   const answers = ofType(log, "REMEMBERED_ANSWER_RECORD");

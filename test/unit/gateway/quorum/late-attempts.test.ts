@@ -170,11 +170,31 @@ test("nothing is stored for a validation, an only attempt or a caller without pe
 
 test("after a lost attempt, a refusal that is not stored leaves the outcome unknown", async () => {
   const stranger = { Authorization: `Bearer ${await gateway.makeToken("User:alice")}` };
-  for (const headers of [{ "If-Match": '"other"' }, stranger]) {
-    delayNextChange();
-    const { status, body } = await ask(["DELETE", "/topics/a"], headers);
-    expect([status, body.message]).toEqual([503, expect.stringContaining("outcome is unknown")]);
-  }
+  delayNextChange();
+  const { status, body } = await ask(["DELETE", "/topics/a"], stranger);
+  expect([status, body.message]).toEqual([503, expect.stringContaining("outcome is unknown")]);
+});
+
+const RETENTION = "/topics/a/configs/retention.ms";
+const retain = (value: string): Ask => ["PUT", RETENTION, { value }];
+
+test("a 412 after a lost attempt stays true when the resource returns to its former ETag", async () => {
+  await succeed([retain("1")]);
+  const etag = (await gateway.get("/topics/a/configs")).headers.get("ETag")!;
+  await succeed([retain("2")]);
+  const deliver = delayNextChange();
+  expect((await ask(retain("3"), { "If-Match": etag })).status).toBe(412);
+  await succeed([retain("1")]);
+  expect(deliver()).toMatchObject({ kind: "precondition-failed", replayed: true });
+  expect((await gateway.get(RETENTION)).body.value).toBe("1");
+});
+
+test("after a 412, the same key serves the request with the current ETag", async () => {
+  const refused = await ask(retain("3"), { ...KEY, "If-Match": '"other"' });
+  const again = await ask(retain("3"), { ...KEY, "If-Match": '"other"' });
+  expect([again.status, again.headers.get("Idempotency-Replayed")]).toEqual([412, "true"]);
+  const corrected = await ask(retain("3"), { ...KEY, "If-Match": refused.headers.get("ETag")! });
+  expect(corrected.status).toBe(204);
 });
 
 test("a choice of leaders whose reply is too large to store is executed once", async () => {

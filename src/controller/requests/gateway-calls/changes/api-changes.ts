@@ -134,9 +134,13 @@ class WriteRequest extends KafkaApiRequest {
     const version = APIS[api].request.maxVersion;
     // Before the precondition, which no longer holds after the first execution.
     const responseRecords =
-      idempotency && replayStoredResponse(active, { api, version, body, idempotency, ...turn });
+      idempotency &&
+      replayStoredResponse(active, { api, version, body, idempotency, precondition, ...turn });
     if (responseRecords === "replied") return undefined;
-    if (precondition !== undefined && !checkPrecondition(active, precondition, turn))
+    if (
+      precondition !== undefined &&
+      !checkPrecondition(active, precondition, turn, responseRecords)
+    )
       return undefined;
     if (api === "brokerRegistration" && observedOffset !== undefined) {
       const registration = body as RequestOf<typeof api>;

@@ -6,8 +6,15 @@
 
 import { ErrorCode } from "../../../../base/error-code.ts";
 import { AclOperation } from "../../../../protocol/acl-vocabulary.ts";
-import { APIS, type Api, apiNameOf, type RequestOf } from "../../../../protocol/apis.ts";
+import {
+  APIS,
+  type Api,
+  apiNameOf,
+  type RequestOf,
+  type ResponseOf,
+} from "../../../../protocol/apis.ts";
 import { decode, encode, withDefaults } from "../../../../protocol/codec.ts";
+import type { NewRecord } from "../../../../protocol/metadata-record.ts";
 import { requiredPermission } from "../../../../state/configs/config-resources.ts";
 import {
   hasExpiredResponse,
@@ -16,7 +23,7 @@ import {
 import type { StoredResponse } from "../../../../state/model/metadata-view.ts";
 import type { ActiveController } from "../../../active/active-controller.ts";
 import type { ResponseRecords } from "../../../active/commit-pipeline.ts";
-import type { ApiFailure, WriteApi } from "../../../call-data/api.ts";
+import type { ApiFailure, Precondition, WriteApi } from "../../../call-data/api.ts";
 import {
   GATEWAY_RETENTION_MS,
   type Idempotency,
@@ -29,6 +36,8 @@ import { replyToGateway } from "../../../quorum/responder.ts";
 import type { Caller } from "../../authorization/caller.ts";
 import { callerTopicPermissions } from "../../authorization/caller-topic-permissions.ts";
 import type { Turn } from "../../dispatch/request.ts";
+import { etagOf } from "../../queries/etag.ts";
+import { FailedPrecondition } from "./stored-reply.ts";
 
 /** A change with an idempotency key, after the check of the permission for its API. */
 interface IdempotentWrite extends Turn {
@@ -39,6 +48,7 @@ interface IdempotentWrite extends Turn {
   /** The decoded request. */
   readonly body: object;
   readonly idempotency: Idempotency;
+  readonly precondition?: Precondition | undefined;
 }
 
 const KEY = /^[\x21-\x7e]{1,255}$/;
@@ -103,7 +113,7 @@ export function replayStoredResponse(
     // By a clock that is behind, the key would expire as soon as the time is corrected.
     const expirationMs =
       clock.latestTimeMs(nowMs) + (isAtLimit ? UNLIMITED_RETENTION_MS : retentionMs);
-    return [...removed, storedResponseRecord(APIS[api], write, response, expirationMs)];
+    return [...removed, storedResponseRecord(write, response, expirationMs)];
   };
 }
 
@@ -149,12 +159,15 @@ function retentionMsOf(
   if (isChanged) return idempotency.retentionMs;
   const { validateOnly = false } = body as { readonly validateOnly?: boolean };
   if (validateOnly || idempotency.isOnlyAttempt === true) return null;
+  const refusalMs = isAuthorized(write)
+    ? Math.min(idempotency.retentionMs, REFUSAL_RETENTION_MS)
+    : null;
+  if (response instanceof FailedPrecondition) return refusalMs;
   // A decision leaves out the error code of a successful entry, and the codec adds it.
   const schema: Api["response"] = APIS[api].response;
   const complete = withDefaults(schema, version, response as never);
   if (isSuccess(complete)) return idempotency.retentionMs;
-  if (!isStorableRefusal(complete) || !isAuthorized(write)) return null;
-  return Math.min(idempotency.retentionMs, REFUSAL_RETENTION_MS);
+  return isStorableRefusal(complete) ? refusalMs : null;
 }
 
 function isRefusal(stored: StoredResponse): boolean {
@@ -235,17 +248,31 @@ function invalidIdempotency({ key, fingerprint, retentionMs }: Idempotency): str
   return `A retention of ${retentionMs} ms is not allowed: ${MIN_RETENTION_MS} to ${MAX_RETENTION_MS} ms is.`;
 }
 
-function isSameRequest({ apiKey, fingerprint }: StoredResponse, write: IdempotentWrite): boolean {
+function isSameRequest(stored: StoredResponse, write: IdempotentWrite): boolean {
   const requested = write.idempotency.fingerprint;
-  return apiKey === APIS[write.api].key && fingerprint.every((byte, i) => byte === requested[i]);
+  if (stored.fingerprint.some((byte, i) => byte !== requested[i])) return false;
+  const failed = failedPreconditionOf(stored);
+  if (failed === null) return stored.apiKey === APIS[write.api].key;
+  // The fingerprint does not cover `If-Match`, and a request with a newer ETag is a corrected one.
+  return failed.expected === etagOf(write.precondition?.etags ?? null);
+}
+
+function failedPreconditionOf(stored: StoredResponse): FailedPrecondition | null {
+  const body = stored.apiKey === APIS.envelope.key ? bodyOf(stored) : null;
+  return body && FailedPrecondition.fromEnvelope(body as ResponseOf<"envelope">);
 }
 
 function storedResponseRecord(
-  { key: apiKey, response: schema }: Api,
-  { version, caller, idempotency }: IdempotentWrite,
+  write: IdempotentWrite,
   response: object,
   expirationMs: number,
-) {
+): NewRecord {
+  if (response instanceof FailedPrecondition) {
+    const enveloped = { ...write, api: "envelope", version: 0 } as const;
+    return storedResponseRecord(enveloped, response.toEnvelope(), expirationMs);
+  }
+  const { api, version, caller, idempotency } = write;
+  const { key: apiKey, response: schema }: Api = APIS[api];
   const { key, fingerprint } = idempotency;
   const data = {
     principal: caller.principal,
@@ -272,14 +299,12 @@ function replay(
     responder.refuse(ErrorCode.UNSUPPORTED_VERSION, message);
     return;
   }
-  const reply = {
-    kind: "written",
-    api,
-    body,
-    offset,
-    epoch: epoch ?? scope.metadata.log.epochAt(offset),
-    replayed: true,
-  } as const;
+  const at = { offset, epoch: epoch ?? scope.metadata.log.epochAt(offset), replayed: true };
+  const failed = failedPreconditionOf(stored);
+  const reply =
+    failed === null
+      ? ({ kind: "written", api, body, ...at } as const)
+      : ({ kind: "precondition-failed", etag: failed.etag, ...at } as const);
   pipeline.confirm(
     // Without `nothingWritten`: until the change is committed, its outcome is unknown.
     (error, message) => responder.refuse(error, message),

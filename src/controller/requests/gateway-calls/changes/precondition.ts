@@ -3,17 +3,22 @@
  * checked on the state by which the change is decided.
  */
 
+import { present } from "../../../../base/assert.ts";
 import { ErrorCode } from "../../../../base/error-code.ts";
 import type { RequestOf } from "../../../../protocol/apis.ts";
 import { decideRepeatedHttpRegistration } from "../../../../state/brokers/decide-broker-registration.ts";
+import { responseOnly } from "../../../../state/model/decision.ts";
 import type { MetadataView } from "../../../../state/model/metadata-view.ts";
 import type { ActiveController } from "../../../active/active-controller.ts";
+import type { ResponseRecords } from "../../../active/commit-pipeline.ts";
 import type { Precondition, TaggedResource } from "../../../call-data/api.ts";
-import { replyToGateway } from "../../../quorum/responder.ts";
+import { type ResponseSender, replyToGateway } from "../../../quorum/responder.ts";
 import type { Turn } from "../../dispatch/request.ts";
-import { topicEtag } from "../../queries/etag.ts";
+import { etagOf, topicEtag } from "../../queries/etag.ts";
 import { configsOf, etagOfConfigs } from "../../queries/read-configs.ts";
 import { preconditionDenial } from "../../queries/read-permissions.ts";
+import { CHANGE_TIMEOUT_MS } from "./gateway-change.ts";
+import { FailedPrecondition } from "./stored-reply.ts";
 
 /** Null when the resource does not exist. */
 function currentEtag(view: MetadataView, tagged: TaggedResource): string | null {
@@ -44,7 +49,8 @@ function conflictingEtag(view: MetadataView, precondition: Precondition): string
 export function checkPrecondition(
   { scope, pipeline }: ActiveController,
   precondition: Precondition,
-  { caller, responder }: Turn,
+  { caller, responder, nowMs }: Turn,
+  responseRecords: ResponseRecords | undefined,
 ): boolean {
   const denial = preconditionDenial(precondition.resource, caller);
   if (denial !== null) {
@@ -53,10 +59,16 @@ export function checkPrecondition(
   }
   const etag = conflictingEtag(scope.metadata.view(), precondition);
   if (etag === null) return true;
-  // The ETag may come from uncommitted records, or this controller may have been replaced.
-  pipeline.confirm(responder.refuse, (at) => {
-    replyToGateway(responder, { kind: "precondition-failed", etag, ...at });
-  });
+  const respond: ResponseSender["respond"] = (_, asOf) => {
+    const { offset, epoch } = present(asOf, "A write has an offset");
+    replyToGateway(responder, { kind: "precondition-failed", etag, offset, epoch });
+  };
+  // The refusal is stored, because a resource can return to its former ETag before a late attempt.
+  pipeline.write(
+    responseOnly(new FailedPrecondition(etagOf(precondition.etags), etag)),
+    { respond, refuse: responder.refuse },
+    { deadlineMs: nowMs + CHANGE_TIMEOUT_MS, linearizable: true, responseRecords },
+  );
   return false;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The stored form of the response to a change that Kafka does not have. A stored response must be
- * one of a Kafka API, so it is JSON inside an Envelope response.
+ * The stored form of the responses that Kafka does not have. A stored response must be one of a
+ * Kafka API, so it is JSON inside an Envelope response.
  */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
@@ -19,6 +19,30 @@ const NOT_STORED = new Refusal(
   ErrorCode.REQUEST_TIMED_OUT,
   "An earlier attempt was executed, and its response was too large to be stored.",
 );
+
+/** The refusal of a change whose `If-Match` does not hold. */
+export class FailedPrecondition {
+  /** A hash of the ETags that the request has sent. */
+  readonly expected: string;
+  /** The ETag of the resource at the time of the refusal. */
+  readonly etag: string;
+
+  constructor(expected: string, etag: string) {
+    this.expected = expected;
+    this.etag = etag;
+  }
+
+  /** Null for the envelope of any other response. */
+  static fromEnvelope({ errorCode, responseData }: Envelope): FailedPrecondition | null {
+    if (errorCode !== ErrorCode.INVALID_UPDATE_VERSION || responseData === null) return null;
+    const value = JSON.parse(new TextDecoder().decode(responseData));
+    return value?.etag === undefined ? null : new FailedPrecondition(value.expected, value.etag);
+  }
+
+  toEnvelope(): Envelope {
+    return { ...toEnvelope(this), errorCode: ErrorCode.INVALID_UPDATE_VERSION };
+  }
+}
 
 export function toEnvelope(response: object): Envelope {
   const isRefusal = response instanceof Refusal;
