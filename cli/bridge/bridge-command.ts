@@ -5,16 +5,20 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { Command } from "commander";
 import type { KafkaQuorum } from "../../client/generated/types.ts";
 import { QuorateError } from "../../client/http/quorate-error.ts";
-import { QuorateClient } from "../../client/quorate-client.ts";
+import { isDenial } from "../../client/http/verdict.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
 import { startBridge, warnOfPermissions } from "../../host/bridge/bridge.ts";
+import type { TokenOptions } from "../../host/bridge/bridge-token.ts";
 import { bootstrapEndpointsOf, endpointsOf } from "../../host/bridge/endpoints.ts";
 import { TOKEN_ADVICE } from "../../host/bridge/link.ts";
 import { VoterFollower } from "../../host/bridge/voter-follower.ts";
+import { gatewayClient } from "../../host/network/outbound/gateway-client.ts";
 import { describeBroker } from "../../host/output/broker-properties.ts";
 import { tlsAdviceFor } from "../../host/output/explain.ts";
 import { checkPortsFree } from "../../host/ports.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption, withClusterOption } from "../command/arguments.ts";
+import { exitWithError } from "../command/exit-status.ts";
 import { isJson, openServiceLog } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
 import { logMessage as print } from "../server/log-message.ts";
@@ -48,7 +52,16 @@ async function runBridge({
   const token = accessTokenOf(tokenFile);
   const client = clientOf(url, token);
   const quorum = await waitForQuorum(client, print);
-  await bridgeQuorum(quorum, { url, token, tokenFile, print, portAdvice: PORT_ADVICE });
+  const onTokenLost = (error: QuorateError): void =>
+    void serviceLog.flush().then(() => exitWithError(refusalOf(error)));
+  await bridgeQuorum(quorum, {
+    url,
+    token,
+    tokenFile,
+    onTokenLost,
+    print,
+    portAdvice: PORT_ADVICE,
+  });
   const broker = describeBroker(
     quorum.cluster_id,
     bootstrapEndpointsOf(quorum),
@@ -59,10 +72,8 @@ async function runBridge({
   print("Press Ctrl-C to stop.");
 }
 
-interface BridgeSettings {
+interface BridgeSettings extends TokenOptions {
   readonly url: string;
-  readonly token: string | undefined;
-  readonly tokenFile: string | undefined;
   readonly print: (line: string) => void;
   /** Ends the error for a port that is in use. */
   readonly portAdvice: string;
@@ -71,7 +82,7 @@ interface BridgeSettings {
 /** Forwards the ports of the voters, also of later ones, until this process exits. */
 export async function bridgeQuorum(
   quorum: KafkaQuorum,
-  { url, token, tokenFile, print, portAdvice }: BridgeSettings,
+  { url, print, portAdvice, ...tokenOptions }: BridgeSettings,
 ): Promise<void> {
   const endpoints = endpointsOf(quorum);
   const ports = new Map(endpoints.map(({ id, port }) => [id, port]));
@@ -84,13 +95,13 @@ export async function bridgeQuorum(
   const follower = new VoterFollower({ url, print, clientOf: (text) => clientOf(url, text) });
   const onVotersStale = (): void => follower.refresh();
   await follower.start(
-    await startBridge({ url, token, tokenFile, ports, print, onVotersStale }),
+    await startBridge({ url, ...tokenOptions, ports, print, onVotersStale }),
     quorum,
   );
 }
 
 function clientOf(url: string, token: string | undefined): QuorateClient {
-  return new QuorateClient({ url, token, timeoutMs: TIMEOUT_MS, maxTries: 1 });
+  return gatewayClient({ url, token, timeoutMs: TIMEOUT_MS, maxTries: 1 });
 }
 
 /**
@@ -108,13 +119,16 @@ export async function waitForQuorum(
       return (await client.quorum.get()).value;
     } catch (error) {
       if (!(error instanceof QuorateError)) throw error;
-      if (error.status === 401 || error.status === 403)
-        throw new Error(`${error.message} ${TOKEN_ADVICE}`, { cause: error });
+      if (isDenial(error)) throw refusalOf(error);
       if (error.message !== lastMessage) printReason(error, print);
       lastMessage = error.message;
       await wait(retryMs);
     }
   }
+}
+
+function refusalOf(error: QuorateError): Error {
+  return new Error(`${error.message} ${TOKEN_ADVICE}`, { cause: error });
 }
 
 function printReason({ message, status }: QuorateError, print: (line: string) => void): void {

@@ -1,7 +1,9 @@
 // What the commands that send requests to a gateway share: their options, and their client.
 
 import type { Command } from "commander";
-import { QuorateClient } from "../../client/quorate-client.ts";
+import { verdictOf } from "../../client/http/verdict.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { gatewayClient } from "../../host/network/outbound/gateway-client.ts";
 import { explain } from "../../host/output/explain.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
 import { urlListOption, withClusterOption } from "./arguments.ts";
@@ -46,7 +48,7 @@ function hasDefaultUrl(command: Command): boolean {
 export function clientOf({ url, tokenFile }: GatewayOptions): QuorateClient {
   const token = accessTokenOf(tokenFile) ?? localTokenFor(url);
   const timeoutMs = TIMEOUT_MS + (url.includes(",") ? SEARCHES_MS : 0);
-  return new QuorateClient({ url, token, timeoutMs, maxTries: MAX_TRIES });
+  return gatewayClient({ url, token, timeoutMs, maxTries: MAX_TRIES });
 }
 
 /**
@@ -65,7 +67,7 @@ export function run<A extends unknown[]>(
       if (output) show(output);
     } catch (error) {
       if (error instanceof CommandError) throw error;
-      const isDenied = requestErrorOf(error)?.status === 403;
+      const isDenied = verdictOf(requestErrorOf(error)) === 403;
       const caller = isDenied ? await client?.caller().catch(() => null) : null;
       const isMissing = requestErrorOf(error)?.status === null && hasDefaultUrl(this);
       // The message may quote the gateway, whose line breaks must not begin a line of the output.

@@ -2,6 +2,7 @@
 // 4 for the findings of checks.
 
 import { QuorateError } from "../../client/http/quorate-error.ts";
+import { isDenial, isTemporary } from "../../client/http/verdict.ts";
 import { explain } from "../../host/output/explain.ts";
 import { logJson } from "../../src/base/log-json.ts";
 import { isJson, note } from "./output.ts";
@@ -51,13 +52,10 @@ export function exitStatusOf(error: unknown): number {
   if (error instanceof CommandError) return error.status;
   if (!(error instanceof QuorateError))
     return error instanceof Error ? exitStatusOf(error.cause) : ExitStatus.FAILED;
-  const { status, errorCode, isOutcomeUnknown } = error;
-  if (isOutcomeUnknown) return ExitStatus.OUTCOME_UNKNOWN;
-  if (status === null || [429, 502, 503, 504].includes(status)) return ExitStatus.UNAVAILABLE;
-  if (status === 401 || status === 403) return ExitStatus.DENIED;
-  // Without an error code the response is not that of a gateway.
-  if (errorCode === null || status >= 500) return ExitStatus.FAILED;
-  return status === 404 ? ExitStatus.NOT_FOUND : ExitStatus.REFUSED;
+  if (error.isOutcomeUnknown) return ExitStatus.OUTCOME_UNKNOWN;
+  if (isTemporary(error)) return ExitStatus.UNAVAILABLE;
+  if (isDenial(error)) return ExitStatus.DENIED;
+  return error.status === 404 ? ExitStatus.NOT_FOUND : ExitStatus.REFUSED;
 }
 
 /** Prints the error that has ended a command, and exits. */

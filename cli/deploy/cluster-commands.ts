@@ -2,11 +2,12 @@
 
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
-import {
-  type CreateClusterRequest,
+import type {
+  CreateClusterRequest,
   QuorateClient,
-  type RegisteredCluster,
+  RegisteredCluster,
 } from "../../client/quorate-client.ts";
+import { gatewayClient } from "../../host/network/outbound/gateway-client.ts";
 import { DEFAULT_KAFKA_PORT } from "../../host/ports.ts";
 import { writePrivateFile } from "../../host/storage/secrets/private-files.ts";
 import {
@@ -108,7 +109,7 @@ export function addClusterCommands(program: Command): void {
 }
 
 function clientOf({ url }: Options): QuorateClient {
-  return new QuorateClient({ url, token: requireBootstrapToken(url) });
+  return gatewayClient({ url, token: requireBootstrapToken(url) });
 }
 
 /**
@@ -159,7 +160,7 @@ async function create(given: string | undefined, options: Options): Promise<void
   if (token !== undefined) note("Keep the access token of its administrator, for QUORATE_TOKEN:");
   show({ value, lines: token === undefined ? [] : [token] });
   if (bridgeTokenFile !== undefined) {
-    const { accessTokens } = new QuorateClient({ url: options.url, cluster: given, token });
+    const { accessTokens } = gatewayClient({ url: options.url, cluster: given, token });
     const created = await accessTokens.create({ principal: "Broker:bridge" });
     writePrivateFile(bridgeTokenFile, `${created.value.access_token}\n`);
   }

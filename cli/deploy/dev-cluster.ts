@@ -2,7 +2,9 @@
 
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { QuorateClient } from "../../client/quorate-client.ts";
+import { verdictOf } from "../../client/http/verdict.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { gatewayClient } from "../../host/network/outbound/gateway-client.ts";
 import { checkPortsFree, DEFAULT_KAFKA_PORT } from "../../host/ports.ts";
 import { writeDurableFile } from "../../host/storage/secrets/private-files.ts";
 import {
@@ -48,7 +50,7 @@ export function adminTokenFile(data: string): string {
  */
 export async function openCluster(options: ClusterOptions): Promise<DevCluster> {
   const { url, data, properties } = options;
-  const deployment = new QuorateClient({ url, token: bootstrapTokenIn(DEV_VARS) });
+  const deployment = gatewayClient({ url, token: bootstrapTokenIn(DEV_VARS) });
   const registered = (await unlessStatus(404, deployment.registry.get(DEFAULT_CLUSTER)))?.value;
   const isNew = registered === undefined || registered.state === "purged";
   const tokenFile = adminTokenFile(data);
@@ -62,7 +64,7 @@ export async function openCluster(options: ClusterOptions): Promise<DevCluster> 
     await deployment.registry.update(DEFAULT_CLUSTER, { properties: { ...stored, ...properties } });
 
   const adminToken = readSecretFile(tokenFile);
-  const client = new QuorateClient({ url, token: adminToken });
+  const client = gatewayClient({ url, token: adminToken });
   const bridgeTokenFile = await ensureBridgeToken(client, options);
   const { value } = await client.accessTokens.create({
     principal: DEFAULT_ADMIN_PRINCIPAL,
@@ -84,7 +86,7 @@ async function createCluster(deployment: QuorateClient, options: ClusterOptions)
   const { value } = await deployment.cluster.create({ first_port: kafkaPort, release, properties });
   if (value.access_token !== undefined) return value.access_token;
   // A cluster that requires no authentication has no first token.
-  const { accessTokens } = new QuorateClient({ url: options.url });
+  const { accessTokens } = gatewayClient({ url: options.url });
   return (await accessTokens.create({ principal: DEFAULT_ADMIN_PRINCIPAL })).value.access_token;
 }
 
@@ -98,7 +100,7 @@ async function ensureBridgeToken(
 ): Promise<string> {
   const path = join(data, "bridge.token");
   if (existsSync(path)) {
-    const bridge = new QuorateClient({ url, token: readSecretFile(path) });
+    const bridge = gatewayClient({ url, token: readSecretFile(path) });
     if ((await unlessStatus(401, bridge.caller())) !== null) return path;
   }
   const { value } = await admin.accessTokens.create({ principal: "Broker:bridge" });
@@ -111,7 +113,7 @@ async function unlessStatus<T>(status: number, request: Promise<T>): Promise<T |
   try {
     return await request;
   } catch (error) {
-    if (requestErrorOf(error)?.status === status) return null;
+    if (verdictOf(requestErrorOf(error)) === status) return null;
     throw error;
   }
 }

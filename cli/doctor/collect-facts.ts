@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { connect } from "node:tls";
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import { unlessUnavailable, whyUnavailable } from "../../client/http/unavailable.ts";
+import { verdictOf } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { faultsOfMembers, faultsOfMetrics } from "../../client/sentences/faults.ts";
 import { explain } from "../../host/output/explain.ts";
@@ -80,7 +81,7 @@ async function readClusterId({ client, url }: Gateway): Promise<string> {
   try {
     return await client.cluster.id();
   } catch (error) {
-    if (!(error instanceof QuorateError) || error.status !== 404) throw error;
+    if (!(error instanceof QuorateError) || verdictOf(error) !== 404) throw error;
     throw new Error(`Found no cluster at ${url}. Check --url. The response: ${error.message}`);
   }
 }
@@ -132,7 +133,7 @@ async function readUnprotectedTopics(client: QuorateClient): Promise<string[] | 
     try {
       if (!(await client.topics.getProtection(name)).value.is_protected) names.push(name);
     } catch (error) {
-      const status = error instanceof QuorateError ? error.status : null;
+      const status = verdictOf(error);
       if (status === 403) return undefined;
       if (status !== 404) throw error;
     }

@@ -3,6 +3,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { QuorateError } from "../../client/http/quorate-error.ts";
+import { isDenial, verdictOf } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { explain } from "../../host/output/explain.ts";
 import { recentEventLines } from "./log.ts";
@@ -21,7 +22,7 @@ export async function* statusScreens(
     recentEventLines(client).then(
       (lines) => ["", ...lines],
       (error: unknown) => {
-        if (statusOf(error) !== 403) throw error;
+        if (verdictOf(error) !== 403) throw error;
         // The role --monitor may not read the log, and the controller logs every denial.
         mayReadLog = false;
         return [];
@@ -42,11 +43,7 @@ export async function* statusScreens(
 }
 
 function failedStatus(error: unknown): Status {
-  if (!(error instanceof QuorateError) || error.status === 401 || error.status === 403) throw error;
+  if (!(error instanceof QuorateError) || isDenial(error)) throw error;
   const lines = [explain(error)];
   return { health: "unavailable", problems: lines, lines };
-}
-
-function statusOf(error: unknown): number | null {
-  return error instanceof QuorateError ? error.status : null;
 }

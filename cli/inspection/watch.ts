@@ -2,7 +2,7 @@
 
 import { MetadataCache } from "../../client/cache/metadata-cache.ts";
 import type { MetadataChange } from "../../client/generated/types.ts";
-import { isDenial } from "../../client/http/quorate-error.ts";
+import { isDenial } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { changeLine } from "../../client/sentences/changes.ts";
 import { explain } from "../../host/output/explain.ts";
@@ -22,6 +22,8 @@ interface WatchOptions {
  * permission is revoked.
  */
 export async function printWatch(client: QuorateClient, options: WatchOptions): Promise<void> {
+  // The cache would keep trying a wrong URL until the timeout.
+  await client.cluster.id();
   const denied = new AbortController();
   const { broker: brokerId, topics } = options;
   const cache = new MetadataCache(client, { brokerId, topics, signal: denied.signal });

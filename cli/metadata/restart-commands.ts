@@ -7,18 +7,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import type { StopQuery } from "../../client/areas/brokers.ts";
 import { NOT_POSSIBLE_YET } from "../../client/areas/quorum.ts";
+import { isTemporary, suggestsWrongUrl } from "../../client/http/verdict.ts";
 import type { KafkaStopCheck, QuorateClient } from "../../client/quorate-client.ts";
 import { brokerList, capitalized, counted } from "../../client/sentences/words.ts";
 import { explain } from "../../host/output/explain.ts";
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
-import {
-  CommandError,
-  ExitStatus,
-  exitStatusOf,
-  requestErrorOf,
-  usageError,
-} from "../command/exit-status.ts";
+import { CommandError, ExitStatus, requestErrorOf, usageError } from "../command/exit-status.ts";
 import { changeOutput, listOutput, note, type Output } from "../command/output.ts";
 import { drainingReason, recoveringReason } from "./maintenance-waits.ts";
 
@@ -218,20 +213,25 @@ async function runAttempts(
   if (timeout !== undefined && !wait) throw usageError("--timeout needs --wait.");
   const endMs = wait ? performance.now() + 1000 * (timeout ?? Number.POSITIVE_INFINITY) : 0;
   let last = said(0, "", {});
-  for (const stage of stages) if (last.status === 0) last = await repeatUntil(endMs, stage);
+  for (const stage of stages)
+    if (last.status === 0) last = await repeatUntil(endMs, stage, { isFirst: stage === stages[0] });
   if (last.status !== 0) process.exitCode = last.status;
   return last;
 }
 
 /** Outlasts an election of the controllers, and prints each new reason for waiting. */
-async function repeatUntil(endMs: number, stage: () => Promise<Attempt>): Promise<Attempt> {
+async function repeatUntil(
+  endMs: number,
+  stage: () => Promise<Attempt>,
+  { isFirst }: { readonly isFirst: boolean },
+): Promise<Attempt> {
   for (let printed = ""; ; ) {
     const startedMs = performance.now();
     const attempt = await stage().catch((error) => {
-      const status = exitStatusOf(error);
-      const isTemporary =
-        status === ExitStatus.UNAVAILABLE || status === ExitStatus.OUTCOME_UNKNOWN;
-      if (!isTemporary || performance.now() >= endMs) throw error;
+      const cause = requestErrorOf(error);
+      const isWrongUrl = isFirst && printed === "" && suggestsWrongUrl(cause);
+      const mayRepeat = (isTemporary(cause) || cause?.isOutcomeUnknown) && !isWrongUrl;
+      if (!mayRepeat || performance.now() >= endMs) throw error;
       return failed(error, {});
     });
     const nowMs = performance.now();

@@ -1,7 +1,7 @@
 // Checks the moves of a plan against the disks, and starts exactly these moves.
 
 import { randomUuid } from "../../client/areas/operations.ts";
-import { QuorateError } from "../../client/http/quorate-error.ts";
+import { verdictOf } from "../../client/http/verdict.ts";
 import type {
   KafkaOperation,
   PlanGoal,
@@ -104,7 +104,7 @@ async function otherDestinations(
     }
   } catch (error) {
     // These brokers cannot reach the goal.
-    if (error instanceof QuorateError && error.status === 400) return [];
+    if (verdictOf(error) === 400) return [];
     throw error;
   }
   return checkDisks(sizes, moves, limits).full_broker_ids.length === 0 ? to_broker_ids : [];

@@ -4,6 +4,7 @@
 import { NOT_POSSIBLE_YET } from "../../client/areas/quorum.ts";
 import type { AddVoterRequest, KafkaQuorum, QuorumReplica } from "../../client/generated/types.ts";
 import { QuorateError } from "../../client/http/quorate-error.ts";
+import { isTemporary } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { awaitsReplacement, observersAmong } from "../../client/sentences/voters.ts";
 import { counted } from "../../client/sentences/words.ts";
@@ -43,6 +44,7 @@ export class VoterChanges {
   readonly #client: QuorateClient;
   readonly #options: VoterChangesOptions;
   #waitedMs = 0;
+  #hasContact = false;
 
   constructor(client: QuorateClient, options: VoterChangesOptions) {
     this.#client = client;
@@ -204,6 +206,8 @@ export class VoterChanges {
   /** Repeats a step until it returns null, and prints each new reason to wait. */
   async #retry(step: () => Promise<Obstacle | null>): Promise<void> {
     const { print, onCatchUp, wait, timeoutMs } = this.#options;
+    // Outside the loop, so that a wrong URL fails at once.
+    if (!this.#hasContact) await this.#quorum();
     let last: Obstacle | null = null;
     let progressMs = this.#waitedMs;
     for (let pauseMs = POLL_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
@@ -223,7 +227,9 @@ export class VoterChanges {
   }
 
   async #quorum(): Promise<KafkaQuorum> {
-    return (await this.#client.quorum.get()).value;
+    const { value } = await this.#client.quorum.get();
+    this.#hasContact = true;
+    return value;
   }
 }
 
@@ -255,9 +261,8 @@ function hasCode(error: unknown, errorCode: number): error is QuorateError {
 
 /** Throws other errors. */
 function temporaryObstacle(error: unknown): Obstacle {
-  const isTemporary =
-    error instanceof QuorateError && (error.errorCode === NOT_POSSIBLE_YET || error.status === 429);
-  if (isTemporary) return { reason: error.message };
+  if (!(error instanceof QuorateError) || error.isOutcomeUnknown) throw error;
+  if (error.errorCode === NOT_POSSIBLE_YET || isTemporary(error)) return { reason: error.message };
   throw error;
 }
 

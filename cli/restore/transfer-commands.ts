@@ -2,8 +2,9 @@
 
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { QuorateError } from "../../client/http/quorate-error.ts";
-import { QuorateClient } from "../../client/quorate-client.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
 import { readControllerFile } from "../../host/controller/controller-file.ts";
+import { gatewayClient } from "../../host/network/outbound/gateway-client.ts";
 import { printable } from "../../host/output/table.ts";
 import { RISK_NAMES, type RiskName } from "../../host/restore/risk-names.ts";
 import type { TransferOptions } from "../../host/restore/transfer.ts";
@@ -105,7 +106,7 @@ async function runRecover(
     );
   }
   const clientOf = (url: string, clusterId?: string) =>
-    new QuorateClient({ url, clusterId, token: accessTokenOf(options.tokenFile), maxTries: 2 });
+    gatewayClient({ url, clusterId, token: accessTokenOf(options.tokenFile), maxTries: 2 });
   const target = config === undefined ? { replace: true } : { file: readControllerFile(config) };
   await runTransfer(paths, { ...options, ...target, recovery: { clientOf, use } });
 }
@@ -199,7 +200,7 @@ async function runTransfer(
 
 function bootstrapClient(url: string): QuorateClient {
   const token = deploymentTokenFor(url);
-  return new QuorateClient({ url, token });
+  return gatewayClient({ url, token });
 }
 
 function risksOf(text: string, before: RiskName[] = []): RiskName[] {

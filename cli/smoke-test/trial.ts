@@ -3,14 +3,16 @@
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
+import { verdictOf } from "../../client/http/verdict.ts";
 import {
   BrokerSession,
   type CreateClusterRequest,
-  QuorateClient,
-  QuorateError,
+  type QuorateClient,
 } from "../../client/quorate-client.ts";
 import { type Bridge, startBridge } from "../../host/bridge/bridge.ts";
 import { DemoBroker } from "../../host/local/demo/demo-broker.ts";
+import { gatewayClient } from "../../host/network/outbound/gateway-client.ts";
+import { nodeFetch } from "../../host/network/outbound/node-fetch.ts";
 import { explain } from "../../host/output/explain.ts";
 import { freePorts } from "../../host/ports.ts";
 
@@ -66,7 +68,7 @@ export class Trial {
 
   constructor(options: TrialOptions) {
     this.#options = options;
-    this.#owner = new QuorateClient({ url: options.url, token: options.token });
+    this.#owner = gatewayClient({ url: options.url, token: options.token });
     this.#client = this.#clientOf(undefined);
   }
 
@@ -91,7 +93,7 @@ export class Trial {
   async startHttpBroker(): Promise<void> {
     const { value } = await this.#client.accessTokens.create({ principal: "Broker:http" });
     const access = { url: this.#options.url, cluster: this.name, token: value.access_token };
-    this.#session = new BrokerSession(new QuorateClient(access), {
+    this.#session = new BrokerSession(gatewayClient(access), {
       brokerId: HTTP_BROKER_ID,
       listeners: [{ name: "PLAINTEXT", host: "localhost", port: 9092 }],
       store: { read: () => null, write: () => undefined },
@@ -230,9 +232,9 @@ export class Trial {
     const fetchAnew = (target: string, init: RequestInit): Promise<Response> => {
       const headers = new Headers(init.headers);
       headers.set("Connection", "close");
-      return fetch(target, { ...init, headers });
+      return nodeFetch(target, { ...init, headers });
     };
-    return new QuorateClient({ url, cluster: this.name, token, fetch: fetchAnew });
+    return gatewayClient({ url, cluster: this.name, token, fetch: fetchAnew });
   }
 
   /** Returns the offset of the change. */
@@ -271,7 +273,7 @@ async function succeedsUnless(status: number, call: Promise<unknown>): Promise<b
     await call;
     return true;
   } catch (error) {
-    if (error instanceof QuorateError && error.status === status) return false;
+    if (verdictOf(error) === status) return false;
     throw error;
   }
 }

@@ -1,7 +1,7 @@
 import type { KafkaQuorumVerification } from "../generated/types.ts";
 import type { ApiResponse } from "../http/api-response.ts";
 import type { CallOptions } from "../http/call-options.ts";
-import { QuorateError } from "../http/quorate-error.ts";
+import { verdictOf } from "../http/verdict.ts";
 import { QuorumEndpoints } from "./generated.ts";
 
 export interface VerifyOptions extends CallOptions {
@@ -36,7 +36,7 @@ export class QuorumArea extends QuorumEndpoints {
         }
         return response;
       } catch (error) {
-        const isLost = error instanceof QuorateError && error.status === 404;
+        const isLost = verdictOf(error) === 404;
         if (!isLost || starts === MAX_VERIFICATION_STARTS) throw error;
       }
     }

@@ -1,18 +1,15 @@
 /** What the errors of its requests mean for a broker session. */
 
-import { isTemporary, QuorateError } from "../http/quorate-error.ts";
+import { QuorateError } from "../http/quorate-error.ts";
+import { isTemporary } from "../http/verdict.ts";
 
 const STALE_BROKER_EPOCH = 40903;
 const DUPLICATE_REGISTRATION = 40904;
 
-/**
- * Whether a request of the start can succeed later. A refusal without a code comes from a proxy.
- */
+/** Whether a request of the start can succeed later. */
 export function canSucceedLater(error: unknown): boolean {
   if (!(error instanceof QuorateError)) return false;
-  const { status, errorCode } = error;
-  const isOfProxy = errorCode === null && (status === 401 || status === 403);
-  return errorCode === DUPLICATE_REGISTRATION || isOfProxy || isTemporary(error);
+  return error.errorCode === DUPLICATE_REGISTRATION || isTemporary(error);
 }
 
 /** An error that is not from a request comes from a listener of the program. */

@@ -15,8 +15,14 @@ import type {
 } from "../http/call-options.ts";
 import { clusterParameter } from "../http/cluster-path.ts";
 import type { RequestParts } from "../http/endpoint.ts";
-import { invalidResponse, isLostHistory, QuorateError } from "../http/quorate-error.ts";
+import {
+  invalidResponse,
+  isLostHistory,
+  QuorateError,
+  requireField,
+} from "../http/quorate-error.ts";
 import type { OpenResponse, Transport } from "../http/transport.ts";
+import { verdictOf } from "../http/verdict.ts";
 import { type EndpointId, endpointOf, type ListId, type Responses } from "./endpoints.ts";
 import { HeartbeatSocket } from "./heartbeat-socket.ts";
 import { Listing } from "./listing.ts";
@@ -108,9 +114,9 @@ export class Calls {
       return await this.call("revokeAccessToken", { params: { token_id: tokenId } }, options);
     } catch (error) {
       if (!(error instanceof QuorateError) || !error.isOutcomeUnknown) throw error;
-      const refused = error.status === 401 ? await this.#transport.token(options.signal) : null;
+      const refused = verdictOf(error) === 401 ? await this.#transport.token(options.signal) : null;
       const isGone =
-        error.status === 404 || refused?.slice(TOKEN_ID_START, TOKEN_ID_END) === tokenId;
+        verdictOf(error) === 404 || refused?.slice(TOKEN_ID_START, TOKEN_ID_END) === tokenId;
       if (!isGone) throw error;
       const { requestId } = error;
       return { value: null, offset: null, epoch: null, etag: null, requestId, replayed: false };
@@ -142,6 +148,7 @@ export class Calls {
   async clusterId(options: CallOptions = {}): Promise<string> {
     if (this.#clusterId !== null) return this.#clusterId;
     const { value } = await this.call("getMetadataId", {}, options);
+    requireField(value, "id", "string");
     this.#clusterId ??= value.id;
     return this.#clusterId;
   }

@@ -3,7 +3,8 @@
 import type { MetadataUpdates, WatchEvent } from "../generated/types.ts";
 import type { ApiResponse } from "../http/api-response.ts";
 import { backoffMs, sleep } from "../http/backoff.ts";
-import { isLostHistory, isTemporary, requireField } from "../http/quorate-error.ts";
+import { isLostHistory, QuorateError, requireField } from "../http/quorate-error.ts";
+import { isTemporary } from "../http/verdict.ts";
 
 type ItemEvent = Exclude<WatchEvent, { readonly type: "IMAGE" | "COMMIT" }>;
 
@@ -96,7 +97,8 @@ export class Watch {
 
   /** Throws an error that the caller has to know. */
   async #onFailure(error: unknown, waitMs: number, signal: AbortSignal | undefined) {
-    if (waitMs > 0 && isTemporary(error)) return this.#backOff(error.retryAfterMs ?? 0, signal);
+    if (waitMs > 0 && error instanceof QuorateError && isTemporary(error))
+      return this.#backOff(error.retryAfterMs ?? 0, signal);
     if (!isLostHistory(error) || this.#position === this.#committedPosition) throw error;
     // Perhaps only the events after the last COMMIT are lost.
     this.#position = this.#committedPosition;

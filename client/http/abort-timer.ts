@@ -19,7 +19,7 @@ export class AbortTimer {
   restart(timeoutMs: number): void {
     clearTimeout(this.#timer);
     if (timeoutMs > MAX_TIMER_MS) return;
-    const tooLate = new Error(`no response within ${Math.ceil(timeoutMs)} ms`);
+    const tooLate = new Error(`no response within ${Math.max(Math.ceil(timeoutMs), 0)} ms`);
     this.#timer = setTimeout(() => this.#controller.abort(tooLate), timeoutMs);
   }
 

@@ -135,7 +135,7 @@ function findGateway(urls: readonly string[], fetch: Fetch, timeoutMs: number): 
 async function probe(url: string, fetch: Fetch, signal: AbortSignal): Promise<Probe> {
   try {
     signal.throwIfAborted();
-    const response = await fetch(`${url}/readyz`, { method: "GET", signal });
+    const response = await fetch(`${url}/readyz`, { method: "GET", redirect: "manual", signal });
     await abortable(response.arrayBuffer(), signal);
     // A proxy without its gateway also responds, but sends no request id.
     return { url, isReady: response.ok, isGateway: response.headers.has("X-Request-Id") };

@@ -4,13 +4,17 @@
 
 import { abortable } from "./abort-timer.ts";
 import type { Fetch } from "./addresses.ts";
+import { http1Options } from "./runtime-fetch.ts";
 
 /** What the WebSockets of Node and of Workers have in common. */
 interface Socket {
   binaryType: string;
   send(data: string | Uint8Array): void;
   close(code: number): void;
-  addEventListener(type: string, listener: (event: { readonly data?: unknown }) => void): void;
+  addEventListener(
+    type: "open" | "close" | "error" | "message",
+    listener: (event: { readonly type: string; readonly data?: unknown }) => void,
+  ): void;
 }
 
 type HeaderValues = Readonly<Record<string, string>>;
@@ -21,6 +25,9 @@ type HeaderValues = Readonly<Record<string, string>>;
  */
 export type Dial = (url: string, headers: HeaderValues, signal: AbortSignal) => Promise<Socket>;
 
+/** Starts the handshake of a WebSocket with a ws or wss URL and these headers. */
+export type NewWebSocket = (url: string, headers: HeaderValues) => Socket;
+
 const NORMAL_CLOSURE = 1000;
 /** A response begins with its length, as on a Kafka connection. */
 const PREFIX_BYTES = 4;
@@ -29,9 +36,10 @@ const PREFIX_BYTES = 4;
  * Null if the runtime has no WebSocket, or if that would bypass `customFetch`, which may add a
  * proxy or a certificate.
  */
-export function dialOf(customFetch: Fetch | undefined): Dial | null {
+export function dialOf(customFetch: Fetch | undefined, custom?: NewWebSocket): Dial | null {
+  if (custom !== undefined) return dialWith(custom);
   if ("WebSocketPair" in globalThis) return dialInWorker(customFetch ?? fetch);
-  return customFetch === undefined && "WebSocket" in globalThis ? dialInNode : null;
+  return customFetch === undefined && "WebSocket" in globalThis ? dialWith(runtimeWebSocket) : null;
 }
 
 /** In Workers, only `fetch` can open a WebSocket with headers. */
@@ -48,13 +56,18 @@ function dialInWorker(send: Fetch): Dial {
 }
 
 /** Browsers have no option `headers`, and throw. */
-const dialInNode: Dial = (url, headers, signal) =>
-  new Promise((resolve, reject) => {
-    const socket = new WebSocket(url.replace(/^http/, "ws"), { headers } as never) as Socket;
-    socket.addEventListener("open", () => resolve(socket));
-    socket.addEventListener("error", reject);
-    closeAtAbort(socket, signal);
-  });
+const runtimeWebSocket: NewWebSocket = (url, headers) =>
+  new WebSocket(url, { headers, ...http1Options() } as never) as Socket;
+
+function dialWith(newWebSocket: NewWebSocket): Dial {
+  return (url, headers, signal) =>
+    new Promise((resolve, reject) => {
+      const socket = newWebSocket(url.replace(/^http/, "ws"), headers);
+      socket.addEventListener("open", () => resolve(socket));
+      socket.addEventListener("error", reject);
+      closeAtAbort(socket, signal);
+    });
+}
 
 function closeAtAbort(socket: Socket, signal: AbortSignal): void {
   const close = (): void => {
@@ -91,7 +104,8 @@ export class RequestSocket {
     this.#socket = socket;
     socket.binaryType = "arraybuffer";
     socket.addEventListener("message", ({ data }) => this.#onMessage(data));
-    for (const type of ["close", "error"]) socket.addEventListener(type, () => this.#ended.abort());
+    for (const type of ["close", "error"] as const)
+      socket.addEventListener(type, () => this.#ended.abort());
   }
 
   /** Resolves to the parsed response. Rejects when the socket has ended. */

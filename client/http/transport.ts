@@ -6,8 +6,15 @@ import { type ApiResponse, apiResponseOf } from "./api-response.ts";
 import { backoffMs, sleep } from "./backoff.ts";
 import type { CallOptions } from "./call-options.ts";
 import type { Endpoint, RequestParts } from "./endpoint.ts";
-import { errorOf, invalidRequest, QuorateError, unreachable } from "./quorate-error.ts";
+import {
+  errorOf,
+  invalidRequest,
+  invalidResponse,
+  QuorateError,
+  unreachable,
+} from "./quorate-error.ts";
 import { type Dial, RequestSocket } from "./request-socket.ts";
+import { isReplacedSecret, isTemporary, verdictOf } from "./verdict.ts";
 
 /** An access token, or a function that returns the current one. */
 export type TokenSource = string | (() => string | Promise<string>);
@@ -57,12 +64,12 @@ interface Request {
 
 const UNAVAILABLE = 503;
 const THROTTLED = 429;
-/** The statuses of a proxy that got no response from the gateway. */
-const PROXY_ERRORS = [502, 504];
 
 export class Transport {
   readonly #options: TransportOptions;
   readonly #addresses: Addresses;
+  /** A secret that must not be sent again, and its refusal. */
+  #replaced: { readonly token: string | null; readonly error: QuorateError } | null = null;
 
   constructor(options: TransportOptions) {
     this.#options = options;
@@ -120,7 +127,10 @@ export class Transport {
       maxTries: Number.POSITIVE_INFINITY,
       mustConfirm: true,
     };
-    return this.#withRetries(request, options, async (opened) => opened);
+    return this.#withRetries(request, options, async (opened) => {
+      if (!opened.response.headers.get("Content-Type")?.startsWith("text/html")) return opened;
+      throw invalidResponse("The response is a web page.", opened.response);
+    });
   }
 
   /**
@@ -131,7 +141,14 @@ export class Transport {
     const { dial } = this.#options;
     if (dial === null) return null;
     const url = (await this.baseUrl()) + target;
-    return RequestSocket.open(dial, { url, token: await this.token(signal) }, signal);
+    return RequestSocket.open(dial, { url, token: await this.#tokenToSend(signal) }, signal);
+  }
+
+  /** For a replaced secret, it repeats the cluster's refusal. */
+  async #tokenToSend(signal: AbortSignal): Promise<string | null> {
+    const token = await this.token(signal);
+    if (this.#replaced?.token === token) throw this.#replaced.error;
+    return token;
   }
 
   async #withRetries<T>(
@@ -159,6 +176,8 @@ export class Transport {
       const isLast = tries >= (options.maxTries ?? request.maxTries) || isLate;
       if (isLast || !outcome.canRetry) throw error;
       await sleep(delayMs, signal);
+      // The timer was late, and has left no time for another attempt.
+      if (!signal?.aborted && performance.now() >= deadlineMs) throw error;
     }
   }
 
@@ -195,7 +214,7 @@ export class Transport {
     const timer = new AbortTimer(signal);
     timer.restart(isRepeatable ? Math.min(tryTimeoutMs + waitMs, leftMs) : leftMs);
     try {
-      const token = await this.token(timer.signal);
+      const token = await this.#tokenToSend(timer.signal);
       const headers = new Headers(init.headers);
       if (token !== null) headers.set("Authorization", `Bearer ${token}`);
       const sent = { ...init, headers, signal: timer.signal };
@@ -204,18 +223,24 @@ export class Transport {
       if (response.ok) return { value: await use({ response, timer, isSuperseded }) };
       const error = await abortable(errorOf(response, isChange), timer.signal);
       timer.end();
-      if (response.status >= 500) this.#addresses.markFailed(base);
-      return { error, canRetry: mayRetry(endpoint, error) };
+      if (isReplacedSecret(error)) this.#replaced = { token, error };
+      return this.#failure(endpoint, base, error);
     } catch (thrown) {
       // After an abort, some implementations of fetch throw another error than the signal's reason.
       const reason: unknown = timer.signal.aborted ? timer.signal.reason : thrown;
       timer.end();
       signal?.throwIfAborted();
-      if (thrown instanceof QuorateError) return { error: thrown, canRetry: false };
-      this.#addresses.markFailed(base);
-      const error = unreachable([{ url: base, cause: reason }], isChange);
-      return { error, canRetry: mayRetry(endpoint, error) };
+      if (!(thrown instanceof QuorateError))
+        return this.#failure(endpoint, base, unreachable([{ url: base, cause: reason }], isChange));
+      const isUnsent = thrown.status === null;
+      return isUnsent ? { error: thrown, canRetry: false } : this.#failure(endpoint, base, thrown);
     }
+  }
+
+  #failure(endpoint: Endpoint, base: string, error: QuorateError): Outcome<never> {
+    // The cluster throttles a client at every address alike.
+    if (isTemporary(error) && verdictOf(error) !== THROTTLED) this.#addresses.markFailed(base);
+    return { error, canRetry: isTemporary(error) && isSafeToRepeat(endpoint, error) };
   }
 
   async #isSuperseded(base: string): Promise<boolean> {
@@ -235,7 +260,8 @@ export class Transport {
 
   #build(endpoint: Endpoint, input: RequestParts): Request {
     const headers = headersOf(input);
-    const init: RequestInit = { method: endpoint.method, headers };
+    // At a redirect, fetch drops the access token for another origin, and can turn POST into GET.
+    const init: RequestInit = { method: endpoint.method, headers, redirect: "manual" };
     if (input.body !== undefined) {
       headers.set("Content-Type", "application/json");
       init.body = JSON.stringify(input.body);
@@ -251,10 +277,9 @@ function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-function mayRetry({ retryOn }: Endpoint, { status }: QuorateError): boolean {
-  if (status === THROTTLED) return true;
-  if (status === UNAVAILABLE) return retryOn !== "throttled";
-  return retryOn === "any-error" && (status === null || PROXY_ERRORS.includes(status));
+function isSafeToRepeat({ retryOn }: Endpoint, { status }: QuorateError): boolean {
+  if (retryOn === "any-error" || status === THROTTLED) return true;
+  return retryOn === "unavailable" && status === UNAVAILABLE;
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Reads that fail with 503 while the cluster has no active controller. */
 
-import { QuorateError } from "./quorate-error.ts";
+import type { QuorateError } from "./quorate-error.ts";
+import { verdictOf } from "./verdict.ts";
 
 /** Null for a call that fails with 503. */
 export function unlessUnavailable<T>(call: Promise<T>): Promise<T | null> {
@@ -22,5 +23,5 @@ export async function whyUnavailable(call: Promise<unknown>): Promise<string | n
 }
 
 function isUnavailable(error: unknown): error is QuorateError {
-  return error instanceof QuorateError && error.status === 503;
+  return verdictOf(error) === 503;
 }

@@ -4,6 +4,7 @@
  */
 
 import { useState } from "preact/hooks";
+import { verdictOf } from "../../client/http/verdict.ts";
 import { duration, grouped } from "../../client/sentences/words.ts";
 import { submitting } from "../parts/layout.tsx";
 import { Mark, State, Time } from "../parts/text.tsx";
@@ -23,7 +24,7 @@ import {
   zoneName,
 } from "../state/moment.ts";
 import { isQuorumDown, type Read, useQuery } from "../state/query.ts";
-import { api, newestOffset, statusOf } from "../state/session.ts";
+import { api, newestOffset } from "../state/session.ts";
 
 const SPANS = [1000, 100_000];
 
@@ -86,7 +87,7 @@ export function TimeBar() {
           </button>
           {scale === undefined ? (
             <p class="slider row muted">
-              {statusOf(error) === 403
+              {verdictOf(error) === 403
                 ? "Going back in time needs READ on the cluster."
                 : "Waiting for the log…"}
             </p>

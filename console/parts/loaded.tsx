@@ -1,9 +1,10 @@
 /** Shows a query in each of its states: loading, failed, outdated and loaded. */
 
 import type { ComponentChildren } from "preact";
+import { verdictOf } from "../../client/http/verdict.ts";
 import { atOffset } from "../state/location.ts";
 import { isQuorumDown, type Query } from "../state/query.ts";
-import { principal, statusOf } from "../state/session.ts";
+import { principal } from "../state/session.ts";
 import { Command, quorate, quoted } from "./commands.tsx";
 import { Empty } from "./layout.tsx";
 import { State } from "./text.tsx";
@@ -31,7 +32,7 @@ export function Loaded<T>({ query: { value, error, isLoading }, name, children }
 }
 
 function Problem({ error, name }: { error: unknown; name: string | undefined }) {
-  const status = statusOf(error);
+  const status = verdictOf(error);
   const message = error instanceof Error ? error.message : String(error);
   if (status === 404 && name !== undefined) {
     return (

@@ -2,6 +2,7 @@
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { sleep } from "../../client/http/backoff.ts";
+import { verdictOf } from "../../client/http/verdict.ts";
 import type { KafkaLogBatch, MetadataChange, MetadataItem } from "../../client/quorate-client.ts";
 import { describeChange } from "../../client/sentences/changes.ts";
 import { counted, grouped } from "../../client/sentences/words.ts";
@@ -14,7 +15,7 @@ import { whenActive } from "../state/activity.ts";
 import { atOffset, here, href, integerParam, navigate, param } from "../state/location.ts";
 import { findMoment, historyStart } from "../state/moment.ts";
 import { type Read, useQuery } from "../state/query.ts";
-import { api, newestOffset, statusOf } from "../state/session.ts";
+import { api, newestOffset } from "../state/session.ts";
 import { ChangeList, ITEM_TITLES } from "./change-list.tsx";
 import { Incidents, Totals } from "./compare-summary.tsx";
 
@@ -102,7 +103,7 @@ async function compare(
  */
 function compareKept(read: Read, show: (value: Comparison) => void): Promise<Comparison> {
   return compare(read, show).catch((error) =>
-    statusOf(error) === 400 ? compare(read, show) : Promise.reject(error),
+    verdictOf(error) === 400 ? compare(read, show) : Promise.reject(error),
   );
 }
 

@@ -6,9 +6,10 @@
 
 import { effect } from "@preact/signals";
 import { sleep } from "../../client/http/backoff.ts";
+import { verdictOf } from "../../client/http/verdict.ts";
 import { isActive } from "./activity.ts";
 import { baseUrl } from "./location.ts";
-import { api, clusterId, newestOffset, noteOffset, principal, statusOf } from "./session.ts";
+import { api, clusterId, newestOffset, noteOffset, principal } from "./session.ts";
 
 const WAIT_MS = 20_000;
 const PAUSE_MS = 100;
@@ -63,10 +64,10 @@ async function poll(channel: BroadcastChannel, signal: AbortSignal): Promise<voi
       await sleep(PAUSE_MS, signal);
     } catch (error) {
       followedUntilMs = 0;
-      if (statusOf(error) === 400 && (await isLogShorter())) location.reload();
+      if (verdictOf(error) === 400 && (await isLogShorter())) location.reload();
       // The poll of the voters also reports offsets, so screens stay live without the permission to
       // read the log.
-      await sleep(statusOf(error) === 403 ? WAIT_MS : RETRY_MS, signal);
+      await sleep(verdictOf(error) === 403 ? WAIT_MS : RETRY_MS, signal);
     }
   }
 }

@@ -4,7 +4,7 @@ import { signal } from "@preact/signals";
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { ApiResponse } from "../../client/http/api-response.ts";
 import { sleep } from "../../client/http/backoff.ts";
-import { QuorateError } from "../../client/http/quorate-error.ts";
+import { isTemporary } from "../../client/http/verdict.ts";
 import { whenActive } from "./activity.ts";
 import { atOffset, integerParam } from "./location.ts";
 import { newestOffset } from "./session.ts";
@@ -92,12 +92,6 @@ async function keepLoaded<T>(
       () => !isQuorumDown.value && (isDue || newestOffset.value > loadedOffset),
     );
   }
-}
-
-function isTemporary(error: unknown): boolean {
-  if (!(error instanceof QuorateError)) return false;
-  const { status } = error;
-  return status === null || status === 429 || status >= 500;
 }
 
 export interface Rows<T> {

@@ -2,7 +2,8 @@
 
 import { signal } from "@preact/signals";
 import { sleep } from "../../client/http/backoff.ts";
-import { QuorateError } from "../../client/http/quorate-error.ts";
+import { errorOf } from "../../client/http/quorate-error.ts";
+import { isDenial, verdictOf } from "../../client/http/verdict.ts";
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { whenActive } from "./activity.ts";
 import { baseUrl, isList } from "./location.ts";
@@ -51,11 +52,6 @@ export function needsToken(): boolean {
   return phase.value === "sign-in" || token !== "";
 }
 
-/** The HTTP status of a failed call; null without a response. */
-export function statusOf(error: unknown): number | null {
-  return error instanceof QuorateError ? error.status : null;
-}
-
 export function noteOffset(offset: number | null): void {
   newestOffset.value = Math.max(newestOffset.peek(), offset ?? -1);
 }
@@ -68,7 +64,7 @@ export async function connect(): Promise<void> {
     try {
       clusterId.value = await api().cluster.id();
     } catch (error) {
-      phase.value = statusOf(error) === 404 ? "no-cluster" : "unreachable";
+      phase.value = verdictOf(error) === 404 ? "no-cluster" : "unreachable";
       await sleep(RETRY_MS);
     }
   }
@@ -120,7 +116,8 @@ async function watchedFetch(url: string, init: RequestInit): Promise<Response> {
   const sent = token;
   // Chromium's cache makes equal requests of different tabs wait for each other.
   const response = await fetch(url, { ...init, cache: "no-store" });
-  if (response.status === 401 && sent === token && phase.peek() !== "sign-in") {
+  const isRefused = response.status === 401 && isDenial(await errorOf(response.clone(), false));
+  if (isRefused && sent === token && phase.peek() !== "sign-in") {
     const problem = isList
       ? "This is not the token of the deployment."
       : "The access token is invalid, expired or revoked.";

@@ -2,6 +2,7 @@
 
 import { computed, signal } from "@preact/signals";
 import { sleep } from "../../client/http/backoff.ts";
+import { verdictOf } from "../../client/http/verdict.ts";
 import type { KafkaQuorumMemberList } from "../../client/quorate-client.ts";
 import {
   faultsOfMembers,
@@ -12,7 +13,7 @@ import { whenActive } from "./activity.ts";
 import { path } from "./location.ts";
 import { isLogFollowed } from "./log-end.ts";
 import { isQuorumDown } from "./query.ts";
-import { api, noteOffset, statusOf } from "./session.ts";
+import { api, noteOffset } from "./session.ts";
 
 const FAST_POLL_MS = 1000;
 const SLOW_POLL_MS = 4000;
@@ -58,10 +59,10 @@ async function poll(signal: AbortSignal): Promise<void> {
       noteOffsets(members.value);
     } catch (error) {
       // Another cluster runs at this address now, so all offsets are void.
-      if (statusOf(error) === 404) location.reload();
+      if (verdictOf(error) === 404) location.reload();
       members.value = null;
-      isUnreachable.value = !signal.aborted && (statusOf(error) ?? 500) >= 500;
-      faults.value = statusOf(error) === 503 ? await faultsWithoutMembers(signal) : [];
+      isUnreachable.value = !signal.aborted && (verdictOf(error) ?? 500) >= 500;
+      faults.value = verdictOf(error) === 503 ? await faultsWithoutMembers(signal) : [];
     }
     isQuorumDown.value = outage.value !== null;
     if (outage.value === null) lastAvailableMs.value = Date.now();

@@ -5,19 +5,15 @@ import type { QuorateClient } from "../../client/quorate-client.ts";
 import { isBrokerPrincipal } from "../../src/controller/requests/authorization/broker-principal.ts";
 import { printable } from "../output/table.ts";
 import { BridgePorts } from "./bridge-ports.ts";
-import { BridgeToken } from "./bridge-token.ts";
+import { BridgeToken, type TokenOptions } from "./bridge-token.ts";
 import { CrashWatch } from "./crash-watch.ts";
 import { Link, type LinkOptions } from "./link.ts";
 import { LocalConnection } from "./local-connection.ts";
 
 /** What to bridge. */
-interface BridgeOptions extends LinkOptions {
+interface BridgeOptions extends LinkOptions, TokenOptions {
   /** The local TCP port of each controller, by id. */
   ports: ReadonlyMap<number, number>;
-  /** The access token sent with each connection; absent when authentication is off. */
-  token?: string | undefined;
-  /** Read again for each connection, so that the token can be replaced. */
-  tokenFile?: string | undefined;
 }
 
 /** A running bridge. */
@@ -27,7 +23,7 @@ export interface Bridge extends Pick<BridgePorts, "follow" | "close"> {
 
 /** Starts listening; the controllers need not be reachable yet. */
 export async function startBridge(options: BridgeOptions): Promise<Bridge> {
-  const token = new BridgeToken(options.token, options.tokenFile);
+  const token = new BridgeToken(options);
   const links = new Map<number, Link>();
   const linkTo = (controllerId: number): Link => {
     const link = links.get(controllerId) ?? new Link(controllerId, token, crashes, options);

@@ -4,6 +4,8 @@
 
 import type { IncomingMessage } from "node:http";
 import WebSocket from "ws";
+import { errorOf } from "../../client/http/quorate-error.ts";
+import { verdictOf } from "../../client/http/verdict.ts";
 import { WAKE, WAKE_HEADER } from "../../workers/controller/connections/hibernation.ts";
 import {
   CHECK_PREFIX,
@@ -12,6 +14,9 @@ import {
   VOTERS_CHANGED,
   VOTERS_HEADER,
 } from "../../workers/controller/connections/websocket-connection.ts";
+import { gatewayWebSocket } from "../network/outbound/gateway-client.ts";
+import { responseOf } from "../network/outbound/node-fetch.ts";
+import { failureReason } from "../network/outbound/route.ts";
 import { printable } from "../output/table.ts";
 import type { BridgeToken } from "./bridge-token.ts";
 import type { CrashWatch } from "./crash-watch.ts";
@@ -39,13 +44,13 @@ export const TOKEN_ADVICE =
 
 /** By the status with which the gateway refuses a connection. */
 const ADVICE: Readonly<Record<number, string>> = {
-  401: `${TOKEN_ADVICE} The bridge waits for another token in the file, or for a restart.`,
+  401: `${TOKEN_ADVICE} A new token in the file needs no restart.`,
   403: TOKEN_ADVICE,
   404: "Unless the controller was just removed, check that --url is the base URL of the gateway, and that `quorate cluster list` shows the cluster as active.",
   426: "A proxy in between must forward the headers Upgrade and Connection.",
 };
 
-const USER_AGENT = "quorate-bridge";
+const TRIES_AGAIN = "The next connection tries again.";
 const MAX_MESSAGE_BYTES = 33_554_432;
 const CONNECT_TIMEOUT_MS = 10_000;
 /**
@@ -53,7 +58,6 @@ const CONNECT_TIMEOUT_MS = 10_000;
  */
 export const UNUSED_TIMEOUT_MS = 10_000;
 const MAX_MESSAGE_LENGTH = 300;
-const MAX_BODY_LENGTH = 65_536;
 
 /** Forwards connections to one controller. */
 export class Link {
@@ -63,11 +67,8 @@ export class Link {
   readonly #token: BridgeToken;
   readonly #crashes: CrashWatch;
   readonly #onVotersStale: () => void;
-  /**
-   * The printed problems since the last connection was opened: HTTP statuses, or 0 without a
-   * response.
-   */
-  readonly #problems = new Set<number>();
+  /** The kinds of the problems that were printed since the last connection was opened. */
+  readonly #problems = new Set<string>();
   /**
    * The connections without a WebSocket, oldest first. At least as many handshakes are in progress.
    */
@@ -116,20 +117,22 @@ export class Link {
   }
 
   #newWebSocket(token: string | undefined): WebSocket {
-    const webSocket = new WebSocket(this.#url, {
-      perMessageDeflate: false,
+    const webSocket = gatewayWebSocket(this.#url, {
       maxPayload: MAX_MESSAGE_BYTES,
-      handshakeTimeout: CONNECT_TIMEOUT_MS,
       headers: {
         ...(token && { authorization: `Bearer ${token}` }),
-        // Cloudflare's rules against bots can refuse a request without one.
-        "User-Agent": USER_AGENT,
         [ECHO_HEADER]: "true",
         [VOTERS_HEADER]: "true",
         [WAKE_HEADER]: "true",
         [CHECKS_HEADER]: "true",
       },
     });
+    // The `handshakeTimeout` of ws would not cover the wait for a proxy.
+    const timer = setTimeout(() => {
+      this.#onUnreachable(`no handshake within ${CONNECT_TIMEOUT_MS / 1000} s`);
+      webSocket.terminate();
+    }, CONNECT_TIMEOUT_MS);
+    for (const event of ["open", "close"]) webSocket.once(event, () => clearTimeout(timer));
     this.#webSockets.add(webSocket);
     return webSocket.once("close", () => this.#webSockets.delete(webSocket));
   }
@@ -146,11 +149,12 @@ export class Link {
     });
     webSocket.once("unexpected-response", (_request, response) => {
       isRejected = true;
-      if (response.statusCode === 401) this.#token.onRefused(token);
-      void this.#onRejected(response).finally(() => webSocket.terminate());
+      void this.#onRejected(response, token)
+        .catch(() => this.#onUnreachable("an invalid response"))
+        .finally(() => webSocket.terminate());
     });
     webSocket.on("error", (error: NodeJS.ErrnoException) => {
-      if (!isRejected && !this.#isClosed) this.#onUnreachable(error.code ?? error.message);
+      if (!isRejected) this.#onUnreachable(error.code ?? error.message);
     });
     webSocket.once("close", () => {
       if (!hasOpened) this.#takeWaiting(cause)?.socket.destroy();
@@ -213,45 +217,35 @@ export class Link {
     local.forwardTo(remote.webSocket);
   }
 
-  async #onRejected(response: IncomingMessage): Promise<void> {
-    const status = response.statusCode ?? 0;
-    if (status === 404 || status === 410) this.#onVotersStale();
-    const advice = ADVICE[status] ?? "The next connection tries again.";
-    this.#report(
-      status,
-      `refused the connection: ${this.#url.href}: ${status} ${await messageOf(response)} ${advice}`,
-    );
+  async #onRejected(response: IncomingMessage, token: string | undefined): Promise<void> {
+    const error = await errorOf(responseOf(response), false);
+    const verdict = verdictOf(error);
+    if (verdict === 404 || verdict === 410) this.#onVotersStale();
+    const message = error.message.replaceAll(/\s+/g, " ").slice(0, MAX_MESSAGE_LENGTH);
+    const problem =
+      verdict === null
+        ? `is unreachable: ${this.#url.href}: ${message} This response is not from Quorate. ${TRIES_AGAIN}`
+        : `refused the connection: ${this.#url.href}: ${verdict} ${message} ${ADVICE[verdict] ?? TRIES_AGAIN}`;
+    this.#report(`${error.status} ${error.errorCode}`, problem);
+    this.#token.onError(token, error);
   }
 
   #onUnreachable(reason: string): void {
+    if (this.#isClosed) return;
+    const url = this.#url;
     this.#report(
-      0,
-      `is unreachable: ${this.#url.href}: ${reason}. The next connection tries again.`,
+      "no response",
+      `is unreachable: ${url.href}: ${failureReason(url, reason)}. ${TRIES_AGAIN}`,
     );
   }
 
-  #report(status: number, problem: string): void {
-    if (!this.#problems.has(status)) this.#print(`controller ${this.#controllerId} ${problem}`);
-    this.#problems.add(status);
+  #report(kind: string, problem: string): void {
+    if (!this.#problems.has(kind)) this.#print(`controller ${this.#controllerId} ${problem}`);
+    this.#problems.add(kind);
   }
 
   #onConnected(): void {
     if (this.#problems.size > 0) this.#print(`controller ${this.#controllerId} is reachable again`);
     this.#problems.clear();
   }
-}
-
-/** The error message in a response of the gateway, or the start of its body, on one line. */
-async function messageOf(response: IncomingMessage): Promise<string> {
-  let text = "";
-  try {
-    for await (const chunk of response.setEncoding("utf8")) {
-      text += chunk;
-      if (text.length > MAX_BODY_LENGTH) break;
-    }
-    text = String((JSON.parse(text) as { message?: unknown }).message ?? text);
-  } catch {
-    // A body that is not JSON is shown unchanged.
-  }
-  return text.replaceAll(/\s+/g, " ").slice(0, MAX_MESSAGE_LENGTH);
 }

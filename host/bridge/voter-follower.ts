@@ -63,7 +63,7 @@ export class VoterFollower {
     try {
       return text === null ? null : (await this.#options.clientOf(text).quorum.get()).value;
     } catch (error) {
-      if (error instanceof QuorateError && error.status === 401) token.onRefused(text ?? undefined);
+      if (error instanceof QuorateError) token.onError(text ?? undefined, error);
       return null;
     }
   }

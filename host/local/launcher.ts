@@ -18,6 +18,7 @@ import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import { newUuid } from "../../workers/gateway/http/kafka-uuid.ts";
 import { addressText } from "../controller/controller-file.ts";
 import { newFormatDocument } from "../controller/format/format-document.ts";
+import { nodeFetch } from "../network/outbound/node-fetch.ts";
 import { writeCreatedPort } from "../storage/data/created-port.ts";
 import { killProcesses, workerdProcessesOf } from "../storage/data/data-lock.ts";
 import { writeMetadataDirectory } from "../storage/data/metadata-directory.ts";
@@ -149,8 +150,8 @@ function httpUrlOf(endpoint: ControllerEndpoint, { httpPort, controllers }: Host
 async function waitForLeader(baseUrl: string): Promise<void> {
   const signal = AbortSignal.timeout(ELECTION_TIMEOUT_MS);
   while (!signal.aborted) {
-    const response = await fetch(`${baseUrl}/readyz`, { signal }).catch(() => null);
-    await response?.body?.cancel();
+    const response = await nodeFetch(`${baseUrl}/readyz`, { signal }).catch(() => null);
+    await response?.arrayBuffer().catch(() => null);
     if (response?.ok) return;
     await wait(POLL_MS);
   }

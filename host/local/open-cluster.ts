@@ -1,11 +1,12 @@
 // Opens the cluster through the gateway: creates it on the first start, and reads its id on later
 // ones.
 
-import { QuorateError } from "../../client/http/quorate-error.ts";
-import { QuorateClient } from "../../client/quorate-client.ts";
+import { verdictOf } from "../../client/http/verdict.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
 import { tokenText } from "../../src/controller/call-data/access-token-text.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
+import { gatewayClient } from "../network/outbound/gateway-client.ts";
 import type { BootstrapToken } from "../storage/secrets/local-access.ts";
 
 /** The address at which brokers connect to a controller. */
@@ -95,14 +96,14 @@ async function isTokenValid(
     await clientOf(baseUrl, token, clusterId).caller();
     return true;
   } catch (error) {
-    if (error instanceof QuorateError && error.status === 401) return false;
+    if (verdictOf(error) === 401) return false;
     throw error;
   }
 }
 
 function clientOf(url: string, token: string | null, clusterId?: string): QuorateClient {
   const access = token === null ? {} : { token };
-  return new QuorateClient({ url, ...access, clusterId, timeoutMs: REQUEST_TIMEOUT_MS });
+  return gatewayClient({ url, ...access, clusterId, timeoutMs: REQUEST_TIMEOUT_MS });
 }
 
 /** Null when there is no cluster. Reading the id requires no authentication. */
@@ -110,7 +111,7 @@ async function clusterIdOf(cluster: QuorateClient["cluster"]): Promise<string | 
   try {
     return await cluster.id();
   } catch (error) {
-    if (error instanceof QuorateError && error.status === 404) return null;
+    if (verdictOf(error) === 404) return null;
     throw error;
   }
 }

@@ -3,8 +3,8 @@
 
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { QuorateClient } from "../../client/quorate-client.ts";
 import { isAuthenticationRequired } from "../../workers/gateway/auth/access.ts";
+import { gatewayClient } from "../network/outbound/gateway-client.ts";
 import { parseEvent } from "../output/log-event.ts";
 import { checkPortsFree, freePortRange, LOOPBACK } from "../ports.ts";
 import { controllerIdsOf, writeControllerIds } from "../storage/data/controller-ids.ts";
@@ -180,7 +180,7 @@ export async function start(
       : await startSingleHost(hostOptions, options.workerSource);
     const { baseUrl, failed } = host;
     const { clusterId, isNew, accessToken } = await host.open();
-    const client = new QuorateClient({ url: baseUrl, clusterId });
+    const client = gatewayClient({ url: baseUrl, clusterId });
     if (isNew) writeCreatedPort(data, kafkaPort);
     else {
       await checkUnknownPort(data, kafkaPort, client);

@@ -1,6 +1,7 @@
 // Formats the error of a request to the HTTP API as one line, with advice.
 
 import { NOT_SERVED, QuorateError } from "../../client/http/quorate-error.ts";
+import { suggestsWrongUrl, verdictOf } from "../../client/http/verdict.ts";
 import { isBrokerPrincipal } from "../../src/controller/requests/authorization/broker-principal.ts";
 import { NOT_LOCAL_CLIENT } from "../../workers/gateway/http/front-headers.ts";
 import { NO_USABLE_BROKER } from "../../workers/gateway/http/kafka-error.ts";
@@ -35,16 +36,26 @@ export function tlsAdviceFor(message: string): string | null {
   return null;
 }
 
-function adviceFor(
-  { status, errorCode, reason, retryAfterMs, message }: QuorateError,
-  principal: string,
-): string | null {
-  switch (status) {
+function adviceWithoutVerdict(error: QuorateError): string {
+  if (error.status !== null) {
+    const next = suggestsWrongUrl(error)
+      ? "Check --url, and any proxy in between."
+      : "Retry later.";
+    return `This response is not from Quorate. ${next}`;
+  }
+  if (error.message.includes("HTTPS_PROXY"))
+    return tlsAdviceFor(error.message) ?? "Check the proxy, or add this host to NO_PROXY.";
+  return (
+    tlsAdviceFor(error.message) ??
+    "Is a quorum running there? Use --url for another address, or for several with commas."
+  );
+}
+
+function adviceFor(error: QuorateError, principal: string): string | null {
+  const { errorCode, reason, retryAfterMs, message } = error;
+  switch (verdictOf(error)) {
     case null:
-      return (
-        tlsAdviceFor(message) ??
-        "Is a quorum running there? Use --url for another address, or for several with commas."
-      );
+      return adviceWithoutVerdict(error);
     case 400:
       // Kafka's protocol has one error code for this and for an invalid replication factor.
       return message === NO_USABLE_BROKER

@@ -4,10 +4,11 @@
 import { createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
 import * as v from "valibot";
-import { QuorateError } from "../../../client/http/quorate-error.ts";
-import { QuorateClient } from "../../../client/quorate-client.ts";
+import { verdictOf } from "../../../client/http/verdict.ts";
+import type { QuorateClient } from "../../../client/quorate-client.ts";
 import { FOLLOWER_ID } from "../../../src/controller/call-data/follower.ts";
 import { COPY_HEADER } from "../../../workers/gateway/backup/controller-copy.ts";
+import { gatewayClient } from "../../network/outbound/gateway-client.ts";
 import { explain } from "../../output/explain.ts";
 import { throwIfOutdated } from "../../output/outdated-build.ts";
 import { checkpointBatches, fileBatches, firstLine } from "./batch-file.ts";
@@ -31,7 +32,7 @@ export async function confirmedLeader(client: QuorateClient) {
   try {
     return (await quorum.get()).value;
   } catch (error) {
-    if (error instanceof QuorateError && error.status === UNAVAILABLE) return null;
+    if (verdictOf(error) === UNAVAILABLE) return null;
     throw error;
   }
 }
@@ -70,7 +71,7 @@ export async function readFollower(
   workspace: Workspace,
   token?: string,
 ): Promise<MetadataCopy> {
-  const client = new QuorateClient({ url, token, maxTries: 2 });
+  const client = gatewayClient({ url, token, maxTries: 2 });
   try {
     const [member] = await client.quorum.listMembers().all();
     if (member?.controller_id !== FOLLOWER_ID) throw new Error("It is a quorum.");

@@ -3,7 +3,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { QuorateError } from "../../../client/http/quorate-error.ts";
+import { isDenial } from "../../../client/http/verdict.ts";
 import type { QuorateClient } from "../../../client/quorate-client.ts";
 import { DEFAULT_KAFKA_PORT } from "../../ports.ts";
 import { writePrivateFile } from "../secrets/private-files.ts";
@@ -73,8 +73,7 @@ async function portsInLog(client: QuorateClient): Promise<ReadonlyMap<number, nu
       .toSorted((a, b) => a.controller_id - b.controller_id);
     return new Map(endpoints.map(({ controller_id: id, port }) => [id, port]));
   } catch (error) {
-    if (error instanceof QuorateError && (error.status === 401 || error.status === 403))
-      return null;
+    if (isDenial(error)) return null;
     throw error;
   }
 }

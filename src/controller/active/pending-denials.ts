@@ -35,7 +35,9 @@ export class PendingDenials {
    */
   add(denial: ApiFailure, nowMs: number, send: PendingDenial["send"]): void {
     // The excess must not wait: it would occupy the few calls with which a gateway verifies tokens.
-    const retryAfterMs = denial.kind === "unauthenticated" ? this.#rate.take("", nowMs) : 0;
+    // Replaced secrets have their own rate, because the retries after a 429 would revoke the token.
+    const retryAfterMs =
+      denial.kind === "unauthenticated" ? this.#rate.take(denial.reason ?? "", nowMs) : 0;
     if (retryAfterMs > 0) send({ kind: "throttled", retryAfterMs });
     else this.#queued.push({ denial, send });
   }

@@ -133,7 +133,11 @@ export type ApiFailure =
    * Not executed: credentials are missing or invalid. The message does not reveal whether the token
    * exists.
    */
-  | { readonly kind: "unauthenticated"; readonly message: string }
+  | {
+      readonly kind: "unauthenticated";
+      readonly message: string;
+      readonly reason?: "replaced-secret";
+    }
   /**
    * Not executed: the idempotency key was used for another request, or the quorum has Apache
    * voters.

@@ -14,11 +14,10 @@ import { type RunningQuorum, type StartOptions, start } from "../../../host/loca
 import { freePorts } from "../../../host/ports.ts";
 import { testFolder } from "../../support/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
+import { API_VERSIONS, responseAt } from "../network/kafka-response.ts";
 
 const REQUIRED = { "quorate.http.authentication.required": "true" };
 const data = mkdtempSync(join(tmpdir(), "quorate-authentication-"));
-/** An ApiVersions request of version 0 with its size in front. */
-const API_VERSIONS = Buffer.from("0000000d00120000000000010003616263", "hex");
 
 let options: StartOptions;
 let quorum: RunningQuorum;
@@ -47,22 +46,6 @@ async function statusOf(path: string, accessToken: string | null): Promise<numbe
   const response = await fetch(`${quorum.baseUrl}${path}`, { headers });
   await response.body?.cancel();
   return response.status;
-}
-
-/**
- * Sends one Kafka request to a port. Returns the response, or null when the connection closes
- * without one.
- */
-function responseAt(port: number): Promise<Buffer | null> {
-  return new Promise((resolve) => {
-    const socket = connect(port, "127.0.0.1", () => socket.write(API_VERSIONS));
-    socket.once("data", (bytes) => {
-      resolve(bytes);
-      socket.destroy();
-    });
-    socket.on("error", () => resolve(null));
-    socket.once("close", () => resolve(null));
-  });
 }
 
 test("the first start prints the access token of User:admin, which the HTTP API requires", async () => {
@@ -102,7 +85,7 @@ test("quorate bridge sends its access token, and prints one line when the gatewa
   await withToken.close();
 });
 
-test("the bridge continues with a rotated token from its file, and never repeats a refused secret", async () => {
+test("the bridge continues with a rotated token from its file, and withholds a refused secret", async () => {
   const client = new QuorateClient({ url: quorum.baseUrl, token });
   const { value: old } = await client.accessTokens.create({ principal: "Broker:rotated" });
   const [first = 0, second = 0] = await freePorts(2);

@@ -130,11 +130,11 @@ test("every exit status has one documented meaning", () => {
 test.each([
   [{ status: 400, errorCode: 40002 }, 65],
   [{ status: 404, errorCode: 40403 }, 66],
-  [{ status: 404, errorCode: null }, 1],
+  [{ status: 404, errorCode: null }, 69],
   [{ status: 401, errorCode: 40101 }, 77],
   [{ status: 403, errorCode: 40301 }, 77],
   [{ status: 429, errorCode: 42902 }, 69],
-  [{ status: 500, errorCode: 50002 }, 1],
+  [{ status: 500, errorCode: 50002 }, 69],
   [{ status: 502, errorCode: null }, 69],
   [{ status: null, errorCode: null }, 69],
   [{ status: 503, errorCode: 50003, isOutcomeUnknown: true }, 75],

@@ -43,5 +43,5 @@ test("the bridge prints a refusal without its control characters", async () => {
   });
   onTestFinished(() => bridge.close());
   connect(kafkaPort, LOOPBACK).on("error", () => {});
-  expect(await printed).toContain(": 403 a?[2J???b Pass a token");
+  expect(await printed).toContain(": HTTP 403 a?[2J???b This response");
 });

@@ -3,6 +3,9 @@
  * use them.
  */
 
+import { once } from "node:events";
+import type { AddressInfo } from "node:net";
+import { serve } from "@hono/node-server";
 import { onTestFinished, vi } from "vitest";
 import { createProgram } from "../../../cli/program.ts";
 import type { QuorateClient } from "../../../client/quorate-client.ts";
@@ -149,12 +152,18 @@ export class RestartCluster {
     const spies = [
       vi.spyOn(console, "log").mockImplementation((text) => lines.push(text)),
       vi.spyOn(console, "error").mockImplementation((text) => this.notes.push(text)),
-      vi
-        .spyOn(globalThis, "fetch")
-        .mockImplementation((url, init) => this.gateway.raw(String(url), init)),
     ];
+    const fetch = async (request: Request) => {
+      const { url, method, headers } = request;
+      return this.gateway.raw(url, { method, headers, body: (await request.text()) || null });
+    };
+    const server = serve({ fetch, hostname: "127.0.0.1", port: 0, overrideGlobalObjects: false });
+    await once(server, "listening");
+    vi.stubEnv("QUORATE_URL", `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
     onTestFinished(() => {
       for (const spy of spies) spy.mockRestore();
+      vi.unstubAllEnvs();
+      server.close();
     });
     await createProgram().parseAsync(line.split(" "), { from: "user" });
     const status = process.exitCode ?? 0;

@@ -37,6 +37,7 @@ test.each([
   ["the gateway is unreachable", lost],
   ["the gateway finds no leader", failure(503, 50003)],
   ["the principal exceeds its request rate", failure(429, 42902)],
+  ["the gateway has an internal error", failure(500, 50002)],
   ["a proxy responds with 502", failure(502, 502)],
   ["a body stalls, and ignores the abort", stream(["{"], { after: "silence" })],
 ])("the client retries a change with the same idempotency key when %s", async (_, problem) => {
@@ -62,7 +63,7 @@ test("each change gets a new idempotency key unless the caller passes one; reads
   expect(keys.slice(2)).toEqual(["mine", null]);
 });
 
-test.each([400, 401, 403, 404, 409, 412, 413, 422, 500, 501])(
+test.each([400, 401, 403, 404, 409, 412, 413, 422])(
   "the client does not retry after status %i",
   async (status) => {
     const gateway = new FakeGateway().give(failure(status, status));
@@ -71,6 +72,16 @@ test.each([400, 401, 403, 404, 409, 412, 413, 422, 500, 501])(
     expect(gateway.seen).toHaveLength(1);
   },
 );
+
+test("a retry that is due only after the deadline is not sent, and the last error stays", async () => {
+  const gateway = new FakeGateway().give(failure(503, 50003), silent);
+  const call = gateway.client().topics.create(TOPIC);
+  await vi.advanceTimersByTimeAsync(10);
+  // No promise runs meanwhile, as in a suspended process.
+  vi.advanceTimersByTime(60_000);
+  expect((await failed(call)).errorCode).toBe(50003);
+  expect(gateway.seen).toHaveLength(1);
+});
 
 test("the backoff doubles up to 2 s with 50 % jitter", async () => {
   const gateway = new FakeGateway().give(lost);

@@ -52,7 +52,11 @@ export function reasonHeader(reason: ErrorReason): Readonly<Record<string, strin
   return { "Quorate-Error-Reason": reason };
 }
 
-export type ErrorReason = "unknown-topic" | "not-an-access-token" | "bootstrap-token-required";
+export type ErrorReason =
+  | "unknown-topic"
+  | "not-an-access-token"
+  | "bootstrap-token-required"
+  | "replaced-secret";
 
 /** The JSON body of an error response. */
 export function errorBody({ errorCode, message }: HttpError) {

@@ -90,7 +90,7 @@ export function replyError(reply: ApiReply): HttpError | null {
       if (reply.error === "UNKNOWN_TOPIC_ID") return kafkaError(reply.error, reply.message);
       return explainedError(reply.error, reply.message);
     case "unauthenticated":
-      return unauthenticated(reply.message);
+      return unauthenticated(reply.message, reply.reason);
     case "throttled":
       return throttled(reply.retryAfterMs);
     case "key-reused":

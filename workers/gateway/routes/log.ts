@@ -191,6 +191,8 @@ export function eventResponse({ context }: AnyCall, parts: NextPart): Response {
     "Content-Type": "text/event-stream",
     // nginx would hold events back until its buffer is full.
     "X-Accel-Buffering": "no",
+    // So would a proxy that compresses the stream, such as Caddy.
+    "Content-Encoding": "identity",
   });
 }
 
@@ -217,7 +219,7 @@ const feed = route({
         "The data of each event is one record. Lines that begin with a colon keep the connection open.",
       schema: LOG_SCHEMAS.LogRecord,
       mediaType: "text/event-stream",
-      headers: { "X-Accel-Buffering": "no, for nginx." },
+      headers: { "X-Accel-Buffering": "no, for nginx.", "Content-Encoding": "identity." },
     },
   },
   errors: { 400: "The offset is beyond the end of the log, or no longer in it." },

@@ -124,7 +124,7 @@ const watch = route({
       description: "Events. The schema is that of their data.",
       schema: LOG_SCHEMAS.WatchEvent,
       mediaType: "text/event-stream",
-      headers: { "X-Accel-Buffering": "no, for nginx." },
+      headers: { "X-Accel-Buffering": "no, for nginx.", "Content-Encoding": "identity." },
     },
   },
   errors: INVALID_TOPICS,

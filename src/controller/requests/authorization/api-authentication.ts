@@ -8,6 +8,7 @@ import { isReplacedSecret, isValidTokenSecret } from "../../../state/credentials
 import { ApiRefusal } from "../../call-data/api-refusal.ts";
 import type { RequestIdentity } from "../../call-data/request-identity.ts";
 import type { ControllerMetrics } from "../../engine/reporting/controller-metrics.ts";
+import { isBrokerPrincipal } from "./broker-principal.ts";
 import type { Caller } from "./caller.ts";
 import { anonymousHttpCaller, type Callers, GATEWAY } from "./callers.ts";
 import { ReplacedSecrets, type RevocationParts } from "./replaced-secrets.ts";
@@ -23,6 +24,13 @@ interface RequestContext {
 const NO_TOKEN = "An access token is required. Expected: Authorization: Bearer kr_<id>_<secret>.";
 /** The same for all invalid tokens, so that it does not reveal which token ids exist. */
 const INVALID_TOKEN = "The access token is unknown, has expired or was revoked.";
+/** The sender has held the token. The reason keeps its retries from revoking the new secret. */
+const REPLACED_SECRET = {
+  kind: "unauthenticated",
+  message:
+    "A rotation has replaced this secret. Use the new one: further requests with this one can revoke the token.",
+  reason: "replaced-secret",
+} as const;
 
 interface AuthenticationParts extends RevocationParts {
   readonly callers: Callers;
@@ -73,7 +81,13 @@ export class ApiAuthentication {
     const isUpToDate = leadership.isActive || allowsStaleState || metadata.isCaughtUp(nowMs);
     const isSecretReplaced = isReplacedSecret(token, credentials.secretHash);
     if (token !== null && isSecretReplaced) this.#replacedSecrets.onUse(token, sender, nowMs);
+    const isRevocable =
+      token !== null &&
+      isSecretReplaced &&
+      leadership.isActive &&
+      !isBrokerPrincipal(token.principal);
     const isValid = isValidTokenSecret(token, credentials.secretHash, clock.timeMs(nowMs));
+    if (isRevocable && !isValid) return new ApiRefusal(REPLACED_SECRET);
     // A state that is being rebuilt may have tokens that were revoked long ago.
     if (!isUpToDate || !isValid || metadata.log.isRebuilding) return tokenRefusal(sender);
     const { principal, tokenId } = token;

@@ -3,7 +3,8 @@
  * that user is told so: once for an accepted request, and never for a refused one.
  */
 
-import { isTemporary, QuorateError } from "../../../../client/http/quorate-error.ts";
+import { QuorateError } from "../../../../client/http/quorate-error.ts";
+import { isTemporary } from "../../../../client/http/verdict.ts";
 import type { MetadataView } from "../../../../src/state/model/metadata-view.ts";
 import type { HttpWorld } from "../world.ts";
 

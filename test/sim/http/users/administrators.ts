@@ -3,7 +3,7 @@
  * up at an error that leaves the outcome open.
  */
 
-import { isTemporary } from "../../../../client/http/quorate-error.ts";
+import { isTemporary } from "../../../../client/http/verdict.ts";
 import { MetadataCache, type QuorateClient } from "../../../../client/quorate-client.ts";
 import { ConfigResource } from "../../../../src/state/model/metadata-view.ts";
 import { checkCache } from "../checks/caches.ts";

@@ -63,6 +63,8 @@ async function checkBody(response: Response, at: string, mediaType: string): Pro
       return;
     }
     case "text/event-stream": {
+      // Otherwise a proxy that compresses responses holds the events back.
+      expect(response.headers.get("Content-Encoding")).toBe("identity");
       const events = await readSome(
         response,
         (text) => /^id: /m.test(text) && text.endsWith("\n\n"),
