@@ -21,7 +21,7 @@ const PLAINTEXT = {
 const CONNECT_TIMEOUT_MS = 1000;
 const POLL_MS = 500;
 /** Longer than an election after a start, and than a leader stays without a majority. */
-const MAX_POLLS = 20;
+const PROBE_MS = 10_000;
 
 /** Connects with the TLS and SASL of a controller's properties, or else with PLAINTEXT. */
 export async function withQuorumProbe<T>(
@@ -73,13 +73,16 @@ export async function requireNoLeader(
   pollMs = POLL_MS,
 ): Promise<void> {
   const first = new Map<number, Quorum>();
-  for (let polls = 1; ; polls++) {
+  const endMs = performance.now() + PROBE_MS;
+  for (;;) {
+    // A poll can take seconds, as at a bridge, and shows only the leaders from before its start.
+    const isLast = performance.now() >= endMs;
     const quorum = await describe();
-    if (quorum === null && (!mayElect || polls === MAX_POLLS)) return;
+    if (quorum === null && (!mayElect || isLast)) return;
     if (quorum !== null) {
       const { leaderId, leaderEpoch } = quorum;
       if (hasMajority(first.get(leaderEpoch), quorum)) throw workingQuorum(leaderId, leaderEpoch);
-      if (polls === MAX_POLLS) {
+      if (isLast && first.has(leaderEpoch)) {
         throw new Error(
           `Controller ${leaderId} leads in epoch ${leaderEpoch}, but no majority has fetched from it lately. Repeat the command when it has resigned. Nothing was changed.`,
         );

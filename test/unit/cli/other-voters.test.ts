@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { OtherVoters, type Quorum } from "../../../host/controller/other-voters.ts";
 import { requireNoLeader } from "../../../host/restore/quorum-probe.ts";
 
@@ -36,9 +36,29 @@ test("a damaged controller is spared only when a majority of the others has caug
   expect(await spared.promise).toEqual({ left: 0, canSpare: true });
 });
 
+/** Each poll takes 2.5 s, as at a bridge without controllers. */
+function probe(describe: () => Quorum | null): Promise<void> {
+  vi.useFakeTimers({ toFake: ["performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const poll = async () => {
+    vi.advanceTimersByTime(2500);
+    return describe();
+  };
+  return requireNoLeader(poll, true, 0);
+}
+
+test("a recovery looks for a leader for 10 s, however slow the polls are", async () => {
+  await probe(() => null);
+  expect(performance.now()).toBe(12_500);
+});
+
+test("a recovery checks the majority of a leader that appears in the last poll", async () => {
+  const responses = [null, null, null, null, quorum(1, 4, [1n, 1n]), quorum(1, 4, [2n, 2n])];
+  await expect(probe(() => responses.shift() ?? null)).rejects.toThrow("The quorum works");
+});
+
 test("a recovery reports that the quorum works only if a majority catches up with the leader", async () => {
   let time = 0n;
-  const probe = (describe: () => Quorum | null) => requireNoLeader(async () => describe(), true, 0);
   await expect(probe(() => quorum(1, 4, [++time, time, 0n]))).rejects.toThrow(
     "The quorum works: controller 1 leads a majority in epoch 4.",
   );
