@@ -4,6 +4,8 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import type { KafkaPolicy, QuorateClient } from "../../client/quorate-client.ts";
 import { counted } from "../../client/sentences/words.ts";
 import { POLICY_ACTIONS } from "../../src/state/model/topic-policy.ts";
+import { specificity } from "../../src/state/policies/exceptions.ts";
+import { selects } from "../../src/state/policies/policy-set.ts";
 import { addValue, integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
@@ -97,7 +99,8 @@ async function setPolicy(client: QuorateClient, name: string, options: SetOption
     pattern_type: topic ? "LITERAL" : "PREFIXED",
     pattern: topic ?? prefix ?? "",
   } as const;
-  const old = await findPolicy(client, name);
+  const policies = await client.policies.list().all();
+  const old = policies.find((one) => one.policy_name === name);
   const keepsProtection =
     options.deletionProtection &&
     options.action === "block" &&
@@ -117,6 +120,8 @@ async function setPolicy(client: QuorateClient, name: string, options: SetOption
   });
   const effect = value.action === "block" ? "applies to" : "warns about";
   const notes = old === undefined ? [] : [`It replaces ${rulesText(old)} for ${topicsText(old)}.`];
+  for (const other of policies.filter((one) => one !== old))
+    notes.push(...overrideNotes(value, other), ...overrideNotes(other, value));
   if (value.deletion_protection && value.action === "block")
     notes.push(
       `Protection holds for a topic's own retention and cleanup policy. \`quorate policy check ${name}\` lists the topics without them.`,
@@ -125,6 +130,26 @@ async function setPolicy(client: QuorateClient, name: string, options: SetOption
     ...changeOutput(`Policy ${name} ${effect} ${topicsText(value)}: ${rulesText(value)}`, value),
     notes,
   };
+}
+
+/** Names the bounds that `general` loses, because a new maximum also lifts its minimum. */
+function overrideNotes(specific: KafkaPolicy, general: KafkaPolicy): string[] {
+  const inner = { patternType: specific.pattern_type, pattern: specific.pattern };
+  const outer = { patternType: general.pattern_type, pattern: general.pattern };
+  if (specificity(inner) <= specificity(outer) || !selects(outer, inner.pattern)) return [];
+  if (specific.action === "warn" && general.action === "block") return [];
+  const lost = rulesText({
+    partitions: specific.partitions && general.partitions,
+    replication_factor: specific.replication_factor && general.replication_factor,
+    configs: general.configs.filter(({ name }) =>
+      specific.configs.some((one) => one.name === name),
+    ),
+    name_prefixes: specific.name_prefixes.length > 0 ? general.name_prefixes : [],
+  });
+  if (lost === "") return [];
+  return [
+    `Policy ${specific.policy_name} overrides these bounds of policy ${general.policy_name}, so they do not apply to ${topicsText(specific)}: ${lost}`,
+  ];
 }
 
 async function findPolicy(client: QuorateClient, name: string): Promise<KafkaPolicy | undefined> {
@@ -161,7 +186,9 @@ function topicsText({
 }
 
 /** As the options of `quorate policy set`. */
-function rulesText(policy: KafkaPolicy): string {
+function rulesText(
+  policy: Partial<KafkaPolicy> & Pick<KafkaPolicy, "configs" | "name_prefixes">,
+): string {
   const range = (bound?: Range | ConfigBound) => bound && `${bound.min ?? ""}..${bound.max ?? ""}`;
   const values = {
     partitions: [range(policy.partitions)],

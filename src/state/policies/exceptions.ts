@@ -43,7 +43,8 @@ export function* applyingPolicies(
   });
 }
 
-function specificity({ patternType, pattern }: Selection): number {
+/** Of two policies that select a topic, the one with the higher value decides. */
+export function specificity({ patternType, pattern }: Selection): number {
   return patternType === "LITERAL" ? Infinity : pattern.length;
 }
 
