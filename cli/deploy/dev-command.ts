@@ -1,7 +1,7 @@
 // `quorate dev`, which is `npm start` in a clone: the deployment of wrangler.toml under Miniflare,
 // with a cluster and its bridge.
 
-import { existsSync } from "node:fs";
+import { existsSync, statfsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Command } from "commander";
 import { levelOfRelease } from "../../host/local/cluster-release.ts";
@@ -32,6 +32,8 @@ import { readDeploymentVars } from "./wrangler.ts";
 
 /** Wrangler's default, so plain `wrangler dev` has the same clusters. */
 const DEFAULT_DATA = ".wrangler/state";
+/** A write that fails on a full disk can leave this much space. */
+const FULL_DISK_BYTES = 1 << 20;
 const HTTP_PORT_ADVICE =
   "Choose another one with --http-port, as in: npm start -- --http-port 8788";
 const KAFKA_PORT_ADVICE =
@@ -66,12 +68,28 @@ export function addDevCommand(program: Command): void {
       addProperty,
     )
     .addOption(logOption())
-    .action(runDev);
+    .action(async (options: Options) => {
+      const data = options.data ?? (options.demo ? DEMO_DATA : DEFAULT_DATA);
+      await runDev(data, options).catch((error) => {
+        requireFreeSpace(data);
+        throw error;
+      });
+    });
 }
 
-async function runDev(options: Options): Promise<void> {
+/** The errors of Wrangler and of the deployment do not name this cause. */
+function requireFreeSpace(data: string): void {
+  if (!existsSync(data)) return;
+  const { blocks, bavail, bsize } = statfsSync(data);
+  // Some network file systems report no size.
+  if (blocks === 0 || bavail * bsize >= FULL_DISK_BYTES) return;
+  throw new Error(
+    `The disk of ${data} is full. Free some space, but delete no file in that folder, and start again.`,
+  );
+}
+
+async function runDev(data: string, options: Options): Promise<void> {
   const { httpPort, log = process.stdout.isTTY ? "text" : "json" } = options;
-  const data = options.data ?? (options.demo ? DEMO_DATA : DEFAULT_DATA);
   const stopped = stopSignal();
   const vars = readDeploymentVars();
   await prepareFolders(data, options);
@@ -95,6 +113,7 @@ async function runDev(options: Options): Promise<void> {
     };
     const printBridge = (line: string): void => print(formatLine(line, log, new Date()) ?? line);
     const summary = await serveCluster(cluster, options.demo, printBridge).catch((error) => {
+      requireFreeSpace(data);
       const failure = requestErrorOf(error);
       if (
         failure === null ||

@@ -49,7 +49,11 @@ export async function readStatus(client: QuorateClient): Promise<Status> {
   if (members === null) return statusWithoutMembers(client);
   if (!canHaveLeader(members)) return statusWithoutLeader(members);
   const described = await unlessUnavailable(
-    Promise.all([client.quorum.get(), client.brokers.list().all(), client.cluster.counts()]),
+    Promise.all([
+      client.quorum.get(),
+      client.brokers.list({ includeHeartbeatAge: true }).all(),
+      client.cluster.counts(),
+    ]),
   );
   // Again: a busy or starting follower can miss one deadline of the gateway.
   const isComplete = described !== null && members.data.every(({ state }) => state !== null);

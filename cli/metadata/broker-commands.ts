@@ -34,7 +34,7 @@ export function addBrokerCommands(program: Command): void {
 }
 
 async function listBrokers(client: QuorateClient): Promise<Output> {
-  const brokers = await client.brokers.list().all();
+  const brokers = await client.brokers.list({ includeHeartbeatAge: true }).all();
   const { value: operation } = await client.operations.current();
   const notes = (operation?.leaving_broker_ids ?? []).map(
     (id) => `Broker ${id} gets no new replicas, because of its decommission.`,

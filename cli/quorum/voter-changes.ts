@@ -7,7 +7,7 @@ import { QuorateError } from "../../client/http/quorate-error.ts";
 import { isTemporary } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { awaitsReplacement, observersAmong } from "../../client/sentences/voters.ts";
-import { counted } from "../../client/sentences/words.ts";
+import { counted, sentencesOf } from "../../client/sentences/words.ts";
 import { replacementAdvice } from "../../src/controller/call-data/verification.ts";
 import { POLL_MS, toleranceLine, voterIdsText, type Wait, watchVoters } from "./voter-state.ts";
 
@@ -220,7 +220,7 @@ export class VoterChanges {
         throw new Error([reason, advice, end].flat().join(" "));
       }
       if (endOffset >= 0 && onCatchUp) onCatchUp(reason);
-      else if (reason !== last?.reason) print(`Waiting: ${reason}`);
+      else if (reason !== last?.reason) print(`Waiting: ${withoutAdvice(reason)}`);
       last = obstacle;
       await wait(pauseMs);
     }
@@ -249,6 +249,12 @@ function joinObstacle(id: number, quorum: KafkaQuorum, reason: string): Obstacle
   const [observer] = observersAmong(quorum, [id]);
   if (observer !== undefined) return catchUpOf(observer, quorum) ?? { reason };
   return { reason, advice: isHosted(quorum) ? cancelAdvice(id) : startAdvice(quorum) };
+}
+
+/** A refusal tells the caller of the API to try again, which this command does by itself. */
+function withoutAdvice(reason: string): string {
+  const isFact = (text: string, index: number) => index === 0 || !/\b(retry|repeat)\b/i.test(text);
+  return sentencesOf(reason).filter(isFact).join(" ");
 }
 
 function cancelAdvice(id: number): string {

@@ -314,8 +314,8 @@ export class BrokersEndpoints extends Area {
   list(
     options: common.ReadOptions & {
       /**
-       * Include heartbeat_age_ms, metadata_offset and can_check_listeners. Not with at_offset.
-       * Default: false.
+       * Include heartbeat_age_ms, is_silent, metadata_offset and can_check_listeners. Not with
+       * at_offset. Default: false.
        */
       readonly includeHeartbeatAge?: boolean | undefined;
     } = {},
@@ -362,8 +362,8 @@ export class BrokersEndpoints extends Area {
     brokerId: number,
     options: common.ReadOptions & {
       /**
-       * Include heartbeat_age_ms, metadata_offset and can_check_listeners. Not with at_offset.
-       * Default: false.
+       * Include heartbeat_age_ms, is_silent, metadata_offset and can_check_listeners. Not with
+       * at_offset. Default: false.
        */
       readonly includeHeartbeatAge?: boolean | undefined;
     } = {},

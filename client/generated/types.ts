@@ -203,6 +203,11 @@ export interface KafkaBroker {
    */
   readonly heartbeat_age_ms?: number | null | undefined;
   /**
+   * Only with include_heartbeat_age. Whether the session has expired, but the fencing is on
+   * hold because all brokers have fallen silent together.
+   */
+  readonly is_silent?: boolean | undefined;
+  /**
    * Only with include_heartbeat_age. Whether the active controller could prove a crash of the
    * broker at its listeners. Null for a fenced broker, for one without a Kafka connection, and
    * if early fencing is off.

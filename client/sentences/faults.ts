@@ -93,9 +93,9 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
   },
   "brokers-silent": {
     cause:
-      "All brokers have fallen silent together, so their fencing is on hold. They are listed as active, but may be down.",
+      "All brokers have fallen silent together, so their fencing is on hold. They keep their partitions, but may be down.",
     remedy:
-      "Check the brokers, their bridges and their network link. The hold ends when they return, when one of them restarts, or after `quorate.broker.silence.hold.ms`.",
+      "Check the brokers, their bridges and their network link. The hold ends when they return, when one of them restarts, or at its time limit.",
   },
   "replica-emptied": {
     cause:

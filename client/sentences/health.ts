@@ -21,7 +21,12 @@ import { brokerList, brokerState, capitalized, counted, duration, grouped } from
 
 export type BrokerFacts = Pick<
   KafkaBroker,
-  "broker_id" | "is_fenced" | "is_in_controlled_shutdown" | "maintenance" | "failed_log_dirs"
+  | "broker_id"
+  | "is_fenced"
+  | "is_silent"
+  | "is_in_controlled_shutdown"
+  | "maintenance"
+  | "failed_log_dirs"
 >;
 
 export type PartitionCounts = Pick<
@@ -50,6 +55,8 @@ export interface HealthFinding {
   readonly summary: string;
   /** One line that has the remedy too. */
   readonly message: string;
+  /** Set for a fault of a controller, which the console shows in a notice. */
+  readonly isFault?: boolean;
   /** The voter that the finding is about, and its state in a word or two. */
   readonly voter?: { readonly id: number; readonly state: string };
 }
@@ -146,8 +153,9 @@ function faultFinding(fault: NamedFault): HealthFinding {
   const isDown = name === "controller-down";
   const common = {
     severity: faultSeverity(name),
-    summary: `Controller ${id} ${isDown ? "is silent" : `reports ${name}`}.`,
+    summary: `The cluster has a ${faultSeverity(name) === "critical" ? "critical " : ""}fault.`,
     message: faultSentence(fault),
+    isFault: true,
   };
   if (BROKER_FAULTS.includes(name)) return { ...common, scope: "brokers" };
   return { ...common, scope: "controllers", voter: { id, state: isDown ? "silent" : "faulty" } };
@@ -188,12 +196,19 @@ function brokerFindings({ brokers = [], counts, replicaCounts }: HealthFacts): H
   const startHelps = disks.length === 0 && brokers.some((broker) => broker.is_fenced);
   const partitions = counts ? partitionFindings(counts, startHelps) : [];
   return [
+    ...noBrokerFindings(brokers),
     ...partitions.filter(({ severity }) => severity === "critical"),
     ...stoppedBrokerFindings(brokers),
     ...partitions.filter(({ severity }) => severity === "warning"),
     ...disks.map((text) => finding("warning", "brokers", text)),
     ...brokers.flatMap((broker) => maintenanceFinding(broker) ?? []),
   ];
+}
+
+/** Unlike the alert NoActiveBroker, this spares a new cluster, in which none has registered. */
+function noBrokerFindings(brokers: readonly BrokerFacts[]): HealthFinding[] {
+  const isOutage = brokers.length > 0 && brokers.every((one) => one.is_fenced || one.is_silent);
+  return isOutage ? [finding("critical", "brokers", "No broker is active.")] : [];
 }
 
 /** `startHelps` says whether stopped brokers explain the offline partitions. */

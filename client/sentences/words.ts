@@ -74,6 +74,11 @@ export function brokerList(ids: readonly number[]): string {
   return `${ids.length === 1 ? "broker" : "brokers"} ${idList(ids)}`;
 }
 
+/** Splits a text after each full stop. */
+export function sentencesOf(text: string): string[] {
+  return text.split(/(?<=\.) /);
+}
+
 export function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
@@ -83,8 +88,10 @@ export function brokerState(broker: {
   readonly is_fenced: boolean;
   readonly is_in_controlled_shutdown: boolean;
   readonly maintenance?: object | undefined;
-}): "fenced" | "shutting down" | "in maintenance" | "active" {
+  readonly is_silent?: boolean | undefined;
+}): "fenced" | "silent" | "shutting down" | "in maintenance" | "active" {
   if (broker.is_fenced) return "fenced";
+  if (broker.is_silent) return "silent";
   if (broker.is_in_controlled_shutdown) return "shutting down";
   return broker.maintenance === undefined ? "active" : "in maintenance";
 }

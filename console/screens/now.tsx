@@ -5,7 +5,7 @@ import type { KafkaBroker, KafkaClusterCounts } from "../../client/quorate-clien
 import { replicaDiskSentences } from "../../client/sentences/disks.ts";
 import { type Health, judgeHealth } from "../../client/sentences/health.ts";
 import { explainLeader } from "../../client/sentences/history.ts";
-import { counted, grouped } from "../../client/sentences/words.ts";
+import { counted, grouped, sentencesOf } from "../../client/sentences/words.ts";
 import { NoBrokers } from "../parts/broker-state.tsx";
 import { Commands, curl, kafkaTool, quorate } from "../parts/commands.tsx";
 import { EventList, isEventInUse } from "../parts/event-list.tsx";
@@ -21,9 +21,16 @@ import { useEvents } from "../state/log-window.ts";
 import { firstRows, isQuorumDown, type Read, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
 import { faults } from "../state/voters.ts";
-import { ControllerTable, JoiningNodes, ObserverTable, type QuorumView } from "./quorum-table.tsx";
+import {
+  ControllerTable,
+  JoiningNodes,
+  ObserverTable,
+  type QuorumView,
+  useHeartbeats,
+} from "./quorum-table.tsx";
 
 const RECENT_EVENTS = 8;
+const HEADLINE_SENTENCES = 2;
 const MAX_FINDINGS = 8;
 const TONES = {
   healthy: "good",
@@ -135,7 +142,11 @@ interface Cluster {
 }
 
 function Overview(cluster: Cluster) {
-  const { quorum, brokers, counts } = cluster;
+  const { quorum, counts } = cluster;
+  const brokers = useHeartbeats(quorum, cluster.brokers);
+  const activeCount = brokers.filter(
+    (one) => !one.is_fenced && !one.is_silent && !one.is_in_controlled_shutdown,
+  ).length;
   // Old fetch times would contradict the notice about the outage.
   if (isQuorumDown.value && quorum.live !== null) return <Counts counts={counts} />;
   const health = judgeHealth({
@@ -164,7 +175,7 @@ function Overview(cluster: Cluster) {
         </Section>
         <Section
           title="Brokers"
-          aside={brokers.length > 0 && `${counts.active_brokers} of ${brokers.length} active`}
+          aside={brokers.length > 0 && `${activeCount} of ${brokers.length} active`}
         >
           <ObserverTable quorum={quorum} brokers={brokers} />
         </Section>
@@ -173,9 +184,17 @@ function Overview(cluster: Cluster) {
   );
 }
 
-function statementOf({ quorum, brokers }: Cluster, { findings }: Health): string {
-  const summaries = findings.slice(0, MAX_FINDINGS).map(({ summary }) => summary);
-  if (findings.length > MAX_FINDINGS)
+/** The worst fact comes first. */
+function statementOf({ quorum, brokers }: Cluster, health: Health): string {
+  const findings = health.findings.toSorted(
+    (a, b) => Number(a.severity === "warning") - Number(b.severity === "warning"),
+  );
+  // Faults have their own notice, and are mentioned only if nothing else explains the colour.
+  const [worst] = findings;
+  const shown = findings.filter(({ isFault }) => !isFault);
+  if (worst && worst.severity !== shown[0]?.severity) shown.unshift(worst);
+  const summaries = shown.slice(0, MAX_FINDINGS).map(({ summary }) => summary);
+  if (shown.length > MAX_FINDINGS)
     summaries.push(`There are ${findings.length} problems in total.`);
   if (summaries.length > 0) return summaries.join(" ");
   if (brokers.length === 0) return "The quorum is ready. No broker has registered.";
@@ -186,8 +205,11 @@ function statementOf({ quorum, brokers }: Cluster, { findings }: Health): string
 
 function HealthVerdict({ health, ...cluster }: Cluster & { health: Health }) {
   const { quorum, counts } = cluster;
+  const sentences = sentencesOf(statementOf(cluster, health));
+  const details = sentences.slice(HEADLINE_SENTENCES).join(" ");
   return (
-    <Verdict tone={TONES[health.verdict]} title={statementOf(cluster, health)}>
+    <Verdict tone={TONES[health.verdict]} title={sentences.slice(0, HEADLINE_SENTENCES).join(" ")}>
+      {details !== "" && <p>{details}</p>}
       {counts.offline_partitions > 0 && <OfflineExample />}
       {quorum.leaderId !== undefined && (
         <p class="leader">

@@ -10,6 +10,7 @@ import { BrokerLink, State } from "../parts/text.tsx";
 import { href } from "../state/location.ts";
 import { useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
+import { faults } from "../state/voters.ts";
 
 interface QuorumNode {
   readonly id: number;
@@ -178,20 +179,16 @@ function JoiningList({ live, brokerIds }: { live: KafkaQuorum; brokerIds: readon
   );
 }
 
-export function ObserverTable({
-  quorum,
-  brokers,
-}: {
-  quorum: QuorumView;
-  brokers: readonly KafkaBroker[];
-}) {
+/** Adds the facts about heartbeats, while a broker does not fetch from the leader or is silent. */
+export function useHeartbeats(quorum: QuorumView, brokers: readonly KafkaBroker[]): KafkaBroker[] {
   const fetchingIds = quorum.live?.observers.map((one) => one.replica_id);
   const hasOthers = brokers.some((one) => fetchingIds?.includes(one.broker_id) === false);
+  const isNeeded = hasOthers || faults.value.some(({ name }) => name === "brokers-silent");
   // Heartbeats are not in the log, so `brokers` is not read again after them.
   const heard = useQuery(
-    [hasOthers],
+    [isNeeded],
     async (read) =>
-      hasOthers && read.atOffset === undefined
+      isNeeded && read.atOffset === undefined
         ? api()
             .brokers.list({ ...read, includeHeartbeatAge: true })
             .all()
@@ -199,10 +196,17 @@ export function ObserverTable({
     { reloadOn: "timer", pauseMs: 2000 },
   );
   const heartbeats = new Map(heard.value?.map((one) => [one.broker_id, one]));
-  const nodes = brokerNodes(
-    quorum,
-    brokers.map((one) => ({ ...heartbeats.get(one.broker_id), ...one })),
-  );
+  return brokers.map((one) => ({ ...heartbeats.get(one.broker_id), ...one }));
+}
+
+export function ObserverTable({
+  quorum,
+  brokers,
+}: {
+  quorum: QuorumView;
+  brokers: readonly KafkaBroker[];
+}) {
+  const nodes = brokerNodes(quorum, brokers);
   if (nodes.length === 0) return <p class="note">None is registered.</p>;
   if (nodes.length > MAX_BROKERS) nodes.sort((a, b) => Number(a.isHealthy) - Number(b.isHealthy));
   return (

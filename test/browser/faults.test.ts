@@ -19,7 +19,7 @@ test("a fault shows its cause, remedy and detail, also without a majority, until
 
   await quorate.controller(2).kill();
   await expect.poll(faults).toEqual([line(2)]);
-  await expect.poll(() => texts(page, ".statement")).toEqual(["Controller 2 is silent."]);
+  await expect.poll(() => texts(page, ".statement")).toEqual(["The cluster has a fault."]);
   await expectAccessible(page, "fault");
 
   await quorate.controller(3).kill();

@@ -40,7 +40,8 @@ test("the address that quorate start prints shows the active controller and the 
     const [election] = await quorum.client.quorum.listElections().all();
     const since = new Date(election!.timestamp_ms).toISOString().slice(0, 19).replace("T", " ");
     expect(await texts(page, ".verdict p")).toEqual([
-      "Broker 12 is fenced. 16 partitions are at min ISR. 19 partitions are under-replicated.",
+      "Broker 12 is fenced. 16 partitions are at min ISR.",
+      "19 partitions are under-replicated.",
       `Controller ${election!.leader_id} is the active controller in epoch ${election!.leader_epoch}, since ${since} UTC.`,
     ]);
   }, WAIT_MS);

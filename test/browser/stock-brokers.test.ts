@@ -79,7 +79,8 @@ test("one link leads from that event to the cause of a new leader, with the basi
 test("the first screen says why partitions are offline after the last broker has shut down", async () => {
   const page = await browser.open(quorate.controller(1).baseUrl);
   await brokers[0]!.stop();
-  await page.getByText("4 partitions are offline. Brokers 11, 12 are fenced.").waitFor();
+  await page.getByText("No broker is active. 4 partitions are offline.").waitFor();
+  await page.getByText("Brokers 11, 12 are fenced.").waitFor();
   await page
     .getByText("orders/0 lost its leader because broker 11 began a controlled shutdown.")
     .waitFor();

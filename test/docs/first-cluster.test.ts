@@ -32,7 +32,8 @@ async function writeKafkaScripts(): Promise<string> {
 }
 
 test("after the requests of the README, a stock broker passes messages before and after the loss of the active controller", async () => {
-  const { cwd, output, client } = await startDev();
+  // The broker of the README sends one heartbeat, and the machine may be busy.
+  const { cwd, output, client } = await startDev(["--property=broker.session.timeout.ms=60000"]);
   const shell = await shellIn(cwd);
   await shell.run("export QUORATE_URL=http://127.0.0.1:1 QUORATE_TOKEN=of-another-cluster");
   const printedRequest = /^ {2}(\. .*)$/m.exec(output())![1]!;

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { FAULT_NAMES } from "../../src/controller/call-data/faults.ts";
 import { CERTIFICATES_HEADER } from "../../workers/gateway/http/front-headers.ts";
+import { metricsPage } from "../../workers/gateway/metrics/metrics-page.ts";
 import { ROOT, testFolder } from "../support/command.ts";
 import { LiveGateway } from "../unit/gateway/live-gateway.ts";
 
@@ -88,6 +89,7 @@ test("alerts name only the quorums that are down, unreachable or have an empty c
         '{alertname="NoActiveController",job="quorate-down"}',
         '{alertname="ControllerDown",job="quorate-down"}',
         '{alertname="ControllerEmpty",job="quorate-empty"}',
+        '{alertname="NoActiveBroker",job="quorate-empty"}',
         '{alertname="QuorumUnreachable",job="quorate-gone"}',
       ],
     },
@@ -134,6 +136,84 @@ test("on machines each alert fires once, and one stopped controller is only a wa
     ],
     [panelQueries("quorate-one").get("Controllers down or empty") ?? ""]: ["{}"],
     [panelQueries("quorate-one").get("Active controllers") ?? ""]: ["{}"],
+  });
+});
+
+/** The series of a target with one page of metrics for each minute. */
+function seriesOfPages(target: string, pages: readonly string[]) {
+  const scrapes = pages.map(
+    (page) =>
+      new Map(
+        [...page.matchAll(/^(\w+\{.*)\} ([\d.]+)$/gm)].map(([, name, value]) => [name, value]),
+      ),
+  );
+  return [...new Set(scrapes.flatMap((scrape) => [...scrape.keys()]))].map((name) => ({
+    series: `${name},${target}}`,
+    values: scrapes.map((scrape) => scrape.get(name) ?? "stale").join(" "),
+  }));
+}
+
+/** The pages of a cluster whose two brokers fall silent. */
+async function pagesOfOutage() {
+  const properties = { "quorate.broker.silence.hold.ms": "20000" };
+  const gateway = await healthy(LiveGateway.formatted(7, { properties }));
+  await gateway.join(12);
+  const after = async (ms: number) => {
+    gateway.cluster.run(ms);
+    return (await gateway.raw("/metrics")).text();
+  };
+  const stopped = { isUp: true, facts: null, faults: [], faultCounts: {} };
+  const withoutCounts = (isParked: boolean) =>
+    metricsPage([1, 2, 3].map((controllerId) => ({ ...stopped, controllerId, isParked })));
+  const [running, held, fenced] = [await after(1000), await after(15_000), await after(20_000)];
+  return { running, held, fenced, parked: withoutCounts(true), waking: withoutCounts(false) };
+}
+
+test("an alert and the dashboard show a cluster without brokers for as long as that lasts", async () => {
+  const { running, held, fenced, parked, waking } = await pagesOfOutage();
+  /** The last page stays. */
+  const target = (labels: string, ...pages: string[]) =>
+    seriesOfPages(
+      labels,
+      Array.from({ length: 16 }, (_, minute) => pages[minute] ?? pages.at(-1)!),
+    );
+  const series = [
+    ...target('job="held"', held),
+    ...target('job="fenced"', fenced),
+    ...target('job="stopped"', fenced, parked),
+    ...target(
+      'job="killed"',
+      held,
+      held,
+      held,
+      running,
+      held,
+      fenced,
+      parked,
+      waking,
+      fenced,
+      parked,
+    ),
+    ...target('job="returned"', parked, parked, parked, running),
+    ...target('job="idle",brokers="optional"', fenced, parked),
+  ];
+  const outages = ["held", "fenced", "stopped", "killed"];
+  const labels = outages.map((job) => `{job="${job}"}`);
+  const alert = 'ALERTS{alertname="NoActiveBroker",alertstate="firing"}';
+  const shows = (job: string, panel: string, value: number) => [
+    `(${panelQueries(job).get(panel)}) == bool ${value}`,
+    ["{}"],
+  ];
+  expectResults(series, {
+    [`count by (job) (${alert})`]: labels,
+    // From minute 2 to minute 15, without a gap.
+    [`count by (job) (count_over_time(${alert}[20m]) == 14)`]: labels,
+    ...Object.fromEntries([
+      ...outages.map((job) => shows(job, "Active brokers", 0)),
+      shows("returned", "Active brokers", 2),
+      shows("stopped", "Active controllers", -1),
+      shows("stopped", "Offline partitions", -1),
+    ]),
   });
 });
 
@@ -190,6 +270,7 @@ test("each fault fires its own alert while it lasts, and after a repair between 
       : ["lasts", "repaired"]
     ).map((when) => `{alertname="${alertOf(fault)}",job="${fault} ${when}"}`),
   );
+  firing.push('{alertname="NoActiveBroker",job="brokers-silent lasts"}');
   expectResults(series, { 'max by (alertname, job) (ALERTS{alertstate="firing"})': firing });
 });
 

@@ -54,7 +54,9 @@ async function newMachine() {
     ...stepsOf("docs/operating/runbook.md", replacements).filter(({ section }) =>
       section.endsWith("on one machine"),
     ),
-    ...stepsOf("docs/operating/backup.md", replacements),
+    ...stepsOf("docs/operating/backup.md", replacements).filter(
+      ({ section }) => !section.endsWith("npm start"),
+    ),
   ]);
   const adaptInstalledFiles = (): void => {
     for (const name of ["quorate.service", "nginx.conf"]) {

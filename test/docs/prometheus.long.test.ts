@@ -73,7 +73,10 @@ test("active controllers, offline partitions and the metadata lag have Apache's 
     ),
     withStrimziName: await query("count(kafka_server_raftmetrics_current_leader)"),
     down: await query('count(ALERTS{alertname="ControllerDown"})'),
-    critical: await query('ALERTS{severity="critical",alertname!="OfflinePartitions"}'),
+    critical: await query(
+      'ALERTS{severity="critical",alertname!~"OfflinePartitions|NoActiveBroker"}',
+    ),
+    brokerAlerts: await query('count(ALERTS{alertname="NoActiveBroker"})'),
     offlineAlerts: await query('count(ALERTS{alertname="OfflinePartitions"})'),
   });
   const expected = (running: number) => ({
@@ -84,6 +87,7 @@ test("active controllers, offline partitions and the metadata lag have Apache's 
     withStrimziName: [running],
     down: running === 3 ? [] : [1],
     critical: [],
+    brokerAlerts: [1],
     offlineAlerts: [1],
   });
   await expect.poll(values, POLL).toEqual(expected(3));

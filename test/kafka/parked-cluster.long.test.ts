@@ -7,7 +7,7 @@ import { MAIN, runUntil, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 
 test("a cluster parks beside a waiting bridge, a stock broker joins it, and it parks again only when that broker is gone", async () => {
-  const properties = { "quorate.park.idle.ms": "3000", "quorate.broker.silence.hold.ms": "2000" };
+  const properties = { "quorate.park.idle.ms": "3000" };
   const deployment = await deploy({ controllerCount: 3, properties });
   onTestFinished(() => deployment.close());
   const admin = deployment.clientOf(await deployment.createCluster(await freeTriple()));

@@ -82,8 +82,6 @@ test("the documented commands deploy, create a cluster and join a stock broker, 
     consumed: 10,
   });
 
-  // The hold would keep the only broker unfenced for 15 minutes.
-  await shell.run("quorate cluster update default --property quorate.broker.silence.hold.ms=0");
   await broker.kill();
   await expect.poll(() => shell.run("quorate broker list")).toMatch(/^11 +fenced/m);
 });

@@ -71,3 +71,12 @@ test.concurrent("a late alarm starts an evicted controller, which holds the sile
   await untilAsleep(context, cluster);
   expect(cluster.fencings()).toEqual([]);
 });
+
+test.concurrent("a sleeping controller fences its last broker without a hold", async (context) => {
+  const cluster = await sleepingCluster(context);
+  cluster.first.isSilent = true;
+  await context.expect.poll(cluster.fencings).toHaveLength(1);
+  await untilAsleep(context, cluster);
+  cluster.second.isSilent = true;
+  await context.expect.poll(() => cluster.fencings()[1]).toEqual([12, "session-expired"]);
+});

@@ -3,7 +3,7 @@
 
 import type { ClusterRecord, RegistryCopyRpc, RegistryRpc } from "./cluster-record.ts";
 import type { ControllerObjectRpc } from "./controller-rpc.ts";
-import { isCloudflare } from "./host.ts";
+import { isCloudflare, isDev } from "./host.ts";
 import type { QuorateEnv } from "./worker.d.ts";
 
 /** The cluster to which bindings are restricted (`cluster-env.ts`). */
@@ -66,7 +66,7 @@ export function isControllerId(value: number): boolean {
 
 /**
  * Brokers reach Cloudflare over the internet, so the silence of all of them is more likely a lost
- * link than a failure.
+ * link than a failure. `quorate dev` has no such link.
  */
 const CLOUDFLARE_DEFAULTS = { "quorate.broker.silence.hold.ms": "900000" };
 
@@ -74,7 +74,7 @@ const CLOUDFLARE_DEFAULTS = { "quorate.broker.silence.hold.ms": "900000" };
 export function controllerProperties(env: Env): Record<string, string> {
   const secret = env.DELEGATION_TOKEN_SECRET_KEY;
   const properties = {
-    ...(isCloudflare(env) && CLOUDFLARE_DEFAULTS),
+    ...(isCloudflare(env) && !isDev(env) && CLOUDFLARE_DEFAULTS),
     ...env.CONTROLLER_PROPERTIES,
     ...JSON.parse(env.SECRET_PROPERTIES ?? "{}"),
   };

@@ -69,6 +69,7 @@ export interface Dialer {
  * can be null.
  */
 interface HostVariables {
+  readonly IS_QUORATE_DEV?: string;
   readonly IS_SINGLE_PROCESS?: string;
   readonly CONTROLLER_ID?: string;
   readonly DIALER?: Dialer;
@@ -93,6 +94,11 @@ export function hostOf(env: object): Host {
 
 export function isCloudflare(env: object): boolean {
   return hostOf(env).kind === "cloudflare";
+}
+
+/** Whether `quorate dev` runs the Worker. The kind of its host is "cloudflare". */
+export function isDev(env: object): boolean {
+  return (env as HostVariables).IS_QUORATE_DEV === "true";
 }
 
 /** For code that only the controller of a machine runs. */

@@ -88,8 +88,8 @@ export class BrokerMonitor {
   }
 
   /**
-   * Unlike after a pause, the sessions continue. A short pause during the sleep begins a hold,
-   * which the waiting heartbeats end.
+   * Unlike after a pause, the sessions continue. After a short pause during the sleep, the waiting
+   * heartbeats are read before any broker is fenced.
    */
   onSleepEnd(nowMs: number): void {
     this.#scope.detector.wokenMs = nowMs;

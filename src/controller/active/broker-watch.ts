@@ -16,6 +16,7 @@ interface BrokerWatchParts {
   readonly guard: ObserverGuard;
   readonly replica: Pick<Replica, "isLeader">;
   readonly faults: Faults;
+  readonly holdMs: number;
   /** The findings of the active controller. */
   readonly monitor: () =>
     | Readonly<Record<"heldBrokers" | "stuckBrokers" | "emptiedBrokers", Brokers>>
@@ -26,9 +27,13 @@ const MAX_NAMED_BROKERS = 20;
 
 export class BrokerWatch {
   readonly #parts: BrokerWatchParts;
+  readonly #holdNote: string;
 
   constructor(parts: BrokerWatchParts) {
     this.#parts = parts;
+    const { holdMs } = parts;
+    const limit = holdMs % 60_000 === 0 ? `${holdMs / 60_000} min` : `${holdMs / 1000} s`;
+    this.#holdNote = `; the hold lasts at most ${limit}`;
   }
 
   /** A leader has periodic tasks, so this needs no deadline. */
@@ -39,11 +44,11 @@ export class BrokerWatch {
     this.#report("broker-ahead", ahead, nowMs);
     // A broker that is ahead is stuck too, but the remedy of a restart could lose its messages.
     this.#report("broker-stuck", without(stuckBrokers, ahead), nowMs);
-    this.#report("brokers-silent", heldBrokers, nowMs);
+    this.#report("brokers-silent", heldBrokers, nowMs, this.#holdNote);
     this.#report("replica-emptied", emptiedBrokers, nowMs);
   }
 
-  #report(name: FaultName, brokers: Brokers, nowMs: number): void {
+  #report(name: FaultName, brokers: Brokers, nowMs: number, note = ""): void {
     const { faults } = this.#parts;
     if (brokers.length === 0) {
       faults.clear(name, nowMs);
@@ -51,7 +56,7 @@ export class BrokerWatch {
     }
     const ids = brokers.map(({ brokerId }) => brokerId).sort((a, b) => a - b);
     const list = listedWithoutCount(ids, MAX_NAMED_BROKERS);
-    faults.explain(name, `${ids.length === 1 ? "broker" : "brokers"} ${list}`, nowMs);
+    faults.explain(name, `${ids.length === 1 ? "broker" : "brokers"} ${list}${note}`, nowMs);
   }
 }
 

@@ -181,7 +181,11 @@ function createUpkeepParts(core: Core, stores: NodeStores, { damage, nowMs }: Op
     storageTasks,
     storageWatch: new StorageWatch(core, damage, nowMs),
     recordWatch: new RecordWatch({ ...core, storageTasks }),
-    brokerWatch: new BrokerWatch({ ...core, monitor: () => core.leadership.active?.brokers }),
+    brokerWatch: new BrokerWatch({
+      ...core,
+      holdMs: config.brokerSilenceHoldMs,
+      monitor: () => core.leadership.active?.brokers,
+    }),
     configWatch: new ConfigWatch(core),
     // `quorate follow` does not belong to the quorum.
     ownMembership: document.isFollower ? null : new OwnMembership(core),

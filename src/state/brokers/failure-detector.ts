@@ -51,6 +51,8 @@ const RETURN_WAIT_MS = 30_000;
 export const MAX_SLEEP_MS = 10_000;
 /** With more brokers, the messages that wake a controller cost about as much as its sleep saves. */
 const MAX_SLEEP_BROKERS = 20;
+/** The silence of one broker does not suggest a lost link, and its fencing moves no leadership. */
+const MIN_HELD_BROKERS = 2;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 export class FailureDetector {
@@ -147,7 +149,8 @@ export class FailureDetector {
   /**
    * Whether the next check can wait for a message of a broker. That needs brokers that all fetch
    * steadily. If some of them fail, the others keep the checks going. If all fail together, the
-   * hold outlasts the sleep, so no fencing is late.
+   * hold outlasts the sleep, so no fencing is late. Only that of the last broker can be, and no
+   * other one waits for its partitions.
    */
   canSleep(view: MetadataView, nowMs: number): boolean {
     if (this.#config.brokerSilenceHoldMs < MAX_SLEEP_MS || this.#suspicions.size > 0) return false;
@@ -159,8 +162,8 @@ export class FailureDetector {
   }
 
   /**
-   * Begins or continues a hold if no unfenced broker was heard for half a session. To be called
-   * before each check of the sessions.
+   * Begins or continues a hold if several brokers are unfenced, and none was heard for half a
+   * session. To be called before each check of the sessions.
    */
   observeSilence(view: MetadataView, nowMs: number): void {
     if (this.#config.brokerSilenceHoldMs === 0) return;
@@ -168,7 +171,8 @@ export class FailureDetector {
     const isHeard = (broker: BrokerState): boolean =>
       this.#sessions.lastContactMs(broker) > sinceMs || this.#isFetching(broker, nowMs);
     const unfenced = unfencedBrokers(view);
-    if (unfenced.length > 0 && !unfenced.some(isHeard)) this.#allSilentMs = nowMs;
+    const mayRun = unfenced.filter((broker) => !this.#sessions.isGone(broker));
+    if (mayRun.length >= MIN_HELD_BROKERS && !unfenced.some(isHeard)) this.#allSilentMs = nowMs;
   }
 
   /** True while a broker stays unfenced although its session has expired. */
@@ -184,9 +188,9 @@ export class FailureDetector {
     return expiryMs <= nowMs && nowMs < endMs;
   }
 
-  /** Why a broker with an expired session is fenced; null while it is held. */
+  /** Why a broker with an expired session is fenced; null while it is held, and at `wokenMs`. */
   expiryCause(broker: BrokerState, nowMs: number): ExpiryCause | null {
-    if (this.isHeld(broker, nowMs)) return null;
+    if (this.isHeld(broker, nowMs) || nowMs === this.wokenMs) return null;
     return this.#isSilentWithAll(broker) ? "hold-ended" : "session-expired";
   }
 

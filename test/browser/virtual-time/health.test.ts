@@ -8,6 +8,7 @@ import { extname } from "node:path";
 import type { Route } from "playwright-core";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { CHECK_NAMES, type Report } from "../../../cli/doctor/report.ts";
+import { readStatus } from "../../../cli/inspection/status.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { consoleJson } from "../../../tools/build/console.ts";
 import { launchChromium } from "../../harness/chromium.ts";
@@ -54,7 +55,7 @@ const CASES: readonly Case[] = [
     name: "offline partitions",
     verdict: "critical",
     checks: ["partitions"],
-    statement: "2 partitions are offline. Brokers 11, 12, 13 are fenced.",
+    statement: "No broker is active. 2 partitions are offline.",
     cause: (cluster) => cluster.stop(11, 12, 13),
   },
   {
@@ -68,7 +69,7 @@ const CASES: readonly Case[] = [
     name: "a stuck broker",
     verdict: "critical",
     checks: ["partitions"],
-    statement: "Controller 1 reports broker-stuck.",
+    statement: "The cluster has a critical fault.",
     cause(cluster) {
       cluster.offsets.set(12, 1);
       return cluster.run(34);
@@ -78,7 +79,7 @@ const CASES: readonly Case[] = [
     name: "a broker that is ahead",
     verdict: "critical",
     checks: ["partitions"],
-    statement: "Controller 1 reports broker-ahead.",
+    statement: "The cluster has a critical fault.",
     cause: ({ client }) =>
       expect(client.log.watch({ brokerId: 12, after: 9999 }).next()).rejects.toThrow(),
   },
@@ -169,6 +170,30 @@ test.each(CASES)("status, doctor and the console say $verdict for $name", async 
 
   const isReady = (await cluster.gateway.raw("/readyz")).ok;
   expect(isReady).toBe(row.verdict !== "unavailable");
+});
+
+test("status and the console mark silent brokers during the hold, until they return", async () => {
+  const properties = {
+    "quorate.broker.silence.hold.ms": "900000",
+    "broker.session.timeout.ms": "300000",
+  };
+  const cluster = await RestartCluster.start({ properties });
+  await cluster.stop(11);
+  cluster.gateway.cluster.run(340_000);
+  const status = (await readStatus(cluster.client)).lines.join("\n");
+  expect(status).toContain("(brokers 12, 13; the hold lasts at most 15 min)\nNo broker is active.");
+  expect(status).toMatch(/^11 +fenced.*\n12 +silent.*\n13 +silent/m);
+
+  const page = await browser.newPage();
+  onTestFinished(() => page.close());
+  await page.route("**", (route) => respond(cluster, route));
+  await page.goto("http://127.0.0.1:8080/");
+  const headline = () => page.locator(".statement").textContent();
+  await expect.poll(headline).toBe("No broker is active. Broker 11 is fenced.");
+  expect(await page.getByRole("row", { name: /^broker 1[23].*silent/ }).count()).toBe(2);
+  await page.getByText("0 of 3 active").waitFor();
+  await cluster.run(0);
+  await expect.poll(headline).toBe("Broker 11 is fenced. 2 partitions are at min ISR.");
 });
 
 test("the console stays critical while it counts the partitions of a large cluster again", async () => {

@@ -1,12 +1,15 @@
 /** `npm start` with ports in use, further properties, and a cluster that it cannot open. */
 
+import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { quorate } from "../../support/command.ts";
-import { project, startDev } from "../../support/dev-project.ts";
+import { shellIn, stepsOf } from "../../docs/guide-shell.ts";
+import { Namespace } from "../../harness/network/namespace.ts";
+import { MAIN, quorate, testFolder } from "../../support/command.ts";
+import { OFFLINE, project, startDev } from "../../support/dev-project.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 
 async function occupy(port: number): Promise<void> {
@@ -59,4 +62,59 @@ test("a start after a purge creates a new cluster", async () => {
   await stop();
   expect((await startDev([], cwd)).output()).toContain("Created a new cluster.");
   expect(quorate(["topic", "list"], { cwd })).toMatchObject({ status: 0 });
+});
+
+test("brokers that fall silent together are fenced without a hold", async () => {
+  const { client } = await startDev([], project(1));
+  for (const broker_id of [11, 12]) {
+    const listeners = [{ name: "HTTP", host: "127.0.0.1", port: broker_id }];
+    const { broker_epoch } = (await client.brokers.register({ broker_id, listeners })).value;
+    const heartbeat = { broker_epoch, current_metadata_offset: broker_epoch };
+    expect((await client.brokers.heartbeat(broker_id, heartbeat)).value.is_fenced).toBe(false);
+  }
+  const fencedCount = async () => (await client.cluster.counts()).value.fenced_brokers;
+  await expect.poll(fencedCount, { timeout: 60_000, interval: 500 }).toBe(2);
+});
+
+test("the steps of the guide recover a backup after the loss of the data folder", async () => {
+  const lost = await startDev([], project(1));
+  const { cwd } = lost;
+  const shell = await shellIn(cwd);
+  await shell.run("quorate policy set kept --all-topics --partitions 3..");
+  await shell.run("SOURCES=sources; mkdir $SOURCES; quorate backup $SOURCES/metadata.backup");
+  await lost.stop();
+  rmSync(join(cwd, ".wrangler/state"), { recursive: true });
+
+  const empty = await startDev([`--kafka-port=${lost.kafkaPort}`], cwd);
+  for (const step of stepsOf("docs/operating/backup.md", { 8787: empty.httpPort }))
+    if (step.section === "Recover under npm start") await shell.check(step);
+  await empty.stop();
+  const { client } = await startDev([], cwd);
+  expect(await client.policies.list().all()).toMatchObject([{ policy_name: "kept" }]);
+});
+
+test.each([4, 300])("a start on a disk of %i KiB says that it is full", async (sizeKib) => {
+  const data = testFolder();
+  const disk = await Namespace.create(`mount -t tmpfs -o size=${sizeKib}k,mode=700 small ${data}`);
+  onTestFinished(() => disk.close());
+  const [file, ...args] = disk.command([
+    "env",
+    "-C",
+    project(3),
+    process.execPath,
+    MAIN,
+    "dev",
+    `--data=${data}`,
+  ]);
+  const env = { ...process.env, ...OFFLINE };
+  const { status, stderr } = spawnSync(file, args, {
+    env,
+    encoding: "utf8",
+    timeout: 120_000,
+    maxBuffer: 1 << 26,
+  });
+  expect([status, stderr.trim().split("\n").at(-1)]).toEqual([
+    1,
+    `The disk of ${data} is full. Free some space, but delete no file in that folder, and start again.`,
+  ]);
 });

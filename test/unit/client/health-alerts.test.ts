@@ -23,9 +23,11 @@ const NO_PROBLEMS = {
   under_replicated_partitions: 0,
 };
 
+/** One further broker is active. */
 function withBrokers(length: number, fields: Partial<BrokerFacts>): HealthFacts {
   const active = { is_fenced: false, is_in_controlled_shutdown: false };
-  return { brokers: Array.from({ length }, (_, id) => ({ broker_id: id, ...active, ...fields })) };
+  const brokers = Array.from({ length }, (_, id) => ({ broker_id: id, ...active, ...fields }));
+  return { brokers: [...brokers, { broker_id: length, ...active }] };
 }
 
 /** Voter 2 has just fetched. */
@@ -57,6 +59,11 @@ const BY_VALUE: Readonly<Record<string, (value: number) => HealthFacts>> = {
 
 const WITHOUT_VALUE: Readonly<Record<string, HealthFacts>> = {
   NoActiveController: { outage: "No active controller." },
+  NoActiveBroker: {
+    brokers: [
+      { broker_id: 1, is_fenced: false, is_in_controlled_shutdown: false, is_silent: true },
+    ],
+  },
   ControllerEmpty: withFault("controller-empty"),
 };
 
@@ -76,7 +83,7 @@ test.each(Object.entries(WITHOUT_VALUE))("a finding has the severity of %s", (na
 
 test("each fault has the severity of its rule", () => {
   const severityOf = (name: string) =>
-    RULES.find(({ expr }) => expr.includes(`fault="${name}"`))?.severity;
+    RULES.findLast(({ expr }) => expr.includes(`fault="${name}"`))?.severity;
   expect(FAULT_NAMES.map((name) => [name, ...severitiesOf(withFault(name))])).toEqual(
     FAULT_NAMES.map((name) => [name, severityOf(name)]),
   );

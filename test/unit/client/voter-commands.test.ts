@@ -78,11 +78,9 @@ test("a directory id or listeners in the request take the place of the known one
 test("mistakes end with the next step", async () => {
   const { changes, lines } = quorumOf(1, 1);
   await expect(changes.add(9)).rejects.toThrow(
-    /not registered.*quorate format.*Repeat the command/,
+    /not registered. Start it.*quorate format.*Repeat the command/,
   );
-  expect(lines).toEqual([
-    "Waiting: Controller 9 is not registered. Start it, wait until it has caught up, and retry.",
-  ]);
+  expect(lines).toEqual(["Waiting: Controller 9 is not registered."]);
   await expect(changes.remove(1)).rejects.toThrow("is the only voter. Add another one first.");
   await expect(changes.lead(9)).rejects.toThrow("Controller 9 is not a voter. The voters are 1.");
   await expect(changes.replace(8, 9)).rejects.toThrow("run `quorate voter add 9`");

@@ -26,7 +26,7 @@ const brokerQuery = {
   ...consistencyQuery,
   include_heartbeat_age: v.optional(
     booleanText(
-      "Include heartbeat_age_ms, metadata_offset and can_check_listeners. Not with at_offset.",
+      "Include heartbeat_age_ms, is_silent, metadata_offset and can_check_listeners. Not with at_offset.",
     ),
     "false",
   ),
@@ -47,14 +47,17 @@ async function brokerPresenter({
       "include_heartbeat_age cannot be combined with at_offset: heartbeats are not in the log.",
     );
   }
-  // Only the active controller has sessions.
-  const { agesMs, offsets, canCheck } = await quorumClient.read(
-    { what: "heartbeats" },
-    { kind: "committed" },
-  );
+  // Only the active controller has sessions. One with an older build returns no `heldIds`.
+  const {
+    agesMs,
+    offsets,
+    canCheck,
+    heldIds = [],
+  } = await quorumClient.read({ what: "heartbeats" }, { kind: "committed" });
   return (broker: BrokerState) => ({
     ...brokerJson(links, broker),
     heartbeat_age_ms: agesMs[broker.brokerId] ?? null,
+    is_silent: heldIds.includes(broker.brokerId),
     metadata_offset: offsets[broker.brokerId] ?? null,
     can_check_listeners: canCheck[broker.brokerId] ?? null,
   });

@@ -97,6 +97,14 @@ const KafkaBroker = item("KafkaBroker", {
       ),
     ),
   ),
+  is_silent: v.optional(
+    v.pipe(
+      v.boolean(),
+      v.description(
+        "Only with include_heartbeat_age. Whether the session has expired, but the fencing is on hold because all brokers have fallen silent together.",
+      ),
+    ),
+  ),
   can_check_listeners: v.optional(
     v.pipe(
       v.nullable(v.boolean()),

@@ -57,6 +57,7 @@ const MetadataItem = v.variant("type", [
       "configs",
       "partition_replicas",
       "heartbeat_age_ms",
+      "is_silent",
       "metadata_offset",
       "can_check_listeners",
     ]).entries,

@@ -101,10 +101,12 @@ export const clusterReads = {
       const checks = view
         .brokers()
         .map((broker) => [broker.brokerId, detector?.canCheck(broker) ?? null] as const);
+      const held = view.brokers().filter((broker) => detector?.isHeld(broker, nowMs));
       return {
         agesMs: Object.fromEntries(ages),
         offsets: Object.fromEntries(offsets),
         canCheck: Object.fromEntries(checks),
+        heldIds: held.map(({ brokerId }) => brokerId),
       };
     },
   }),

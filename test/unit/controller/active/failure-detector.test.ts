@@ -362,7 +362,7 @@ describe("the silence of all brokers", () => {
   test("brokers that fall silent together and return apart are not fenced, and a fault shows the hold", () => {
     const brokers = silenced(HOLD);
     expect(brokers.parts.faults.current).toMatchObject([
-      { name: "brokers-silent", detail: "brokers 101, 102, 103" },
+      { name: "brokers-silent", detail: "brokers 101, 102, 103; the hold lasts at most 1 min" },
     ]);
     for (const id of BROKER_IDS) {
       brokers.connect(id);
@@ -372,6 +372,18 @@ describe("the silence of all brokers", () => {
     brokers.running.delete(102);
     brokers.pass(10_000);
     expect(brokers.verdicts).toEqual(["102 session-expired"]);
+  });
+
+  test.each([
+    { name: "the only unfenced broker is not held", earlier: [101, 102], fenced: [101, 102, 103] },
+    { name: "two unfenced brokers are held", earlier: [101], fenced: [101] },
+  ])("$name", ({ earlier, fenced }) => {
+    const brokers = new WatchedBrokers({ properties: HOLD });
+    for (const id of earlier) brokers.running.delete(id);
+    brokers.pass(10_000);
+    brokers.running.clear();
+    brokers.pass(10_000);
+    expect(brokers.verdicts).toEqual(fenced.map((id) => `${id} session-expired`));
   });
 
   test("a broker that fetches again is held while its heartbeats back off", () => {

@@ -55,3 +55,21 @@ test.each([9500, 120_000])(
     expect([brokers.verdicts, brokers.parts.faults.current]).toEqual([[], []]);
   },
 );
+
+test.each([
+  {
+    name: "is fenced if it has fallen silent",
+    isRunning: false,
+    verdicts: ["103 session-expired"],
+  },
+  { name: "stays if its heartbeats have waited", isRunning: true, verdicts: [] },
+])("the only unfenced broker $name during a sleep", ({ isRunning, verdicts }) => {
+  const brokers = watched();
+  for (const id of [101, 102]) brokers.running.delete(id);
+  brokers.pass(10_000);
+  expect(canSleep(brokers)).toBe(true);
+  if (!isRunning) brokers.running.clear();
+  sleep(brokers, 9000);
+  brokers.pass(1200);
+  expect(brokers.verdicts.slice(2)).toEqual(verdicts);
+});

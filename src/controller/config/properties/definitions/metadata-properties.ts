@@ -16,8 +16,8 @@ export const CLUSTER_PROPERTIES = {
   "quorate.broker.silence.hold.ms": {
     byDefault: 0,
     min: 0,
-    note: "On Cloudflare: `900000` (15 min)",
-    doc: "How long the controller postpones fencing when [all brokers stop sending heartbeats together](../operating/broker-failures.md#all-brokers-silent), which usually means that the network has failed. With 0, they are fenced when their sessions expire, as in Kafka.",
+    note: "On Cloudflare, but not under `npm start`: `900000` (15 min)",
+    doc: "How long the controller postpones fencing when [all brokers stop sending heartbeats together](../operating/broker-failures.md#all-brokers-silent), which usually means that the network has failed. The hold needs at least two unfenced brokers. With 0, they are fenced when their sessions expire, as in Kafka.",
   },
   "num.partitions": {
     byDefault: 1,
