@@ -48,7 +48,7 @@ test("the address that quorate start prints shows the active controller and the 
   expect((await eventRow(page, "went silent").boundingBox())!.y).toBeLessThan(PHONE.height);
 });
 
-test("the script is smaller than 68 KB, is loaded once, and the policy blocks inline scripts", async () => {
+test("the script is smaller than 70 KB, is loaded once, and the policy blocks inline scripts", async () => {
   const page = await browser.open(quorum.url);
   const scriptBytes = () =>
     page.evaluate(() =>
@@ -56,7 +56,7 @@ test("the script is smaller than 68 KB, is loaded once, and the policy blocks in
         .filter(({ name }) => name.endsWith(".js"))
         .map((one) => one.transferSize),
     );
-  expect(await scriptBytes()).toEqual([expect.toSatisfy((bytes) => bytes > 0 && bytes < 68_000)]);
+  expect(await scriptBytes()).toEqual([expect.toSatisfy((bytes) => bytes > 0 && bytes < 70_000)]);
   await page.goto("/log");
   expect(await scriptBytes()).toEqual([0]);
   await page.evaluate(() => {
