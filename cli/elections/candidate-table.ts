@@ -4,12 +4,13 @@ import type { KafkaPartition, QuorateClient } from "../../client/quorate-client.
 import { DISK_PROBLEM_TEXTS } from "../../client/sentences/disks.ts";
 import { grouped } from "../../client/sentences/words.ts";
 import { tableLines } from "../../host/output/table.ts";
+import type { ReplicaEvidence } from "../../src/state/partitions/replica-evidence.ts";
 import { timeText } from "../command/moment.ts";
-import type { Obstacle, Replica } from "./leader-choice.ts";
+import type { Obstacle } from "./leader-choice.ts";
 
 export interface Proposal {
   readonly partition: KafkaPartition;
-  readonly replicas: readonly Replica[];
+  readonly replicas: readonly ReplicaEvidence[];
   /** The id of the leader, or why there is none. */
   readonly choice: number | Obstacle;
 }
@@ -26,7 +27,7 @@ export async function candidateTable(
     proposals.slice(0, MAX_TIMED).map(({ partition }) => readEpochTimes(client, partition)),
   );
   return tableLines(
-    ["PARTITION", "BROKER", "LOG BYTES", "LEFT THE ISR", "CHOSEN", "STATE"],
+    ["PARTITION", "BROKER", "END OFFSET", "LEFT THE ISR", "CHOSEN", "STATE"],
     proposals.flatMap((proposal, i) => candidateRows(proposal, times[i])),
   );
 }
@@ -55,20 +56,23 @@ function candidateRows(
   times: ReadonlyMap<number, number | undefined> | undefined,
 ) {
   const { topic_name: topic, partition_id: index, candidates = [], disk_problems = [] } = partition;
-  return candidates.map(({ broker_id: id, is_active: isActive, left_isr_epoch: epoch }) => {
-    const replica = replicas.find(({ brokerId }) => brokerId === id);
-    const timeMs = epoch === null ? undefined : times?.get(epoch);
-    const left = `partition epoch ${epoch}${timeMs === undefined ? "" : `, ${timeText(timeMs)}`}`;
-    const unrecorded = partition.isr.includes(id) ? "still in it" : "never, or unknown";
-    const problem = disk_problems.find((one) => one.broker_id === id)?.problem;
-    const absence = replica === undefined ? "not registered" : "not active";
-    return [
-      `${topic}/${index}`,
-      id,
-      replica?.bytes === undefined ? "unknown" : grouped(replica.bytes),
-      epoch === null ? unrecorded : left,
-      id === choice ? "yes" : "no",
-      `${isActive ? "active" : absence}${problem ? `; ${DISK_PROBLEM_TEXTS[problem]}` : ""}`,
-    ];
-  });
+  return candidates.map(
+    ({ broker_id: id, is_active: isActive, is_restored, left_isr_epoch: epoch }) => {
+      const replica = replicas.find(({ brokerId }) => brokerId === id);
+      const timeMs = epoch === null ? undefined : times?.get(epoch);
+      const left = `partition epoch ${epoch}${timeMs === undefined ? "" : `, ${timeText(timeMs)}`}`;
+      const unrecorded = partition.isr.includes(id) ? "still in it" : "never, or unknown";
+      const recorded = epoch === null ? unrecorded : left;
+      const problem = disk_problems.find((one) => one.broker_id === id)?.problem;
+      const absence = replica === undefined ? "not registered" : "not active";
+      return [
+        `${topic}/${index}`,
+        id,
+        replica?.endOffset === undefined ? "unknown" : grouped(replica.endOffset),
+        is_restored ? "unknown since a restore" : recorded,
+        id === choice ? "yes" : "no",
+        `${isActive ? "active" : absence}${problem ? `; ${DISK_PROBLEM_TEXTS[problem]}` : ""}`,
+      ];
+    },
+  );
 }

@@ -38,7 +38,7 @@ export function addElectionCommands(program: Command): void {
     .addOption(
       new Option(
         "--accept <risk>",
-        "allow a --leader that lacks messages of other replicas, or a choice without the log sizes",
+        "allow a --leader that lacks messages of other replicas, or a choice that the logs cannot confirm",
       ).choices(["data-loss", "unknown-sizes"]),
     );
   withCommandConfig(unclean).addOption(yesOption()).action(run(runUnclean));

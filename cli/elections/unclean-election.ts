@@ -6,15 +6,16 @@ import type {
   KafkaPartition,
   QuorateClient,
 } from "../../client/quorate-client.ts";
+import { RESTORED_ISR_STEPS } from "../../client/sentences/disks.ts";
 import { counted } from "../../client/sentences/words.ts";
 import { showProgress } from "../../host/output/progress.ts";
 import { type ConfirmOptions, confirm } from "../command/confirm.ts";
 import { CommandError, ExitStatus } from "../command/exit-status.ts";
 import { note } from "../command/output.ts";
-import { askBrokers } from "../sizes/cluster-sizes.ts";
 import { partitionName } from "../sizes/log-dirs.ts";
 import { candidateTable, type Proposal } from "./candidate-table.ts";
 import { chooseLeader, lossWith, type Obstacle, replicasOf } from "./leader-choice.ts";
+import { readLogEnds } from "./log-ends.ts";
 
 export interface UncleanOptions extends ConfirmOptions {
   readonly leader?: number;
@@ -32,14 +33,13 @@ export interface UncleanResult extends ElectionResult {
 
 /** Continues "elected broker 11". */
 export const EVIDENCE_TEXTS = {
-  "log-sizes": "by the log sizes",
+  "log-end-offsets": "by the log end offsets",
   "isr-order": "by the order of leaving the ISR",
+  none: "without comparing the logs",
   operator: "as requested",
 };
 
-/**
- * Keeps a request with long topic names and the sizes of their replicas below the limit for a body.
- */
+/** Keeps a request with long topic names and their offsets below the limit for a body. */
 const PARTITIONS_PER_REQUEST = 200;
 
 const OPEN_TRANSACTIONS =
@@ -48,11 +48,12 @@ const FORCED = "`quorate election unclean <topic> <partition> --leader <id> --ac
 const REMEDIES: Readonly<Record<Obstacle["kind"], string>> = {
   "no-replica": `Start a broker that has a replica. If all replicas are gone, restart the partition empty on any active broker with ${FORCED}.`,
   unavailable: `Start the brokers that may have more, or repair their disks, and repeat the command. If a broker is gone for good, run \`quorate broker unregister <id>\` first. To give up the messages of one partition instead, run ${FORCED}.`,
-  undecided: `A smaller log can have newer messages after retention or compaction, or be an incomplete copy. Compare the last offsets with kafka-dump-log.sh, and then run ${FORCED}.`,
-  emptied:
-    "An emptied replica that is smaller and left the ISR earlier is probably an incomplete copy. To pass over it, add `--leader <id>`.",
-  "unknown-sizes":
-    "The command can read sizes only from Kafka brokers that run and accept its credentials. If no data was moved to a new log directory, add `--accept unknown-sizes` to choose by the order of leaving the ISR.",
+  undecided: `A longer log can end with messages that were never committed. Read the last batch of each replica with kafka-dump-log.sh. Choose the highest partitionLeaderEpoch, and among those the highest lastOffset. Then run ${FORCED}.`,
+  unmeasured:
+    "The command can read offsets only from Kafka brokers that run and accept its credentials. If no data was moved to a new log directory, add `--accept unknown-sizes` to choose by the order of leaving the ISR.",
+  "restored-absent": `A broker that has fallen behind can lead when it starts, and the others then discard their newer messages. ${RESTORED_ISR_STEPS.join(" ")}`,
+  "restored-unproven":
+    "Stop each broker that was down or behind when the last messages were written, and run `quorate broker unregister <id>` for it. Then add `--accept unknown-sizes` to choose the longest log, or any replica if the offsets are unknown.",
   loss: `Without --leader, the command chooses only a replica that keeps these messages. To discard them, name each partition: ${FORCED}.`,
 };
 
@@ -93,12 +94,11 @@ async function propose(
     const message = `Broker ${leader} is not active. \`quorate broker list\` shows the brokers. Nothing was changed.`;
     throw new CommandError(message, ExitStatus.REFUSED);
   }
-  showProgress("Reading the sizes");
-  const ids = new Set(offline.flatMap(({ replica_ids }) => replica_ids));
-  const { logDirs, gaps } = await askBrokers(brokers, options, ids);
+  showProgress("Reading the log end offsets");
+  const { logEnds, gaps } = await readLogEnds(brokers, offline, options.commandConfig);
   const registeredIds = new Set(brokers.map(({ broker_id }) => broker_id));
   const proposals = offline.map((partition): Proposal => {
-    const replicas = replicasOf(partition, registeredIds, logDirs);
+    const replicas = replicasOf(partition, registeredIds, logEnds);
     if (leader === undefined)
       return { partition, replicas, choice: chooseLeader(replicas, accept === "unknown-sizes") };
     const loss = isNamed && accept === "data-loss" ? null : lossWith(leader, replicas);
@@ -140,10 +140,10 @@ async function requestElections(
 }
 
 function partitionJson({ partition: { topic_name, partition_id }, replicas }: Proposal) {
-  const log_sizes = replicas.flatMap(({ brokerId, bytes }) =>
-    bytes === undefined ? [] : { broker_id: brokerId, size_bytes: bytes },
+  const log_end_offsets = replicas.flatMap(({ brokerId, endOffset }) =>
+    endOffset === undefined ? [] : { broker_id: brokerId, end_offset: endOffset },
   );
-  return { topic_name, partition_id, log_sizes };
+  return { topic_name, partition_id, log_end_offsets };
 }
 
 function resultOf(
@@ -166,7 +166,8 @@ function resultOf(
   const response = responses.get(partitionName(partition));
   if (response === undefined) throw new Error(`The response lacks ${partitionName(partition)}.`);
   if (response.error !== null) return { ...response, ...none };
-  const isMeasured = replicas.every(({ bytes }) => bytes !== undefined);
-  const evidence = isMeasured ? "log-sizes" : "isr-order";
+  const isMeasured = replicas.every(({ endOffset }) => endOffset !== undefined);
+  const order = partition.candidates?.some((one) => one.is_restored) ? "none" : "isr-order";
+  const evidence = isMeasured ? "log-end-offsets" : order;
   return { ...response, leader_id: choice, evidence: leader === undefined ? evidence : "operator" };
 }

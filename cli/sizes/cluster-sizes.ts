@@ -2,8 +2,7 @@
 
 import { statSync } from "node:fs";
 import type { KafkaBroker, QuorateClient } from "../../client/quorate-client.ts";
-import { brokerList, capitalized, duration } from "../../client/sentences/words.ts";
-import { readSecurity } from "../../host/controller/follow/command-config.ts";
+import { capitalized, duration } from "../../client/sentences/words.ts";
 import { showProgress } from "../../host/output/progress.ts";
 import { describeLogDirs } from "./describe-log-dirs.ts";
 import { type Copies, copiesOf, type Move } from "./disk-use.ts";
@@ -29,7 +28,6 @@ export interface ClusterSizes {
 }
 
 const MAX_FILE_AGE_MS = 3_600_000;
-const MAX_FAILURES = 10;
 const NEW_FILE = "Run kafka-log-dirs.sh --describe again, for all brokers and topics.";
 
 /** Rejects if a file of the options cannot be read. */
@@ -41,7 +39,9 @@ export async function readSizes(
   const { sizes: path, diskSize = null } = options;
   const brokers = await client.brokers.list().all();
   const reported =
-    path === undefined ? await askBrokers(brokers, options) : await readFile(client, brokers, path);
+    path === undefined
+      ? await describeLogDirs(brokers, options)
+      : await readFile(client, brokers, path);
   const logDirs = new Map(
     [...reported.logDirs].map(([id, directories]) => [
       id,
@@ -58,37 +58,6 @@ export async function readSizes(
     }
   }
   return { logDirs, backlog: copiesOf(logDirs, [...lagging.values()], true), gaps: reported.gaps };
-}
-
-/** Asks those of `brokers` that are not fenced, or only `ids` among them. */
-export async function askBrokers(
-  brokers: readonly KafkaBroker[],
-  { commandConfig }: SizeOptions,
-  ids?: ReadonlySet<number>,
-): Promise<Omit<ClusterSizes, "backlog">> {
-  const security = await readSecurity(commandConfig, () => undefined);
-  const kafkaBrokers = brokers.filter((broker) => !servesOnlyHttp(broker));
-  const { logDirs, failures } = await describeLogDirs(kafkaBrokers, security, ids);
-  security.tls?.close();
-  const byReason = Map.groupBy(
-    [...failures.keys()].sort((a, b) => a - b),
-    (id) => failures.get(id),
-  );
-  const gaps = [...byReason]
-    .slice(0, MAX_FAILURES)
-    .map(([reason, failed]) => `Cannot read the sizes of ${brokerList(failed)} (${reason}).`);
-  if (gaps.length > 0) gaps.push("--command-config sets the protocol and the credentials.");
-  const httpIds = brokers
-    .filter((one) => servesOnlyHttp(one) && !one.is_fenced && (ids?.has(one.broker_id) ?? true))
-    .map(({ broker_id }) => broker_id);
-  if (httpIds.length > 0)
-    gaps.push(`Cannot read the sizes of ${brokerList(httpIds)} (HTTP listeners report none).`);
-  return { logDirs, gaps };
-}
-
-/** A registration names only the security of a listener, so its name has to tell the protocol. */
-function servesOnlyHttp({ listeners }: KafkaBroker): boolean {
-  return listeners.every(({ name }) => /^https?$/i.test(name));
 }
 
 /**

@@ -5,7 +5,8 @@ import type { KafkaOperation, KafkaPartition, QuorateClient } from "../../client
 import { sizeText } from "../../client/sentences/operations.ts";
 import { counted } from "../../client/sentences/words.ts";
 import { listed } from "../../src/base/name-list.ts";
-import { askBrokers, type SizeOptions } from "./cluster-sizes.ts";
+import type { SizeOptions } from "./cluster-sizes.ts";
+import { describeLogDirs } from "./describe-log-dirs.ts";
 import {
   type LogDirs,
   type NamedPartition,
@@ -43,7 +44,7 @@ export async function takeSample(client: QuorateClient, options: SizeOptions): P
   const ids = new Set(partitions.flatMap((one) => [one.leader_id, ...one.adding_replicas]));
   const brokers = await client.brokers.list().all();
   const timeMs = performance.now();
-  return { timeMs, partitions, ...(await askBrokers(brokers, options, ids)) };
+  return { timeMs, partitions, ...(await describeLogDirs(brokers, options, ids)) };
 }
 
 /** The copies whose leader and new replicas have reported. */

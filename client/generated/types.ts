@@ -1076,6 +1076,12 @@ export interface KafkaPartition {
          * was, or that is unknown.
          */
         readonly left_isr_epoch: number | null;
+        /**
+         * Whether a restore or a recovery has brought the replica back as in sync, and the ISR has
+         * only shrunk since. Then the ISR, the ELR and the order of these candidates do not show
+         * which one has the most records.
+         */
+        readonly is_restored: boolean;
       }[]
     | undefined;
 }
@@ -3134,16 +3140,17 @@ export interface ElectLeadersRequest {
         /** The index of the partition in its topic. */
         readonly partition_id: number;
         /**
-         * For leader_id: the current sizes of the replicas, as their brokers report them. They can
-         * show that an emptied replica has kept its data. Without them the controller compares the
-         * replicas by the order in which they left the ISR.
+         * For leader_id: the current log end offsets of the replicas. Kafka brokers report them to
+         * ListOffsets with the replica id -2. They can show that an emptied replica has kept its
+         * data. Without them the controller compares the replicas by the order in which they left
+         * the ISR.
          */
-        readonly log_sizes?:
+        readonly log_end_offsets?:
           | readonly {
               /** The id of the broker. */
               readonly broker_id: number;
-              /** The size of the replica on that broker. */
-              readonly size_bytes: number;
+              /** The offset after the last record of the replica on that broker. */
+              readonly end_offset: number;
             }[]
           | null
           | undefined;

@@ -58,11 +58,21 @@ export function brokerDiskSentences(
   });
 }
 
+/** Keeps a replica from leading that a restored ISR wrongly lists as in sync. */
+export const RESTORED_ISR_STEPS = [
+  "Stop each broker that was down or behind when the last messages were written, and keep it stopped.",
+  "Start the other brokers, and run `quorate broker unregister <id>` for each stopped one.",
+  "When the others are active, run `quorate election unclean --accept unknown-sizes`.",
+  "Start the stopped brokers last.",
+] as const;
+
 /** What an offline partition waits for, and the commands that end the wait. */
 export function offlineRemedy(
   partition: Pick<KafkaPartition, "topic_name" | "partition_id" | "candidates" | "disk_problems">,
 ): string {
   const { candidates = [], disk_problems: problems = [] } = partition;
+  if (candidates.some((one) => one.is_restored))
+    return `The ISR dates from a restore, so it does not show which replica has the most records. ${RESTORED_ISR_STEPS.join(" ")}`;
   const problemOf = (id: number) => problems.find((one) => one.broker_id === id)?.problem;
   const awaited = candidates
     .filter((one) => one.is_awaited)

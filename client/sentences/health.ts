@@ -86,7 +86,8 @@ const PARTITION_RULES = [
     state: "offline",
     severity: "critical",
     text: "offline",
-    remedy: "Start the brokers of the replicas",
+    remedy:
+      "After a recovery, follow `quorate why <topic> <partition>`. Otherwise start the brokers of the replicas",
   },
   {
     state: "under_min_isr",

@@ -48,6 +48,9 @@ const PERIODIC_TASKS: Readonly<Record<string, string>> = {
   "unclean-election": "no replica was in sync and the topic allows unclean elections",
 };
 
+const EMPTIED_LEADER =
+  "an election chose a replica in a new log directory, so the other replicas discard all records that it lacks";
+
 /** One step for each entry, in the same order. */
 export function explainHistory(entries: readonly HistoryEntry[]): HistoryStep[] {
   return entries.map(stepOf);
@@ -97,8 +100,10 @@ export function explainChoice(entries: readonly HistoryEntry[]): string | null {
     return `Broker ${leader} was chosen by an operator.`;
   const chosen = `Broker ${leader} was chosen as`;
   if (replicas.length === 1) return `${chosen} the only replica.`;
+  if (electsEmptied(before ?? null, after))
+    return `${chosen} a last resort: its replica was probably emptied. Records that only its old disk or other brokers had are lost.`;
   if (before?.elr.includes(leader))
-    return `${chosen} an eligible leader replica (ELR): the ISR was empty, and it had all committed records.`;
+    return `${chosen} an eligible leader replica (ELR): the ISR was empty, and the metadata listed it as complete.`;
   if (before && after.leader_recovery_state === 1 && !before.isr.includes(leader))
     return `${chosen} a last resort: no replica in the ISR was available.`;
   const order = `in the replica order (${idList(replicas)})`;
@@ -190,6 +195,7 @@ function severityOf(before: Partition | null, after: Partition | null): Severity
   if (before === null || after === null) return null;
   if (after.leader_id < 0 || after.leader_recovery_state > before.leader_recovery_state)
     return "critical";
+  if (electsEmptied(before, after)) return "critical";
   return after.isr.length < Math.min(before.isr.length, after.replica_ids.length)
     ? "warning"
     : "info";
@@ -202,12 +208,19 @@ function writtenReasons(entry: HistoryEntry, broker: BrokerEvent | null): Reason
   const basis = isUnrecorded(cause) ? "concluded" : "written";
   return [
     isUnclean ? uncleanReason(before, after) : null,
+    !isUnclean && electsEmptied(before, after) ? EMPTIED_LEADER : null,
     broker?.text,
     failureReason(cause),
     PERIODIC_TASKS[cause?.reason ?? ""],
     operationReason(entry),
     requestReason(cause),
   ].flatMap((text) => (text ? { text, basis } : []));
+}
+
+/** Such an election counts as clean if the replica is still in the ISR. */
+function electsEmptied(before: Partition | null, after: Partition | null): boolean {
+  if (before === null || after === null || before.leader_id >= 0) return false;
+  return before.emptied_replicas?.includes(after.leader_id) ?? false;
 }
 
 function uncleanReason(before: Partition, after: Partition): string {

@@ -16,7 +16,7 @@ import { recordRow } from "../../src/state/table/rows/record-row.ts";
 import { RowKeys } from "../../src/state/table/rows/row-key.ts";
 import { isHost } from "../../workers/gateway/quorum/create-cluster.ts";
 import { compareWithBrokers, type FollowerCopy } from "./broker-offsets.ts";
-import { lostMessages } from "./lost-messages.ts";
+import { lostMessages, uncomparedAdvice } from "./lost-messages.ts";
 import { isListening } from "./quorum-probe.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import { RISK_NAMES, type RiskName } from "./risk-names.ts";
@@ -162,7 +162,12 @@ export async function findRisks(
     recovery,
     follower,
   }: { readonly recovery?: Recovered | undefined; readonly follower?: FollowerCopy | undefined },
-): Promise<{ readonly risks: Risk[]; readonly isComplete: boolean; readonly lines: string[] }> {
+): Promise<{
+  readonly risks: Risk[];
+  readonly isComplete: boolean;
+  readonly lines: string[];
+  readonly advice: string[];
+}> {
   // First, because the response of a broker is final only after the controllers have stopped.
   const running = await sourceRunning(replayed, recovery?.runningIds ?? []);
   const ofCopies = unverified(
@@ -200,7 +205,8 @@ export async function findRisks(
     const message = messages[name];
     return message === null ? [] : [{ name, message }];
   });
-  return { risks, isComplete: asked !== null && (doubt ?? ahead) === null, lines };
+  const advice = uncomparedAdvice(replayed.view, directories, mayBeNewer);
+  return { risks, isComplete: asked !== null && (doubt ?? ahead) === null, lines, advice };
 }
 
 /** How many of the voters were read, and which registered brokers were not. */
@@ -236,7 +242,7 @@ function unverified(
     return `${start} the directories of brokers ${listed(unread)} have no complete metadata log. Add their metadata.log.dir if it still exists.`;
   const brokers =
     absent.length === 0 ? "no broker is registered" : `brokers ${listed(absent)} were not compared`;
-  return `${start} ${brokers}. Add their directories${advice}.`;
+  return `${start} ${brokers}. Add their directories${advice}. Brokers on HTTP have none.`;
 }
 
 function brokersAhead({ id, view }: ReplayedCopy, copies: Copies): string | null {

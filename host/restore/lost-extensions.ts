@@ -84,6 +84,14 @@ export function keepGapsAndNameLosses(
   return { lines, risks: [{ name: "unprotected", message }] };
 }
 
+/** An export drops the extension records, but `withExtensions` can find them again. */
+export function exportAdvice(view: MetadataView): string[] {
+  if (view.accessTokenCount() === 0 && policyNames(view).length === 0) return [];
+  return [
+    "Note: The access tokens and topic policies stay in the metadata logs of the brokers, so a later recovery from a broker can bring them back. To prevent that, run `quorate token revoke` and `quorate policy delete` for each while Quorate and the brokers run, and export afterwards.",
+  ];
+}
+
 /** A broker also stores the snapshots that it has fetched from Quorate, and those omit nothing. */
 function omitsExtensions({ kind, snapshot }: MetadataCopy): boolean {
   if (kind !== "kafka" || snapshot === null) return false;

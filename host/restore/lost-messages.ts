@@ -1,6 +1,7 @@
 // Compares the partition folders of the brokers with the selected metadata, and names the messages
 // that brokers would discard.
 
+import { RESTORED_ISR_STEPS } from "../../client/sentences/disks.ts";
 import { listed } from "../../src/base/name-list.ts";
 import type { MetadataView, PartitionState } from "../../src/state/model/metadata-view.ts";
 import type { LogDirectory, StoredReplica } from "./sources/log-directory.ts";
@@ -53,6 +54,23 @@ export function lostMessages(
     ],
     risk: sentences.length === 0 ? null : [...sentences, advice].join(" "),
   };
+}
+
+/** The risk and its remedy if `lostMessages` has seen no directory of some brokers. */
+export function uncomparedAdvice(
+  view: MetadataView,
+  directories: readonly LogDirectory[],
+  mayBeNewer: (brokerId: number) => boolean,
+): string[] {
+  const all = view.brokers().map(({ brokerId }) => brokerId);
+  const ids = all.filter(
+    (id) => mayBeNewer(id) && !directories.some((one) => one.node.id === id && one.hasCheckpoints),
+  );
+  if (ids.length === 0 || all.length === 1) return [];
+  return [
+    `Messages at risk: the ISRs of the source return, and the replicas on brokers ${listed(ids)} were not compared. One that has fallen behind can lead, and the others then discard acknowledged messages. To keep them, take step 1 before the new controllers start, and the others afterwards:`,
+    ...RESTORED_ISR_STEPS.map((step, index) => `  ${index + 1}. ${step}`),
+  ];
 }
 
 function nameOf({ topicName, index }: StoredReplica): string {

@@ -20,7 +20,7 @@ import {
   requireValidTopics,
 } from "./checks.ts";
 import { type FirstSnapshot, skippedProducerIds, writeFirstSnapshot } from "./first-snapshot.ts";
-import { withExtensions } from "./lost-extensions.ts";
+import { exportAdvice, withExtensions } from "./lost-extensions.ts";
 import { describeSource } from "./plan-lines.ts";
 import { type ReplayedCopy, replay } from "./replay.ts";
 import { readBackupFile } from "./sources/backup-file.ts";
@@ -57,6 +57,8 @@ export interface Source {
   readonly risks: readonly Risk[];
   /** The description for the plan. */
   readonly lines: readonly string[];
+  /** The lines of the plan that follow the risks. */
+  readonly advice: readonly string[];
 }
 
 /** What `quorate recover` adds to the selection. */
@@ -180,7 +182,7 @@ export async function selectSource(
   const losses = await recovery?.assess(used, replayed, copies);
   const notes = (recovery?.notes ?? []).map((note) => `Note: ${note}`);
   const [acl] = replayed.view.acls();
-  const { risks, isComplete, lines } = await findRisks(replayed, copies, directories, {
+  const { risks, isComplete, lines, advice } = await findRisks(replayed, copies, directories, {
     recovery: recovery && losses && { ...recovery, ...losses },
     follower: selected.isOfFollower ? { copy: selected, commandConfig } : undefined,
   });
@@ -201,6 +203,7 @@ export async function selectSource(
     isAuthenticationRequired: all.some((copy) => copy.isAuthenticationRequired),
     risks,
     isComplete,
+    advice: options.isExport ? exportAdvice(replayed.view) : advice,
     isRenumbered: needsRenumbering(selected, risks, options),
     lines: [
       ...describeSource(replayed, selected, copies, directories),

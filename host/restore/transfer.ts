@@ -99,7 +99,8 @@ export async function transfer(
     const risks = [...source.risks, ...(target.risks ?? [])].filter(
       ({ name }) => name !== "listener" || !target.keepsListener,
     );
-    for (const { name, message } of risks) print(`Risk ${name}: ${message}`);
+    const riskLines = risks.map(({ name, message }) => `Risk ${name}: ${message}`);
+    for (const line of [...riskLines, ...source.advice]) print(line);
     requireOwnIds(source, target, "client" in options);
     const open = risks.map(({ name }) => name).filter((name) => !accept.includes(name));
     if (open.length > 0) {

@@ -4,6 +4,12 @@
 
 import type { MetadataRecord } from "./metadata-record.ts";
 
+/**
+ * A gap ends at this multiple of the epoch at which the quorum and all partitions continue. With
+ * the highest epoch, offsets stay below 2^46.
+ */
+export const OFFSETS_PER_EPOCH = 2 ** 15;
+
 export interface LogGap {
   /** End (exclusive) of the records that the restore has kept. */
   readonly sourceEndOffset: number;

@@ -14,7 +14,7 @@ test("a page drops the events of a lost history, and shows those of the new log"
   const clusterId = await client.cluster.id();
   const file = await backUp();
   const page = await browser.open(url);
-  let replaced: Promise<void> = Promise.resolve();
+  let replaced: Promise<unknown> = Promise.resolve();
   // A page that sees the time without a cluster reloads for that reason.
   await page.route(/\/kafka\//, (route) => replaced.then(() => route.continue()));
   const eventOf = (id: number) => page.getByText(new RegExp(`Broker ${id}\\b`)).first();

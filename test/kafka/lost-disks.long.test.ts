@@ -123,7 +123,7 @@ describe.each(CASES)("brokers $version, ELR $elr", ({ version, elr, orders }) =>
           );
       }
       expect(await followRemedy()).toContain(
-        `${topic} 0 elected broker ${best.nodeId} by the log sizes`,
+        `${topic} 0 elected broker ${best.nodeId} by the log end offsets`,
       );
       await cluster.recover();
       await expect.poll(partition, POLL).toMatchObject({ leader_id: leader.nodeId });
@@ -152,7 +152,7 @@ describe.each(CASES)("brokers $version, ELR $elr", ({ version, elr, orders }) =>
     await expect.poll(partition, POLL).toMatchObject({ leader_id: -1, disk_problems: emptied });
 
     expect(await followRemedy()).toContain(
-      `${topic} 0 elected broker ${leader.nodeId} by the log sizes`,
+      `${topic} 0 elected broker ${leader.nodeId} by the log end offsets`,
     );
     await cluster.recover();
     await expectOnly("both", "one");

@@ -31,11 +31,12 @@ export async function replaceableCluster(properties: Readonly<Record<string, str
       await saveBackup(client, file);
       return file;
     },
-    async restore(file: string): Promise<void> {
+    /** Returns the plan. */
+    async restore(file: string, command: "restore" | "recover" = "restore"): Promise<string> {
       await purge();
-      const args = [MAIN, "restore", file, "--url", url, "--accept", "unverified", "--execute"];
+      const args = [MAIN, command, file, "--url", url, "--accept", "unverified", "--execute"];
       const env = { ...process.env, BOOTSTRAP_TOKEN: ownerToken };
-      await promisify(execFile)(process.execPath, args, { env });
+      return (await promisify(execFile)(process.execPath, args, { env })).stderr;
     },
     async createAgain(cluster_id: string): Promise<void> {
       await purge();

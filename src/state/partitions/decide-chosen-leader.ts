@@ -14,7 +14,7 @@ import {
   type PartitionState,
 } from "../model/metadata-view.ts";
 import { OPTIONS } from "../model/operator-commands.ts";
-import { isEmptied, leftIsrEpoch, ranked } from "../model/survivors.ts";
+import { isEmptied, ranked } from "../model/survivors.ts";
 import type { PolicyGuard } from "../model/topic-policy.ts";
 import { findPartition, NOT_NEEDED } from "./decide-elect-leaders.ts";
 import { isActive, isDirectoryOnline } from "./leader-election.ts";
@@ -22,17 +22,18 @@ import { brokersText } from "./obstacles.ts";
 import { type PartitionTarget, partitionChange } from "./partition-change.ts";
 import { assignmentRefusal, defaultDirectory } from "./replica-assignment.ts";
 import { syncOrderOf, truncatedBy } from "./replica-evidence.ts";
+import { leaderCandidates } from "./replica-problems.ts";
 import { TopicRuleCache } from "./topic-rules.ts";
 
 /** For one partition. Each replica searches them within one step. */
-export const MAX_LOG_SIZES = 100;
+export const MAX_LOG_ENDS = 100;
 
 const CHOSEN_PARTITION = v.object({
   topic: shortText,
   partitionIndex: int32,
   /** What the caller has measured. The controller sees no logs. */
-  logSizes: v.optional(
-    v.pipe(listOf(v.object({ brokerId: int32, bytes: natural })), v.maxLength(MAX_LOG_SIZES)),
+  logEnds: v.optional(
+    v.pipe(listOf(v.object({ brokerId: int32, endOffset: natural })), v.maxLength(MAX_LOG_ENDS)),
   ),
 });
 type ChosenPartition = v.InferOutput<typeof CHOSEN_PARTITION>;
@@ -54,7 +55,7 @@ export const LEADER_CHOICE = v.object({
 });
 type LeaderChoice = v.InferOutput<typeof LEADER_CHOICE>;
 
-type Result = Omit<ChosenPartition, "logSizes"> & ReturnType<typeof errorFields>;
+type Result = Omit<ChosenPartition, "logEnds"> & ReturnType<typeof errorFields>;
 
 /**
  * Error codes for a partition: UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED (it has a leader),
@@ -69,12 +70,12 @@ export function* decideChosenLeader(
 ): Steps<Decision<{ results: Result[] }>> {
   const rules = new TopicRuleCache(view);
   const records: NewRecord[] = [];
-  function* electing({ topic, partitionIndex, logSizes }: ChosenPartition): Steps<Refusal | null> {
+  function* electing({ topic, partitionIndex, logEnds }: ChosenPartition): Steps<Refusal | null> {
     const at = findPartition(view, view.topicByName(topic), topic, partitionIndex);
     if (at instanceof Refusal) return at;
     const target = targetOf(view, at, leaderId);
     if (target instanceof Refusal) return target;
-    const loss = lossOf(view, at.partition, leaderId, logSizes);
+    const loss = lossOf(view, at.partition, leaderId, logEnds);
     if (loss !== null && !acceptsDataLoss) return notAccepted(loss);
     if (loss !== null && policies !== undefined) {
       const refusal = yield* policies.checkingDiscard(topic, at.topicId, loss);
@@ -99,19 +100,22 @@ function lossOf(
   view: MetadataView,
   partition: PartitionState,
   leaderId: number,
-  logSizes: ChosenPartition["logSizes"] = [],
+  logEnds: ChosenPartition["logEnds"] = [],
 ): string | null {
   if (!partition.replicas.includes(leaderId))
     return `broker ${leaderId} has no replica, so the partition would restart empty`;
-  const replicas = partition.replicas
-    .filter((brokerId) => view.broker(brokerId) !== null)
-    .map((brokerId) => ({
-      brokerId,
-      isEmptied: isEmptied(partition, brokerId),
-      syncOrder: syncOrderOf(partition, brokerId, leftIsrEpoch(partition, brokerId)),
-      bytes: logSizes.find((one) => one.brokerId === brokerId)?.bytes,
+  const replicas = (leaderCandidates(view, partition) ?? [])
+    .filter(({ brokerId }) => view.broker(brokerId) !== null)
+    .map((one) => ({
+      ...one,
+      isEmptied: isEmptied(partition, one.brokerId),
+      isAvailable: one.isActive && isDirectoryOnline(view, partition, one.brokerId),
+      syncOrder: syncOrderOf(partition, one),
+      endOffset: logEnds.find(({ brokerId }) => brokerId === one.brokerId)?.endOffset,
     }));
-  const truncated = truncatedBy(leaderId, replicas).map(({ brokerId }) => brokerId);
+  const truncated = truncatedBy(leaderId, replicas)
+    .map(({ brokerId }) => brokerId)
+    .sort((a, b) => a - b);
   if (truncated.length === 0) return null;
   return `${brokersText(truncated)} may have messages that broker ${leaderId} lacks, and would discard them`;
 }

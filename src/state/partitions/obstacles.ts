@@ -84,6 +84,8 @@ export function lagReasons(
 /** Why the replicas of an offline partition cannot change, with the ways out. */
 export function leaderlessReason(view: MetadataView, partition: PartitionState): string {
   const candidates = leaderCandidates(view, partition) ?? [];
+  if (candidates.some(({ isRestored }) => isRestored))
+    return `The partition has no leader, and its ISR dates from a restore. Before you start a broker, run ${COMMANDS.electUncleanLeader}, which names the choices.`;
   const awaited = candidates.filter(({ isAwaited }) => isAwaited);
   const reasons = firstSentences(
     (awaited.length > 0 ? awaited : candidates).map(({ brokerId }) => brokerId),

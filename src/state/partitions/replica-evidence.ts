@@ -4,30 +4,57 @@
  * controller refuses.
  */
 
-import type { PartitionState } from "../model/metadata-view.ts";
+import { OFFSETS_PER_EPOCH } from "../../protocol/log-gap.ts";
+import type { MetadataView, PartitionState } from "../model/metadata-view.ts";
+import { eligibleReplicas, leftIsrEpoch } from "../model/survivors.ts";
 
 /** What is known about a replica on a registered broker. */
 export interface ReplicaEvidence {
   readonly brokerId: number;
   readonly isEmptied: boolean;
+  /** Whether its broker is active and its directory online. */
+  readonly isAvailable: boolean;
+  /** See `restoredReplicas`. */
+  readonly isRestored: boolean;
   /** See `syncOrderOf`. */
   readonly syncOrder: number;
-  /** The size of its log as its broker reports it; undefined if that is unknown. */
-  readonly bytes: number | undefined;
+  /** The end of its log as its broker reports it; undefined if that is unknown. */
+  readonly endOffset: number | undefined;
 }
 
 /**
- * Highest for the members of the ISR and the ELR, which have all committed messages. Otherwise
+ * The replicas of an offline partition that the last restore or recovery has brought back as in
+ * sync, if its ISR has only shrunk since. Any of them can have fallen behind after the backup, and
+ * they leave the ISR in the order in which their restored sessions expire. The state does not show
+ * whether their brokers ran in between, so the first real outage after a restore counts too.
+ */
+export function restoredReplicas(view: MetadataView, partition: PartitionState): number[] {
+  const gap = view.logGaps().at(-1);
+  if (gap === undefined || partition.replicas.length === 1) return [];
+  const epoch = gap.endOffset / OFFSETS_PER_EPOCH;
+  if (partition.leaderEpoch < epoch) return [];
+  const left = partition.replicas.filter((id) => leftIsrEpoch(partition, id) > epoch);
+  // A preferred election among silent brokers takes one further epoch. A broker that leaves and
+  // returns takes two.
+  const lastEpoch = epoch + left.length + 1;
+  const hasRejoined = left.some((id) => leftIsrEpoch(partition, id) > lastEpoch);
+  const hasLedAgain = partition.leaderEpoch > lastEpoch + 1;
+  return hasRejoined || hasLedAgain ? [] : [...new Set([...left, ...eligibleReplicas(partition)])];
+}
+
+/**
+ * Highest for the members of the ISR and the ELR, and for all restored replicas alike. Otherwise
  * higher for a replica that was in the ISR later. `leftIsrEpoch` is 0 if the replica never was, or
  * that is unknown.
  */
 export function syncOrderOf(
   { isr, elr, addingReplicas }: Pick<PartitionState, "isr" | "elr" | "addingReplicas">,
-  brokerId: number,
-  leftIsrEpoch: number,
+  replica: Pick<ReplicaEvidence, "brokerId" | "isRestored"> & { readonly leftIsrEpoch: number },
 ): number {
-  if (isr.includes(brokerId) || elr.includes(brokerId)) return Number.MAX_SAFE_INTEGER;
-  return leftIsrEpoch || (addingReplicas.includes(brokerId) ? -1 : 0);
+  const { brokerId, isRestored } = replica;
+  if (isRestored || isr.includes(brokerId) || elr.includes(brokerId))
+    return Number.MAX_SAFE_INTEGER;
+  return replica.leftIsrEpoch || (addingReplicas.includes(brokerId) ? -1 : 0);
 }
 
 /**
@@ -38,18 +65,17 @@ export function truncatedBy<Replica extends ReplicaEvidence>(
   leaderId: number,
   replicas: readonly Replica[],
 ): Replica[] {
-  const absent = { brokerId: leaderId, isEmptied: true, syncOrder: -1, bytes: 0 };
-  const leader = replicas.find(({ brokerId }) => brokerId === leaderId) ?? absent;
+  const leader = replicas.find(({ brokerId }) => brokerId === leaderId);
   return replicas.filter((other) => other !== leader && mayHaveMore(other, leader));
 }
 
-function mayHaveMore(other: ReplicaEvidence, leader: ReplicaEvidence): boolean {
-  if (other.bytes === 0 || (other.bytes === undefined && other.isEmptied)) return false;
-  if (leader.bytes === 0) return true;
-  const wasInSyncLater = other.syncOrder > leader.syncOrder;
-  // The order says nothing about how much of an emptied replica is left.
-  if (other.bytes === undefined || leader.bytes === undefined)
-    return wasInSyncLater || leader.isEmptied || other.isEmptied;
-  // Retention and compaction can make the log with the newest messages the smaller one.
-  return other.bytes > leader.bytes || (other.bytes < leader.bytes && wasInSyncLater);
+function mayHaveMore(other: ReplicaEvidence, leader: ReplicaEvidence | undefined): boolean {
+  if (other.endOffset === 0 || (other.endOffset === undefined && other.isEmptied)) return false;
+  if (leader === undefined || leader.endOffset === 0) return true;
+  // However long the log of the leader is, it can end with messages that were never committed.
+  if (other.syncOrder > leader.syncOrder) return true;
+  if (other.endOffset !== undefined && leader.endOffset !== undefined)
+    return other.endOffset > leader.endOffset;
+  // The order shows neither what is left of an emptied replica, nor what happened after a backup.
+  return leader.isEmptied || other.isEmptied || (leader.isRestored && !other.isAvailable);
 }

@@ -13,6 +13,7 @@ import {
 } from "../model/survivors.ts";
 import { standingVeto } from "./emptied-veto.ts";
 import { isActive, isDirectoryOf, LOST_DIR } from "./leader-election.ts";
+import { restoredReplicas } from "./replica-evidence.ts";
 
 /**
  * - `failed`: the broker has reported the directory of the replica as offline.
@@ -46,6 +47,8 @@ export interface Candidate {
   readonly isAwaited: boolean;
   /** See `leftIsrEpoch`. */
   readonly leftIsrEpoch: number;
+  /** See `restoredReplicas`. */
+  readonly isRestored: boolean;
 }
 
 /**
@@ -59,11 +62,13 @@ export function leaderCandidates(
   if (partition.leader !== NO_LEADER) return undefined;
   const veto = electsSurvivors(view.node) ? standingVeto(partition, (id) => view.broker(id)) : [];
   const awaited = eligibleReplicas(partition).filter((id) => !veto.includes(id));
+  const restored = restoredReplicas(view, partition);
   return ranked(partition).map((brokerId) => ({
     brokerId,
     isActive: isActive(view, brokerId),
     isAwaited: awaited.includes(brokerId),
     leftIsrEpoch: leftIsrEpoch(partition, brokerId),
+    isRestored: restored.includes(brokerId),
   }));
 }
 

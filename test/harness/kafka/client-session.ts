@@ -156,12 +156,14 @@ export class ClientSession {
     return (await this.ask("quorum", { via })) as QuorumView;
   }
 
-  /** Produces `count` messages with acks=all and waits for all results. */
+  /** Produces `count` messages, by default with acks=all, and waits for all results. */
   async produce(
     topic: string,
     options: {
       readonly count: number;
       readonly prefix: string;
+      /** Gives message i the key i. */
+      readonly hasKeys?: boolean;
       readonly client?: Readonly<Record<string, string>>;
     },
     timeoutMs?: number,

@@ -8,7 +8,7 @@ import { NO_RETENTION } from "../controller/storage/snapshot-cluster.ts";
 import { RestartCluster } from "./restart-cluster.ts";
 
 const NEW_DISK = "NewDirectoryAAAAAAAAAA";
-/** These brokers report no sizes. */
+/** These brokers report no offsets. */
 const ELECTION = "election unclean --accept unknown-sizes --yes";
 
 async function startWithTopic(replicas: number[], { elr = false, properties = {} } = {}) {

@@ -27,7 +27,7 @@ export class RestartCluster {
   readonly offsets = new Map<number, number>();
   readonly #racks: typeof RACKS;
 
-  private constructor(gateway: LiveGateway, racks: typeof RACKS) {
+  constructor(gateway: LiveGateway, racks = RACKS) {
     this.#racks = racks;
     this.gateway = gateway;
     this.client = liveClient(gateway).client;

@@ -2,10 +2,11 @@
 
 import { describe, expect, test } from "vitest";
 import { setJson } from "../../../cli/command/output.ts";
+import { ErrorCode } from "../../../src/base/error-code.ts";
 import { RestartCluster } from "./restart-cluster.ts";
-import { serveSizes } from "./sizes/size-server.ts";
+import { serveLogEnds } from "./sizes/size-server.ts";
 
-type Sizes = Record<string, number[]>;
+type LogEnds = Record<string, number[]>;
 
 const NEW_DISK = "NewDirectoryAAAAAAAAAA";
 const HEAD = "TOPIC  PARTITION  RESULT";
@@ -23,9 +24,9 @@ async function startOffline(topics: Record<string, number[][]>, elr = false) {
   return {
     cluster,
     client,
-    /** Broker 11 starts with a new disk. Without `sizes` a broker reports none. */
-    async start(id: number, sizes?: Sizes) {
-      const port = sizes && (await serveSizes(clusterId, sizes));
+    /** Broker 11 starts with a new disk. Without `offsets` a broker reports none. */
+    async start(id: number, offsets?: LogEnds, errorCode = 0) {
+      const port = offsets && (await serveLogEnds(clusterId, offsets, errorCode));
       await cluster.register(id, id === 11 ? [NEW_DISK] : undefined, port);
       for (const name of id === 11 ? Object.keys(topics) : [])
         await cluster.assignAll(id, name, NEW_DISK);
@@ -34,7 +35,7 @@ async function startOffline(topics: Record<string, number[][]>, elr = false) {
 }
 
 describe.each([false, true])("with ELR %s", (elr) => {
-  test("one command elects the wiped and the moved partitions of protected topics, and shows the sizes", async () => {
+  test("one command elects the wiped and the moved partitions of protected topics, and shows the offsets", async () => {
     const topics = { moved: [[11, 12]], wiped: [[11, 12, 13]] };
     const { cluster, start } = await startOffline(topics, elr);
     await cluster.command("policy set all --all-topics --deletion-protection");
@@ -47,14 +48,14 @@ describe.each([false, true])("with ELR %s", (elr) => {
     expect((await cluster.command("election unclean --yes")).toSorted()).toEqual([
       0,
       HEAD,
-      "moved  0          elected broker 11 by the log sizes",
-      "wiped  0          elected broker 13 by the log sizes",
+      "moved  0          elected broker 11 by the log end offsets",
+      "wiped  0          elected broker 13 by the log end offsets",
     ]);
     const left = (epoch: number) => expect.stringMatching(`^partition epoch ${epoch}, \\d{4}-`);
     const emptied = "active; in a new log directory, and probably emptied";
     expect(cluster.notes.toSorted().map((line) => line.split(/ {2,}/))).toEqual([
       [expect.stringContaining("kafka-transactions.sh find-hanging")],
-      ["PARTITION", "BROKER", "LOG BYTES", "LEFT THE ISR", "CHOSEN", "STATE"],
+      ["PARTITION", "BROKER", "END OFFSET", "LEFT THE ISR", "CHOSEN", "STATE"],
       ["moved/0", "11", "1,000", elr ? left(2) : "still in it", "yes", emptied],
       ["moved/0", "12", "100", left(1), "no", "active"],
       ["wiped/0", "11", "0", elr ? left(3) : "still in it", "no", emptied],
@@ -91,28 +92,28 @@ test("one command elects thousands of partitions with different leaders", async 
   // With this many partitions, one heartbeat does not complete a shutdown, so the sessions have to
   // expire.
   await cluster.run(12);
-  for (const [id, bytes] of [
+  for (const [id, endOffset] of [
     [11, 0],
     [12, 100],
     [13, 200],
   ] as const)
-    await start(id, { a: replicas.map(() => bytes), b: replicas.map(() => bytes) });
+    await start(id, { a: replicas.map(() => endOffset), b: replicas.map(() => endOffset) });
   const [status, , ...rows] = await cluster.command("election unclean --yes");
   expect([status, rows.length]).toEqual([0, 3000]);
   for (const topic of ["a", "b"])
     expect(await cluster.leaders(topic)).toEqual(replicas.map((ids) => ids.at(-1)));
 });
 
-test("without sizes the command passes over an emptied replica only with the option that it prints", async () => {
+test("without offsets the command passes over an emptied replica only with the option that it prints", async () => {
   const { cluster, start } = await startOffline({ t: [[11, 12, 13]] });
   for (const id of [11, 12, 13]) await start(id);
   expect(await cluster.command("election unclean --yes")).toEqual([
     2,
     HEAD,
-    "t      0          still offline: only the log sizes can show whether broker 11 may have more than broker 13",
+    "t      0          still offline: only the log end offsets can show whether broker 11 may have more than broker 13",
   ]);
   expect(cluster.notes.slice(-3)).toEqual([
-    expect.stringContaining("Cannot read the sizes of brokers 11, 12, 13"),
+    expect.stringContaining("Cannot read the log end offsets of brokers 11, 12, 13"),
     "--command-config sets the protocol and the credentials.",
     expect.stringContaining("add `--accept unknown-sizes`"),
   ]);
@@ -178,9 +179,13 @@ test("over HTTP, a leader must be available, and may lack messages only with con
   await cluster.command("topic protect t");
   for (const id of [11, 12, 14]) await start(id);
   const partition = { topic_name: "t", partition_id: 0 };
-  const choose = async (leader_id: number, accept_data_loss = false, sizes: number[] = []) => {
-    const log_sizes = sizes.map((size_bytes, i) => ({ broker_id: 11 + i, size_bytes }));
-    const request = { partitions: [{ ...partition, log_sizes }], leader_id, accept_data_loss };
+  const choose = async (leader_id: number, accept_data_loss = false, offsets: number[] = []) => {
+    const log_end_offsets = offsets.map((end_offset, i) => ({ broker_id: 11 + i, end_offset }));
+    const request = {
+      partitions: [{ ...partition, log_end_offsets }],
+      leader_id,
+      accept_data_loss,
+    };
     const { value } = await client.elections.elect({ election_type: "UNCLEAN", ...request });
     return value.data.map(({ error, message }) => error && `${error}: ${message}`)[0];
   };
@@ -203,7 +208,7 @@ test("over HTTP, a leader must be available, and may lack messages only with con
     { election_type: "PREFERRED", partitions: [partition], leader_id: 12 },
     { election_type: "UNCLEAN", leader_id: 12 },
     { election_type: "UNCLEAN", partitions: [partition], accept_data_loss: true },
-    { election_type: "UNCLEAN", partitions: [{ ...partition, log_sizes: [] }] },
+    { election_type: "UNCLEAN", partitions: [{ ...partition, log_end_offsets: [] }] },
   ] as const)
     await expect(client.elections.elect(incomplete)).rejects.toMatchObject({ status: 400 });
 });
@@ -229,7 +234,7 @@ test("a broker that has left the ISR later, but uncleanly, is not elected while 
   expect(value.data).toMatchObject([{ error: "POLICY_VIOLATION" }]);
 });
 
-test("broker unregister warns if it lets an emptied replica lead", async () => {
+test("broker unregister warns if it lets an emptied replica lead, and why names the loss", async () => {
   const { cluster, start } = await startOffline({ last: [[11, 12]], shared: [[11, 12, 13]] });
   await start(11);
   const warning =
@@ -243,4 +248,18 @@ test("broker unregister warns if it lets an emptied replica lead", async () => {
   ]);
   await cluster.run(0);
   expect([await cluster.leaders("last"), await cluster.leaders("shared")]).toEqual([[11], [-1]]);
+  expect((await cluster.command("why last 0")).slice(2, 4)).toEqual([
+    "Broker 11 became the leader, because an election chose a replica in a new log directory, so the other replicas discard all records that it lacks.",
+    "Broker 11 was chosen as a last resort: its replica was probably emptied. Records that only its old disk or other brokers had are lost.",
+  ]);
+});
+
+test("a refused offset counts as unknown, and the command names the permission", async () => {
+  const { cluster, start } = await startOffline({ t: [[11, 12]] });
+  await start(11, { t: [0] }, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  await start(12, { t: [100] });
+  expect((await cluster.command("election unclean --yes"))[0]).toBe(2);
+  expect(cluster.notes).toContain(
+    "Broker 11 reports no log end offset of t/0 (the principal lacks DESCRIBE permission on the topic).",
+  );
 });

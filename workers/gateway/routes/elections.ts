@@ -2,7 +2,7 @@
 
 import * as v from "valibot";
 import { MAX_CALL_ITEMS } from "../../../src/limits/call-input.ts";
-import { MAX_LOG_SIZES } from "../../../src/state/partitions/decide-chosen-leader.ts";
+import { MAX_LOG_ENDS } from "../../../src/state/partitions/decide-chosen-leader.ts";
 import { kafkaError, requireNoError } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { boolean, fields, int32, listOf, offset, oneOf, text } from "../routing/input.ts";
@@ -12,20 +12,23 @@ import { resultJson, withoutDuplicatePartitions } from "./reassignments.ts";
 import { TIMEOUT_MS } from "./topics.ts";
 
 const ELECTION_TYPES = ["PREFERRED", "UNCLEAN"] as const;
-const INCOMPLETE_CHOICE = `leader_id needs the election_type UNCLEAN and a list of at most ${MAX_CALL_ITEMS} partitions, and accept_data_loss and log_sizes need leader_id.`;
+const INCOMPLETE_CHOICE = `leader_id needs the election_type UNCLEAN and a list of at most ${MAX_CALL_ITEMS} partitions, and accept_data_loss and log_end_offsets need leader_id.`;
 
-const LOG_SIZE = fields({
+const LOG_END = fields({
   broker_id: int32,
-  size_bytes: v.pipe(offset, v.description("The size of the replica on that broker.")),
+  end_offset: v.pipe(
+    offset,
+    v.description("The offset after the last record of the replica on that broker."),
+  ),
 });
 const PARTITION = fields({
   topic_name: text(249),
   partition_id: int32,
-  log_sizes: v.optional(
+  log_end_offsets: v.optional(
     v.pipe(
-      listOf(LOG_SIZE, MAX_LOG_SIZES),
+      listOf(LOG_END, MAX_LOG_ENDS),
       v.description(
-        "For leader_id: the current sizes of the replicas, as their brokers report them. They can show that an emptied replica has kept its data. Without them the controller compares the replicas by the order in which they left the ISR.",
+        "For leader_id: the current log end offsets of the replicas. Kafka brokers report them to ListOffsets with the replica id -2. They can show that an emptied replica has kept its data. Without them the controller compares the replicas by the order in which they left the ISR.",
       ),
     ),
   ),
@@ -72,8 +75,8 @@ const elect = route({
   async handle(call) {
     const { election_type: type, partitions, leader_id: leaderId } = call.body;
     const { accept_data_loss: acceptsDataLoss } = call.body;
-    const hasSizes = partitions?.some((one) => one.log_sizes !== undefined);
-    if (leaderId !== undefined || acceptsDataLoss || hasSizes) {
+    const hasLogEnds = partitions?.some((one) => one.log_end_offsets !== undefined);
+    if (leaderId !== undefined || acceptsDataLoss || hasLogEnds) {
       if (
         leaderId === undefined ||
         type !== "UNCLEAN" ||
@@ -84,10 +87,12 @@ const elect = route({
       const named = partitions.map((one) => ({
         topic: one.topic_name,
         partitionIndex: one.partition_id,
-        logSizes: (one.log_sizes ?? []).map(({ broker_id: brokerId, size_bytes: bytes }) => ({
-          brokerId,
-          bytes,
-        })),
+        logEnds: (one.log_end_offsets ?? []).map(
+          ({ broker_id: brokerId, end_offset: endOffset }) => ({
+            brokerId,
+            endOffset,
+          }),
+        ),
       }));
       const choice = { leaderId, acceptsDataLoss, partitions: named };
       const { results } = await call.quorumClient.call("choose-leader", { choice });

@@ -179,6 +179,7 @@ export function partitionJson(
       is_active: one.isActive,
       is_awaited: one.isAwaited,
       left_isr_epoch: one.leftIsrEpoch || null,
+      is_restored: one.isRestored,
     })),
   };
 }

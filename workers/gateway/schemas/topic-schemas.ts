@@ -42,6 +42,12 @@ const Candidate = v.strictObject({
       "The partition epoch at which the replica left the ISR. Null if it is in the ISR, never was, or that is unknown.",
     ),
   ),
+  is_restored: v.pipe(
+    v.boolean(),
+    v.description(
+      "Whether a restore or a recovery has brought the replica back as in sync, and the ISR has only shrunk since. Then the ISR, the ELR and the order of these candidates do not show which one has the most records.",
+    ),
+  ),
 });
 const KafkaPartition = item("KafkaPartition", {
   topic_name: v.string(),

@@ -9,7 +9,7 @@
  * running brokers load the snapshot too.
  */
 
-import { gapRecord } from "../../../protocol/log-gap.ts";
+import { gapRecord, OFFSETS_PER_EPOCH } from "../../../protocol/log-gap.ts";
 import { decodeRecord, encodeRecord } from "../../../protocol/metadata-record.ts";
 import {
   type Batch,
@@ -28,11 +28,7 @@ export interface SourceSnapshot {
   batches(): Iterable<Batch>;
 }
 
-/**
- * With the highest epoch, offsets stay below 2^46, and producer ids below 2^53, the limit of
- * numbers in JSON.
- */
-const OFFSETS_PER_EPOCH = 2 ** 15;
+/** With the highest epoch, producer ids stay below 2^53, the limit of numbers in JSON. */
 const PRODUCER_IDS_PER_EPOCH = 1_000_000n;
 /**
  * It is small, because the clock must pass the result before the restore of an older backup can

@@ -212,7 +212,8 @@ public final class Session {
             try {
                 for (; sent < count; sent++) {
                     int index = sent;
-                    producer.send(new ProducerRecord<>(topic, prefix + "-" + index), (metadata, error) -> {
+                    String key = command.path("hasKeys").asBoolean() ? String.valueOf(index) : null;
+                    producer.send(new ProducerRecord<>(topic, key, prefix + "-" + index), (metadata, error) -> {
                         if (error == null) {
                             acknowledged.add(index);
                         } else {
@@ -315,7 +316,7 @@ public final class Session {
         Properties config = clientConfig(brokers, command);
         config.put("key.serializer", StringSerializer.class.getName());
         config.put("value.serializer", StringSerializer.class.getName());
-        config.put("acks", "all");
+        config.putIfAbsent("acks", "all");
         config.putIfAbsent("linger.ms", "5");
         return config;
     }

@@ -112,7 +112,11 @@ export const BODIES: Readonly<Record<string, object>> = {
     election_type: "UNCLEAN",
     leader_id: 101,
     partitions: [
-      { topic_name: "orders", partition_id: 0, log_sizes: [{ broker_id: 101, size_bytes: 1 }] },
+      {
+        topic_name: "orders",
+        partition_id: 0,
+        log_end_offsets: [{ broker_id: 101, end_offset: 1 }],
+      },
     ],
   },
   startOperation: {
