@@ -52,8 +52,7 @@ const REMEDIES: Readonly<Record<Obstacle["kind"], string>> = {
   unmeasured:
     "The command can read offsets only from Kafka brokers that run and accept its credentials. If no data was moved to a new log directory, add `--accept unknown-sizes` to choose by the order of leaving the ISR.",
   "restored-absent": `A broker that has fallen behind can lead when it starts, and the others then discard their newer messages. ${RESTORED_ISR_STEPS.join(" ")}`,
-  "restored-unproven":
-    "Stop each broker that was down or behind when the last messages were written, and run `quorate broker unregister <id>` for it. Then add `--accept unknown-sizes` to choose the longest log, or any replica if the offsets are unknown.",
+  "restored-unproven": `With \`--accept unknown-sizes\` the command chooses the longest log, or any replica if the offsets are unknown, so keep to this order. ${RESTORED_ISR_STEPS.join(" ")}`,
   loss: `Without --leader, the command chooses only a replica that keeps these messages. To discard them, name each partition: ${FORCED}.`,
 };
 

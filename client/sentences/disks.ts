@@ -58,12 +58,15 @@ export function brokerDiskSentences(
   });
 }
 
-/** Keeps a replica from leading that a restored ISR wrongly lists as in sync. */
+/**
+ * Keeps a replica from leading that a restored ISR wrongly lists as in sync. An emptied replica is
+ * vetoed only while a survivor is registered, so its broker must not run while others are not.
+ */
 export const RESTORED_ISR_STEPS = [
-  "Stop each broker that was down or behind when the last messages were written, and keep it stopped.",
+  "Stop each broker that was down or behind when the last messages were written, or has lost a disk, and keep it stopped.",
   "Start the other brokers, and run `quorate broker unregister <id>` for each stopped one.",
   "When the others are active, run `quorate election unclean --accept unknown-sizes`.",
-  "Start the stopped brokers last.",
+  "Start the stopped brokers last, and one that has lost a disk only when the rest are active. If partitions stay offline, repeat the election.",
 ] as const;
 
 /** What an offline partition waits for, and the commands that end the wait. */

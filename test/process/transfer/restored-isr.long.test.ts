@@ -14,6 +14,7 @@ import { BOOTSTRAP_TOKEN, LiveGateway } from "../../unit/gateway/live-gateway.ts
 import { execute, kafkaDirectory, planOf } from "./kafka-files.ts";
 
 const STEPS = RESTORED_ISR_STEPS.join(" ");
+const NEW_DISK = "NewDirectoryAAAAAAAAAA";
 
 async function backUp(metadataVersion = 25): Promise<string> {
   const file = join(testFolder(), "backup");
@@ -59,6 +60,32 @@ describe.each([25, 26])("at metadata.version %i", (level) => {
     for (const line of printedSteps(plan, 13)) await say(line);
     expect(await cluster.leaders()).toEqual([11, 12]);
   });
+
+  test.each(["why orders 0", "election unclean --yes"])(
+    "the advice of `%s` keeps the last copies if the only broker in sync has lost its disk",
+    async (command) => {
+      const { cluster, say } = await restore(level);
+      const startEmptied = async () => {
+        await cluster.register(13, [NEW_DISK]);
+        await cluster.assignAll(13, "orders", NEW_DISK);
+      };
+      for (const id of [11, 12]) await cluster.register(id);
+      await startEmptied();
+      const advice = await say(command);
+      const stopsEmptied = /Stop each broker[^.]*has lost a disk/.test(advice);
+      const stoppedIds = stopsEmptied ? [11, 12, 13] : [11, 12];
+      await cluster.stop(...stoppedIds);
+      for (const id of stoppedIds) await say(`broker unregister ${id} --yes`);
+      await cluster.run(2);
+      expect(await cluster.leaders()).toEqual([-1, -1]);
+      const [, elect] = printedSteps(advice, 13);
+      await say(elect!);
+      for (const id of [11, 12]) await cluster.register(id);
+      await startEmptied();
+      await say(elect!);
+      expect(await cluster.leaders()).toEqual([12, 12]);
+    },
+  );
 
   test("the order counts again once a leader has added replicas, and for a new topic", async () => {
     const { cluster } = await restore(level);
