@@ -101,7 +101,7 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     cause:
       "Partitions stay offline, because the replica that could lead is in a new log directory. If it is empty, it would erase the other replicas.",
     remedy:
-      "Start the brokers of all replicas, and run `quorate election unclean`. It compares the logs, and elects the most complete replica of each partition.",
+      "Start the brokers of all replicas, and run `quorate election unclean`. It compares the logs, and elects the most complete replica of each partition. After a recovery, run it before you start a broker.",
   },
   "disk-full": {
     cause: "The disk is full.",
