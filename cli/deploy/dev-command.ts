@@ -77,7 +77,7 @@ export function addDevCommand(program: Command): void {
     });
 }
 
-/** The errors of Wrangler and of the deployment do not name this cause. */
+/** The errors of Miniflare and of the deployment do not name this cause. */
 function requireFreeSpace(data: string): void {
   if (!existsSync(data)) return;
   const { blocks, bavail, bsize } = statfsSync(data);
@@ -144,7 +144,7 @@ async function prepareFolders(data: string, { httpPort, release }: Options): Pro
   const advice = "`npm start` already runs in this folder. Use it, or stop it with Ctrl-C.";
   process.once("exit", (await lockDataFolder(RUN_FOLDER, advice)).release);
   withdrawDeployment();
-  // The error of Wrangler recommends an option that this command does not have.
+  // Miniflare would notice only after the build.
   await checkPortsFree([{ port: httpPort, advice: HTTP_PORT_ADVICE }]);
   // Wrangler creates its folder with the user's umask.
   if (data === DEFAULT_DATA && existsSync(data)) makePrivate(data);

@@ -104,13 +104,7 @@ test("Quorate runs below a path of the same Worker without printing errors, and 
   await run(`npx quorate smoke-test --url ${origin}/quorate`);
   await run("npx quorate voter replace 2 --yes");
   await dev.stop();
-  // At its exit, Wrangler names its own log file.
-  const log = dev
-    .output()
-    .split("The data is kept.\n")[1]!
-    .replace(/.*Logs were written to .*\n$/, "")
-    .trim()
-    .split("\n");
+  const log = dev.output().split("The data is kept.\n")[1]!.trim().split("\n");
   expect(log.filter((line) => !/^\d\d:\d\d:\d\d (\[[\w-]+\] )?\S+(?<!:) /.test(line))).toEqual([]);
   expect(dev.output()).not.toMatch(/error/i);
   expect(dev.output()).toContain(" purged the cluster named ");
