@@ -64,6 +64,13 @@ test("each kind of uncaught error is printed once", async () => {
   expect(output()).toMatch(/in a handler\n +at .*\.wrangler\/quorate\/build\/own\.js:\d+/);
 });
 
+test("the Worker gets the secrets of .dev.vars that wrangler.toml does not require", async () => {
+  const cwd = projectWith('if (pathname === "/secret") return new Response(env.OPTIONAL);');
+  writeFileSync(join(cwd, ".dev.vars"), "OPTIONAL=value\n", { mode: 0o600 });
+  const { url } = await startDev([], cwd);
+  expect(await (await fetch(`${url}/secret`)).text()).toBe("value");
+});
+
 test("a Worker with a further module is referred to wrangler dev", async () => {
   const cwd = projectWith('await import("./page.txt");');
   writeFileSync(join(cwd, "page.txt"), "text");
