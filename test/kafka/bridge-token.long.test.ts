@@ -7,10 +7,11 @@ import { newSecret } from "../../host/storage/secrets/secret-sources.ts";
 import { startSingleProcess } from "../../host/workerd/single-process.ts";
 import { createBroker } from "../harness/kafka/broker.ts";
 import { ClientSession } from "../harness/kafka/client-session.ts";
+import { runToolOk } from "../harness/kafka/tools.ts";
 import { MAIN, quorate, runUntil, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 
-test("a stock broker serves producers, groups and transactions through a bridge with a token of Broker:bridge", async () => {
+test("Kafka's tools read, and a stock broker serves producers, groups and transactions, through a bridge with a token of Broker:bridge", async () => {
   const folder = testFolder();
   const [httpPort = 0, ...unusedPorts] = await freePorts(4);
   const bootstrapToken = newSecret();
@@ -36,6 +37,11 @@ test("a stock broker serves producers, groups and transactions through a bridge 
   const bridge = await runUntil([MAIN, "bridge", "--url", host.baseUrl], "Press Ctrl-C", {
     env: { QUORATE_TOKEN: token.stdout },
   });
+  const describe = ["--bootstrap-controller", `127.0.0.1:${kafkaPort}`, "describe"];
+  expect(await runToolOk("MetadataQuorumCommand", [...describe, "--status"])).toMatch(
+    /^LeaderId:\s+[123]$/m,
+  );
+  expect(await runToolOk("FeatureCommand", describe)).toContain("metadata.version");
   const broker = await createBroker({
     version: "4.3.1",
     nodeId: 21,

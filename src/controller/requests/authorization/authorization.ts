@@ -11,6 +11,7 @@ import {
   ResourceType,
 } from "../../../protocol/acl-vocabulary.ts";
 import { APIS, type ApiName } from "../../../protocol/apis.ts";
+import { isBrokerPrincipal } from "./broker-principal.ts";
 import type { Caller } from "./caller.ts";
 
 const { CLUSTER_ACTION, ALTER, ALTER_CONFIGS, DESCRIBE } = AclOperation;
@@ -77,7 +78,10 @@ export function isBrokerApi(api: ApiName): boolean {
 
 /** Why the caller must not use the API at all, or null. */
 export function authorizationRefusal(api: ApiName, caller: Caller): Refusal | null {
-  const operation = REQUIRED_OPERATIONS[api];
+  // Kafka's tools begin with this request, also at a bridge. Its response has only the endpoints
+  // that a broker reads in the log.
+  const isBrokerLookup = api === "describeCluster" && isBrokerPrincipal(caller.principal);
+  const operation = isBrokerLookup ? DESCRIBE : REQUIRED_OPERATIONS[api];
   if (operation === "none") return null;
   if (!caller.isAuthorizerReady) {
     // Not CLUSTER_AUTHORIZATION_FAILED: a broker shuts down on that error, and retries on this one.

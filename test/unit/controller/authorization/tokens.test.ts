@@ -178,6 +178,7 @@ test.each([{}, { "authorizer.class.name": "" }])(
     const bridge = new HttpClient(cluster, { tokenId: "another-one-", secret: "s" });
     const stream = cluster.connect(admin.target, "10.0.0.1", bridge.sender.credentials);
     expect({
+      controllers: stream.call("describeCluster", { endpointType: 2 }).errorCode,
       internal: stream.call("createTopics", creation("__consumer_offsets")).topics[0]?.errorCode,
       create: stream.call("createTopics", creation("orders")).topics[0]?.errorCode,
       delete: stream.call("deleteTopics", { topics: [{ name: "__consumer_offsets" }] }).responses[0]
@@ -186,6 +187,7 @@ test.each([{}, { "authorizer.class.name": "" }])(
       delegation: stream.call("createDelegationToken", {}).errorCode,
       token: verdict(bridge.change(newToken("User:admin"))),
     }).toEqual({
+      controllers: ErrorCode.NONE,
       internal: ErrorCode.NONE,
       create: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
       delete: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
