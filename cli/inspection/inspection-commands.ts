@@ -125,7 +125,7 @@ async function watchStatus(client: QuorateClient): Promise<void> {
 
 async function printLog(client: QuorateClient, options: LogOptions): Promise<void> {
   const stop = new AbortController();
-  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => stop.abort());
+  void stopSignal().then(() => stop.abort());
   const { follow, records, topic, broker } = options;
   const from = options.from && (await firstOffsetFrom(client, options.from));
   // The gateway refuses unknown types, and lists the valid ones.

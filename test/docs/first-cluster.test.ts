@@ -9,7 +9,7 @@ import { MAIN_CLASSES, toolFlags } from "../harness/kafka/tools.ts";
 import { testFolder } from "../support/command.ts";
 import { startDev } from "../support/dev-project.ts";
 import { shellIn, stepsOf } from "./guide-shell.ts";
-import { sendReadmeRequests } from "./readme-requests.ts";
+import { pasteReadmeIntoZsh, sendReadmeRequests } from "./readme-requests.ts";
 
 const SCRIPTS = {
   "kafka-server-start.sh": "-Xmx512m kafka.Kafka",
@@ -40,6 +40,7 @@ test("after the requests of the README, a stock broker passes messages before an
   expect(JSON.parse(await shell.run(printedRequest))).toMatchObject({ data: [] });
   expect(await shell.run("env")).not.toMatch(/^QUORATE_(URL|TOKEN)=/m);
   await sendReadmeRequests(cwd);
+  pasteReadmeIntoZsh(cwd);
 
   const [port = 0] = await freePorts(1);
   const properties = output()

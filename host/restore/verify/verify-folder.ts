@@ -31,7 +31,8 @@ export async function verifyFolder(
     workspace.remove();
     process.exit(1);
   };
-  for (const signal of SIGNALS) process.once(signal, removeAndExit);
+  // With `once`, the copy of a signal that npm forwards would end the process during the removal.
+  for (const signal of SIGNALS) process.on(signal, removeAndExit);
   try {
     return await verifyCopies(data, workspace, onProgress);
   } finally {

@@ -10,7 +10,8 @@ import { experimental_readRawConfig as readConfig } from "wrangler";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
 import { bundleWorker } from "../../../tools/build/worker.ts";
-import { type Step, stepsOf } from "../../docs/guide-shell.ts";
+import type { Step } from "../../docs/guide-shell.ts";
+import { readmeSteps } from "../../docs/readme-requests.ts";
 import { ROOT } from "../../support/command.ts";
 import { RequestShell } from "./request-shell.ts";
 
@@ -60,7 +61,7 @@ test("the requests of the README get their responses, and again after a crash of
   const { access_token, metadata } = (await deployment.cluster.create({})).value;
   const variables = `QUORATE_TOKEN=${access_token}\nCLUSTER_URL=${metadata.self}`;
   const shell = new RequestShell({ ".wrangler/quorate/env": variables });
-  const steps = stepsOf("README.md").filter(({ command }) => command !== "");
+  const steps = readmeSteps();
   const stepWith = (text: string): Step => steps.find(({ command }) => command.includes(text))!;
   const check = async ({ command, expected = "" }: Step): Promise<void> => {
     expect(await shell.run(command), command).toBe(expected);
