@@ -3,8 +3,23 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
-import { currentSelection, filesOf, isLongRun, type Layer } from "./test/layers.ts";
+import { parseCLI } from "vitest/node";
+import { currentSelection, filesOf, isLongRun, type Layer, selectTests } from "./test/layers.ts";
 import { readPassedFiles, recordPassedFiles } from "./test/passed-files.ts";
+
+/** The arguments of a plain `npx vitest` that select tests, as they do for `npm test`. */
+function filtersOfVitest(): string[] {
+  const { filter, options } = parseCLI(["vitest", ...process.argv.slice(2)], {
+    allowUnknownOptions: true,
+  });
+  const paths = filter.map((one) => one.replace(`${import.meta.dirname}/`, ""));
+  return [paths, options.project ?? [], options.testNamePattern ?? []]
+    .flat()
+    .map(String)
+    .filter((one) => one !== "quick");
+}
+
+process.env.QUORATE_TEST_SELECTION ??= JSON.stringify(selectTests(filtersOfVitest()));
 
 /** Timeouts only end a test that hangs. */
 function timeouts(minutes: number) {

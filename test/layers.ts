@@ -85,13 +85,10 @@ export function selectTests(args: readonly string[]): Selection {
   };
 }
 
-/**
- * The selection that test/main.ts has passed to Vitest. Vitest started in another way, such as by
- * an editor, has all layers.
- */
+/** The selection that test/main.ts or vitest.config.ts has made for this run. */
 export function currentSelection(): Selection {
   const json = process.env.QUORATE_TEST_SELECTION;
-  return json === undefined ? selectTests(LAYERS) : JSON.parse(json);
+  return json === undefined ? selectTests([]) : JSON.parse(json);
 }
 
 /** The glob patterns of the files that a project runs, relative to the root. */

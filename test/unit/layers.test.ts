@@ -1,5 +1,6 @@
 /** No test file is forgotten: each belongs to a layer, and the documented commands run it. */
 
+import { execFileSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -49,6 +50,21 @@ test("a filter or --long selects among all tests that need only Node", () => {
   for (const args of [["recovery"], ["-t", "a title"], ["--long"]])
     expect(selectTests(args).projects).toEqual(["unit", "sim", "process"]);
   expect(selectTests(["--reporter=dot"]).projects).toEqual(["quick"]);
+});
+
+test("plain vitest runs the quick tests, or the file that it is given", () => {
+  const listed = (...filters: string[]) =>
+    execFileSync(
+      process.execPath,
+      ["node_modules/vitest/vitest.mjs", "list", ...filters, "--filesOnly"],
+      {
+        cwd: ROOT,
+        env: { ...process.env, QUORATE_TEST_SELECTION: undefined },
+        encoding: "utf8",
+      },
+    ).match(/test\/\S+\.ts/g);
+  expect(listed()?.sort()).toEqual(filesRunBy([]).sort());
+  expect(listed("test/system/site.test.ts")).toEqual(["test/system/site.test.ts"]);
 });
 
 test("each pattern of the quick tests matches a file", () => {
