@@ -35,7 +35,7 @@ import { addStartCommand } from "./server/start-command.ts";
 import { addSmokeTestCommand } from "./smoke-test/smoke-test-command.ts";
 
 /** The commands that run workerd. Clients and the bridge need only Node. */
-const HOST_COMMANDS = ["start", "controller", "container", "follow"];
+const HOST_COMMANDS = ["dev", "start", "controller", "container", "follow"];
 
 /** A new command also needs its task and an example in `help/tasks.ts`. */
 export function createProgram(): Command {

@@ -8,6 +8,12 @@ import { clusterName, hasRegistry, isList } from "../state/location.ts";
 import { phase, signIn, signInProblem } from "../state/session.ts";
 
 const NAME = clusterName ?? "default";
+/** Whether this page can be that of the cluster of `npm start`. */
+const IS_LOCAL =
+  hasRegistry &&
+  !isList &&
+  NAME === "default" &&
+  ["localhost", "127.0.0.1"].includes(location.hostname);
 
 export function Entrance() {
   switch (phase.value) {
@@ -20,6 +26,11 @@ export function Entrance() {
             title={hasRegistry ? `There is no cluster named ${NAME}` : "There is no cluster yet"}
             about="The gateway runs. This page continues as soon as the cluster exists."
           />
+          {IS_LOCAL && (
+            <p>
+              <code>npm start</code> creates this cluster when it starts.
+            </p>
+          )}
           <Command
             label="Create it, with the bootstrap token in BOOTSTRAP_TOKEN"
             text={quorate(hasRegistry ? `cluster create ${quoted(NAME)}` : "cluster create")}
@@ -54,6 +65,12 @@ function SignIn() {
             : `${clusterName === undefined ? "This cluster" : `Cluster ${clusterName}`} requires an access token. The console only reads.`
         }
       />
+      {IS_LOCAL && (
+        <p>
+          Under <code>npm start</code>, open the link that it has printed after “Console”. That link
+          signs you in.
+        </p>
+      )}
       <form onSubmit={submitting((field) => signIn(field("token"), field("keep") !== ""))}>
         {signInProblem.value && (
           <p role="alert">
@@ -86,8 +103,12 @@ function SignIn() {
       {!isList && (
         <>
           <Command
-            label="An administrator creates a token, which is read-only if the authorizer is on"
-            text={`${quorate("token create --principal User:viewer")}\n${quorate("acl allow User:viewer --read-only")}`}
+            label="An administrator creates a token, with their own in QUORATE_TOKEN"
+            text={quorate("token create --principal User:viewer")}
+          />
+          <Command
+            label="Only with an authorizer: allow it to read. Without one, it has all permissions"
+            text={quorate("acl allow User:viewer --read-only")}
           />
           <ListLink />
         </>

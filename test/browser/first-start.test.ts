@@ -47,6 +47,9 @@ test("the link signs in, commands find the cluster and keep its token private, a
   await page.reload();
   await page.getByText("The cluster is healthy").waitFor();
   await page.close();
+  const withoutLink = await browser.open(`http://localhost:${first.httpPort}`);
+  await withoutLink.getByText("Under npm start, open the link that it has printed").waitFor();
+  await withoutLink.close();
 
   expect(quorate(["topic", "create", "kept"], { cwd })).toMatchObject({ status: 0 });
   expect(first.output()).not.toContain(first.token());

@@ -22,9 +22,12 @@ test.each([
   );
 });
 
-test("quorate controller on Windows points to WSL before it reads its file", async () => {
-  const platform = vi.spyOn(process, "platform", "get").mockReturnValue("win32");
-  onTestFinished(() => platform.mockRestore());
-  const started = createProgram().parseAsync(["controller", "missing"], { from: "user" });
-  await expect(started).rejects.toThrow("Run Quorate in WSL 2 or in a Linux container.");
-});
+test.each(["controller missing", "dev --release=0"])(
+  "quorate %s on Windows first points to WSL",
+  async (line) => {
+    const platform = vi.spyOn(process, "platform", "get").mockReturnValue("win32");
+    onTestFinished(() => platform.mockRestore());
+    const started = createProgram().parseAsync(line.split(" "), { from: "user" });
+    await expect(started).rejects.toThrow("Run Quorate in WSL 2 or in a Linux container.");
+  },
+);
