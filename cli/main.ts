@@ -3,4 +3,6 @@
 import { exitWithError } from "./command/exit-status.ts";
 import { createProgram } from "./program.ts";
 
-createProgram().parseAsync().catch(exitWithError);
+createProgram(process.argv.slice(2))
+  .then((program) => program.parseAsync())
+  .catch(exitWithError);

@@ -2,8 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import type { Argument, Command, Option } from "commander";
-import { CONNECTION_OPTIONS } from "../cli/command/client-command.ts";
-import { commandsOf, fullNameOf } from "../cli/command/command-tree.ts";
+import { CONNECTION_OPTIONS, commandsOf, fullNameOf } from "../cli/command/command-tree.ts";
 import { EXIT_MEANINGS } from "../cli/command/exit-status.ts";
 import { examplesOf } from "../cli/help/help.ts";
 import { OWN_STATUSES, TASKS } from "../cli/help/tasks.ts";
@@ -14,9 +13,9 @@ export const COMMAND_REFERENCE = new URL("../docs/reference/commands.md", import
 const MARKER = "<!-- `npm run generate` writes the rest of this page from cli/program.ts. -->";
 
 /** The current page up to its marker, followed by the generated part. */
-export function commandReference(): string {
+export async function commandReference(): Promise<string> {
   const [written] = readFileSync(COMMAND_REFERENCE, "utf8").split(MARKER);
-  const program = createProgram();
+  const program = await createProgram();
   const connection = commandsOf(program)
     .find((command) => fullNameOf(command) === "quorate status")
     ?.options.filter(isConnectionOption);

@@ -40,5 +40,5 @@ if (process.argv[2] === "pictures") {
     writeFileSync(pathOf(`../docs/${name}`), page);
   }
   const { COMMAND_REFERENCE, commandReference } = await import("./command-reference.ts");
-  writeFileSync(COMMAND_REFERENCE, commandReference());
+  writeFileSync(COMMAND_REFERENCE, await commandReference());
 }

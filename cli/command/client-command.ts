@@ -7,6 +7,7 @@ import { gatewayClient } from "../../host/network/outbound/gateway-client.ts";
 import { explain } from "../../host/output/explain.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
 import { urlListOption, withClusterOption } from "./arguments.ts";
+import { CONNECTION_OPTIONS } from "./command-tree.ts";
 import { CommandError, exitWithError, requestErrorOf } from "./exit-status.ts";
 import { localDeployment, localTokenFor } from "./local-deployment.ts";
 import { type Output, show } from "./output.ts";
@@ -16,9 +17,6 @@ export interface GatewayOptions {
   readonly url: string;
   readonly tokenFile?: string;
 }
-
-/** The heading in the help. */
-export const CONNECTION_OPTIONS = "Connection:";
 
 /** The address of controllers on this machine. */
 const DEFAULT_URL = "http://127.0.0.1:8080";

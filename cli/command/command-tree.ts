@@ -4,6 +4,9 @@ import type { Command } from "commander";
 import { usageError } from "./exit-status.ts";
 import { setJson } from "./output.ts";
 
+/** The heading in the help. */
+export const CONNECTION_OPTIONS = "Connection:";
+
 /** A command and all commands below it, each before its subcommands. */
 export function commandsOf(command: Command): Command[] {
   return [command, ...command.commands.flatMap(commandsOf)];

@@ -1,8 +1,7 @@
 // Adds the groups, the examples and the exit statuses to the help of all commands.
 
 import { type Command, Help } from "commander";
-import { CONNECTION_OPTIONS } from "../command/client-command.ts";
-import { commandsOf, fullNameOf } from "../command/command-tree.ts";
+import { CONNECTION_OPTIONS, commandsOf, fullNameOf } from "../command/command-tree.ts";
 import { EXIT_MEANINGS } from "../command/exit-status.ts";
 import { EXAMPLES, FIRST_EXAMPLES, OWN_STATUSES, TASKS } from "./tasks.ts";
 

@@ -429,8 +429,8 @@ test("on a terminal, a deletion asks and long operations show their progress", a
   expect(restored).toContain(`${erase}Wrote all controllers`);
 });
 
-test("every command has run with --json", () => {
-  const names = commandsOf(createProgram())
+test("every command has run with --json", async () => {
+  const names = commandsOf(await createProgram())
     .filter(({ commands }) => commands.length === 0)
     .map((command) => fullNameOf(command).replace("quorate ", ""));
   const hasRun = (name: string) => linesWithJson.some((line) => `${line} `.startsWith(`${name} `));

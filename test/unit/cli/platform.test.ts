@@ -25,9 +25,10 @@ test.each([
 test.each(["controller missing", "dev --release=0"])(
   "quorate %s on Windows first points to WSL",
   async (line) => {
+    const program = await createProgram();
     const platform = vi.spyOn(process, "platform", "get").mockReturnValue("win32");
     onTestFinished(() => platform.mockRestore());
-    const started = createProgram().parseAsync(line.split(" "), { from: "user" });
+    const started = program.parseAsync(line.split(" "), { from: "user" });
     await expect(started).rejects.toThrow("Run Quorate in WSL 2 or in a Linux container.");
   },
 );

@@ -14,29 +14,41 @@ import * as recommended from "../../../src/state/model/operator-commands.ts";
 import { COMMAND_REFERENCE, commandReference } from "../../../tools/command-reference.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
-const COMMANDS = commandsOf(createProgram()).filter(({ commands }) => commands.length === 0);
+const COMMANDS = commandsOf(await createProgram()).filter(({ commands }) => commands.length === 0);
 const NAMES = COMMANDS.map(fullNameOf);
 
 /** Parses a command line without running it. Returns the command and its options. */
 async function parse(line: string) {
-  const program = createProgram();
+  const words = line.split(" ").filter((word) => !word.startsWith(">"));
+  const program = await createProgram(words.slice(1));
   const parsed = Promise.withResolvers<{ name: string; options: Record<string, unknown> }>();
   for (const command of commandsOf(program).filter(({ commands }) => commands.length === 0)) {
     command.action(() =>
       parsed.resolve({ name: fullNameOf(command), options: command.optsWithGlobals() }),
     );
   }
-  const words = line.split(" ").filter((word) => !word.startsWith(">"));
   await program.parseAsync(words.slice(1), { from: "user" }).finally(() => setJson(false));
   return parsed.promise;
 }
 
-test("every command belongs to one task and has an example", () => {
-  const names = createProgram().commands.map((command) => command.name());
+test("every command belongs to one task and has an example", async () => {
+  const names = (await createProgram()).commands.map((command) => command.name());
   expect(names).toEqual(Object.values(TASKS).flat());
   expect(COMMANDS.filter((command) => examplesOf(command).length === 0).map(fullNameOf)).toEqual(
     [],
   );
+});
+
+test.each([
+  ["--help", []],
+  ["--json voter list", ["voter"]],
+  ["help dev", ["dev"]],
+  ["completion zsh", Object.values(TASKS).flat()],
+])("quorate %s loads only the commands that it uses, and lists all", async (line, names) => {
+  const program = await createProgram(line.split(" "));
+  const loaded = program.commands.filter((command) => command.description() !== "");
+  expect(loaded.map((command) => command.name())).toEqual(names);
+  expect(program.helpInformation()).toBe((await createProgram()).helpInformation());
 });
 
 test.each(EXAMPLES)("the example is valid, also with --json: %s", async (example) => {
@@ -143,6 +155,6 @@ test.each([
   expect([cause, new Error("", { cause })].map(exitStatusOf)).toEqual([status, status]);
 });
 
-test("docs/reference/commands.md is current; `npm run generate` writes it", () => {
-  expect(readFileSync(COMMAND_REFERENCE, "utf8")).toBe(commandReference());
+test("docs/reference/commands.md is current; `npm run generate` writes it", async () => {
+  expect(readFileSync(COMMAND_REFERENCE, "utf8")).toBe(await commandReference());
 });

@@ -165,7 +165,7 @@ export class RestartCluster {
       vi.unstubAllEnvs();
       server.close();
     });
-    await createProgram().parseAsync(line.split(" "), { from: "user" });
+    await (await createProgram()).parseAsync(line.split(" "), { from: "user" });
     const status = process.exitCode ?? 0;
     process.exitCode = undefined;
     return [status, ...lines];
