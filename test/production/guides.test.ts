@@ -30,9 +30,13 @@ test("the documented commands deploy, create a cluster and join a stock broker, 
   await shell.run(`cd ${cwd}; quorate() { ${process.execPath} ${MAIN} "$@"; }`);
 
   const [writeSecret = "", ...deployment] = commandsOf("README.md", "Deploy to Cloudflare");
+  const creation = commandsOf(GUIDE, "Creating the cluster");
+  const request = deployment.pop()!;
   expect(deployment).toEqual([
     "npx wrangler deploy --secrets-file deployment.env",
-    "npx quorate smoke-test --url https://<your worker>",
+    creation[0],
+    "npx quorate smoke-test --url $QUORATE_URL",
+    creation[1]!.replace("quorate", "npx quorate"),
   ]);
   expect(commandsOf(GUIDE, "Deploy")).toEqual([writeSecret, deployment[0]]);
   await shell.run(writeSecret);
@@ -47,12 +51,12 @@ test("the documented commands deploy, create a cluster and join a stock broker, 
     "cluster create": `cluster create --kafka-port ${await freeTriple()}`,
     "<id of the first token>": '--yes "$(echo $FIRST_TOKEN | cut -c 4-15)"',
   };
-  const creation = commandsOf(GUIDE, "Creating the cluster");
   expect(creation).toHaveLength(7);
   for (const command of creation) {
     await shell.run('[ -n "$FIRST_TOKEN" ] || FIRST_TOKEN=$QUORATE_TOKEN');
     await shell.run(replaced(command, replacements));
   }
+  expect(JSON.parse(await shell.run(request))).toMatchObject({ data: [{ kind: "KafkaCluster" }] });
 
   await shell.run(`mkdir -p .wrangler/quorate
     ID=$(curl -sS $QUORATE_URL/v1/metadata/id | jq -r .id)

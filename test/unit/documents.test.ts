@@ -69,6 +69,10 @@ test.each(DOCUMENTS)("every npm script named in %s exists", (document) => {
   expect(named.map(([, name = ""]) => name).filter((name) => !(name in scripts))).toEqual([]);
 });
 
+test("the README has at most 800 words, including its commands", () => {
+  expect(textOf("README.md").trim().split(/\s+/).length).toBeLessThanOrEqual(800);
+});
+
 test("docs/README.md links to every page", () => {
   const index = textOf("docs/README.md");
   const pages = globSync("*/*.md", { cwd: join(ROOT, "docs") });
