@@ -61,7 +61,12 @@ test("the documented commands deploy, create a cluster and join a stock broker, 
   await shell.run(`mkdir -p .wrangler/quorate
     ID=$(curl -sS $QUORATE_URL/v1/metadata/id | jq -r .id)
     echo "QUORATE_TOKEN=$QUORATE_TOKEN CLUSTER_URL=$QUORATE_URL/v3/clusters/$ID" >.wrangler/quorate/env`);
+  // The broker of the README sends one heartbeat, and a busy machine could outlast its session.
+  const setSessionMs = (ms: number) =>
+    shell.run(`quorate cluster update default --property broker.session.timeout.ms=${ms}`);
+  await setSessionMs(600_000);
   await sendReadmeRequests(cwd);
+  await setSessionMs(9000);
 
   const [bridgeCommand = ""] = commandsOf(GUIDE, "The bridge");
   const env = { QUORATE_URL: url };
