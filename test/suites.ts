@@ -31,7 +31,8 @@ const RELEASE_TESTS = /^test\/kafka\/(apache-tests|migration|mixed|replacement)\
 /** These groups are parts of their own. They run last, and even out the lanes. */
 const KAFKA_GROUPS = /^test\/kafka\/(configurations|differential|fencing|follow|tls)\b/;
 /** These files assert that no session expires, which does not hold on an overloaded machine. */
-const IDLE_TESTS = /^test\/(?:kafka\/fencing|production)\/(restarted-proxy|stock-brokers)\.long/;
+const IDLE_TESTS =
+  /^test\/(?:kafka\/fencing|production)\/(many-sessions|restarted-proxy|stock-brokers)\.long/;
 /** The long layers come first. The layer `containers` needs root. */
 const ORDER: readonly Layer[] = [
   "sim",

@@ -141,7 +141,11 @@ async function create(given: string | undefined, options: Options): Promise<void
     properties: options.property,
     expires_in_seconds: options.expiresIn,
   };
-  if (options.empty) return print([(await client.registry.register(name, settings)).value]);
+  if (options.empty) {
+    const { value } = await client.registry.register(name, settings);
+    noteFreePlan(value.controller_ids.length);
+    return print([value]);
+  }
   // The gateway of a local host knows no names.
   const identity = {
     name: given,
@@ -157,6 +161,7 @@ async function create(given: string | undefined, options: Options): Promise<void
     );
   const { access_token: token, bridge_command: bridge, url = options.url } = value;
   note(`Cluster ${value.name ?? name} has the id ${value.cluster_id} and the URL ${url}`);
+  if (value.name !== undefined) noteFreePlan(value.voters.length);
   if (token !== undefined) note("Keep the access token of its administrator, for QUORATE_TOKEN:");
   show({ value, lines: token === undefined ? [] : [token] });
   if (bridgeTokenFile !== undefined) {
@@ -167,6 +172,14 @@ async function create(given: string | undefined, options: Options): Promise<void
   if (bridge === undefined) return;
   const file = bridgeTokenFile ?? "<file with a token of Broker:bridge>";
   note(`Start the bridge with: ${bridge} --token-file ${file}`);
+}
+
+/** A Worker cannot find out the plan of its account. */
+function noteFreePlan(controllerCount: number): void {
+  if (controllerCount <= 1) return;
+  note(
+    `On Cloudflare, ${controllerCount} controllers need the Workers Paid plan: they use up a day of the Free plan within hours. That fits only --size 1.`,
+  );
 }
 
 function print(clusters: readonly RegisteredCluster[]): void {

@@ -15,6 +15,7 @@ import { explain } from "../../host/output/explain.ts";
 import { readBackupHeader } from "../../host/restore/sources/backup-file.ts";
 import { INTERNAL_TOPICS } from "../../src/state/model/topic-name.ts";
 import { metricByController } from "../command/controllers.ts";
+import { listMembers } from "../inspection/status.ts";
 import {
   type BackupFiles,
   type Certificate,
@@ -96,20 +97,20 @@ async function metricsAfterWaking(client: QuorateClient): Promise<string> {
 }
 
 async function readQuorum(client: QuorateClient, metrics: string): Promise<QuorumFacts> {
-  const members = (await unlessUnavailable(client.quorum.listMembers().first()))?.value;
+  const members = await listMembers(client);
   const stall = await whyUnavailable(client.gateway.isReady());
   // Without a leader this request would wait for an election.
   const described = stall === null ? await unlessUnavailable(client.quorum.get()) : null;
   const quorum = described?.value;
   const uptimes = metricByController(metrics, "quorate_controller_uptime_seconds");
-  const faults = members === undefined ? faultsOfMetrics(metrics) : faultsOfMembers(members);
+  const faults = members === null ? faultsOfMetrics(metrics) : faultsOfMembers(members);
   return {
     leaderId: quorum?.leader_id ?? null,
     hosts: new Map(quorum?.endpoints.map(({ controller_id: id, host }) => [id, host])),
     uptimesMs: new Map([...uptimes].map(([id, seconds]) => [id, Math.round(seconds * 1000)])),
     stall: stall ?? (quorum === undefined ? "The active controller has stopped responding." : null),
     faults,
-    members: members ?? null,
+    members,
     description: quorum ?? null,
   };
 }

@@ -7,7 +7,9 @@ import type {
   KafkaQuorumMemberList,
   QuorumReplica,
 } from "../../client/generated/types.ts";
+import { QuorateError } from "../../client/http/quorate-error.ts";
 import { unlessUnavailable, whyUnavailable } from "../../client/http/unavailable.ts";
+import { verdictOf } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { brokerStateWithDisks } from "../../client/sentences/disks.ts";
 import { faultsOfMembers, faultsOfMetrics } from "../../client/sentences/faults.ts";
@@ -92,8 +94,22 @@ function judged(facts: HealthFacts): Pick<Status, "health" | "problems"> {
   return { health: verdict, problems: findings.map(({ message }) => message) };
 }
 
-async function listMembers(client: QuorateClient): Promise<KafkaQuorumMemberList | null> {
-  return (await unlessUnavailable(client.quorum.listMembers().first()))?.value ?? null;
+/**
+ * Null if no controller responds. Throws if the reason is a limit of the Cloudflare account,
+ * because the advice for failed controllers would then mislead.
+ */
+export async function listMembers(client: QuorateClient): Promise<KafkaQuorumMemberList | null> {
+  try {
+    return (await client.quorum.listMembers().first()).value;
+  } catch (error) {
+    if (
+      error instanceof QuorateError &&
+      verdictOf(error) === 503 &&
+      error.reason !== "account-limit"
+    )
+      return null;
+    throw error;
+  }
 }
 
 /** The command waits for an election only if a majority responds. */

@@ -9,7 +9,7 @@ import type { LogArea } from "../areas/log.ts";
 import { type CacheChange, MetadataCache } from "../cache/metadata-cache.ts";
 import type { RegisterBrokerRequest, SendHeartbeatRequest } from "../generated/types.ts";
 import { MAX_TIMER_MS } from "../http/abort-timer.ts";
-import { sleep } from "../http/backoff.ts";
+import { Backoff, backoffMs, sleep } from "../http/backoff.ts";
 import type { CallOptions } from "../http/call-options.ts";
 import { isLostHistory, requireField } from "../http/quorate-error.ts";
 import { Heartbeats } from "./heartbeats.ts";
@@ -48,6 +48,7 @@ type Client = {
 };
 
 const MAX_PARTITIONS_PER_REQUEST = 250;
+const MAX_PAUSE_MS = 2000;
 const IDLE_MS = 60_000;
 const SHUT_DOWN = new Error("The broker session is shut down.");
 
@@ -62,7 +63,8 @@ export class BrokerSession {
   /** Its reason is `SHUT_DOWN`, or the error that has ended the session. */
   readonly #ended = new AbortController();
   readonly #heartbeats: Heartbeats;
-  readonly #changes = new RequestLoop();
+  readonly #changes = new RequestLoop(MAX_PAUSE_MS);
+  readonly #refusals = new Backoff({ firstMs: POLL_MS, maxMs: MAX_PAUSE_MS / 2 });
   #identity: StoredIdentity | null = null;
   #replicas: Replicas | null = null;
   #brokerEpoch = -1;
@@ -244,7 +246,7 @@ export class BrokerSession {
         if (signal.aborted || !canSucceedLater(error)) throw error;
         this.#lastError = error;
         if (tries === 1) this.#options.onError(error);
-        await sleep(5 * POLL_MS, signal);
+        await sleep(backoffMs(tries, { firstMs: 1000, maxMs: MAX_PAUSE_MS }), signal);
       }
     }
   }
@@ -291,7 +293,9 @@ export class BrokerSession {
       requireField(value, "data", "object");
       const { data } = value;
       for (const [i, result] of data.entries()) replicas.onResult(proposals[i] as never, result);
-      if (data.some(({ error }) => error !== null)) await sleep(POLL_MS, options.signal);
+      if (data.some(({ error }) => error === null)) this.#refusals.reset();
+      if (data.some(({ error }) => error !== null))
+        await sleep(this.#refusals.nextMs(), options.signal);
     }
     // The registration has no directory if the metadata.version is too old for them.
     const [directory_id] = this.cache.broker(brokerId)?.log_dirs ?? [];

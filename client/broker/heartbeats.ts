@@ -9,7 +9,7 @@ import type { LogArea } from "../areas/log.ts";
 import type { HeartbeatSocket, HeartbeatState } from "../calls/heartbeat-socket.ts";
 import { RESPONSE_MS, type ReadUpdates } from "../calls/watch.ts";
 import type { MetadataUpdates, SendHeartbeatRequest } from "../generated/types.ts";
-import { sleep } from "../http/backoff.ts";
+import { Backoff, sleep } from "../http/backoff.ts";
 import { requireField } from "../http/quorate-error.ts";
 import { POLL_MS, RequestLoop } from "./request-loop.ts";
 
@@ -28,16 +28,21 @@ export class Heartbeats {
   readonly socket: HeartbeatSocket;
   readonly #client: Client;
   readonly #options: HeartbeatOptions;
-  readonly #plain = new RequestLoop();
+  readonly #plain: RequestLoop;
+  readonly #shutdownPolls: Backoff;
   readonly #listeners = new Set<(state: HeartbeatState) => void>();
   #isStarted = false;
   /** Whether a heartbeat with a read is on its way. */
   #isWaiting = false;
   #answeredMs = Number.NEGATIVE_INFINITY;
+  #stoppingSinceMs = Number.POSITIVE_INFINITY;
 
   constructor(client: Client, options: HeartbeatOptions) {
     this.#client = client;
     this.#options = options;
+    // A session lasts at least three intervals, and a new leader begins it anew.
+    this.#plain = new RequestLoop(options.intervalMs / 2);
+    this.#shutdownPolls = new Backoff({ firstMs: POLL_MS, maxMs: options.intervalMs });
     this.socket = client.brokers.heartbeatSocket(options.brokerId, options.signal);
   }
 
@@ -51,6 +56,7 @@ export class Heartbeats {
 
   /** Reports the wish to shut down without waiting for the next heartbeat. */
   wake(): void {
+    this.#stoppingSinceMs = performance.now();
     this.#plain.wake();
   }
 
@@ -61,6 +67,9 @@ export class Heartbeats {
       const waitMs = Math.min(read.waitMs, POLL_MS);
       return this.#client.log.updates({ ...read, brokerId, waitMs });
     }
+    // The controller holds the heartbeats of a shutdown only briefly, so a slow one would poll.
+    if (performance.now() - this.#stoppingSinceMs >= intervalMs)
+      return this.#client.log.updates({ ...read, brokerId });
     const updates = {
       position: read.position ?? null,
       wait_ms: Math.min(Math.ceil(intervalMs), read.waitMs),
@@ -120,7 +129,7 @@ export class Heartbeats {
     await this.#send(
       async (request) => (await brokers.heartbeat(brokerId, request, options)).value,
     );
-    return isStopping ? POLL_MS : intervalMs;
+    return isStopping ? this.#shutdownPolls.nextMs() : intervalMs;
   }
 
   async #send(

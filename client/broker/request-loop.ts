@@ -1,16 +1,19 @@
 /** Repeats one kind of request, one at a time. */
 
-import { sleep } from "../http/backoff.ts";
+import { Backoff, sleep } from "../http/backoff.ts";
 
 const RETRY_MS = 500;
-/**
- * The pause while the session waits for the controller: for a registration, a shutdown, or after a
- * refusal.
- */
+/** The first pause of a session that waits for its shutdown, or after a refusal. */
 export const POLL_MS = 200;
 
 export class RequestLoop {
+  readonly #backoff: Backoff;
   #woken = new AbortController();
+
+  /** The pauses after failures grow up to `maxPauseMs`. */
+  constructor(maxPauseMs: number) {
+    this.#backoff = new Backoff({ firstMs: RETRY_MS, maxMs: maxPauseMs });
+  }
 
   /** Ends the current pause, or else the next one. */
   wake(): void {
@@ -28,9 +31,10 @@ export class RequestLoop {
       this.#woken = new AbortController();
       try {
         await sleep(await step(), this.#woken.signal);
+        this.#backoff.reset();
       } catch (error) {
         if (!signal.aborted) onError(error);
-        await sleep(RETRY_MS, signal);
+        await sleep(this.#backoff.nextMs(), signal);
       }
     }
   }

@@ -2,7 +2,7 @@
 
 import type { MetadataUpdates, WatchEvent } from "../generated/types.ts";
 import type { ApiResponse } from "../http/api-response.ts";
-import { backoffMs, sleep } from "../http/backoff.ts";
+import { Backoff, sleep } from "../http/backoff.ts";
 import { isLostHistory, QuorateError, requireField } from "../http/quorate-error.ts";
 import { isTemporary } from "../http/verdict.ts";
 
@@ -48,7 +48,7 @@ export class Watch {
   #committedPosition: string | undefined;
   #pending = { isImage: false, events: [] as ItemEvent[] };
   #mayWait = false;
-  #failures = 0;
+  readonly #backoff = new Backoff();
   /** The updates so far have every change from before this time of `performance.now()`. */
   currentAtMs = Number.NEGATIVE_INFINITY;
 
@@ -86,7 +86,7 @@ export class Watch {
     const { value: part, stalenessMs = 0 } = response;
     this.#position = part.position;
     this.#mayWait = !part.has_more;
-    if (waitMs > 0) this.#failures = 0;
+    if (waitMs > 0) this.#backoff.reset();
     // The response may have been held up on its way, so its arrival proves nothing.
     const waitedMs = part.events.every(({ type }) => type === "COMMIT") ? waitMs : 0;
     const confirmedMs = Math.min(sentMs + waitedMs, performance.now() - stalenessMs);
@@ -106,8 +106,8 @@ export class Watch {
   }
 
   #backOff(minMs: number, signal: AbortSignal | undefined): Promise<void> {
-    this.#failures += 1;
-    return sleep(Math.max(backoffMs(this.#failures), minMs), signal);
+    // A sum keeps the jitter when all clients get the same Retry-After.
+    return sleep(minMs + this.#backoff.nextMs(), signal);
   }
 
   #updatesOf(events: readonly WatchEvent[]): MetadataUpdate[] {

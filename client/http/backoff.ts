@@ -30,3 +30,22 @@ export function sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
     if (signal?.aborted) end();
   });
 }
+
+/** The pauses of one loop, which grow until it has made progress. */
+export class Backoff {
+  readonly #limits: typeof OF_REQUESTS;
+  #tries = 0;
+
+  constructor(limits = OF_REQUESTS) {
+    this.#limits = limits;
+  }
+
+  nextMs(): number {
+    this.#tries += 1;
+    return backoffMs(this.#tries, this.#limits);
+  }
+
+  reset(): void {
+    this.#tries = 0;
+  }
+}

@@ -77,7 +77,7 @@ function adviceFor(error: QuorateError, principal: string): string | null {
     case 429:
       return `Retry in ${Math.ceil((retryAfterMs ?? 1000) / 1000)} s.`;
     case 503:
-      if (errorCode === NOT_SERVED) return null;
+      if (errorCode === NOT_SERVED || reason === "account-limit") return null;
       return "Check that a majority of the controllers is running, then retry.";
     default:
       return null;

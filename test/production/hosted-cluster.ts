@@ -1,11 +1,13 @@
 /** A cluster on the imitated platform, with simulated brokers. Everything ends with the test. */
 
 import { execFile } from "node:child_process";
+import { setMaxListeners } from "node:events";
 import type { TestContext } from "vitest";
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { startBridge } from "../../host/bridge/bridge.ts";
 import { DemoBroker } from "../../host/local/demo/demo-broker.ts";
 import { freePorts } from "../../host/ports.ts";
+import { startIdleSession } from "../harness/idle-session.ts";
 import { type Platform, startPlatform } from "../harness/production/platform.ts";
 import { MAIN } from "../support/command.ts";
 
@@ -53,10 +55,29 @@ export async function hostedCluster(context: Context, options?: Options) {
   const isFenced = async (id: number) => (await client.brokers.get(id)).value.is_fenced;
   return {
     ...platform,
+    token,
     client,
     isFenced,
     quorate: (line: string) => runCommand(line, { QUORATE_URL: url, QUORATE_TOKEN: token }),
     events: (name: string) => platform.lines.filter(({ event }) => event === name),
+
+    /** Starts them together, each with its own client. Resolves when all use their WebSockets. */
+    async startSessions(length: number) {
+      const stop = new AbortController();
+      setMaxListeners(length, stop.signal);
+      onTestFinished(() => stop.abort());
+      const options = { signal: stop.signal, onError: () => undefined };
+      const sessions = await Promise.all(
+        Array.from({ length }, (_, index) =>
+          startIdleSession(new QuorateClient({ url, token }), {
+            brokerId: 100 + index,
+            ...options,
+          }),
+        ),
+      );
+      await expect.poll(() => sessions.every((one) => one.usesSocket)).toBe(true);
+      return sessions;
+    },
 
     /** Returns the function that ends its heartbeats. */
     async runHttpBroker(broker_id: number): Promise<() => void> {

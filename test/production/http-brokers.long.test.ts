@@ -47,11 +47,11 @@ test.concurrent("sessions and an event stream get metadata after an outage that 
   await expect.poll(() => first.text).toContain("COMMIT");
 
   // The socket stays open and silent. A low limit shortens the outage.
-  await platform.setConditions({ isolatesGateways: true, maxCallsPerRequest: 20 });
+  await platform.setConditions({ isolatesGateways: true, maxCallsPerRequest: 3 });
   await expect.poll(() => withSocket.usesSocket).toBe(false);
   await expect.poll(() => first.hasEnded).toBe(true);
   expect((await platform.takeUsage()).refusedCalls).toBeGreaterThan(0);
-  await platform.setConditions({ isolatesGateways: false });
+  await platform.setConditions({ isolatesGateways: false, maxCallsPerRequest: 20 });
 
   const lastId = [...first.text.matchAll(/^id: (.+)$/gm)].at(-1)![1]!;
   const resumed = { ...headers, "Last-Event-ID": lastId };

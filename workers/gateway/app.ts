@@ -11,6 +11,7 @@ import { type Access, CLOUDFLARE_ADDRESS_HEADER } from "./auth/access.ts";
 import { type BoundCluster, ClusterBindings } from "./cluster-bindings.ts";
 import { basePathOf, clusterNameOf, rootPathOf } from "./http/base-path.ts";
 import { errorBody, HttpError, notFound } from "./http/kafka-error.ts";
+import { messageOfCause, withAccountLimit } from "./http/platform-error.ts";
 import { Transfers } from "./http/transfers.ts";
 import { identify, identifyCreator } from "./middleware/identify.ts";
 import { limitFailedLogins } from "./middleware/limit-failed-logins.ts";
@@ -18,7 +19,6 @@ import { recordAs, recordRequest } from "./middleware/record-request.ts";
 import { checkLocalClient, checkUrl, refuseOnFollower } from "./middleware/request-checks.ts";
 import { responseHeaders } from "./middleware/response-headers.ts";
 import type { ControllerDirectory } from "./quorum/controller-directory.ts";
-import { DEFAULT_CALL_LIMITS, type LeaderCallLimits } from "./quorum/leader-client.ts";
 import { QuorumClient } from "./quorum/quorum-client.ts";
 import { RequestState } from "./quorum/request-state.ts";
 import { ROUTES } from "./route-table.ts";
@@ -29,7 +29,6 @@ import { handlerOf } from "./routing/route-handler.ts";
 
 interface AppOptions<E> {
   readonly timers?: Timers;
-  readonly leaderLimits?: LeaderCallLimits;
   /** Takes one JSON line for each request. */
   readonly writeLine?: (line: string) => void;
   /** The authentication settings of a deployment. Default: an access token is required. */
@@ -87,7 +86,7 @@ export function createApp<E extends object>(
   app.onError((error, context) => {
     const advice = error instanceof HttpError ? options.adviceFor?.(error, context) : null;
     if (advice) error.message += ` ${advice}`;
-    return errorResponse(error, context);
+    return errorResponse(explained(error, context), context);
   });
   return app;
 }
@@ -106,7 +105,6 @@ function setVariables<E extends object>(
 ): Middleware {
   const {
     timers = realTimers,
-    leaderLimits = DEFAULT_CALL_LIMITS,
     writeLine = console.log,
     accessOf = () => DEFAULT_ACCESS,
     clusterOf,
@@ -118,7 +116,6 @@ function setVariables<E extends object>(
     accessOf,
     clusterOf,
     timers,
-    leaderLimits,
     writeLine,
     exceededLimits,
   });
@@ -142,6 +139,7 @@ function pathInCluster(request: Request): string {
 function setCluster(context: GatewayContext, bound: BoundCluster): void {
   context.set("metrics", bound.metrics);
   context.set("faultObserver", bound.faultObserver);
+  context.get("request").earlierRejection = bound.faultObserver.lastRejection;
   context.set("quorumClient", new QuorumClient(bound, context.get("request")));
 }
 
@@ -161,6 +159,18 @@ function refuseMethod(allow: string): Middleware {
 
 function allowedMethods(routes: readonly Route[]): string {
   return routes.flatMap(({ method }) => (method === "GET" ? ["GET", "HEAD"] : [method])).join(", ");
+}
+
+/** Adds the cause of a 503 to the log line of its request. */
+function explained(error: Error, context: GatewayContext): Error {
+  if (!(error instanceof HttpError) || error.status !== 503) return error;
+  const request = context.get("request");
+  const { lastRejection } = context.get("faultObserver");
+  const cause =
+    error.cause ?? (lastRejection === request.earlierRejection ? undefined : lastRejection?.cause);
+  if (cause === undefined) return error;
+  request.refusal = messageOfCause(cause);
+  return withAccountLimit(error, cause);
 }
 
 function errorResponse(error: Error, context: GatewayContext): Response {

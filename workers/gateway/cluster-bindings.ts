@@ -9,7 +9,7 @@ import type { Access } from "./auth/access.ts";
 import { GatewayMetrics } from "./metrics/gateway-metrics.ts";
 import type { ControllerDirectory } from "./quorum/controller-directory.ts";
 import { FaultObserver } from "./quorum/fault-observer.ts";
-import { type LeaderCallLimits, LeaderClient } from "./quorum/leader-client.ts";
+import { LeaderClient } from "./quorum/leader-client.ts";
 import type { QuorumClientOptions } from "./quorum/quorum-client.ts";
 import { withCluster } from "./quorum/request-log-line.ts";
 
@@ -27,7 +27,6 @@ interface BindingOptions<E> {
   /** Undefined where all bindings lead to the same cluster. */
   readonly clusterOf: ((env: E) => string | undefined) | undefined;
   readonly timers: Timers;
-  readonly leaderLimits: LeaderCallLimits;
   readonly writeLine: (line: string) => void;
   readonly exceededLimits: Record<LimitName, number>;
 }
@@ -68,9 +67,9 @@ export class ClusterBindings<E extends object> {
   }
 
   #bind(env: E, state: ClusterState): BoundCluster {
-    const { directoryOf, accessOf, timers, leaderLimits } = this.#options;
-    const directory = directoryOf(env);
-    const leaderClient = new LeaderClient(directory, state.leaderCache, timers, leaderLimits);
+    const { directoryOf, accessOf, timers } = this.#options;
+    const directory = state.faultObserver.around(directoryOf(env));
+    const leaderClient = new LeaderClient(directory, state.leaderCache, timers);
     return { ...state, directory, leaderClient, timers, access: accessOf(env) };
   }
 }

@@ -5,11 +5,8 @@ import { QuorateClient, type QuorateClientOptions } from "../../../client/quorat
 import { startIdleSession } from "../../harness/idle-session.ts";
 
 const FIRST_BROKER_ID = 100;
-/**
- * The brokers that start together. The gateways, the objects and the imitated network share one
- * thread.
- */
-const GROUP_SIZE = 20;
+/** Each registration wakes all running brokers, so larger groups need less work. */
+const GROUP_SIZE = 50;
 
 /**
  * Returns the function that stops them. It rejects if a session has reported an error since the

@@ -52,28 +52,57 @@ export function useHostedClock(): void {
   Date.now = () => Math.floor(performance.now());
 }
 
-export function bindingsOf(env: PlatformEnv, caller: Caller): Env {
+/**
+ * Six calls of a request or an object can wait for their responses, and further ones are queued.
+ * Cloudflare does not say whether calls to objects count, so this assumes the worse case.
+ */
+export class Connections {
+  readonly #queue: (() => void)[] = [];
+  #free = 6;
+
+  async use<T>(send: () => Promise<T>): Promise<T> {
+    if (this.#free-- <= 0) await new Promise<void>((resolve) => this.#queue.push(resolve));
+    try {
+      return await send();
+    } finally {
+      this.#free += 1;
+      this.#queue.shift()?.();
+    }
+  }
+}
+
+export function bindingsOf(env: PlatformEnv, caller: Caller, connections: () => Connections): Env {
   const { NETWORK: network } = env;
   const namespaceOf = (namespace: NamespaceName) => ({
     getByName: (name: string) =>
-      stubOf(network, caller, { namespace, name, fromId: caller.id, depth: caller.depth + 1 }),
+      stubOf(network, caller, connections, {
+        namespace,
+        name,
+        fromId: caller.id,
+        depth: caller.depth + 1,
+      }),
   });
   const stores = env.KV_BINDINGS.map((name) => [name, storeOf(network, caller)]);
   const namespaces = { CONTROLLER: namespaceOf("CONTROLLER"), REGISTRY: namespaceOf("REGISTRY") };
   return { ...env, ...Object.fromEntries(stores), ...namespaces };
 }
 
-function stubOf(network: NetworkRpc, caller: Caller, route: Route): object {
+function stubOf(
+  network: NetworkRpc,
+  caller: Caller,
+  connections: () => Connections,
+  route: Route,
+): object {
   const counted = (): Route => ({ ...route, callCount: caller.countCall?.() });
   const fetch = (request: Request) => {
     const routed = new Request(request);
     routed.headers.set(ROUTE_HEADER, JSON.stringify(counted()));
-    return network.fetch(routed);
+    return connections().use(() => network.fetch(routed));
   };
   const call =
     (method: string) =>
     async (...args: unknown[]) =>
-      network.call(counted(), method, args);
+      connections().use(() => network.call(counted(), method, args));
   return new Proxy({}, { get: (_, method: string) => (method === "fetch" ? fetch : call(method)) });
 }
 

@@ -15,6 +15,10 @@ export interface Conditions {
   readonly dropsPeerMessages: boolean;
   /** While true, the calls of the gateways fail, and their WebSockets drop all messages. */
   readonly isolatesGateways: boolean;
+  /** Calls and handshakes to and from the controller with this id get no response meanwhile. */
+  readonly hungId: number | null;
+  /** The message of the error with which all calls to objects fail. */
+  readonly callError: string | null;
   /**
    * Further calls of one request of a gateway fail. The Paid plan allows 10,000, and the Free plan
    * 1,000.
@@ -33,6 +37,8 @@ export const HOSTED: Conditions = {
   oneWayMs: { "0-1": 5, "0-2": 15, "0-3": 45, "1-2": 15, "1-3": 45, "2-3": 55 },
   dropsPeerMessages: false,
   isolatesGateways: false,
+  hungId: null,
+  callError: null,
   maxCallsPerRequest: 10_000,
   alarmDelayMs: 0,
 };

@@ -3,17 +3,27 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Env } from "../../../workers/bindings/env.ts";
 import worker from "../../../workers/index.ts";
-import { bindingsOf, type PlatformEnv, useHostedClock } from "./bindings.ts";
+import { bindingsOf, Connections, type PlatformEnv, useHostedClock } from "./bindings.ts";
 
 useHostedClock();
 
 let bindings: Env | undefined;
-const requests = new AsyncLocalStorage<{ callCount: number }>();
+const requests = new AsyncLocalStorage<{ callCount: number; connections: Connections }>();
 const countCall = () => ++requests.getStore()!.callCount;
 
 export default {
   fetch(request, env, ctx) {
-    bindings ??= bindingsOf(env, { id: 0, depth: 1, isGateway: true, countCall });
-    return requests.run({ callCount: 0 }, worker.fetch, request, bindings, ctx);
+    bindings ??= bindingsOf(
+      env,
+      { id: 0, depth: 1, isGateway: true, countCall },
+      () => requests.getStore()!.connections,
+    );
+    return requests.run(
+      { callCount: 0, connections: new Connections() },
+      worker.fetch,
+      request,
+      bindings,
+      ctx,
+    );
   },
 } satisfies ExportedHandler<PlatformEnv>;

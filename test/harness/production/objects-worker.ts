@@ -20,6 +20,7 @@ import {
 import {
   bindingsOf,
   type Caller,
+  Connections,
   type NetworkRpc,
   type PlatformEnv,
   ROUTE_HEADER,
@@ -86,7 +87,8 @@ function settle(ctx: DurableObjectState, env: PlatformEnv) {
     if (cursor.rowsWritten > 0) place.flushedMs = realNow() + conditions.flushMs;
     return cursor;
   };
-  return bindingsOf(env, place);
+  const connections = new Connections();
+  return bindingsOf(env, place, () => connections);
 }
 
 function receive(object: object, ctx: DurableObjectState, method: string, args: unknown[]) {
@@ -172,11 +174,14 @@ export class Network extends WorkerEntrypoint<PlatformEnv> implements NetworkRpc
       throw new Error("Too many subrequests.");
     }
     if (callCount > 0 && conditions.isolatesGateways) throw new Error("Network connection lost.");
+    if (conditions.callError !== null) throw new Error(conditions.callError);
     if (namespace === "REGISTRY") registryCalls += 1;
     const objectId = this.env[namespace]!.idFromName(name).toString();
     const id = Number(/controller-(\d+)$/.exec(name)?.[1] ?? 0);
     const place = places.get(objectId) ?? { id, namespace, name, depth, flushedMs: 0 };
     places.set(objectId, place);
+    while (conditions.hungId === id || conditions.hungId === route.fromId)
+      await unobservedWait(100);
     await waitUntil(arrivalMs(senderOf(route), id));
     place.depth = depth;
     return { place, stub: stubOf(this.env, place) };

@@ -16,6 +16,7 @@ import { freePorts, LOOPBACK } from "../../../host/ports.ts";
 import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
 import { accessTo, DeploymentLog, type DeploymentOptions } from "../deployment/deployment.ts";
 import { waitUntil } from "../kafka/deadline.ts";
+import { waitMs } from "../wait.ts";
 import type { Conditions, Control, ObjectUsage, PlatformUsage } from "./conditions.ts";
 import { startEdge } from "./edge.ts";
 import { hostedWorkerd } from "./install-workerd.ts";
@@ -90,6 +91,12 @@ export async function startPlatform(options: PlatformOptions = {}) {
     restartObjects: () => send({ kind: "restart" }),
     /** Stops the clock of the controller with this id in every cluster, until its restart. */
     stopClock: (controllerId: number) => send({ kind: "stop-clock", controllerId }),
+    /** Pauses the process with all isolates. */
+    async suspend(durationMs: number): Promise<void> {
+      child.kill("SIGSTOP");
+      await waitMs(durationMs);
+      child.kill("SIGCONT");
+    },
     async close(): Promise<void> {
       stopEdge();
       kill();

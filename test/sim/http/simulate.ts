@@ -12,6 +12,7 @@ import { sharedDocument } from "../../harness/controller/cluster-options.ts";
 import type { Run } from "../simulate.ts";
 import { AIMED_FAULTS } from "./aimed-faults.ts";
 import { RANDOM_FAULTS } from "./faults.ts";
+import { runOutage } from "./outage.ts";
 import { BROKER_IDS, FAULTY_MS, type HttpPlan } from "./plan.ts";
 import { sleep } from "./platform/clock.ts";
 import { replaceGlobals } from "./platform/globals.ts";
@@ -80,6 +81,7 @@ async function runPhases(world: HttpWorld, fleet: Fleet): Promise<void> {
   network.faultsPerMille = 0;
   world.log("all faults have ended");
   await awaitRecovery(world, fleet, completedMs);
+  await runOutage(world, fleet);
 }
 
 async function setUp(world: HttpWorld, fleet: Fleet): Promise<void> {

@@ -41,6 +41,8 @@ export class HttpWorld {
   readonly network: Network;
   readonly deployment: Deployment;
   readonly responseListeners: ((answered: Answered) => void)[] = [];
+  /** The programs of `start`. */
+  readonly users: Program[] = [];
   readonly requests = { sent: 0, answered: 0 };
   /** True while users with a valid token begin nothing, so that the cluster can park. */
   isLull = false;
@@ -71,7 +73,9 @@ export class HttpWorld {
   }
 
   start(name: string, main: () => Promise<void>): void {
-    this.clock.after(new Program(name), 0, main);
+    const program = new Program(name);
+    this.users.push(program);
+    this.clock.after(program, 0, main);
   }
 
   async step(): Promise<void> {

@@ -76,8 +76,34 @@ const OF_CLIENT_AND_GATEWAY: readonly Mutant[] = [
     patches: [
       {
         file: "client/broker/request-loop.ts",
-        find: "await sleep(RETRY_MS, signal);",
+        find: "await sleep(this.#backoff.nextMs(), signal);",
         replace: "return;",
+      },
+    ],
+  },
+  {
+    name: "search-without-backoff",
+    description: "a gateway asks for the leader every 100 ms, however long the outage lasts",
+    detectedBy: "waiting-lowers-rate",
+    patches: [
+      {
+        file: "workers/gateway/quorum/search-backoff.ts",
+        find: "MAX_PAUSE_MS = 500",
+        replace: "MAX_PAUSE_MS = 100",
+      },
+    ],
+  },
+  {
+    name: "pause-outlasts-session",
+    description: "in a long outage, one broker pauses its heartbeats for longer than a session",
+    detectedBy: "session-survives-outage",
+    patches: [
+      {
+        file: "client/broker/heartbeats.ts",
+        find: "const state = await send(this.#options.request());",
+        replace: `const silentMs = performance.now() - this.#answeredMs;
+          if (this.#options.brokerId === 11 && silentMs > 10_000 && silentMs < 40_000) await sleep(40_000 - silentMs);
+          const state = await send(this.#options.request());`,
       },
     ],
   },

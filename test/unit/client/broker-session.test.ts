@@ -95,6 +95,20 @@ test.each([200, 401, 403])(
   },
 );
 
+test("a shutdown that has to wait slows down to about one heartbeat in each interval", async () => {
+  const { cluster, session } = await running();
+  const updates = { position: "5", has_more: false, events: [] };
+  const heartbeat = () => Response.json({ is_fenced: false, should_shut_down: false, updates });
+  cluster.faults = { heartbeat, "heartbeat with read": () => sleep(200).then(heartbeat) };
+  void session.shutDown(() => undefined);
+  await vi.advanceTimersByTimeAsync(3000);
+  cluster.requests.length = 0;
+  await vi.advanceTimersByTimeAsync(20_000);
+  const { length } = cluster.requests.filter((kind) => kind !== "read");
+  expect(length).toBeGreaterThanOrEqual(10);
+  expect(length).toBeLessThanOrEqual(20);
+});
+
 test("a shutdown does not wait for the response to an earlier heartbeat", async () => {
   const { session } = await running();
   const flush = vi.fn();

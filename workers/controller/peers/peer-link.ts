@@ -84,6 +84,7 @@ type LinkState =
 /** The requesting side. */
 class PeerLink {
   readonly #pending = new Map<number, Resolvers>();
+  readonly #handshake = new AbortController();
   #state: LinkState = { kind: "opening", unsent: [] };
 
   /** Opens the link; requests are queued until it is open. */
@@ -122,6 +123,8 @@ class PeerLink {
     const state = this.#state;
     this.#end(new Error(reason));
     if (state.kind === "open") state.socket.close(1000, reason);
+    // Cloudflare lets six handshakes wait at a time, and queues those to healthy peers behind them.
+    if (state.kind === "opening") this.#handshake.abort();
   }
 
   #send(socket: WebSocket, bytes: Uint8Array): void {
@@ -136,6 +139,7 @@ class PeerLink {
   async #open(stub: ControllerStub): Promise<void> {
     const request = new Request(`http://controller${PEER_PATH}`, {
       headers: { upgrade: "websocket" },
+      signal: this.#handshake.signal,
     });
     const { webSocket, status } = await stub.fetch(request);
     if (webSocket === null) throw new Error(`the peer refused the link: status ${status}`);

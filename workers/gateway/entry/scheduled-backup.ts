@@ -15,7 +15,7 @@ import {
   unchangedKey,
 } from "../backup/stored-backups.ts";
 import { directoryOf } from "../directory/durable-object-directory.ts";
-import { DEFAULT_CALL_LIMITS, LeaderClient } from "../quorum/leader-client.ts";
+import { LeaderClient } from "../quorum/leader-client.ts";
 import { QuorumClient } from "../quorum/quorum-client.ts";
 import { RequestState } from "../quorum/request-state.ts";
 
@@ -90,7 +90,7 @@ async function storeBackup(scheduledTime: number, env: Env): Promise<void> {
 function quorumClientOf(env: Env): QuorumClient {
   const directory = directoryOf(env);
   const leaderCache = { leaderId: null, clusterId: null };
-  const leaderClient = new LeaderClient(directory, leaderCache, timers, DEFAULT_CALL_LIMITS);
+  const leaderClient = new LeaderClient(directory, leaderCache, timers);
   const options = { directory, leaderClient, leaderCache, timers, access: accessOf(env) };
   return new QuorumClient(options, new RequestState());
 }

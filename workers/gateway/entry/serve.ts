@@ -1,5 +1,6 @@
 /** Selects the bindings for each HTTP request of the Worker, and passes it to the gateway. */
 
+import { logJson } from "../../../src/base/log-json.ts";
 import { bindingProblem } from "../../bindings/binding-check.ts";
 import { DEFAULT_CLUSTER } from "../../bindings/cluster-record.ts";
 import { clusterKeyOf, type Env } from "../../bindings/env.ts";
@@ -14,6 +15,7 @@ import { bindingError } from "../http/binding-error.ts";
 import { NOT_RUNNING } from "../http/front-headers.ts";
 import { errorBody, type HttpError } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
+import { messageOfCause, withAccountLimit } from "../http/platform-error.ts";
 import { SECURITY_HEADERS } from "../http/security-headers.ts";
 import { limitFailedLogins } from "../middleware/limit-failed-logins.ts";
 import type { ControllerDirectory } from "../quorum/controller-directory.ts";
@@ -168,7 +170,12 @@ function repeatable(request: Request): Request | null {
   return bytes <= MAX_REPEATED_BYTES ? (request.clone() as Request) : null;
 }
 
-function errorResponse(error: HttpError): Response {
-  const headers = { ...error.headers, ...SECURITY_HEADERS, "X-Request-Id": newUuid() };
+function errorResponse(thrown: HttpError): Response {
+  const { cause } = thrown;
+  const requestId = newUuid();
+  if (cause !== undefined)
+    writeLine(logJson({ event: "request-failed", requestId, reason: messageOfCause(cause) }));
+  const error = withAccountLimit(thrown, cause);
+  const headers = { ...error.headers, ...SECURITY_HEADERS, "X-Request-Id": requestId };
   return Response.json(errorBody(error), { status: error.status, headers });
 }

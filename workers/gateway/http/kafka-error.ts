@@ -56,7 +56,8 @@ export type ErrorReason =
   | "unknown-topic"
   | "not-an-access-token"
   | "bootstrap-token-required"
-  | "replaced-secret";
+  | "replaced-secret"
+  | "account-limit";
 
 /** The JSON body of an error response. */
 export function errorBody({ errorCode, message }: HttpError) {
@@ -176,8 +177,8 @@ export function requireNoError(errorCode: number, message: string | null): void 
 }
 
 /** A 503 response. A retry may succeed. */
-export function unavailable(message: string): HttpError {
-  return new HttpError(503, 50003, message, retryAfter(503));
+export function unavailable(message: string, cause?: unknown): HttpError {
+  return Object.assign(new HttpError(503, 50003, message, retryAfter(503)), { cause });
 }
 
 function retryAfter(status: ErrorStatus): Readonly<Record<string, string>> {

@@ -101,10 +101,13 @@ export class Semaphore {
     const waiter: Waiter = { permit, seenMs: 0, isGranted: false };
     this.#enqueue(waiter);
     for (let waitedMs = 0; waitedMs < maxWaitMs; waitedMs += CHECK_MS) {
-      const { promise, resolve } = Promise.withResolvers<void>();
-      waiter.wake = resolve;
-      const cancel = this.#timers.after(CHECK_MS, resolve);
-      await promise;
+      // A wake by another request arrives later. If it had used up the timer's promise, the timer
+      // could fire without effect before, and the platform would end this request as hung.
+      const woken = Promise.withResolvers<void>();
+      const due = Promise.withResolvers<void>();
+      waiter.wake = woken.resolve;
+      const cancel = this.#timers.after(CHECK_MS, due.resolve);
+      await Promise.race([woken.promise, due.promise]);
       cancel();
       if (!waiter.isGranted) this.#enqueue(waiter);
       this.#advance();

@@ -35,10 +35,35 @@ export class FaultObserver {
   /** By the id of each controller whose last call has failed, or has shown stopped timers. */
   readonly #failures = new Map<number, Fault>();
   readonly #counts = new Map<number, FaultCounts>();
+  #lastRejection: { readonly cause: unknown } | null = null;
 
   constructor(timers: Timers, writeLine: (line: string) => void) {
     this.#timers = timers;
     this.#writeLine = writeLine;
+  }
+
+  /**
+   * The last failed call to a controller; a new object for each. Requests share their calls and the
+   * search for a leader, so it explains all that were running at that time.
+   */
+  get lastRejection(): { readonly cause: unknown } | null {
+    return this.#lastRejection;
+  }
+
+  /** The same directory, whose calls set `lastRejection`. */
+  around(directory: ControllerDirectory): ControllerDirectory {
+    const onError = (cause: unknown): never => {
+      this.#lastRejection = { cause };
+      throw cause;
+    };
+    return {
+      ...directory,
+      get nearestId() {
+        return directory.nearestId ?? null;
+      },
+      ids: () => directory.ids(),
+      call: (...args) => directory.call(...args).catch(onError),
+    };
   }
 
   /** Never rejects. The result is in the order of the controller ids. */

@@ -157,6 +157,7 @@ export class HostedVoters {
       (error: Error) => {
         throw unavailable(
           `Controller ${id} is not a voter, but cannot be created or deleted: ${error.message}. Repeat the request.`,
+          error,
         );
       },
     );

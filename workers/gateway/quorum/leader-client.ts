@@ -1,7 +1,7 @@
 /** Finds the active controller and calls it, with retries and a time limit. */
 
 import { GATEWAY_RETENTION_MS } from "../../../src/controller/call-data/idempotency.ts";
-import { ParkedReplies, WAKE } from "../../../src/controller/call-data/parked.ts";
+import { ParkedReplies, parkedReplyOf, WAKE } from "../../../src/controller/call-data/parked.ts";
 import {
   type ApiReply,
   type ApiRequest,
@@ -11,9 +11,11 @@ import {
 } from "../../../src/controller/node/call-table.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { type Timers, wait } from "../../bindings/timers.ts";
+import { accountLimitOf } from "../http/platform-error.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
 import { asRetry } from "./idempotency.ts";
 import { probeForNewLeader } from "./new-leader-probe.ts";
+import { SearchBackoff } from "./search-backoff.ts";
 
 /** What an isolate caches between requests. Stale values cost time, not correctness. */
 export interface LeaderCache {
@@ -22,20 +24,15 @@ export interface LeaderCache {
   clusterId: string | null;
 }
 
-export interface LeaderCallLimits {
-  /** For the whole call, including backoff and retries. */
-  readonly totalMs: number;
-  readonly perTryMs: number;
-  readonly minBackoffMs: number;
-  readonly maxBackoffMs: number;
-}
+/** For the whole call, including backoff and retries. */
+const TOTAL_MS = 5000;
+const PER_TRY_MS = 4000;
 
-export const DEFAULT_CALL_LIMITS: LeaderCallLimits = {
-  totalMs: 5000,
-  perTryMs: 4000,
-  minBackoffMs: 5,
-  maxBackoffMs: 100,
-};
+/**
+ * How often a waiting call looks whether it has the turn, or another one has found the leader: at a
+ * share of its age, within these bounds.
+ */
+const LOOK = { share: 1 / 16, minMs: 5, maxMs: 100 };
 
 /**
  * How long a change may be retried, even if this process was suspended in between: later, its
@@ -55,11 +52,10 @@ const WAKE_MS = 4000;
  */
 const MAX_LATE_MS = 500;
 
-/**
- * For all calls together, so that the load of the controllers does not grow with the requests that
- * wait for a leader. The calls beyond these rates use the leader that another one finds.
- */
-export const PER_SECOND = { rounds: 100, probes: 20 };
+/** For all calls together, also while a slow leader answers some of them. */
+export const PROBES_PER_SECOND = 4;
+/** A probe calls several controllers, so it is followed by a longer pause. */
+const PAUSES_PER_PROBE = 2;
 
 export type LeaderOutcome =
   /** `isRepeated`: an earlier attempt may have taken effect. */
@@ -78,15 +74,16 @@ export type LeaderOutcome =
 
 /** The state of one call. */
 interface Search {
+  readonly startMs: number;
   deadlineMs: number;
-  /** The deadline for retrying a write that may have taken effect. */
-  readonly repeatEndMs: number;
   readonly unformatted: Set<number>;
   /** The controllers that were tried in this round. */
   tried: Set<number>;
   /** The leader that the last controller named, until it is tried. */
   hint: number | null;
-  backoffMs: number;
+  /** Whether this round asks only one controller, and the leader that it names. */
+  isBrief: boolean;
+  readonly pendingProbes: Map<number, Promise<ApiReply>>;
   /** Whether a write was sent that may have taken effect. */
   isUncertain: boolean;
   hasMetWake: boolean;
@@ -94,6 +91,8 @@ interface Search {
    * Retries would add to the overload of a Durable Object, so the current round is the last one.
    */
   hasMetOverload: boolean;
+  /** The platform rejects the calls to all controllers. */
+  hasMetAccountLimit: boolean;
   /** Null until an attempt has failed. */
   parked: ParkedReplies | null;
 }
@@ -102,20 +101,14 @@ export class LeaderClient {
   readonly #directory: ControllerDirectory;
   readonly #cache: LeaderCache;
   readonly #timers: Timers;
-  readonly #limits: LeaderCallLimits;
-  readonly #rounds = new RateLimit(PER_SECOND.rounds);
-  readonly #probes = new RateLimit(PER_SECOND.probes);
+  readonly #backoff: SearchBackoff;
+  readonly #probes = new RateLimit(PROBES_PER_SECOND);
 
-  constructor(
-    directory: ControllerDirectory,
-    cache: LeaderCache,
-    timers: Timers,
-    limits: LeaderCallLimits = DEFAULT_CALL_LIMITS,
-  ) {
+  constructor(directory: ControllerDirectory, cache: LeaderCache, timers: Timers) {
     this.#directory = directory;
     this.#cache = cache;
     this.#timers = timers;
-    this.#limits = limits;
+    this.#backoff = new SearchBackoff(timers);
   }
 
   /**
@@ -123,24 +116,12 @@ export class LeaderClient {
    * must be idempotent, by its nature or by an idempotency key.
    */
   async call(first: ApiRequest): Promise<LeaderOutcome> {
-    const { totalMs, perTryMs, minBackoffMs } = this.#limits;
     let request = first;
-    const startMs = this.#timers.nowMs();
-    const search: Search = {
-      deadlineMs: startMs + totalMs,
-      repeatEndMs: startMs + REPEAT_MS,
-      unformatted: new Set(),
-      tried: new Set(),
-      hint: null,
-      backoffMs: minBackoffMs,
-      isUncertain: false,
-      hasMetWake: false,
-      hasMetOverload: false,
-      parked: null,
-    };
+    const search = this.#begin();
     for (;;) {
       const leftMs = endMsOf(search) - this.#timers.nowMs();
-      if (leftMs <= 0) return { kind: search.isUncertain ? "unknown" : "no-leader" };
+      if (leftMs <= 0 || search.hasMetAccountLimit)
+        return { kind: search.isUncertain ? "unknown" : "no-leader" };
       const id = this.#next(search);
       if (id === null) {
         const outcome = this.#outcomeOfRound(search);
@@ -149,7 +130,7 @@ export class LeaderClient {
         continue;
       }
       const maxWaitMs = maxWaitMsOf(request);
-      const timeoutMs = Math.min(perTryMs, leftMs) + maxWaitMs;
+      const timeoutMs = Math.min(PER_TRY_MS, leftMs) + maxWaitMs;
       const sentMs = this.#timers.nowMs();
       const reply = await this.#try(id, request, timeoutMs, search);
       const elapsedMs = Math.max(this.#timers.nowMs() - sentMs, 0);
@@ -158,7 +139,10 @@ export class LeaderClient {
       // which has delayed its timer.
       search.deadlineMs += waitedMs + Math.max(elapsedMs - timeoutMs, 0);
       const final = this.#learn(id, reply, search) ? reply : this.#parkedReply(id, reply, search);
-      if (final !== null) return { kind: "answered", reply: final, isRepeated: search.isUncertain };
+      if (final !== null) {
+        this.#backoff.reset();
+        return { kind: "answered", reply: final, isRepeated: search.isUncertain };
+      }
       if (reply?.kind === "not-controller" && reply.isWaking && !search.hasMetWake) {
         search.hasMetWake = true;
         search.deadlineMs += WAKE_MS;
@@ -166,6 +150,16 @@ export class LeaderClient {
       search.isUncertain ||= mayHaveWritten(request, reply);
       request = afterWaiting(request, waitedMs);
     }
+  }
+
+  /** A first attempt needs no turn, because the outage may be over. It delays the next turn. */
+  #begin(): Search {
+    const search = newSearch(this.#timers.nowMs());
+    if (this.#cache.leaderId === null && this.#backoff.isSearching) {
+      this.#backoff.pause();
+      this.#beginBriefRound(search);
+    }
+    return search;
   }
 
   /**
@@ -189,9 +183,9 @@ export class LeaderClient {
     const { hint, tried, unformatted } = search;
     const isFirst = hint === null && tried.size === 0 && unformatted.size === 0;
     if (isFirst && this.#cache.leaderId !== null) return this.#cache.leaderId;
-    const ids = this.#directory.ids().filter((id) => !tried.has(id) && !unformatted.has(id));
+    const ids = this.#candidateIds(search).filter((id) => !tried.has(id));
     const first = [hint, this.#cache.leaderId].find((id) => id !== null && ids.includes(id));
-    return first ?? ids[0] ?? null;
+    return first ?? (search.isBrief ? undefined : ids[0]) ?? null;
   }
 
   /** Null if another round may find the active controller. */
@@ -202,15 +196,28 @@ export class LeaderClient {
   }
 
   async #backOff(search: Search, leftMs: number): Promise<void> {
-    const delayMs = Math.min(search.backoffMs, leftMs);
+    const shareMs = Math.ceil(LOOK.share * (this.#timers.nowMs() - search.startMs));
+    const delayMs = Math.min(Math.max(shareMs, LOOK.minMs), LOOK.maxMs, leftMs);
     const dueMs = this.#timers.nowMs() + delayMs;
     await wait(this.#timers, delayMs);
     const lateMs = this.#timers.nowMs() - dueMs;
     if (lateMs > MAX_LATE_MS) search.deadlineMs += lateMs;
-    search.backoffMs = Math.min(search.backoffMs * 2, this.#limits.maxBackoffMs);
+    // A call at the end of its time would not use its turn.
+    if (this.#timers.nowMs() >= endMsOf(search)) return;
     const { leaderId } = this.#cache;
-    if (this.#rounds.take("", this.#timers.nowMs()) === 0) search.tried = new Set();
-    else if (leaderId !== null) search.tried.delete(leaderId);
+    if (leaderId !== null && this.#candidateIds(search).includes(leaderId))
+      search.tried.delete(leaderId);
+    else if (this.#backoff.takeTurn()) this.#beginBriefRound(search);
+  }
+
+  #beginBriefRound(search: Search): void {
+    search.tried = new Set();
+    search.hint = this.#backoff.nextOf(this.#candidateIds(search));
+    search.isBrief = true;
+  }
+
+  #candidateIds({ unformatted }: Search): number[] {
+    return this.#directory.ids().filter((id) => !unformatted.has(id));
   }
 
   /**
@@ -229,8 +236,11 @@ export class LeaderClient {
         directory: this.#directory,
         timers: this.#timers,
         cachedLeaderId: () => this.#cache.leaderId,
+        pending: search.pendingProbes,
         canProbe: () =>
-          maxWaitMsOf(request) === 0 && this.#probes.take("", this.#timers.nowMs()) === 0,
+          maxWaitMsOf(request) === 0 &&
+          this.#probes.take("", this.#timers.nowMs()) === 0 &&
+          this.#backoff.takeTurn(PAUSES_PER_PROBE),
         onEnd: (result) => {
           if (typeof result === "object") this.#cache.leaderId = result.leaderId;
           isAbandoned = true;
@@ -243,6 +253,7 @@ export class LeaderClient {
       };
       const onError = (error: { readonly overloaded?: boolean } | undefined): void => {
         search.hasMetOverload ||= error?.overloaded === true;
+        search.hasMetAccountLimit ||= accountLimitOf(error) !== null;
         onReply(null);
       };
       const sent = search.isUncertain ? asRetry(request) : request;
@@ -261,16 +272,38 @@ export class LeaderClient {
         return true;
       }
     }
+    if (reply === null) this.#backoff.onNoReply(id);
+    if (search.isBrief && search.tried.size > 0) this.#backoff.onWrongHint();
     search.tried.add(id);
     if (this.#cache.leaderId === id) this.#cache.leaderId = null;
     if (reply?.kind === "not-formatted") search.unformatted.add(id);
+    // These outcomes depend on the replies of the other controllers.
+    if (reply?.kind === "not-formatted" || parkedReplyOf(reply) || search.hasMetOverload)
+      search.isBrief = false;
     search.hint = reply?.kind === "not-controller" ? reply.leaderId : null;
     return false;
   }
 }
 
-function endMsOf({ isUncertain, deadlineMs, repeatEndMs }: Search): number {
-  return isUncertain ? Math.min(deadlineMs, repeatEndMs) : deadlineMs;
+function newSearch(startMs: number): Search {
+  return {
+    startMs,
+    deadlineMs: startMs + TOTAL_MS,
+    unformatted: new Set(),
+    tried: new Set(),
+    hint: null,
+    isBrief: false,
+    pendingProbes: new Map(),
+    isUncertain: false,
+    hasMetWake: false,
+    hasMetOverload: false,
+    hasMetAccountLimit: false,
+    parked: null,
+  };
+}
+
+function endMsOf({ isUncertain, deadlineMs, startMs }: Search): number {
+  return isUncertain ? Math.min(deadlineMs, startMs + REPEAT_MS) : deadlineMs;
 }
 
 /** Whether a call without a final reply may have changed something. */

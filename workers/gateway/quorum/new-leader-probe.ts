@@ -16,6 +16,11 @@ const STATUS_TIMEOUT_MS = 300;
 interface ProbeOptions {
   readonly directory: ControllerDirectory;
   readonly timers: Timers;
+  /**
+   * The unanswered probes of this call, by controller. An RPC cannot be cancelled, and keeps one of
+   * the request's six connections until the request ends. So no controller gets a second one.
+   */
+  readonly pending: Map<number, Promise<ApiReply>>;
   /** The cached leader id; null when unknown. */
   readonly cachedLeaderId: () => number | null;
   /** Whether to ask the controllers for the leader now. Otherwise only the cache is read. */
@@ -117,13 +122,18 @@ function collectStatuses(options: ProbeOptions): Promise<ControllerStatus[]> {
 
 async function statusOf(
   id: number,
-  { directory, timers }: ProbeOptions,
+  { directory, timers, pending }: ProbeOptions,
 ): Promise<ControllerStatus | null> {
+  let isAbandoned = false;
   try {
-    const call: Promise<ApiReply> = directory.call(id, { kind: "status" });
+    const call =
+      pending.get(id) ??
+      directory.call(id, { kind: "status" }, () => isAbandoned).finally(() => pending.delete(id));
+    pending.set(id, call);
     const reply = await withDeadline(timers, STATUS_TIMEOUT_MS, call);
     return reply.kind === "status" ? reply.status : null;
   } catch {
+    isAbandoned = true;
     return null;
   }
 }

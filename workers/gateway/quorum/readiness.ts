@@ -4,7 +4,7 @@
  */
 
 import type { OffsetAndEpoch } from "../../../src/controller/call-data/offset-and-epoch.ts";
-import { ParkedReplies, WAKE } from "../../../src/controller/call-data/parked.ts";
+import { ParkedReplies, parkedReplyOf, WAKE } from "../../../src/controller/call-data/parked.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { type Timers, wait } from "../../bindings/timers.ts";
@@ -26,6 +26,8 @@ type Readiness =
 /** Less than the 2 s for which load balancers wait, and longer than an election takes. */
 const TIMEOUT_MS = 1500;
 const RETRY_INTERVAL_MS = 50;
+/** After a check without a majority. The last attempt is still shortly before the timeout. */
+const OUTAGE_INTERVAL_MS = 450;
 
 const PROBE: ApiRequest = {
   kind: "read",
@@ -38,11 +40,18 @@ const PROBE: ApiRequest = {
  * Asks all controllers in parallel, and repeatedly those that do not lead, so that a hanging
  * controller does not delay the result.
  */
-export function readiness(directory: ControllerDirectory, timers: Timers): Promise<Readiness> {
+export function readiness(
+  directory: ControllerDirectory,
+  timers: Timers,
+  intervalMs = RETRY_INTERVAL_MS,
+): Promise<Readiness> {
   const asked = new Set<number>();
   const unformatted = new Set<number>();
   const latest = new Map<number, ApiReply | null>();
   const parked = new ParkedReplies();
+  // A parked controller without a majority must be woken within this check.
+  const pauseMsAfter = (reply: ApiReply | null) =>
+    parkedReplyOf(reply) ? RETRY_INTERVAL_MS : intervalMs;
   let found: Readiness | null = null;
   return new Promise((resolve) => {
     const end = (readiness: Readiness): void => {
@@ -72,7 +81,7 @@ export function readiness(directory: ControllerDirectory, timers: Timers): Promi
         if (stoppedMs !== null && reply?.kind === "result")
           return end({ kind: "timers-stopped", controllerId: id });
         learn(id, parked.add(id, reply, timers.nowMs()) ?? reply);
-        await wait(timers, RETRY_INTERVAL_MS);
+        await wait(timers, pauseMsAfter(reply));
       }
     };
     const askNewVoters = (): void => {
@@ -90,6 +99,8 @@ const SHARED_MS = 200;
 
 interface Checks {
   readonly rate: RateLimit;
+  /** When the running check has begun; null without one. */
+  startMs: number | null;
   last: { readonly found: Readiness; readonly endedMs: number } | null;
 }
 
@@ -104,14 +115,23 @@ export async function sharedReadiness(
   directory: ControllerDirectory,
   timers: Timers,
 ): Promise<Readiness> {
-  const checks = CHECKS.get(directory) ?? { rate: new RateLimit(CHECKS_PER_SECOND), last: null };
+  const checks = CHECKS.get(directory) ?? {
+    rate: new RateLimit(CHECKS_PER_SECOND),
+    startMs: null,
+    last: null,
+  };
   CHECKS.set(directory, checks);
-  if (checks.rate.take("", timers.nowMs()) === 0) {
-    const found = await readiness(directory, timers);
+  const arrivedMs = timers.nowMs();
+  // In an outage, every client with several addresses probes them all. One slow check serves them.
+  const isOutage = checks.last?.found.kind === "no-majority";
+  const isRunning = checks.startMs !== null && Math.abs(arrivedMs - checks.startMs) < TIMEOUT_MS;
+  if (!(isOutage && isRunning) && checks.rate.take("", arrivedMs) === 0) {
+    checks.startMs = arrivedMs;
+    const found = await readiness(directory, timers, isOutage ? OUTAGE_INTERVAL_MS : undefined);
+    checks.startMs = null;
     checks.last = { found, endedMs: timers.nowMs() };
     return found;
   }
-  const arrivedMs = timers.nowMs();
   for (let waitedMs = 0; ; waitedMs += SHARED_MS) {
     const { last } = checks;
     if (last !== null && last.endedMs >= arrivedMs - SHARED_MS) return last.found;

@@ -36,10 +36,12 @@ export class RequestState {
   /** The pattern of the route, for the log and the metrics; empty without one. */
   route = "";
   /**
-   * Why a WebSocket was refused, for the log. The messages of other routes can quote the request,
-   * so they are not logged.
+   * For the log: the error of the platform behind a 503, or why a WebSocket was refused. The
+   * messages of other routes can quote the request, so they are not logged.
    */
   refusal: string | undefined;
+  /** `FaultObserver.lastRejection` at the start, which says nothing about this request. */
+  earlierRejection: object | null = null;
   /**
    * Whether a success gets no log line. Clients repeat such a request every few seconds, and
    * Cloudflare bills for logs.

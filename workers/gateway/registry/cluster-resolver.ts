@@ -56,6 +56,8 @@ export class ClusterResolver {
   readonly #rate = new RateLimit(RATE.registryLookupsPerSecond);
   #listing: Listing = { version: -1, names: new Set(), lookup: 0 };
   #startedLookups = 0;
+  /** Why the last lookup has failed, for the requests that get no turn; null after a success. */
+  #lastError: unknown = null;
 
   constructor(deployment: Env, timers: Timers = realTimers) {
     this.deployment = deployment;
@@ -72,7 +74,7 @@ export class ClusterResolver {
     if (known === undefined) {
       return this.#find(name).catch((error: unknown) => {
         checkClass("REGISTRY", error);
-        throw unavailable(`Cannot look up cluster ${name}. Nothing was changed.`);
+        throw unavailable(`Cannot look up cluster ${name}. Nothing was changed.`, error);
       });
     }
     const nowMs = this.#timers.nowMs();
@@ -107,12 +109,14 @@ export class ClusterResolver {
       const isListed = this.#listing.names.has(name);
       if (!isListed && this.#listing.lookup > earlierLookups) return this.vacant;
       if (this.#rate.take(isListed ? name : UNLISTED, this.#timers.nowMs()) === 0)
-        return keptAlive(this.#askRegistry(name).catch(() => this.#askCopy(name)));
+        return keptAlive(
+          this.#askRegistry(name).catch((error: unknown) => this.#askCopy(name, error)),
+        );
       await wait(this.#timers, POLL_MS);
       const learned = this.#entries.get(name);
       if (learned !== undefined) return learned.env;
     }
-    throw new Error("no lookup has succeeded");
+    throw this.#lastError ?? new Error("no lookup has succeeded");
   }
 
   async #askRegistry(name: string): Promise<Env> {
@@ -122,6 +126,7 @@ export class ClusterResolver {
     const { record, version, names } = await this.#timed(
       registryOf(this.deployment).lookUp(name, before.version),
     );
+    this.#lastError = null;
     if (lookup > this.#listing.lookup)
       this.#listing = { version, names: names === null ? before.names : new Set(names), lookup };
     if (record !== null) return this.learn(record);
@@ -133,11 +138,12 @@ export class ClusterResolver {
    * The copy can lack a new cluster, so it gives real names their own rate, but cannot show that a
    * name is vacant.
    */
-  async #askCopy(name: string): Promise<Env> {
+  async #askCopy(name: string, registryError: unknown): Promise<Env> {
+    this.#lastError = registryError;
     const { record, names } = await this.#timed(registryCopyOf(this.deployment).lookUp(name, -1));
     const listed = new Set([...this.#listing.names, ...(names ?? [])]);
     this.#listing = { ...this.#listing, names: listed, version: -1 };
-    if (record === null) throw new Error("the copy of the registry lacks the name");
+    if (record === null) throw registryError;
     return this.learn(record);
   }
 

@@ -101,7 +101,8 @@ export async function changeCluster(
   const result = await registryOf(env).change(name, change).catch(noResponse);
   if ("status" in result) {
     if (result.status === 503) checkClass("CONTROLLER", result.message);
-    throw new HttpError(result.status, result.status, result.message);
+    const { status, message } = result;
+    throw Object.assign(new HttpError(status, status, message), { cause: message });
   }
   resolverOf(env).learn(result);
   return result;
@@ -109,7 +110,10 @@ export async function changeCluster(
 
 function noResponse(error: unknown): never {
   checkClass("REGISTRY", error);
-  throw unavailable("The outcome is unknown: the registry does not respond. Repeat the request.");
+  throw unavailable(
+    "The outcome is unknown: the registry does not respond. Repeat the request.",
+    error,
+  );
 }
 
 export function clusterUrl(context: GatewayContext, name: string): string {

@@ -9,6 +9,8 @@ export const HTTP_CHECKS = [
   "cache-equals-image",
   "session-ends-with-cause",
   "recovers",
+  "waiting-lowers-rate",
+  "session-survives-outage",
 ] as const;
 
 export type CheckName = (typeof HTTP_CHECKS)[number] | "no-unexpected-exception";

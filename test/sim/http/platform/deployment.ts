@@ -58,6 +58,8 @@ interface DeploymentOptions {
 export class Deployment {
   readonly gateways: readonly Gateway[];
   readonly controllers: readonly ObjectHost[];
+  /** The calls that gateways have sent to controllers. */
+  gatewayCalls = 0;
   readonly #options: DeploymentOptions;
 
   constructor(options: DeploymentOptions) {
@@ -73,6 +75,7 @@ export class Deployment {
     const to = this.controllers[id - 1]!;
     const call = (requests: readonly ApiRequest[], run: () => Promise<readonly GatewayReply[]>) => {
       const name = requests.map((one) => (one.kind === "write" ? one.api : one.kind)).join();
+      if (network.clock.current instanceof Gateway) this.gatewayCalls += 1;
       const source = `${network.clock.current.name} at ${network.clock.elapsedMs}`;
       return network.exchange(
         { to, name, isRepeatable: !requests.some(isOnlyAttempt) },

@@ -2,14 +2,14 @@
  * How a call finds the active controller, its time limits, and the outcome when a reply is lost.
  */
 
-import { beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { PARKED } from "../../../../src/controller/call-data/parked.ts";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import type { Timers } from "../../../../workers/bindings/timers.ts";
 import {
   type LeaderCache,
   LeaderClient,
-  PER_SECOND,
+  PROBES_PER_SECOND,
 } from "../../../../workers/gateway/quorum/leader-client.ts";
 import { VirtualTimers } from "../http/virtual-timers.ts";
 
@@ -45,6 +45,8 @@ beforeEach(() => {
   timers = new VirtualTimers();
   memory = { leaderId: null, clusterId: null };
   calls = [];
+  const random = vi.spyOn(Math, "random").mockReturnValue(0.5);
+  return () => random.mockRestore();
 });
 
 function leaderOf(controllers: Record<number, Behaviour>): LeaderClient {
@@ -98,11 +100,10 @@ test("a read waits for an election with exponential backoff up to the time limit
     timers.nowMs() >= electedAtMs ? leads(request) : follows(-1)(request);
   const leader = leaderOf({ 1: follows(-1), 2: elected });
   expect((await leader.call(READ)).kind).toBe("answered");
-  // 5, 10, 20, 40, 80, 100, 100.
-  expect(timers.nowMs()).toBe(355);
+  expect(timers.nowMs()).toBe(388);
   electedAtMs = Number.POSITIVE_INFINITY;
   expect(await leader.call(READ)).toEqual({ kind: "no-leader" });
-  expect(timers.nowMs()).toBe(5355);
+  expect(timers.nowMs()).toBe(5388);
 });
 
 test("a read gives up an unresponsive controller after 4 s and an unresponsive quorum after 5 s", async () => {
@@ -312,8 +313,54 @@ test("calls that wait for a leader share their retries, and all find the new one
   const leader = leaderOf({ 1: follows(-1), 2: electing });
   const outcomes = await Promise.all(Array.from({ length: 100 }, () => leader.call(READ)));
   expect(new Set(outcomes.map(({ kind }) => kind))).toEqual(new Set(["answered"]));
-  // The first round and the last try of each call, and the shared rounds of the burst and of 3.2 s.
-  expect(calls.length).toBeLessThanOrEqual(100 * 3 + 2 * 5.2 * PER_SECOND.rounds);
+  // The first round and the last try of each call, and the turns of all together.
+  expect(calls.length).toBeLessThanOrEqual(100 * 3 + 20);
+});
+
+test.each([
+  ["know no leader", follows(-1)],
+  ["name their last leader", follows(1)],
+  ["are unreachable", lost],
+])("a later call of an outage asks about twice a second while the voters %s", async (_, voter) => {
+  const leader = leaderOf({ 1: lost, 2: voter, 3: voter });
+  await leader.call(READ);
+  calls = [];
+  await leader.call(READ);
+  expect(calls.length).toBeLessThanOrEqual(11);
+});
+
+test("a call whose clock is behind that of the previous one keeps the long pauses", async () => {
+  let lagMs = 0;
+  const clock: Timers = {
+    nowMs: () => timers.nowMs() - lagMs,
+    after: (delayMs, run) => timers.after(delayMs, run),
+  };
+  const call = vi.fn(() => Promise.reject(new Error("lost")));
+  const leader = new LeaderClient({ ids: () => [1], call }, memory, clock);
+  await leader.call(READ);
+  call.mockClear();
+  lagMs = 700;
+  await leader.call(READ);
+  expect(call.mock.calls.length).toBeLessThanOrEqual(11);
+});
+
+test("after a long outage, a call finds the new leader within 1.2 s", async () => {
+  for (let outageMs = 6000; outageMs < 9000; outageMs += 130) {
+    const electedMs = timers.nowMs() + outageMs;
+    const voter =
+      (later: Behaviour): Behaviour =>
+      (request) =>
+        (timers.nowMs() < electedMs ? follows(1) : later)(request);
+    const leader = leaderOf({ 1: lost, 2: voter(follows(3)), 3: voter(leads) });
+    while ((await leader.call(READ)).kind !== "answered");
+    expect(timers.nowMs() - electedMs).toBeLessThanOrEqual(1200);
+  }
+});
+
+test("a call sends one probe to a controller that hangs, and so keeps its connections free", async () => {
+  memory.leaderId = 1;
+  await leaderOf({ 1: silent, 2: knows(1, 3), 3: knows(1, 3) }).call(READ);
+  expect(calls.filter((call) => call.endsWith("1"))).toEqual(["read 1", "status 1"]);
 });
 
 test("calls to a silent leader share their probes", async () => {
@@ -321,7 +368,7 @@ test("calls to a silent leader share their probes", async () => {
   const leader = leaderOf({ 1: silent });
   await Promise.all(Array.from({ length: 200 }, () => leader.call(READ)));
   const probes = calls.filter((call) => call === "status 1");
-  expect(probes.length).toBeLessThanOrEqual((2 + 5) * PER_SECOND.probes);
+  expect(probes.length).toBeLessThanOrEqual((2 + 5) * PROBES_PER_SECOND);
 });
 
 test("a call gives up after 5 s, and after 9 s if it has met a waking controller", async () => {

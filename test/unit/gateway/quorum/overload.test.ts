@@ -35,3 +35,12 @@ test.each([
   const reply = await readAtController({ directory: { ids: () => [1], call }, timers }, 1, READ);
   expect([reply, timers.nowMs()]).toEqual(expected);
 });
+
+test("a call ends at the first error about a limit of the account", async () => {
+  const error = new Error("Exceeded allowed duration in Durable Objects free tier.");
+  const call = vi.fn(() => Promise.reject(error));
+  const cache = { leaderId: 1, clusterId: null };
+  const client = new LeaderClient({ ids: () => [1, 2], call }, cache, new VirtualTimers());
+  expect(await client.call(READ)).toEqual({ kind: "no-leader" });
+  expect(call).toHaveBeenCalledOnce();
+});

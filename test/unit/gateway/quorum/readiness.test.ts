@@ -138,3 +138,11 @@ test.each([
   expect(asked.length).toBe(40);
   expect(timers.nowMs()).toBeLessThan(2000);
 });
+
+test("after a check without a majority, concurrent probes share four rounds", async () => {
+  const app = gateway([follows, follows, follows]);
+  await app.request("/readyz");
+  asked = [];
+  await Promise.all(Array.from({ length: 10 }, () => app.request("/readyz")));
+  expect(asked).toHaveLength(4 * 3);
+});

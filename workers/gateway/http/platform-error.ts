@@ -1,0 +1,32 @@
+/** Explains a 503 by the error with which the platform has rejected a call to a Durable Object. */
+
+import { HttpError, reasonHeader } from "./kafka-error.ts";
+
+/** Cloudflare's errors have no code. Each key is a part of their message. */
+const ACCOUNT_LIMITS = Object.entries({
+  "Durable Objects free tier":
+    "The Cloudflare account has used up a limit of the Free plan for Durable Objects. Change to the Workers Paid plan, or wait until the daily limits are reset at 00:00 UTC.",
+  "spending cap":
+    "The Cloudflare account has reached its spending limit for Durable Objects. Raise the limit in Cloudflare's dashboard.",
+});
+
+export function messageOfCause(cause: unknown): string {
+  return cause instanceof Error ? cause.message : String(cause);
+}
+
+/** The sentence for an error that lasts until the account's limit ends; null for any other. */
+export function accountLimitOf(cause: unknown): string | null {
+  const message = messageOfCause(cause);
+  return ACCOUNT_LIMITS.find(([part]) => message.includes(part))?.[1] ?? null;
+}
+
+/**
+ * Names a limit of the account. Other causes belong only in the log, because the client may not be
+ * authenticated.
+ */
+export function withAccountLimit(error: HttpError, cause: unknown): HttpError {
+  const sentence = accountLimitOf(cause);
+  if (sentence === null) return error;
+  const headers = { ...error.headers, ...reasonHeader("account-limit") };
+  return new HttpError(error.status, error.errorCode, `${sentence} ${error.message}`, headers);
+}
