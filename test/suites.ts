@@ -32,7 +32,7 @@ const RELEASE_TESTS = /^test\/kafka\/(apache-tests|migration|mixed|replacement)\
 const KAFKA_GROUPS = /^test\/kafka\/(configurations|differential|fencing|follow|tls)\b/;
 /** These files assert that no session expires, which does not hold on an overloaded machine. */
 const IDLE_TESTS =
-  /^test\/(?:kafka\/fencing|production)\/(many-sessions|restarted-proxy|stock-brokers)\.long/;
+  /^test\/(?:kafka\/fencing|production|system\/fleet)\/(forward-proxy|many-sessions|restarted-proxy|runtimes|stock-brokers)\.long/;
 /** The long layers come first. The layer `containers` needs root. */
 const ORDER: readonly Layer[] = [
   "sim",

@@ -171,7 +171,9 @@ export class Transport {
       if ("value" in outcome) return outcome.value;
       const error: QuorateError = isLost ? outcome.error.withUnknownOutcome() : outcome.error;
       isLost = error.isOutcomeUnknown;
-      const delayMs = Math.max(backoffMs(tries), error.retryAfterMs ?? 0);
+      // All clients get the same Retry-After, so it needs jitter too.
+      const askedMs = error.retryAfterMs === null ? 0 : error.retryAfterMs + backoffMs(1);
+      const delayMs = Math.max(backoffMs(tries), askedMs);
       const isLate = performance.now() + delayMs >= deadlineMs;
       const isLast = tries >= (options.maxTries ?? request.maxTries) || isLate;
       if (isLast || !outcome.canRetry) throw error;

@@ -103,8 +103,8 @@ test("the client waits for Retry-After unless that exceeds the timeout of the ca
   const asked = { "Retry-After": "3" };
   const gateway = new FakeGateway().give(failure(429, 42902, asked), json(TOPIC));
   await settled(gateway.client().topics.get("t"));
-  expect(gateway.seen[1]?.atMs).toBeGreaterThanOrEqual(3000);
-  expect(gateway.seen[1]?.atMs).toBeLessThan(3100);
+  expect(gateway.seen[1]?.atMs).toBeGreaterThanOrEqual(3050);
+  expect(gateway.seen[1]?.atMs).toBeLessThanOrEqual(3101);
 
   const later = new FakeGateway().give(failure(429, 42902, { "Retry-After": "60" }));
   const error = await failed(later.client().topics.get("t"));
