@@ -1,16 +1,14 @@
 // Collects the facts for the checks: over the HTTP API, from the TLS handshake of the gateway, and
 // from backup files.
 
-import { once } from "node:events";
 import { readdirSync, statSync } from "node:fs";
-import { isIP } from "node:net";
 import { join } from "node:path";
-import { connect } from "node:tls";
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import { unlessUnavailable, whyUnavailable } from "../../client/http/unavailable.ts";
 import { verdictOf } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { faultsOfMembers, faultsOfMetrics } from "../../client/sentences/faults.ts";
+import { certificateExpiryMs } from "../../host/network/outbound/server-certificate.ts";
 import { explain } from "../../host/output/explain.ts";
 import { readBackupHeader } from "../../host/restore/sources/backup-file.ts";
 import { INTERNAL_TOPICS } from "../../src/state/model/topic-name.ts";
@@ -198,17 +196,11 @@ async function readCertificates(
 
 /** The certificate that clients see, which can be that of a proxy. */
 async function readServerCertificate(url: URL): Promise<Certificate | Missing> {
-  const host = url.hostname.replace(/^\[(.*)\]$/, "$1");
-  const port = Number(url.port || 443);
-  const socket = connect({ host, port, ...(isIP(host) === 0 && { servername: host }) });
   try {
-    await once(socket, "secureConnect", { signal: AbortSignal.timeout(HANDSHAKE_TIMEOUT_MS) });
-    const expiryMs = Date.parse(socket.getPeerCertificate().valid_to);
+    const expiryMs = await certificateExpiryMs(url, AbortSignal.timeout(HANDSHAKE_TIMEOUT_MS));
     return { name: `the certificate of ${url.host}`, expiryMs };
   } catch (error) {
     return new Missing(`Cannot read the certificate of ${url.host}: ${explain(error)}`);
-  } finally {
-    socket.destroy();
   }
 }
 

@@ -36,7 +36,7 @@ const CREATION: Step = {
 const SOCKET: Step = {
   name: "send heartbeats over WebSocket",
   run: (trial) => trial.requireSocket(),
-  advice: `Allow WebSockets and the User-Agent node in the settings of the domain, and in any proxy on the way. ${UPDATE}`,
+  advice: `Allow WebSockets and the User-Agent quorate in the settings of the domain, and in any proxy on the way. ${UPDATE}`,
 };
 
 const CHECKS: readonly Step[] = [
@@ -54,7 +54,7 @@ const CHECKS: readonly Step[] = [
     name: "run a broker through the bridge",
     run: (trial) => trial.startBridgedBroker(),
     advice:
-      "Allow WebSockets and the User-Agent quorate-bridge in the settings of the domain, and in any proxy on the way.",
+      "Allow WebSockets and the User-Agent quorate in the settings of the domain, and in any proxy on the way.",
   },
   // Node 20 has no WebSocket.
   ...("WebSocket" in globalThis ? [SOCKET] : []),

@@ -234,8 +234,10 @@ export class Transport {
       signal?.throwIfAborted();
       if (!(thrown instanceof QuorateError))
         return this.#failure(endpoint, base, unreachable([{ url: base, cause: reason }], isChange));
-      const isUnsent = thrown.status === null;
-      return isUnsent ? { error: thrown, canRetry: false } : this.#failure(endpoint, base, thrown);
+      if (thrown.status === null) return { error: thrown, canRetry: false };
+      // An invalid body can be the truncated response to a change that was applied.
+      const isUnknown = isChange && verdictOf(thrown) === null;
+      return this.#failure(endpoint, base, isUnknown ? thrown.withUnknownOutcome() : thrown);
     }
   }
 

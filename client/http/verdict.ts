@@ -6,6 +6,9 @@
 
 import { NOT_MODIFIED, QuorateError } from "./quorate-error.ts";
 
+/** `quorate follow` never serves this request. */
+const NOT_IMPLEMENTED = 501;
+
 /** The HTTP status with which the cluster has refused a request; null for any other error. */
 export function verdictOf(error: unknown): number | null {
   if (!(error instanceof QuorateError)) return null;
@@ -20,7 +23,7 @@ export function verdictOf(error: unknown): number | null {
 export function isTemporary(error: unknown): boolean {
   if (!(error instanceof QuorateError)) return false;
   const status = verdictOf(error);
-  return status === null || status === 429 || status >= 500;
+  return status === null || status === 429 || (status >= 500 && status !== NOT_IMPLEMENTED);
 }
 
 /** Whether the cluster has refused the token or its permissions. */

@@ -220,7 +220,7 @@ export class Link {
   async #onRejected(response: IncomingMessage, token: string | undefined): Promise<void> {
     const error = await errorOf(responseOf(response), false);
     const verdict = verdictOf(error);
-    if (verdict === 404 || verdict === 410) this.#onVotersStale();
+    if (verdict === 404) this.#onVotersStale();
     const message = error.message.replaceAll(/\s+/g, " ").slice(0, MAX_MESSAGE_LENGTH);
     const problem =
       verdict === null

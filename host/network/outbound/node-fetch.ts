@@ -52,9 +52,9 @@ export function responseOf(message: IncomingMessage): Response {
     return new Response(null, { status, headers });
   }
   const isCompressed = message.headers["content-encoding"] === "gzip";
-  // The reader of the body gets the errors of the pipeline.
+  // The reader of the body gets the errors. It may start after the pipeline has stopped listening.
   const body: Readable = isCompressed
-    ? pipeline(message, createGunzip(), () => undefined)
+    ? pipeline(message, createGunzip(), () => undefined).on("error", () => undefined)
     : message;
   return new Response(ReadableStream.from(body) as never, { status, headers });
 }

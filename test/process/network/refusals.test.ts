@@ -10,6 +10,7 @@ import { QuorateClient } from "../../../client/quorate-client.ts";
 import { startBridge } from "../../../host/bridge/bridge.ts";
 import { gatewayClient, gatewayWebSocket } from "../../../host/network/outbound/gateway-client.ts";
 import { proxyFor } from "../../../host/network/outbound/route.ts";
+import { certificateExpiryMs } from "../../../host/network/outbound/server-certificate.ts";
 import { freePorts } from "../../../host/ports.ts";
 import { type Deployment, deploy } from "../../harness/deployment/deployment.ts";
 import { MAIN, runUntil, testFolder } from "../../support/command.ts";
@@ -81,6 +82,12 @@ test("a command names the proxy that refuses a tunnel, without its password", as
     `Cannot reach ${REMOTE}: no tunnel: status 407 (through HTTPS_PROXY ${host}). Check the proxy, or add this host to NO_PROXY.`,
   ]);
   expect(requests[0]).toContain(`Proxy-Authorization: Basic ${btoa("user:secret")}`);
+});
+
+test("doctor reads the certificate of a gateway through the proxy", async () => {
+  useProxy((await frontWith(407)).url);
+  const expiry = certificateExpiryMs(new URL(REMOTE), ended.signal);
+  await expect(expiry).rejects.toThrow("no tunnel: status 407");
 });
 
 test("an abandoned request or handshake closes its connection to a silent proxy", async () => {

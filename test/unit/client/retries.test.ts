@@ -63,7 +63,7 @@ test("each change gets a new idempotency key unless the caller passes one; reads
   expect(keys.slice(2)).toEqual(["mine", null]);
 });
 
-test.each([400, 401, 403, 404, 409, 412, 413, 422])(
+test.each([400, 401, 403, 404, 409, 412, 413, 422, 501])(
   "the client does not retry after status %i",
   async (status) => {
     const gateway = new FakeGateway().give(failure(status, status));
@@ -323,4 +323,10 @@ test("the outcome of a lost attempt stays unknown if the token function fails af
   const token = vi.fn().mockReturnValueOnce("old").mockRejectedValue(new Error("no file"));
   const client = new FakeGateway().give(lost).client({ token });
   expect((await failed(client.topics.create(TOPIC))).isOutcomeUnknown).toBe(true);
+});
+
+test("the outcome of a change is unknown if a proxy has cut its successful response", async () => {
+  const gateway = new FakeGateway().give(async () => new Response('{"tok', { status: 201 }));
+  const error = await failed(gateway.client().accessTokens.create({ principal: "User:a" }));
+  expect([error.isOutcomeUnknown, gateway.seen.length]).toEqual([true, 1]);
 });

@@ -79,6 +79,13 @@ async function open(env: Env, path: string, headers: Record<string, string> = {}
   return serve(request, env, {} as ExecutionContext);
 }
 
+test("the refusal of a deleted controller has an error code, so that a bridge reads the voters", async () => {
+  const getByName = () => ({ fetch: async () => new Response("deleted", { status: 410 }) });
+  const env = { ...OPEN, CONTROLLER: { getByName } } as unknown as Env;
+  const response = await open(env, "/controllers/1/kafka");
+  expect(await response.json()).toEqual({ error_code: 404, message: "Controller 1 is deleted." });
+});
+
 const NINE: Env = { ...OPEN, CONTROLLER_COUNT: "9" };
 
 test.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(

@@ -52,6 +52,10 @@ export function reasonHeader(reason: ErrorReason): Readonly<Record<string, strin
   return { "Quorate-Error-Reason": reason };
 }
 
+export function hasReason(error: unknown, reason: ErrorReason): boolean {
+  return error instanceof HttpError && error.headers["Quorate-Error-Reason"] === reason;
+}
+
 export type ErrorReason =
   | "unknown-topic"
   | "not-an-access-token"

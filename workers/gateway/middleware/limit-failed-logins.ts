@@ -8,7 +8,7 @@ import { networkOf } from "../../../src/base/ip-address.ts";
 import { FailedLogins } from "../../../src/limits/failed-logins.ts";
 import { WORK } from "../../../src/limits/limits.ts";
 import { acceptedTokensOf } from "../auth/accepted-tokens.ts";
-import { HttpError } from "../http/kafka-error.ts";
+import { HttpError, hasReason } from "../http/kafka-error.ts";
 import { Semaphore } from "../http/semaphore.ts";
 import type { ControllerDirectory } from "../quorum/controller-directory.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
@@ -56,7 +56,8 @@ export function limitFailedLogins(): Middleware {
 
 /**
  * Asks a controller in the turn of `network`, unless one has accepted the token before. False if
- * that fails for any reason.
+ * that fails. Throws the 401 of a replaced secret, whose retries after a 429 would revoke its
+ * successor.
  */
 async function hasValidToken(context: GatewayContext, network: string): Promise<boolean> {
   const quorumClient = context.get("quorumClient");
@@ -66,9 +67,15 @@ async function hasValidToken(context: GatewayContext, network: string): Promise<
   if (acceptedTokensOf(quorumClient.directory).has(identity.credentials)) return true;
   const permit = await verifications.acquire(network, 1);
   if (permit === null) return false;
-  const reply = await quorumClient.authenticate(null).catch(() => null);
-  verifications.release(permit);
-  return reply !== null;
+  try {
+    await quorumClient.authenticate(null);
+    return true;
+  } catch (error) {
+    if (hasReason(error, "replaced-secret")) throw error;
+    return false;
+  } finally {
+    verifications.release(permit);
+  }
 }
 
 function verificationsOf({ directory, timers }: QuorumClient): Semaphore {

@@ -32,7 +32,7 @@ export interface GatewayVariables {
    * Set for a response that is not part of the API: a file of the console, or an accepted
    * WebSocket.
    */
-  hasOwnHeaders?: true;
+  hasOwnHeaders?: boolean;
 }
 
 export type GatewayContext = Context<{ Variables: GatewayVariables }>;

@@ -241,6 +241,17 @@ test("an address with too many failed authentications gets 429 for invalid token
   ).toBe(200);
 });
 
+test("a blocked address learns that its secret is replaced, so that it stops sending it", async () => {
+  const send = () =>
+    app.request(PATH, { headers: { ...AUTHORIZED, "CF-Connecting-IP": "192.0.2.1" } });
+  reply = UNAUTHENTICATED;
+  for (let i = 0; i < 20; i += 1) await send();
+  expect((await send()).status).toBe(429);
+  reply = { kind: "unauthenticated", message: "Replaced.", reason: "replaced-secret" };
+  const { status, headers } = await send();
+  expect([status, headers.get("Quorate-Error-Reason")]).toEqual([401, "replaced-secret"]);
+});
+
 test.each([
   ["nobody tells where requests come from", null, {}],
   ["the deployment trusts no header", null, { "CF-Connecting-IP": "192.0.2.1" }],

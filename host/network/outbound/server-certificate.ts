@@ -1,0 +1,20 @@
+// Reads the certificate of a gateway on the way that requests take (see route.ts).
+
+import { request as httpsRequest } from "node:https";
+import type { TLSSocket } from "node:tls";
+import { agentFor, proxyFor } from "./route.ts";
+
+/** When the certificate at an https URL expires, in ms since 1970. It only makes a handshake. */
+export function certificateExpiryMs(url: URL, signal: AbortSignal): Promise<number> {
+  // The shared agent resumes TLS sessions, which show no certificate.
+  const agent = proxyFor(url) === null ? false : agentFor(url, signal);
+  return new Promise((resolve, reject) => {
+    const request = httpsRequest(url, { agent, signal }).on("error", reject);
+    request.once("socket", (socket) => {
+      socket.once("secureConnect", () => {
+        resolve(Date.parse((socket as TLSSocket).getPeerCertificate().valid_to));
+        request.destroy();
+      });
+    });
+  });
+}
