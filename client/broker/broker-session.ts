@@ -64,7 +64,8 @@ export class BrokerSession {
   readonly #ended = new AbortController();
   readonly #heartbeats: Heartbeats;
   readonly #changes = new RequestLoop(MAX_PAUSE_MS);
-  readonly #refusals = new Backoff({ firstMs: POLL_MS, maxMs: MAX_PAUSE_MS / 2 });
+  /** Short, because the proposals for other partitions wait too. */
+  readonly #refusals = new Backoff({ firstMs: POLL_MS, maxMs: MAX_PAUSE_MS / 4 });
   #identity: StoredIdentity | null = null;
   #replicas: Replicas | null = null;
   #brokerEpoch = -1;

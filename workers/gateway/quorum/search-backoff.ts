@@ -9,7 +9,10 @@ import type { Timers } from "../../bindings/timers.ts";
 /** A pause is this share of the outage so far. On average, half a pause is added to a failover. */
 const SHARE = 1 / 4;
 const MIN_PAUSE_MS = 25;
-/** A new leader must get a heartbeat within a session, also if that is as short as 2 s. */
+/**
+ * A new leader must get a heartbeat within a session. If its predecessor hangs, the search finds it
+ * after up to 2.5 s.
+ */
 const MAX_PAUSE_MS = 500;
 /** A longer rest of a pause shows that the clock was set back. */
 const MAX_LEFT_MS = 2500;
