@@ -36,7 +36,9 @@ export async function replaceableCluster(properties: Readonly<Record<string, str
       await purge();
       const args = [MAIN, command, file, "--url", url, "--accept", "unverified", "--execute"];
       const env = { ...process.env, BOOTSTRAP_TOKEN: ownerToken };
-      return (await promisify(execFile)(process.execPath, args, { env })).stderr;
+      // In the clone, the command would find the .dev.vars of an earlier `npm start`.
+      const cwd = testFolder();
+      return (await promisify(execFile)(process.execPath, args, { env, cwd })).stderr;
     },
     async createAgain(cluster_id: string): Promise<void> {
       await purge();
