@@ -41,7 +41,8 @@ async function createCluster(request: Request, env: Env): Promise<Response> {
 async function findCluster(env: Env): Promise<Response> {
   const found = await controllerStub(env, 1)?.api({ kind: "get", key: "cluster" } as never);
   const id = (found as { value: string | null } | undefined)?.value ?? null;
-  return Response.json({ id }, { status: id === null ? 404 : 200 });
+  if (id !== null) return Response.json({ id });
+  return Response.json({ error_code: 404, message: "No cluster exists." }, { status: 404 });
 }
 
 export default { fetch: serve } satisfies ExportedHandler<Env>;
