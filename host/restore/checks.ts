@@ -2,6 +2,7 @@
 // the brokers.
 
 import { listed } from "../../src/base/name-list.ts";
+import { withoutPauses } from "../../src/base/steps.ts";
 import { LISTENER_NAME } from "../../src/controller/config/membership.ts";
 import { sourceEndBefore } from "../../src/protocol/log-gap.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
@@ -61,7 +62,7 @@ export function requireValidHosts(controllers: ReturnType<typeof formerControlle
 /** Each feature level and migration that the controllers cannot continue, with the next step. */
 export function unsupportedMetadata({ view, store }: ReplayedCopy): string[] {
   if (view.featureLevel(METADATA_FEATURE) === 0) {
-    const [topic] = [...view.searchTopics("")].filter((one) => one !== null);
+    const [topic] = withoutPauses(view.searchTopics(""));
     if (view.brokers().length === 0 && topic === undefined)
       return [
         "The source has no metadata. Pass the directory of a node that has been started at least once.",

@@ -2,6 +2,7 @@
 // releases and Quorate refuse.
 
 import { listed } from "../../src/base/name-list.ts";
+import { withoutPauses } from "../../src/base/steps.ts";
 import { alterationRefusal, knownConfigs } from "../../src/state/configs/config-alteration.ts";
 import { ignoredConfigs } from "../../src/state/configs/controller-configs.ts";
 import {
@@ -39,7 +40,7 @@ const MAX_REASONS = 10;
 /** Sentences about the configs that Quorate ignores, or that need a property. */
 export function configNotes(view: MetadataView): string[] {
   const resourceType = ConfigResource.TOPIC;
-  const settings = [...view.configsOfType(resourceType)].filter((one) => one !== null);
+  const settings = [...withoutPauses(view.configsOfType(resourceType))];
   const removed = settings
     .filter(
       ({ resourceName, name }) => !knownConfigs(view, { resourceType, resourceName }).has(name),
@@ -88,7 +89,7 @@ export function invalidConfigs({ store, view: { offset } }: ReplayedCopy): Inval
       return refusal?.message?.replace(/\.$/, "");
     };
     const names = new Set(
-      [...view.configsOfType(resourceType)].flatMap((one) => one?.resourceName ?? []),
+      [...withoutPauses(view.configsOfType(resourceType))].map((one) => one.resourceName),
     );
     return [...Map.groupBy(names, (name) => reasonWithout(name))].flatMap(([reason, refused]) => {
       const [entityName] = refused;

@@ -4,6 +4,7 @@
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { once } from "../../src/base/once.ts";
+import { withoutPauses } from "../../src/base/steps.ts";
 import { highestEpochIn } from "../../src/controller/migration/restore/renumbering.ts";
 import type { MetadataRecord } from "../../src/protocol/metadata-record.ts";
 import type { EpochEnd } from "../../src/raft/storage/raft-log.ts";
@@ -70,8 +71,7 @@ function* encode({ store, id, timestampMs, quorumRecords, epochAt }: ReplayedCop
     epochAt,
   };
   let sizeBytes = 0;
-  for (const bytes of snapshotBatches(store, options)) {
-    if (bytes === undefined) continue;
+  for (const bytes of withoutPauses(snapshotBatches(store, options))) {
     sizeBytes += bytes.length;
     showProgress("Bytes of the new snapshot", sizeBytes);
     yield { bytes };

@@ -3,7 +3,7 @@
 
 import { NewerFormatError } from "../../src/base/malformed-error.ts";
 import { listed } from "../../src/base/name-list.ts";
-import { complete } from "../../src/base/steps.ts";
+import { complete, withoutPauses } from "../../src/base/steps.ts";
 import { isExtensionRecord } from "../../src/protocol/extension-record.ts";
 import { gapRecord } from "../../src/protocol/log-gap.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
@@ -71,8 +71,7 @@ export function keepGapsAndNameLosses(
     records: earlier.replayed.view.logGaps().map(gapRecord),
   });
   const { path } = earlier.used;
-  const principals = [...earlier.replayed.view.accessTokens()]
-    .filter((token) => typeof token !== "string")
+  const principals = [...withoutPauses(earlier.replayed.view.accessTokens())]
     .filter(({ tokenId }) => view.accessToken(tokenId) === null)
     .map(({ principal }) => principal);
   if (principals.length > 0)

@@ -1,6 +1,6 @@
 // Describes the source of a restore, an import or an export.
 
-import { complete } from "../../src/base/steps.ts";
+import { complete, withoutPauses } from "../../src/base/steps.ts";
 import { levelName } from "../../src/state/features/metadata-version.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { readingPolicies } from "../../src/state/policies/policy-set.ts";
@@ -54,13 +54,13 @@ export function describeSource(
 }
 
 function contents(view: MetadataView): string {
-  const topics = [...view.searchTopics("")].filter((topic) => topic !== null);
+  const topics = [...withoutPauses(view.searchTopics(""))];
   const counts = {
     brokers: view.brokers().length,
     topics: topics.length,
     partitions: topics.reduce((sum, { partitionCount }) => sum + partitionCount, 0),
     ACLs: [...view.acls()].length,
-    quotas: [...view.clientQuotas()].filter((quota) => quota !== null).length,
+    quotas: [...withoutPauses(view.clientQuotas())].length,
     "SCRAM credentials": [...view.scramCredentials()].length,
     "access tokens": view.accessTokenCount(),
   };

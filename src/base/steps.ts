@@ -5,6 +5,26 @@
 
 export type Steps<T> = Generator<undefined, T, undefined>;
 
+/**
+ * The end of a step in a generator that yields results, such as a search. It lets the caller
+ * interrupt a long search that finds nothing. A pause can also say where a new search continues.
+ */
+export interface Pause {
+  readonly isPause: true;
+}
+
+export const PAUSE: Pause = { isPause: true };
+
+/** Tells a pause from the results of a generator. */
+export function isPause(item: object | string | number): item is Pause {
+  return (item as Partial<Pause>).isPause === true;
+}
+
+/** Only the results, for a caller that has no work budget. */
+export function* withoutPauses<T extends object>(items: Iterable<T>): Iterable<Exclude<T, Pause>> {
+  for (const item of items) if (!isPause(item)) yield item as Exclude<T, Pause>;
+}
+
 /** Runs all remaining steps, and ignores what they yield. */
 export function complete<T>(steps: Generator<unknown, T, undefined>): T {
   for (;;) {

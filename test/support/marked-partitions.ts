@@ -1,5 +1,6 @@
 /** The index by mark, for tests that need no pauses. */
 
+import { withoutPauses } from "../../src/base/steps.ts";
 import type {
   MetadataView,
   PartitionAt,
@@ -19,5 +20,5 @@ export function markedPartitions(
   mark: PartitionMark,
   from?: PartitionPosition,
 ): PartitionAt[] {
-  return [...view.searchMarked(mark, from)].filter((at) => "partition" in at);
+  return [...withoutPauses(view.searchMarked(mark, from))];
 }

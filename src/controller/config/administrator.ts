@@ -5,7 +5,7 @@
  * in which no token can be created.
  */
 
-import type { Steps } from "../../base/steps.ts";
+import { isPause, type Steps } from "../../base/steps.ts";
 import type { AccessTokenState, MetadataView } from "../../state/model/metadata-view.ts";
 import type { ControllerConfig } from "./controller-config.ts";
 import type { Settings } from "./settings.ts";
@@ -63,7 +63,7 @@ export function* hasAdministratorToken(
   exceptId: string | null,
 ): Steps<boolean> {
   for (const token of view.accessTokens()) {
-    const isOther = typeof token !== "string" && token.tokenId !== exceptId;
+    const isOther = !isPause(token) && token.tokenId !== exceptId;
     if (isOther && isPermanentAdministratorToken(cluster, token)) return true;
     yield;
   }

@@ -4,6 +4,7 @@
  */
 
 import { present } from "../../base/assert.ts";
+import { isPause, type Pause } from "../../base/steps.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { decodeControlRecord } from "../../protocol/control-record.ts";
 import { type BatchRecord, readRecords } from "../../protocol/record-batch.ts";
@@ -20,7 +21,7 @@ interface Job {
   /** The position of `endOffset` in the log, in bytes. */
   readonly position: number;
   readonly writer: SnapshotWriter;
-  readonly batches: Iterator<Uint8Array | undefined, void>;
+  readonly batches: Iterator<Uint8Array | Pause, void>;
 }
 
 /** The point from which the triggers count: the latest snapshot, or the start of the log. */
@@ -99,7 +100,7 @@ export class SnapshotGenerator {
     if (done === true) {
       this.#job.writer.finish();
       this.#job = null;
-    } else if (value !== undefined) {
+    } else if (!isPause(value)) {
       budget.spend((WorkCost.LOG_KILOBYTE * value.length) / 1024);
       this.#job.writer.append(value);
     }

@@ -1,6 +1,6 @@
 /** The filters of DescribeAcls and DeleteAcls (KIP-140, KIP-290). */
 
-import type { Steps } from "../../base/steps.ts";
+import { isPause, PAUSE, type Pause, type Steps } from "../../base/steps.ts";
 import {
   AclOperation,
   nameOf,
@@ -81,7 +81,7 @@ function isUnknown(table: Readonly<Record<string, number>>, value: number): bool
 export function* aclsMatching(view: MetadataView, filter: AclFilter): Steps<AclState[]> {
   const found: AclState[] = [];
   for (const acl of aclCandidates(view, scopesOf(view, filter))) {
-    if (acl !== null && matchesFilter(acl, filter)) found.push(acl);
+    if (!isPause(acl) && matchesFilter(acl, filter)) found.push(acl);
     yield;
   }
   return found;
@@ -143,15 +143,14 @@ export function scopesOf(view: MetadataView, filter: AclFilter): AclScope[] | nu
 
 /**
  * The ACLs of these scopes, or all without scopes: each once, in the order of `MetadataView.acls`.
- * Null is a place to pause.
  */
 export function* aclCandidates(
   view: MetadataView,
   scopes: readonly AclScope[] | null,
   after?: AclPosition,
-): Iterable<AclState | null> {
+): Iterable<AclState | Pause> {
   for (const scope of scopes === null ? [undefined] : disjointInOrder(scopes)) {
     yield* view.acls(after, scope);
-    yield null;
+    yield PAUSE;
   }
 }

@@ -3,7 +3,7 @@
  * so its duration does not reveal which other topics exist.
  */
 
-import type { Steps } from "../../base/steps.ts";
+import { isPause, type Steps } from "../../base/steps.ts";
 import { PatternType, ResourceType, WILDCARD_PRINCIPAL } from "../../protocol/acl-vocabulary.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { ALL_NAMES, hasLegalCharacters, type NameRange } from "../model/topic-name.ts";
@@ -50,7 +50,7 @@ function* boundariesOf(
   const boundaries = new Set([ALL_NAMES.start, ALL_NAMES.end]);
   for (const acl of aclCandidates(view, TOPIC_ACLS)) {
     yield;
-    if (acl === null) continue;
+    if (isPause(acl)) continue;
     const { resourceName: name, patternType } = acl;
     const isOwn = acl.principal === principal || acl.principal === WILDCARD_PRINCIPAL;
     if (!(isOwn || allowEveryoneIfNoAclFound) || !hasLegalCharacters(name)) continue;

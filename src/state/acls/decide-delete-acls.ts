@@ -1,7 +1,7 @@
 /** DeleteAcls (KIP-140, KIP-290): removes the ACLs that match the filters and returns them. */
 
 import { ErrorCode } from "../../base/error-code.ts";
-import { mapSteps, type Steps } from "../../base/steps.ts";
+import { isPause, mapSteps, type Steps } from "../../base/steps.ts";
 import { SIZE } from "../../limits/limits.ts";
 import { ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
@@ -106,7 +106,7 @@ function* search(view: MetadataView, searches: readonly Search[]): Steps<boolean
   let responseBytes = 0;
   for (const acl of aclCandidates(view, scopes)) {
     yield;
-    if (acl === null) continue;
+    if (isPause(acl)) continue;
     const found = index.matching(acl);
     for (const matches of found) matches.push(acl);
     matched += Math.min(found.length, 1);

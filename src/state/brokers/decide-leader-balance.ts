@@ -14,6 +14,7 @@ import {
   type MetadataView,
   type PartitionAt,
   type PartitionPosition,
+  type PauseAtPartition,
 } from "../model/metadata-view.ts";
 import { Elections } from "../partitions/decide-elect-leaders.ts";
 import { isActive } from "../partitions/leader-election.ts";
@@ -50,7 +51,7 @@ export interface BalanceStep<G> {
 interface Candidates<G> {
   /** In order, from the group of the cursor on. */
   readonly groups: Iterable<G>;
-  search(group: G, from: PartitionPosition): Iterable<PartitionAt | PartitionPosition>;
+  search(group: G, from: PartitionPosition): Iterable<PartitionAt | PauseAtPartition>;
   elect(at: PartitionAt): NewRecord | Refusal | null;
 }
 

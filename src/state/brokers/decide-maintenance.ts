@@ -7,7 +7,7 @@
 import * as v from "valibot";
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import type { Steps } from "../../base/steps.ts";
+import { isPause, type Steps } from "../../base/steps.ts";
 import { int32, withWhat } from "../../limits/call-input.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
@@ -106,7 +106,7 @@ function* checking(
 ): Steps<Refusal | null> {
   const check = new StopCheck(view, [brokerId], otherBrokersOf(absentBrokers(view, findings)));
   for (const at of view.searchBroker(brokerId)) {
-    if ("partition" in at) check.examine(at);
+    if (!isPause(at)) check.examine(at);
     yield;
   }
   const { counts } = check;

@@ -5,6 +5,7 @@
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
+import { isPause } from "../../base/steps.ts";
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { withCause } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -143,7 +144,7 @@ export class MaintenanceProgress {
     let isFirst = true;
     for (const at of view.searchBroker(broker.brokerId, pass.from ?? undefined)) {
       pass.from = at;
-      const isFound = "partition" in at;
+      const isFound = !isPause(at);
       if (isFound && isCatchingUp(at.partition, broker.brokerId)) return "waiting";
       if (this.#budget.isSpent && !(isFound && isFirst)) return [];
       this.#budget.spend(WorkCost.PARTITION);

@@ -4,7 +4,7 @@
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
-import type { Steps } from "../../base/steps.ts";
+import { isPause, type Steps } from "../../base/steps.ts";
 import { AclOperation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { AuthorizedAction } from "../acls/authorizer.ts";
@@ -44,7 +44,7 @@ export function* describeDelegationTokens(
   const tokens: Described[] = [];
   for (const token of view.delegationTokens()) {
     yield;
-    if (typeof token === "string") continue;
+    if (isPause(token)) continue;
     const parties = [token.owner, ...token.renewers];
     if (requestedOwners !== null && !parties.some((principal) => requestedOwners.has(principal)))
       continue;

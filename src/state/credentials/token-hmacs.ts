@@ -4,7 +4,7 @@ import { hmac } from "@noble/hashes/hmac.js";
 import { sha512 } from "@noble/hashes/sha2.js";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { encodeUtf8 } from "../../base/byte-writer.ts";
-import { complete, countSteps, type Steps } from "../../base/steps.ts";
+import { complete, countSteps, isPause, type Steps } from "../../base/steps.ts";
 import type { DelegationTokenState, MetadataView, ViewCache } from "../model/metadata-view.ts";
 
 const HMAC_BYTES = 64;
@@ -57,7 +57,7 @@ export class TokenHmacs {
     const hmacs = new Map<string, Uint8Array>();
     for (const token of view.delegationTokens()) {
       yield;
-      if (typeof token === "string") continue;
+      if (isPause(token)) continue;
       const { tokenId } = token;
       if (!this.#hmacs.has(tokenId)) yield* countSteps(STEPS_PER_HMAC - 1);
       const known = this.of(tokenId);

@@ -4,7 +4,7 @@
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
-import type { Steps } from "../../base/steps.ts";
+import { isPause, type Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { timelineOrder } from "../java/hash-order.ts";
@@ -212,7 +212,7 @@ function recordsOf({ feature, level, upgradeType }: Update): NewRecord[] {
 function* clusterMinimumRecords(view: MetadataView, minInsyncReplicas: string): Steps<NewRecord[]> {
   const set: { readonly resourceName: string }[] = [];
   for (const setting of view.configsOfType(ConfigResource.BROKER)) {
-    if (setting?.name === MIN_INSYNC_REPLICAS) set.push(setting);
+    if (!isPause(setting) && setting.name === MIN_INSYNC_REPLICAS) set.push(setting);
     yield;
   }
   const brokers = set.filter(({ resourceName }) => resourceName !== "");

@@ -5,7 +5,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import type { Steps } from "../../base/steps.ts";
+import { isPause, PAUSE, type Pause, type Steps } from "../../base/steps.ts";
 import { ZERO_UUID } from "../../base/uuid.ts";
 import { type MetadataView, NO_LEADER } from "../model/metadata-view.ts";
 import type { Blocker, OperationState } from "../model/operation-state.ts";
@@ -139,7 +139,7 @@ export class MoveQueue {
       };
       for (const index of indexes) {
         if (slots.isFull || selection.moves.size >= MAX_SELECTED) return;
-        if (index !== null) {
+        if (!isPause(index)) {
           const move = plan.moveAt(index);
           if (isExcluded(move)) continue;
           offer(index, move);
@@ -158,7 +158,7 @@ export class MoveQueue {
     view: MetadataView,
     { kind }: OperationState,
     plan: PlannedMoves,
-  ): Steps<Iterable<number | null>[]> {
+  ): Steps<Iterable<number | Pause>[]> {
     // A rebalance repairs nothing, and has the most moves to inspect.
     if (kind === "rebalance" || view.markedCounts().underReplicatedPartitions === 0)
       return [this.#indexes()];
@@ -167,7 +167,7 @@ export class MoveQueue {
     const found = new Set<number>();
     for (const index of this.#indexes()) {
       yield;
-      if (index === null) continue;
+      if (isPause(index)) continue;
       const { topicId, partitionIndex } = plan.moveAt(index);
       const partition = view.partition(topicId, partitionIndex);
       const danger = DANGERS.indexOf(
@@ -179,14 +179,14 @@ export class MoveQueue {
     return [...found].sort().map((danger) => this.#indexes((index) => dangers[index] === danger));
   }
 
-  /** The indexes of the waiting moves, with null where the caller can pause. */
-  *#indexes(matches = (_index: number) => true): Iterable<number | null> {
+  /** The indexes of the waiting moves. */
+  *#indexes(matches = (_index: number) => true): Iterable<number | Pause> {
     let found = 0;
     for (let index = 0; index < this.#removed.length; index++) {
-      if (index % FINISHED_PER_STEP === 0) yield null;
+      if (index % FINISHED_PER_STEP === 0) yield PAUSE;
       if (this.#removed[index] === 1 || !matches(index)) continue;
       found += 1;
-      if (found % SKIPPED_PER_STEP === 0) yield null;
+      if (found % SKIPPED_PER_STEP === 0) yield PAUSE;
       yield index;
     }
   }
@@ -261,7 +261,7 @@ function lacksSlot({ from, to }: Move, slots: CopySlots): boolean {
 function* blockingOnMinIsr(view: MetadataView, selection: Selection): Steps<void> {
   for (const at of view.searchMarked("under-replicated")) {
     yield;
-    if (!("partition" in at)) continue;
+    if (isPause(at)) continue;
     const { isr, replicas, addingReplicas } = at.partition;
     if (isr.length >= replicas.length - addingReplicas.length) continue;
     if (isr.length >= configuredMinIsr(view, at.topicId)) continue;
@@ -284,7 +284,7 @@ function* blockingOnRemovals(
 ): Steps<void> {
   for (const at of view.searchMarked("reassigning")) {
     yield;
-    if ("partition" in at && at.partition.removingReplicas.some((id) => brokerIds.includes(id)))
+    if (!isPause(at) && at.partition.removingReplicas.some((id) => brokerIds.includes(id)))
       selection.block(at, foreignReason(view, at.partition));
   }
 }

@@ -4,6 +4,7 @@
  * the cluster.
  */
 
+import { isPause } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -99,9 +100,8 @@ function passesOf(
   const isInIsr = ({ isr }: PartitionState): boolean => isr.includes(brokerId);
   const isInElr = ({ elr }: PartitionState): boolean => elr.includes(brokerId);
   if (removal.kind === "inactive" || removal.kind === "replaceable") return [isInIsr];
-  // The second pass is needed unless no partition has an ELR. A long search yields the position
-  // that it has reached before it finds a partition; the pass then runs as well, so that this check
-  // stays short.
+  // The second pass is needed unless no partition has an ELR. A long search pauses before it finds
+  // a partition; the pass then runs as well, so that this check stays short.
   const [firstResult] = view.searchMarked("elr");
   return firstResult === undefined ? [isInIsr] : [isInIsr, isInElr];
 }
@@ -115,7 +115,7 @@ export function mayLeadPartitions(
   budget: WorkBudget,
 ): boolean {
   for (const at of view.searchBroker(brokerId)) {
-    if (("partition" in at && at.partition.leader === brokerId) || budget.isSpent) return true;
+    if ((!isPause(at) && at.partition.leader === brokerId) || budget.isSpent) return true;
   }
   return false;
 }

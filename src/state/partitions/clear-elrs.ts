@@ -4,6 +4,7 @@
  */
 
 import { present } from "../../base/assert.ts";
+import { isPause } from "../../base/steps.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { Decision } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
@@ -29,7 +30,7 @@ export function* clearingElrsFirst<T>(
   let lastTopicId = "";
   for (const at of view.searchMarked("elr")) {
     yield [];
-    if (!("partition" in at) || at.topicId === lastTopicId) continue;
+    if (isPause(at) || at.topicId === lastTopicId) continue;
     lastTopicId = at.topicId;
     const topic = present(view.topicById(at.topicId), "Cannot clear ELRs: unknown topic");
     part.push({ type: "clearElr", version: 0, data: { topicName: topic.name } });

@@ -4,7 +4,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { mapSteps, type Steps } from "../../base/steps.ts";
+import { isPause, mapSteps, type Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -129,7 +129,7 @@ function* electEverywhere(
   let count = 0;
   for (const at of view.searchMarked(type === "unclean" ? "leaderless" : "imbalanced")) {
     yield;
-    if (!("partition" in at)) continue;
+    if (isPause(at)) continue;
     const elected = elections.elect(at);
     if (elected === NOT_NEEDED) continue;
     const ofTopic = byTopic.get(at.topicId) ?? new Map<number, NewRecord | Refusal>();
@@ -169,7 +169,7 @@ function* resultsOf(
 function* allTopics(view: MetadataView): Steps<TopicState[]> {
   const topics: TopicState[] = [];
   for (const topic of view.searchTopics("")) {
-    if (topic !== null) topics.push(topic);
+    if (!isPause(topic)) topics.push(topic);
     yield;
   }
   return yield* timelineOrderInSteps(topics, ({ name }) => stringHashCode(name));

@@ -1,6 +1,6 @@
 /** ListPartitionReassignments (KIP-455): returns the ongoing reassignments. */
 
-import { mapSteps, type Steps } from "../../base/steps.ts";
+import { isPause, mapSteps, type Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import { timelineOrderInSteps, uuidHashCode } from "../java/hash-order.ts";
@@ -33,7 +33,7 @@ function* allReassigning(view: MetadataView): Steps<FoundTopic[]> {
   const byTopic = new Map<Uuid, Partition[]>();
   for (const at of view.searchMarked("reassigning")) {
     yield;
-    if (!("partition" in at)) continue;
+    if (isPause(at)) continue;
     const { topicId, partitionIndex, partition } = at;
     const partitions = byTopic.get(topicId) ?? [];
     partitions.push(ongoing(partitionIndex, partition));

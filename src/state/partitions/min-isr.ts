@@ -3,6 +3,7 @@
  * with acks=all.
  */
 
+import { isPause, PAUSE } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
 import {
@@ -11,6 +12,7 @@ import {
   NO_LEADER,
   type PartitionAt,
   type PartitionPosition,
+  type PauseAtPartition,
 } from "../model/metadata-view.ts";
 import { isUnderReplicated } from "../model/partition-mark.ts";
 import { isBefore } from "./partition-steps.ts";
@@ -70,22 +72,22 @@ export class MinIsr {
 export function* searchIncompleteIsrs(
   view: MetadataView,
   from = FIRST_PARTITION,
-): Iterable<PartitionAt | PartitionPosition> {
+): Iterable<PartitionAt | PauseAtPartition> {
   const moving = view.searchMarked("reassigning", from)[Symbol.iterator]();
   let next = moving.next();
   function* movingBefore(end: PartitionPosition | null) {
     for (; next.done !== true; next = moving.next()) {
       const at = next.value;
-      if (!("partition" in at)) yield at;
+      if (isPause(at)) yield at;
       else if (end !== null && !isBefore(at, end)) return;
-      // The other search finds this partition. Its position lets the caller pause.
+      // The other search finds this partition.
       else if (isUnderReplicated(at.partition))
-        yield { topicId: at.topicId, partitionIndex: at.partitionIndex };
+        yield { ...PAUSE, topicId: at.topicId, partitionIndex: at.partitionIndex };
       else yield at;
     }
   }
   for (const at of view.searchMarked("under-replicated", from)) {
-    if ("partition" in at && next.done !== true) yield* movingBefore(at);
+    if (!isPause(at) && next.done !== true) yield* movingBefore(at);
     yield at;
   }
   yield* movingBefore(null);

@@ -1,10 +1,16 @@
 /** Changes of very many partitions, in steps that respect the work budget of an event. */
 
+import { isPause, PAUSE, type Pause } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { timelineOrder, uuidHashCode } from "../java/hash-order.ts";
-import type { MetadataView, PartitionAt, PartitionPosition } from "../model/metadata-view.ts";
+import type {
+  MetadataView,
+  PartitionAt,
+  PartitionPosition,
+  PauseAtPartition,
+} from "../model/metadata-view.ts";
 
 /** Records by topic. The records of a topic must be added one after the other. */
 export class RecordsByTopic {
@@ -58,7 +64,7 @@ interface StepLimits {
  * of an Apache controller, which sorts the topics of one event by their hash codes.
  */
 export function partitionStep(
-  partitions: Iterable<PartitionAt | PartitionPosition>,
+  partitions: Iterable<PartitionAt | PauseAtPartition>,
   { budget, maxRecords = Number.POSITIVE_INFINITY }: StepLimits,
   recordOf: (at: PartitionAt) => NewRecord | null,
 ): PartitionStep {
@@ -66,7 +72,7 @@ export function partitionStep(
   let isFirst = true;
   for (const at of partitions) {
     const isFull = records.size >= maxRecords || budget.isSpentAfter(records.size * APPEND_COST);
-    if (!("partition" in at)) {
+    if (isPause(at)) {
       if (isFull) return { records: records.inOrder(), next: at };
       continue;
     }
@@ -99,18 +105,17 @@ export function isBefore(a: PartitionPosition, b: PartitionPosition): boolean {
 
 /**
  * Includes every partition with a replica on one of the brokers, each once; null stands for all
- * brokers. Yields null where the caller can pause. `from` is a partition that the same search has
- * found at the same offset.
+ * brokers. `from` is a partition that the same search has found at the same offset.
  */
 export function* searchPartitions(
   view: MetadataView,
   brokerIds: readonly number[] | null,
   from?: PartitionPosition,
-): Iterable<PartitionAt | null> {
+): Iterable<PartitionAt | Pause> {
   // The indexes of several brokers lead to the same pages, so one pass over all topics costs less.
   const onlyId = brokerIds?.length === 1 ? brokerIds[0] : undefined;
   if (onlyId !== undefined) {
-    for (const at of view.searchBroker(onlyId, from)) yield "partition" in at ? at : null;
+    yield* view.searchBroker(onlyId, from);
     return;
   }
   const begun = from && view.topicById(from.topicId);
@@ -118,10 +123,10 @@ export function* searchPartitions(
     const { topicId, partitionCount } = begun;
     for (let { partitionIndex } = from; partitionIndex < partitionCount; partitionIndex++) {
       const partition = view.partition(topicId, partitionIndex);
-      yield partition && { topicId, partitionIndex, partition };
+      yield partition === null ? PAUSE : { topicId, partitionIndex, partition };
     }
   }
   for (const topic of view.searchTopics(begun?.name ?? "")) {
-    yield* topic === null ? [null] : view.partitions(topic.topicId);
+    yield* isPause(topic) ? [PAUSE] : view.partitions(topic.topicId);
   }
 }

@@ -3,6 +3,7 @@
  * can get as its leader.
  */
 
+import { isPause } from "../../base/steps.ts";
 import { type MetadataView, NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
 import {
   electsSurvivors,
@@ -80,6 +81,6 @@ export function firstBlockingReplicas(view: MetadataView): { brokerId: number }[
   if (view.markedCounts().offlinePartitions === 0 || !electsSurvivors(view.node)) return [];
   if (view.brokers().every(({ fenced }) => fenced)) return [];
   const [first] = view.searchMarked("awaiting-survivor");
-  if (first === undefined || !("partition" in first)) return [];
+  if (first === undefined || isPause(first)) return [];
   return first.partition.history?.filter((one) => one.isEmptied) ?? [];
 }

@@ -6,7 +6,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import type { Steps } from "../../base/steps.ts";
+import { isPause, PAUSE, type Pause, type Steps } from "../../base/steps.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
 import {
   type BrokerState,
@@ -80,7 +80,7 @@ export function* checkGoal(
 
 function* hasPartitions(view: MetadataView, brokerId: number): Steps<boolean> {
   for (const at of view.searchBroker(brokerId)) {
-    if ("partition" in at) return true;
+    if (!isPause(at)) return true;
     yield;
   }
   return false;
@@ -147,7 +147,7 @@ function* checkPartitions(view: MetadataView, rules: GoalRules): Steps<Risk[] | 
   let hasCopies = false;
   for (const at of affectedPartitions(view, rules)) {
     yield;
-    if (at === null) continue;
+    if (isPause(at)) continue;
     const { topicId, partitionIndex, partition } = at;
     if (hasScope && !isInScope(rules.goal, view.topicById(topicId)?.name ?? "")) continue;
     const from = finalReplicas(partition);
@@ -173,20 +173,20 @@ function* checkPartitions(view: MetadataView, rules: GoalRules): Steps<Risk[] | 
   );
 }
 
-/** Yields each partition once, and null where the caller can pause. */
-function* affectedPartitions(view: MetadataView, rules: GoalRules): Iterable<PartitionAt | null> {
+/** Yields each partition once. */
+function* affectedPartitions(view: MetadataView, rules: GoalRules): Iterable<PartitionAt | Pause> {
   const { goal } = rules;
   const firstLeaving = ({ partition }: PartitionAt) =>
     finalReplicas(partition).find((id) => rules.mustLeave(partition, id));
   if (goal.kind === "replication-factor") yield* view.partitions(goal.topicId);
   if (goal.kind === "repair") {
     for (const at of searchIncompleteIsrs(view))
-      yield "partition" in at && firstLeaving(at) !== undefined ? at : null;
+      yield !isPause(at) && firstLeaving(at) !== undefined ? at : PAUSE;
   }
   for (const brokerId of rules.leavingIds) {
-    yield null;
+    yield PAUSE;
     for (const at of view.searchBroker(brokerId))
-      yield "partition" in at && firstLeaving(at) === brokerId ? at : null;
+      yield !isPause(at) && firstLeaving(at) === brokerId ? at : PAUSE;
   }
 }
 

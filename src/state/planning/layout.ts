@@ -7,7 +7,7 @@ import { present } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
-import type { Steps } from "../../base/steps.ts";
+import { isPause, type Steps } from "../../base/steps.ts";
 import { SIZE } from "../../limits/limits.ts";
 import {
   type MetadataView,
@@ -82,7 +82,7 @@ export class Layout {
     const { goal } = this.rules;
     for (const topic of this.#view.searchTopics("")) {
       yield;
-      if (topic === null) continue;
+      if (isPause(topic)) continue;
       const isInGoal =
         goal.kind === "replication-factor"
           ? goal.topicId === topic.topicId

@@ -3,7 +3,7 @@
  * in their protection.
  */
 
-import { countSteps, type Steps } from "../../base/steps.ts";
+import { countSteps, isPause, type Steps } from "../../base/steps.ts";
 import { ConfigResource, type MetadataView, type TopicState } from "../model/metadata-view.ts";
 import type { TopicPolicy } from "../model/topic-policy.ts";
 import { finalReplicas } from "../planning/rack-spread.ts";
@@ -58,7 +58,7 @@ export function* findingViolations(
   let steps = 0;
   for (const topic of policies.length === 0 ? [] : view.searchTopics(afterName)) {
     yield;
-    if (topic === null) continue;
+    if (isPause(topic)) continue;
     for (const _ of examining(view, configs, { policies, all, topic, part })) {
       steps += 1;
       yield;

@@ -3,7 +3,7 @@
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
-import { countSteps, type Steps } from "../../base/steps.ts";
+import { countSteps, isPause, type Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { COMMANDS } from "../model/operator-commands.ts";
@@ -219,7 +219,7 @@ export class PolicyCheck implements PolicyGuard {
   ): Steps<Finding | null> {
     for (const topic of selectedTopics(this.#view, policy)) {
       yield;
-      if (topic === null) continue;
+      if (isPause(topic)) continue;
       const { name, topicId } = topic;
       if (names.every((config) => this.#configs.overrides(name, config))) continue;
       const rules = (yield* this.#applying(name)).find((one) => one.name === policy.name) ?? policy;

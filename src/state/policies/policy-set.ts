@@ -1,6 +1,6 @@
 /** All policies and exemptions of a view, and the topics that a policy selects. */
 
-import type { Steps } from "../../base/steps.ts";
+import { isPause, type Pause, type Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import {
   ConfigResource,
@@ -33,8 +33,8 @@ export function* readingPolicies(view: MetadataView): Steps<PolicySet> {
   const policies: TopicPolicy[] = [];
   const exemptions = new Map<Uuid, number>();
   for (const row of view.searchPolicies()) {
-    if (row !== null && "topicId" in row) exemptions.set(row.topicId, row.expirationMs);
-    else if (row !== null) policies.push(row);
+    if ("topicId" in row) exemptions.set(row.topicId, row.expirationMs);
+    else if (!isPause(row)) policies.push(row);
     yield;
   }
   cached.set = { policies, exemptions };
@@ -50,12 +50,12 @@ export function selects({ patternType, pattern }: Selection, name: string): bool
   return patternType === "LITERAL" ? name === pattern : name.startsWith(pattern);
 }
 
-/** The selected topics after a name, in order, with null where the caller can pause. */
+/** The selected topics after a name, in order. */
 export function selectedTopics(
   view: MetadataView,
   { patternType, pattern }: Selection,
   afterName = "",
-): Iterable<TopicState | null> {
+): Iterable<TopicState | Pause> {
   // No character of a name sorts before the space.
   const end = pattern + (patternType === "LITERAL" ? " " : ALL_NAMES.end);
   return view.searchTopics(afterName, { start: pattern, end });

@@ -5,7 +5,7 @@
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
-import type { Steps } from "../../base/steps.ts";
+import { isPause, type Steps } from "../../base/steps.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { ALL_NAMES } from "../model/topic-name.ts";
 import type { TopicPolicy } from "../model/topic-policy.ts";
@@ -63,7 +63,7 @@ export class TopicTotals {
     if (count.lastName === ALL_NAMES.end) return count;
     this.#counts.set(key, count);
     for (const topic of selectedTopics(view, selection, count.lastName)) {
-      if (topic !== null && !isInternal(topic.name)) {
+      if (!isPause(topic) && !isInternal(topic.name)) {
         count.topics += 1;
         count.partitions += topic.partitionCount;
         count.lastName = topic.name;

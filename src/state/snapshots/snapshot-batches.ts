@@ -3,6 +3,7 @@
  * in memory at a time.
  */
 
+import { isPause, PAUSE, type Pause } from "../../base/steps.ts";
 import { encodeControlRecord } from "../../protocol/control-record.ts";
 import { type BatchRecord, encodeBatch } from "../../protocol/record-batch.ts";
 import type { VersionedStore } from "../table/versioned-store.ts";
@@ -24,13 +25,13 @@ export interface SnapshotOptions {
 const BATCH_BYTES = 60_000;
 
 /**
- * The encoded batches, from the header to the footer. Yields `undefined` after each step that
+ * The encoded batches, from the header to the footer. Yields a pause after each step that
  * completes no batch.
  */
 export function* snapshotBatches(
   store: VersionedStore,
   options: SnapshotOptions,
-): Generator<Uint8Array | undefined, void> {
+): Generator<Uint8Array | Pause, void> {
   const { endOffset, epoch, lastTimestampMs, quorumRecords, epochAt, nowMs } = options;
   let baseOffset = 0;
   const batchOf = (records: readonly BatchRecord[], control: boolean): Uint8Array => {
@@ -49,8 +50,8 @@ export function* snapshotBatches(
   const records: BatchRecord[] = [];
   let size = 0;
   for (const value of imageRecords(store, endOffset - 1, epochAt)) {
-    yield undefined;
-    if (value === undefined) continue;
+    yield PAUSE;
+    if (isPause(value)) continue;
     if (size > 0 && size + value.length > BATCH_BYTES) {
       yield batchOf(records.splice(0), false);
       size = 0;

@@ -4,6 +4,7 @@
  * memory only, so that they cost no row and no time at startup.
  */
 
+import { isPause } from "../../base/steps.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { type ClusterCounts, CountChanges, sumCounts, ZERO_COUNTS } from "./cluster-counts.ts";
 
@@ -167,11 +168,11 @@ function* countAll(view: MetadataView): Generator<void, ClusterCounts> {
   let topics = 0;
   let partitions = 0;
   for (const topic of view.searchTopics("")) {
-    if (topic !== null) {
+    if (!isPause(topic)) {
       topics += 1;
       partitions += topic.partitionCount;
     }
-    if (topic === null || topics % ITEMS_PER_STEP === 0) yield;
+    if (isPause(topic) || topics % ITEMS_PER_STEP === 0) yield;
   }
   return { topics, partitions, ...view.markedCounts() };
 }

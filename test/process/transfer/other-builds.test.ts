@@ -15,6 +15,7 @@ import { Workspace } from "../../../host/restore/sources/workspace.ts";
 import { verifyFolder } from "../../../host/restore/verify/verify-folder.ts";
 import { databaseOf, singleFolder } from "../../../host/storage/databases/controller-databases.ts";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
+import { withoutPauses } from "../../../src/base/steps.ts";
 import { checksumOf } from "../../../src/base/verified-table.ts";
 import { decodeRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readRecords } from "../../../src/protocol/record-batch.ts";
@@ -79,9 +80,7 @@ describe.each(recordedRevisions())("the data of %s", (revision) => {
       expect.arrayContaining(types.split(/\s+/)),
     );
     const { store, view, epochAt } = replay(copy, newWorkspace());
-    const written = [...imageRecords(store, view.offset, epochAt)].filter(
-      (one) => one !== undefined,
-    );
+    const written = [...withoutPauses(imageRecords(store, view.offset, epochAt))];
     const sorted = (values: Uint8Array[]) =>
       values.map((one) => Buffer.from(one).toString("hex")).sort();
     expect(sorted(written)).toEqual(sorted(stored));

@@ -1,6 +1,7 @@
 /** The snapshots from which a simulated operator restores. */
 
 import { concatBytes } from "../../../src/base/concat-bytes.ts";
+import { withoutPauses } from "../../../src/base/steps.ts";
 import { ApplyingLog } from "../../../src/controller/engine/metadata/applying-log.ts";
 import type { SourceSnapshot } from "../../../src/controller/migration/restore/renumbering.ts";
 import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
@@ -14,7 +15,7 @@ export function snapshotOf(log: ApplyingLog, store: VersionedStore, nowMs: numbe
   const id = { endOffset: log.endOffset, epoch: log.lastEpoch };
   const epochAt = (offset: number) => log.epochAt(offset);
   const options = { ...id, lastTimestampMs: nowMs, nowMs, quorumRecords: [], epochAt };
-  const parts = [...snapshotBatches(store, options)].filter((part) => part !== undefined);
+  const parts = [...withoutPauses(snapshotBatches(store, options))];
   return { id, timestampMs: nowMs, batches: () => readBatches(concatBytes(parts)) };
 }
 

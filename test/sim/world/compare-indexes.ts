@@ -1,5 +1,6 @@
 /** Compares each index of a state with a full scan. */
 
+import { withoutPauses } from "../../../src/base/steps.ts";
 import type {
   MetadataView,
   PartitionAt,
@@ -108,9 +109,7 @@ export function wrongIndexes(view: MetadataView, store: VersionedStore): string[
     [...sizes.keys()].map((owner) => `${owner} ${view.storedResponseBytesOf(owner)}`),
     [...sizes].map(([owner, length]) => `${owner} ${length}`),
   );
-  const delegated = [...view.delegationTokens()].flatMap((token) =>
-    typeof token === "string" ? [] : token.owner,
-  );
+  const delegated = [...withoutPauses(view.delegationTokens())].map((token) => token.owner);
   compare(
     "the count of delegation tokens",
     [String(view.delegationTokenCount())],
@@ -132,7 +131,7 @@ function* everyPartition(view: MetadataView): Iterable<PartitionAt> {
 }
 
 function* wantedUnclean(view: MetadataView): Iterable<string> {
-  const configs = [...view.configsOfType(TOPIC_CONFIGS)].filter((one) => one !== null);
+  const configs = [...withoutPauses(view.configsOfType(TOPIC_CONFIGS))];
   for (const { resourceName, name, value } of configs) {
     if (name === "unclean.leader.election.enable" && /^true$/i.test(value)) yield resourceName;
   }

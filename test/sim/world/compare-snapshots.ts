@@ -1,5 +1,6 @@
 /** Compares snapshots with a replay of the whole log. */
 
+import { withoutPauses } from "../../../src/base/steps.ts";
 import { snapshotBatches } from "../../../src/state/snapshots/snapshot-batches.ts";
 import type { VersionedStore } from "../../../src/state/table/versioned-store.ts";
 import { snapshotImage, stateImage } from "../../support/state-image.ts";
@@ -19,9 +20,7 @@ export function wrongSnapshots(
   const options = { ...id, lastTimestampMs: 0, nowMs: 0, quorumRecords: [], epochAt: () => 0 };
   const final = {
     ...id,
-    bytes: Buffer.concat(
-      [...snapshotBatches(replayed, options)].filter((batch) => batch !== undefined),
-    ),
+    bytes: Buffer.concat([...withoutPauses(snapshotBatches(replayed, options))]),
   };
   return [...written, final].flatMap(({ endOffset, epoch, bytes }) => {
     const name = `snapshot ${endOffset}-${epoch}`;

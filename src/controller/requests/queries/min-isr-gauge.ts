@@ -3,7 +3,7 @@
  * not wait for a long one.
  */
 
-import type { Steps } from "../../../base/steps.ts";
+import { isPause, type Steps } from "../../../base/steps.ts";
 import {
   MinIsr,
   type MinIsrCounts,
@@ -54,7 +54,7 @@ export class MinIsrGauge {
     const counts = { "at-min-isr": 0, "under-min-isr": 0 };
     try {
       for (const at of searchIncompleteIsrs(view)) {
-        const state = "partition" in at ? minIsr.stateOf(at) : null;
+        const state = isPause(at) ? null : minIsr.stateOf(at);
         if (state !== null) counts[state] += 1;
         yield;
         if (view.offset < log.oldestOffset) return;

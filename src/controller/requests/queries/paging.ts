@@ -1,10 +1,7 @@
-/**
- * Divides long lists into pages. A page costs the controller little, however long the list is. Null
- * among the items is a place where a long search can pause.
- */
+/** Divides long lists into pages. A page costs the controller little, however long the list is. */
 
 import { encodeUtf8 } from "../../../base/byte-writer.ts";
-import type { Steps } from "../../../base/steps.ts";
+import { isPause, type Pause, type Steps } from "../../../base/steps.ts";
 import { MAX_PAGE_SIZE, measuring } from "../../../state/model/text-size.ts";
 import type { NextPage, VisiblePage } from "../../call-data/read-result.ts";
 import { type PositionParts, positionText } from "./page-position.ts";
@@ -41,8 +38,8 @@ interface Selection<T> {
  * The next matching items. A page may have fewer than `limit` items when many do not match or they
  * have long texts, and more so that its position fits into a URL.
  */
-export function* takePage<T>(
-  items: Iterable<T | null>,
+export function* takePage<T extends object>(
+  items: Iterable<T | Pause>,
   selection: Selection<T>,
 ): Steps<PageOfItems<T>> {
   const { limit, positionOf, matches = () => true, maxExamined = MAX_EXAMINED } = selection;
@@ -53,7 +50,7 @@ export function* takePage<T>(
   let size = 0;
   for (const item of items) {
     yield;
-    if (item === null) continue;
+    if (isPause(item)) continue;
     const isFull = taken.length >= limit || size >= MAX_PAGE_SIZE;
     if (last !== undefined && (isFull || examined >= maxExamined)) {
       const next = positionText(positionOf(last));
@@ -79,8 +76,8 @@ function fitsIntoUrl(position: string): boolean {
  * The next items that the caller may see. The page does not reveal whether hidden items exist: a
  * full page has a next one only if another visible item follows.
  */
-export function* takeVisiblePage<T>(
-  items: Iterable<T | null>,
+export function* takeVisiblePage<T extends object>(
+  items: Iterable<T | Pause>,
   selection: Selection<T> & { isVisible(item: T): boolean },
 ): Steps<VisiblePageOfItems<T>> {
   const { limit, positionOf, matches = () => true } = selection;
@@ -98,7 +95,7 @@ export function* takeVisiblePage<T>(
   let size = 0;
   for (const item of items) {
     yield;
-    if (item === null) continue;
+    if (isPause(item)) continue;
     // A page that ends with a visible item has `next` equal to `shown`, which means that more
     // visible items follow.
     if (examined >= maxExamined && last !== taken.at(-1)) return pageUntil(last);

@@ -2,7 +2,7 @@
 
 import { shortText } from "../../../limits/call-input.ts";
 import { isPreviousSecretValid } from "../../../state/credentials/access-token.ts";
-import type { AccessTokenState, MetadataView } from "../../../state/model/metadata-view.ts";
+import type { AccessTokenState } from "../../../state/model/metadata-view.ts";
 import type { AccessTokenFacts } from "../../call-data/access-tokens.ts";
 import { PAGE } from "../../call-data/api.ts";
 import { tokenIdOf } from "../authorization/caller.ts";
@@ -18,7 +18,7 @@ export const accessTokenReads = {
     permission: describeCluster,
     *run(view, { page: { after, limit } }, { timeMs }) {
       const afterId = after === null ? undefined : new PositionReader(after).text();
-      const { items, next } = yield* takePage(tokensAfter(view, afterId), {
+      const { items, next } = yield* takePage<AccessTokenState>(view.accessTokens(afterId), {
         limit,
         positionOf: ({ tokenId }) => [tokenId],
       });
@@ -47,9 +47,4 @@ export function tokenFacts(token: AccessTokenState, nowMs: number): AccessTokenF
       ? token.previousExpirationTimestampMs
       : null,
   };
-}
-
-/** Yields null where the caller can pause. */
-function* tokensAfter(view: MetadataView, afterId?: string): Iterable<AccessTokenState | null> {
-  for (const token of view.accessTokens(afterId)) yield typeof token === "string" ? null : token;
 }

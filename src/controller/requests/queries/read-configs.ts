@@ -4,7 +4,7 @@
  */
 
 import * as v from "valibot";
-import { countSteps, type Steps } from "../../../base/steps.ts";
+import { countSteps, isPause, PAUSE, type Pause, type Steps } from "../../../base/steps.ts";
 import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
 import {
   describeDynamicBrokerConfigs,
@@ -181,16 +181,16 @@ const RESOURCE_TYPES = {
   "client-metrics": ConfigResource.CLIENT_METRICS,
 };
 
-/** The first config of each resource, and null for every other step of the search. */
+/** The first config of each resource, and a pause for every other step of the search. */
 function* firstSettings(
   view: MetadataView,
   type: ConfigResourceType,
   after: string | null,
-): Iterable<ConfigSetting | null> {
+): Iterable<ConfigSetting | Pause> {
   const position = after === null ? undefined : settingPosition(after);
   let lastName = position?.resourceName ?? null;
   for (const setting of view.configsOfType(type, position)) {
-    yield setting?.resourceName === lastName ? null : setting;
-    lastName = setting?.resourceName ?? lastName;
+    yield isPause(setting) || setting.resourceName === lastName ? PAUSE : setting;
+    if (!isPause(setting)) lastName = setting.resourceName;
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import { assert } from "../../../base/assert.ts";
-import type { Steps } from "../../../base/steps.ts";
+import { isPause, PAUSE, type Pause, type Steps } from "../../../base/steps.ts";
 import {
   ConfigResource,
   type ConfigResourceType,
@@ -13,6 +13,7 @@ import {
   type MetadataView,
   type PartitionAt,
   type PartitionPosition,
+  type PauseAtPartition,
 } from "../../../state/model/metadata-view.ts";
 import type { Page } from "../../call-data/api.ts";
 import type {
@@ -47,7 +48,7 @@ interface PositionedItem {
   readonly position: PositionParts;
 }
 
-type Section = (view: MetadataView, after: string | null) => Iterable<PositionedItem | null>;
+type Section = (view: MetadataView, after: string | null) => Iterable<PositionedItem | Pause>;
 
 const features = whole((view) =>
   [...view.features()].map(([name, level]) => ({ kind: "feature", name, level })),
@@ -109,11 +110,11 @@ function* itemsFrom(
   view: MetadataView,
   sections: readonly Section[],
   { first, inFirst }: { readonly first: number; readonly inFirst: string | null },
-): Iterable<PositionedItem | null> {
+): Iterable<PositionedItem | Pause> {
   for (const [index, section] of sections.entries()) {
     if (index < first) continue;
     for (const found of section(view, index === first ? inFirst : null)) {
-      yield found && { ...found, position: [index, ...found.position] };
+      yield isPause(found) ? PAUSE : { ...found, position: [index, ...found.position] };
     }
   }
 }
@@ -137,14 +138,14 @@ function* selectedTopics(
   view: MetadataView,
   filter: WatchFilter,
   after: string | null,
-): Iterable<PositionedItem | null> {
+): Iterable<PositionedItem | Pause> {
   const last = after === null ? undefined : partitionPosition(after);
   const from = last && { ...last, partitionIndex: last.partitionIndex + 1 };
   let topic = last === undefined ? null : view.topicById(last.topicId);
   const { brokerId } = filter;
   for (const at of candidates(view, filter, from)) {
-    if (!("partition" in at) || (brokerId !== null && !at.partition.replicas.includes(brokerId))) {
-      yield null;
+    if (isPause(at) || (brokerId !== null && !at.partition.replicas.includes(brokerId))) {
+      yield PAUSE;
       continue;
     }
     const { topicId, partitionIndex: index, partition } = at;
@@ -164,7 +165,7 @@ function* candidates(
   view: MetadataView,
   { brokerId, topics: names }: WatchFilter,
   from: PartitionPosition | undefined,
-): Iterable<PartitionAt | PartitionPosition> {
+): Iterable<PartitionAt | PauseAtPartition> {
   if (names === null) return yield* view.searchBroker(brokerId ?? -1, from);
   const named = [...new Set(names)].flatMap((name) => view.topicByName(name) ?? []);
   const first = from === undefined ? 0 : named.findIndex((one) => one.topicId === from.topicId);
@@ -204,7 +205,7 @@ function whole(read: (view: MetadataView) => readonly ImageItem[]): Section {
  * Each topic is followed by its partitions. The position is the topic name and the index of the
  * next partition.
  */
-function* topics(view: MetadataView, after: string | null): Iterable<PositionedItem | null> {
+function* topics(view: MetadataView, after: string | null): Iterable<PositionedItem | Pause> {
   let name = "";
   if (after !== null) {
     const reader = new PositionReader(after);
@@ -212,8 +213,8 @@ function* topics(view: MetadataView, after: string | null): Iterable<PositionedI
     yield* partitions(view, name, reader.number());
   }
   for (const topic of view.searchTopics(name)) {
-    yield topic && { item: { kind: "topic", topic }, position: [topic.name, 0] };
-    if (topic !== null) yield* partitions(view, topic.name, 0);
+    yield isPause(topic) ? PAUSE : { item: { kind: "topic", topic }, position: [topic.name, 0] };
+    if (!isPause(topic)) yield* partitions(view, topic.name, 0);
   }
 }
 
@@ -238,10 +239,12 @@ function configs(typeName: string, type: ConfigResourceType): Section {
   return function* placeConfigs(view, after) {
     const position = after === null ? undefined : settingPosition(after);
     for (const setting of view.configsOfType(type, position)) {
-      yield setting && {
-        item: { kind: "config", type: typeName, setting: withoutSecret(type, setting) },
-        position: [setting.resourceName, setting.name],
-      };
+      yield isPause(setting)
+        ? PAUSE
+        : {
+            item: { kind: "config", type: typeName, setting: withoutSecret(type, setting) },
+            position: [setting.resourceName, setting.name],
+          };
     }
   };
 }
@@ -251,10 +254,10 @@ export function withoutSecret(type: ConfigResourceType, setting: ConfigSetting):
   return isSecretConfig(type, setting.name) ? { ...setting, value: null } : setting;
 }
 
-function* quotas(view: MetadataView, after: string | null): Iterable<PositionedItem | null> {
+function* quotas(view: MetadataView, after: string | null): Iterable<PositionedItem | Pause> {
   const position = after === null ? undefined : quotaPosition(after);
   for (const quota of view.clientQuotas(position)) {
-    yield quota && { item: { kind: "quota", quota }, position: quotaParts(quota) };
+    yield isPause(quota) ? PAUSE : { item: { kind: "quota", quota }, position: quotaParts(quota) };
   }
 }
 
@@ -280,11 +283,11 @@ export function listedToken(token: DelegationTokenState): ListedDelegationToken 
 function* delegationTokens(
   view: MetadataView,
   after: string | null,
-): Iterable<PositionedItem | null> {
+): Iterable<PositionedItem | Pause> {
   const afterId = after === null ? undefined : new PositionReader(after).text();
   for (const token of view.delegationTokens(afterId)) {
-    yield typeof token === "string"
-      ? null
+    yield isPause(token)
+      ? PAUSE
       : {
           item: { kind: "delegation-token", token: listedToken(token) },
           position: [token.tokenId],

@@ -3,7 +3,7 @@
  */
 
 import * as v from "valibot";
-import { mapSteps, type Steps } from "../../../base/steps.ts";
+import { mapSteps, PAUSE, type Pause, type Steps } from "../../../base/steps.ts";
 import type { Uuid } from "../../../base/uuid.ts";
 import { int8, int32, keyOf, shortText } from "../../../limits/call-input.ts";
 import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
@@ -16,6 +16,7 @@ import {
   type PartitionAt,
   type PartitionMark,
   type PartitionPosition,
+  type PauseAtPartition,
   type ScramCredentialState,
 } from "../../../state/model/metadata-view.ts";
 import {
@@ -205,16 +206,16 @@ export function describePartition(
 }
 
 function* afterPosition(
-  partitions: Iterable<PartitionAt | PartitionPosition>,
+  partitions: Iterable<PartitionAt | PauseAtPartition>,
   { after }: Page,
-): Iterable<PartitionAt | null> {
+): Iterable<PartitionAt | Pause> {
   const from = after === null ? null : partitionPosition(after);
   for (const at of partitions) {
     const isBefore =
       from !== null &&
       (at.topicId < from.topicId ||
         (at.topicId === from.topicId && at.partitionIndex <= from.partitionIndex));
-    yield !isBefore && "partition" in at ? at : null;
+    yield isBefore ? PAUSE : at;
   }
 }
 
@@ -227,7 +228,7 @@ interface PartitionSelection {
 
 function* partitionPage(
   view: MetadataView,
-  found: Iterable<PartitionAt | null>,
+  found: Iterable<PartitionAt | Pause>,
   { visibility, ...selection }: PartitionSelection,
 ): Steps<Omit<FoundPartitions, "found">> {
   if (visibility.ranges.length === 0) return { partitions: [], shown: null, next: null };

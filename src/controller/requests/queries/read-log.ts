@@ -3,7 +3,7 @@
 import * as v from "valibot";
 import { BoundedCache } from "../../../base/bounded-cache.ts";
 import { once } from "../../../base/once.ts";
-import { complete } from "../../../base/steps.ts";
+import { complete, isPause } from "../../../base/steps.ts";
 import { DEFAULT_UNITS, WorkBudget, WorkCost } from "../../../base/work-budget.ts";
 import { flag, type InputOf, integer, MAX_CALL_ITEMS } from "../../../limits/call-input.ts";
 import { readBatches } from "../../../protocol/record-batch.ts";
@@ -290,7 +290,7 @@ export class CommittedLog {
   #withVoterChange(record: LogRecordJson): LogRecordJson {
     if (record.type !== "KRAFT_VOTERS") return record;
     const [stored] = voterSetsBefore(this.#log, record.batchLastOffset + 1, this.#budget);
-    if (!stored) return record;
+    if (stored === undefined || isPause(stored)) return record;
     const { change, cause } = complete(describeVoterSet(this.#log, stored, this.#budget));
     return { ...record, cause, voterChange: change };
   }

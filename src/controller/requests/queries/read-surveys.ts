@@ -5,7 +5,7 @@
 
 import * as v from "valibot";
 import { SeededMap } from "../../../base/seeded-keys.ts";
-import type { Steps } from "../../../base/steps.ts";
+import { isPause, type Pause, type Steps } from "../../../base/steps.ts";
 import { int32, listOf, shortText } from "../../../limits/call-input.ts";
 import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
 import { absentBrokers, StopCheck } from "../../../state/brokers/stop-check.ts";
@@ -33,7 +33,7 @@ const PARTITIONS_PER_PART = 10_000;
 /** The `next` of the previous part; null for the first. */
 const FROM = v.nullable(shortText);
 
-type Search = (from?: PartitionPosition) => Iterable<PartitionAt | PartitionPosition | null>;
+type Search = (from?: PartitionPosition) => Iterable<PartitionAt | Pause>;
 
 export const surveyReads = {
   "min-isr-counts": metadataRead({
@@ -178,7 +178,7 @@ function* visitingPart(
   let remaining = from === null ? PARTITIONS_IN_FIRST_PART : PARTITIONS_PER_PART;
   for (const at of search(from === null ? undefined : partitionPosition(from))) {
     yield;
-    if (at === null || !("partition" in at)) continue;
+    if (isPause(at)) continue;
     if (remaining === 0) return positionText([at.topicId, at.partitionIndex]);
     remaining -= 1;
     visit(at);

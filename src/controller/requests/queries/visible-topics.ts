@@ -1,6 +1,6 @@
 /** The topics that a caller may see, in name order and page by page. */
 
-import type { Steps } from "../../../base/steps.ts";
+import { PAUSE, type Pause, type Steps } from "../../../base/steps.ts";
 import type { MetadataView, TopicState } from "../../../state/model/metadata-view.ts";
 import { ALL_NAMES, hasLegalCharacters, type NameRange } from "../../../state/model/topic-name.ts";
 import type { Page } from "../../call-data/api.ts";
@@ -34,7 +34,7 @@ function* topicsIn(
   ranges: readonly NameRange[],
   afterName: string,
   prefix: string,
-): Iterable<TopicState | null> {
+): Iterable<TopicState | Pause> {
   if (prefix !== "" && !hasLegalCharacters(prefix)) return;
   const prefixEnd = prefix + ALL_NAMES.end;
   for (let { start, end } of ranges) {
@@ -42,6 +42,6 @@ function* topicsIn(
     if (end > prefixEnd) end = prefixEnd;
     if (start >= end || afterName >= end) continue;
     yield* view.searchTopics(afterName, { start, end });
-    yield null;
+    yield PAUSE;
   }
 }

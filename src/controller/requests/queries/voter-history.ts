@@ -3,7 +3,7 @@
  * the batches around it.
  */
 
-import type { Steps } from "../../../base/steps.ts";
+import { isPause, PAUSE, type Pause, type Steps } from "../../../base/steps.ts";
 import { type WorkBudget, WorkCost } from "../../../base/work-budget.ts";
 import type { BatchCause } from "../../../protocol/batch-cause.ts";
 import { type Batch, readRecords } from "../../../protocol/record-batch.ts";
@@ -25,18 +25,20 @@ export interface StoredVoters {
 }
 
 /**
- * The sets that were in force below `endOffset`, newest first. Null for each other control batch,
- * where a reader can pause.
+ * The sets that were in force below `endOffset`, newest first, and a pause for each other control
+ * batch.
  */
 export function* voterSetsBefore(
   log: ApplyingLog,
   endOffset: number,
   budget: WorkBudget,
-): Generator<StoredVoters | null> {
+): Generator<StoredVoters | Pause> {
   for (const batch of log.controlBatches(endOffset)) {
     budget.spend(WorkCost.RECORD);
     const voters = votersIn(batch);
-    yield voters && { voters, offset: batch.lastOffset, timestampMs: batch.timestampMs, batch };
+    yield voters === null
+      ? PAUSE
+      : { voters, offset: batch.lastOffset, timestampMs: batch.timestampMs, batch };
   }
   if (log.startOffset === 0 || log.startOffset > endOffset) return;
   budget.spend(WorkCost.LOG_SEEK);
@@ -57,7 +59,7 @@ export function* describeVoterSet(
   if (batch === null) return entry;
   const cause = requestAfter(log, batch, budget);
   for (const previous of voterSetsBefore(log, batch.baseOffset, budget)) {
-    if (previous !== null) return { ...entry, cause, change: changeOf(previous.voters, voters) };
+    if (!isPause(previous)) return { ...entry, cause, change: changeOf(previous.voters, voters) };
     yield;
   }
   return { ...entry, cause };

@@ -5,6 +5,7 @@
 
 import { isTemporary } from "../../../../client/http/verdict.ts";
 import { MetadataCache, type QuorateClient } from "../../../../client/quorate-client.ts";
+import { withoutPauses } from "../../../../src/base/steps.ts";
 import { ConfigResource } from "../../../../src/state/model/metadata-view.ts";
 import { checkCache } from "../checks/caches.ts";
 import { OwnedResource } from "../checks/owned-resource.ts";
@@ -58,8 +59,8 @@ async function changePolicy({ world, client, plain, id, pause }: Turn): Promise<
   const { policies } = world.prng.below(2) === 0 ? client : plain;
   const name = `policy-${id}`;
   const policy = new OwnedResource(world, name, (view) => {
-    for (const one of view.searchPolicies())
-      if (one && "name" in one && one.name === name) return one.pattern;
+    for (const one of withoutPauses(view.searchPolicies()))
+      if ("name" in one && one.name === name) return one.pattern;
     return null;
   });
   for (const pattern of ["first", "second"]) {
@@ -75,7 +76,7 @@ async function changePolicy({ world, client, plain, id, pause }: Turn): Promise<
 async function useToken({ world, client, id, pause }: Turn): Promise<void> {
   const principal = `User:${id}`;
   const stored = new OwnedResource(world, `the token of ${principal}`, (view) =>
-    [...view.accessTokens()].some((one) => typeof one !== "string" && one.principal === principal)
+    [...withoutPauses(view.accessTokens())].some((one) => one.principal === principal)
       ? "valid"
       : null,
   );

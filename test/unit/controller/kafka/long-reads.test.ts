@@ -4,6 +4,7 @@
 
 import { expect, test } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";
+import { PAUSE } from "../../../../src/base/steps.ts";
 import { orderedUuid } from "../../../../src/base/uuid.ts";
 import { clusterWithBroker, fetchFrom } from "./requests.ts";
 
@@ -37,7 +38,7 @@ test("a list of configs pauses after each 1,024 rows of deleted ones", () => {
     cluster.deliver(leader, { kind: "tick" });
     cluster.run(100);
   }
-  expect([...metadata.view().configsOfType(32)]).toEqual([null, null]);
+  expect([...metadata.view().configsOfType(32)]).toEqual([PAUSE, PAUSE]);
 });
 
 test("a list of quotas at an old offset pauses between the rows of later ones", () => {
@@ -52,7 +53,7 @@ test("a list of quotas at an old offset pauses between the rows of later ones", 
   leadership.active?.pipeline.append({ records, atomic: true });
   cluster.deliver(leader, { kind: "tick" });
   cluster.run(100);
-  expect([...before.clientQuotas()]).toEqual([null, null]);
+  expect([...before.clientQuotas()]).toEqual([PAUSE, PAUSE]);
 });
 
 test("a fetch counts the large batch that it has loaded but not returned", () => {

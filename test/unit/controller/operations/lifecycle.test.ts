@@ -8,6 +8,7 @@ import { EventCollector } from "../../../../client/sentences/events.ts";
 import { explainHistory } from "../../../../client/sentences/history.ts";
 import { operationNotes } from "../../../../host/restore/operation-notes.ts";
 import { concatBytes } from "../../../../src/base/concat-bytes.ts";
+import { withoutPauses } from "../../../../src/base/steps.ts";
 import {
   renumberedBatches,
   renumberedId,
@@ -135,8 +136,8 @@ function restored(source: Cluster, isRenumbered: boolean): Cluster {
   const { nowMs } = source;
   const id = { endOffset: log.endOffset, epoch: log.lastEpoch };
   const options = { ...id, lastTimestampMs: nowMs, nowMs, quorumRecords: [] };
-  const batches = [...snapshotBatches(state, { ...options, epochAt: () => 1 })];
-  const original = concatBytes(batches.filter((batch) => batch !== undefined));
+  const batches = [...withoutPauses(snapshotBatches(state, { ...options, epochAt: () => 1 }))];
+  const original = concatBytes(batches);
   const epoch = isRenumbered ? id.epoch + 100 : takeoverEpoch(id.epoch, 0);
   const snapshot = { id, timestampMs: nowMs, batches: () => readBatches(original) };
   const bytes = isRenumbered ? concatBytes([...renumberedBatches(snapshot, epoch)]) : original;

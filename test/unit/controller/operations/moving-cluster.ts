@@ -2,6 +2,7 @@
 
 import { expect } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";
+import { withoutPauses } from "../../../../src/base/steps.ts";
 import { randomUuid } from "../../../../src/base/uuid.ts";
 import type {
   RequestedChange,
@@ -73,9 +74,9 @@ export class MovingCluster {
   get throttles(): Record<string, string> {
     const { view } = this;
     const all = [ConfigResource.TOPIC, ConfigResource.BROKER].flatMap((type) => [
-      ...view.configsOfType(type),
+      ...withoutPauses(view.configsOfType(type)),
     ]);
-    const found = all.flatMap((one) => (one?.name.includes(".throttled.") ? one : []));
+    const found = all.filter((one) => one.name.includes(".throttled."));
     return Object.fromEntries(
       found.map(({ resourceName, name, value }) => [
         `${resourceName} ${name.split(".")[0]}`,

@@ -148,7 +148,7 @@ test("an exemption lasts an hour, also after a restart, and belongs to the id of
     exempt_until_timestamp_ms: null,
   });
   await topics.unprotect("kept-a");
-  expect([...cluster.view.searchPolicies()].filter((row) => row && "topicId" in row)).toEqual([
+  expect([...cluster.view.searchPolicies()].filter((row) => "topicId" in row)).toEqual([
     { topicId: cluster.view.topicByName("kept-a")?.topicId, expirationMs: expect.any(Number) },
   ]);
 });

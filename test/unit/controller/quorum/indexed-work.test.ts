@@ -1,6 +1,7 @@
 /** Searches cost what they find, and can pause where they find nothing. */
 
 import { expect, test } from "vitest";
+import { isPause, PAUSE } from "../../../../src/base/steps.ts";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
 import { CommittedLog } from "../../../../src/controller/requests/queries/read-log.ts";
 import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
@@ -51,9 +52,11 @@ test("a search for topics can pause among deleted ones", () => {
     .map(({ name }) => ({ name }));
   cluster.call("deleteTopics", { topics, timeoutMs: 60_000 });
   cluster.finish();
-  const found = [...cluster.view().searchTopics("")].map((topic) => topic?.name ?? null);
+  const found = [...cluster.view().searchTopics("")].map((topic) =>
+    isPause(topic) ? topic : topic.name,
+  );
   // The last of the three batches of deletions is still buffered, so the table has 5,000 versions.
-  expect(found).toEqual([null, null, null, null, "topic-02999"]);
+  expect(found).toEqual([PAUSE, PAUSE, PAUSE, PAUSE, "topic-02999"]);
 });
 
 test("a change of the default min.insync.replicas clears the ELRs of many topics in several batches", () => {

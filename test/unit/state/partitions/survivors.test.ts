@@ -1,7 +1,7 @@
 /** Elections after the loss of a disk. */
 
 import { describe, expect, test } from "vitest";
-import { complete } from "../../../../src/base/steps.ts";
+import { complete, withoutPauses } from "../../../../src/base/steps.ts";
 import { WorkBudget } from "../../../../src/base/work-budget.ts";
 import { decodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../../../src/protocol/record-batch.ts";
@@ -318,13 +318,13 @@ test("a snapshot keeps the history, and one without it, like Apache's, has the s
   replaceDisk(1);
   const { endOffset, store } = state;
   const options = { epoch: 1, lastTimestampMs: 0, nowMs: 0, quorumRecords: [], epochAt: () => 0 };
-  const bytes = [...snapshotBatches(store, { endOffset, ...options })].filter((one) => !!one);
+  const bytes = [...withoutPauses(snapshotBatches(store, { endOffset, ...options }))];
   const batches = [...readBatches(Buffer.concat(bytes))];
   const loaded = new MemoryVersionedStore();
   complete(loadingSnapshot(loaded, batches, endOffset));
   const view = new MetadataReader(loaded, endOffset - 1);
   expect(view.partition(TOPIC, 0)).toEqual(get());
-  expect([...view.searchMarked("awaiting-survivor")]).toHaveLength(1);
+  expect([...withoutPauses(view.searchMarked("awaiting-survivor"))]).toHaveLength(1);
 
   const records = batches
     .flatMap((batch) => (batch.control ? [] : readRecords(batch)))

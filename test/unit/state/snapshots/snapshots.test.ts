@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
+import { withoutPauses } from "../../../../src/base/steps.ts";
 import {
   decodeRecord,
   encodeRecord,
@@ -30,7 +31,7 @@ function snapshotOf(store: VersionedStore, endOffset: number): Uint8Array {
     quorumRecords: [],
     epochAt: () => 1,
   };
-  return Buffer.concat([...snapshotBatches(store, options)].filter((batch) => batch !== undefined));
+  return Buffer.concat([...withoutPauses(snapshotBatches(store, options))]);
 }
 
 function recordsOf(snapshot: Uint8Array) {

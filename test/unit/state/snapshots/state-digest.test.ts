@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { complete } from "../../../../src/base/steps.ts";
+import { complete, withoutPauses } from "../../../../src/base/steps.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
 import type { MetadataRecord } from "../../../../src/protocol/metadata-record.ts";
 import { readBatches } from "../../../../src/protocol/record-batch.ts";
@@ -38,8 +38,8 @@ const digestOf = (store: VersionedStore, offset: number) => complete(stateDigest
 
 function snapshotOf(store: VersionedStore, endOffset: number, epoch = 1) {
   const options = { endOffset, epoch, lastTimestampMs: 5, nowMs: 6, quorumRecords: [] };
-  const batches = [...snapshotBatches(store, { ...options, epochAt: () => epoch })];
-  return batches.flatMap((bytes) => (bytes === undefined ? [] : [...readBatches(bytes)]));
+  const batches = [...withoutPauses(snapshotBatches(store, { ...options, epochAt: () => epoch }))];
+  return batches.flatMap((bytes) => [...readBatches(bytes)]);
 }
 
 function loaded(endOffset: number, epoch = 1): VersionedStore {

@@ -4,7 +4,7 @@
  */
 
 import type * as v from "valibot";
-import type { Steps } from "../../../../base/steps.ts";
+import type { Pause, Steps } from "../../../../base/steps.ts";
 import type { WorkBudget } from "../../../../base/work-budget.ts";
 import { WorkCost } from "../../../../base/work-budget.ts";
 import type { InputOf } from "../../../../limits/call-input.ts";
@@ -151,7 +151,7 @@ export class Past {
   }
 
   /** See `voterSetsBefore`. */
-  voterSets(endOffset: number): Iterable<StoredVoters | null> {
+  voterSets(endOffset: number): Iterable<StoredVoters | Pause> {
     return voterSetsBefore(this.#metadata.log, endOffset, this.#budget);
   }
 

@@ -6,7 +6,7 @@
 
 import * as v from "valibot";
 import { ByteReader } from "../../../../base/byte-reader.ts";
-import { countSteps } from "../../../../base/steps.ts";
+import { countSteps, isPause, PAUSE, type Pause } from "../../../../base/steps.ts";
 import { flag, integer, keyOf, listOf } from "../../../../limits/call-input.ts";
 import { decodeRecord, type MetadataRecord } from "../../../../protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../../../protocol/record-batch.ts";
@@ -100,7 +100,7 @@ export const diffReads = {
       let endOffset = start.offset;
       for (const place of placesFrom(past, start, high)) {
         yield;
-        if (place === null) continue;
+        if (isPause(place)) continue;
         const { subject, index } = place;
         const { baseOffset, lastOffset } = place.batch;
         endOffset = lastOffset + 1;
@@ -121,12 +121,12 @@ export const diffReads = {
   }),
 };
 
-/** The places of one page, up to `high`. Null is a place to pause. */
+/** The places of one page, up to `high`. */
 function* placesFrom(
   past: Past,
   start: { readonly offset: number; readonly index: number },
   high: number,
-): Iterable<Place | null> {
+): Iterable<Place | Pause> {
   let lastOffset = Math.min(high, start.offset + MAX_RECORDS - 1);
   for (let { offset } = start; ; ) {
     const busy = past.busyRange(offset);
@@ -150,35 +150,34 @@ function* placesFrom(
   }
 }
 
-/** The distinct subjects of a batch, from an index on. Null is a place to pause. */
-export function* placesIn(past: Past, batch: Batch, fromIndex: number): Iterable<Place | null> {
+/** The distinct subjects of a batch, from an index on. */
+export function* placesIn(past: Past, batch: Batch, fromIndex: number): Iterable<Place | Pause> {
   yield { batch, index: fromIndex, subject: null };
   if (batch.control) return;
   const before = past.view(batch.baseOffset - 1);
   const seen = new Set<string>();
   for (const record of distinctRecords(batch)) {
-    yield null;
-    if (record === null) continue;
+    yield PAUSE;
+    if (isPause(record)) continue;
     for (const subject of subjectsOf(record, before)) {
-      const isNew = subject !== null && !seen.has(subject.rows.start);
+      const isNew = !isPause(subject) && !seen.has(subject.rows.start);
       if (isNew) seen.add(subject.rows.start);
-      yield isNew && seen.size >= fromIndex ? { batch, index: seen.size, subject } : null;
+      yield isNew && seen.size >= fromIndex ? { batch, index: seen.size, subject } : PAUSE;
     }
   }
 }
 
 /**
- * The records of a batch; of consecutive partitions on one page only the first. Null is a place to
- * pause.
+ * The records of a batch; of consecutive partitions on one page only the first.
  */
-function* distinctRecords(batch: Batch): Iterable<MetadataRecord | null> {
+function* distinctRecords(batch: Batch): Iterable<MetadataRecord | Pause> {
   let previous: Uint8Array | null = null;
   for (const [index, { value }] of readRecords(batch).entries()) {
     if (previous === null || !isOnSamePage(previous, value)) {
       const record = decodeRecord(value);
       previous = record.type === "partition" || record.type === "partitionChange" ? value : null;
       yield record;
-    } else if (index % SKIPPED_PER_STEP === 0) yield null;
+    } else if (index % SKIPPED_PER_STEP === 0) yield PAUSE;
   }
 }
 

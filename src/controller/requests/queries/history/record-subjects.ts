@@ -3,6 +3,7 @@
  * `src/state/metadata-writer.ts`.
  */
 
+import { isPause, PAUSE, type Pause } from "../../../../base/steps.ts";
 import type { MetadataRecord, RecordName } from "../../../../protocol/metadata-record.ts";
 import {
   ConfigResource,
@@ -23,14 +24,11 @@ import {
   topicSubject,
 } from "./subjects.ts";
 
-/**
- * `before` is the state before the batch of the record. Null is a place where a long search can
- * pause.
- */
+/** `before` is the state before the batch of the record. */
 export function subjectsOf(
   { type, data }: MetadataRecord,
   before: MetadataView,
-): Iterable<Subject | null> {
+): Iterable<Subject | Pause> {
   return SUBJECTS[type](data as never, before);
 }
 
@@ -38,7 +36,7 @@ type Subjects = {
   readonly [N in RecordName]: (
     data: Extract<MetadataRecord, { type: N }>["data"],
     before: MetadataView,
-  ) => Iterable<Subject | null>;
+  ) => Iterable<Subject | Pause>;
 };
 
 const none = () => [];
@@ -168,8 +166,8 @@ function* pagesOf(topic: TopicState | null): Iterable<Subject> {
   for (let page = 0; page <= lastPage; page++) yield pageSubject(topic.topicId, page);
 }
 
-function* pagesWithElr(view: MetadataView): Iterable<Subject | null> {
+function* pagesWithElr(view: MetadataView): Iterable<Subject | Pause> {
   for (const at of view.searchMarked("elr")) {
-    yield "partition" in at ? pageSubject(at.topicId, pageOf(at.partitionIndex)) : null;
+    yield isPause(at) ? PAUSE : pageSubject(at.topicId, pageOf(at.partitionIndex));
   }
 }

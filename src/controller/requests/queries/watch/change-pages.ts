@@ -5,7 +5,7 @@
 
 import { BoundedCache } from "../../../../base/bounded-cache.ts";
 import { SeededMap } from "../../../../base/seeded-keys.ts";
-import { countSteps, type Steps } from "../../../../base/steps.ts";
+import { countSteps, isPause, type Steps } from "../../../../base/steps.ts";
 import { decodeRecord, recordTypeOf } from "../../../../protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../../../protocol/record-batch.ts";
 import { ConfigResource, type MetadataView } from "../../../../state/model/metadata-view.ts";
@@ -92,7 +92,7 @@ function* pageOf(past: Past, batch: Batch, fromIndex: number): Steps<ChangePage>
   let nextIndex: number | null = null;
   for (const place of placesIn(past, batch, fromIndex)) {
     yield;
-    if (place === null || place.subject === null) continue;
+    if (isPause(place) || place.subject === null) continue;
     if (size >= MAX_PAGE_SIZE) {
       nextIndex = place.index;
       break;
