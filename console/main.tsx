@@ -4,13 +4,13 @@ import { render } from "preact";
 import { App, ListApp } from "./frame/app.tsx";
 import { handleShortcut } from "./frame/shortcuts.tsx";
 import { revealHiddenCharacters } from "./parts/hidden-characters.ts";
-import { watchActivity } from "./state/activity.ts";
-import { isList, watchLinks } from "./state/location.ts";
+import { monitorActivity } from "./state/activity.ts";
+import { interceptLinks, isList } from "./state/location.ts";
 import { connect } from "./state/session.ts";
 
 revealHiddenCharacters();
-watchActivity();
-watchLinks();
+monitorActivity();
+interceptLinks();
 if (!isList) addEventListener("keydown", handleShortcut);
 void connect();
 render(isList ? <ListApp /> : <App />, document.getElementById("console") ?? document.body);

@@ -12,7 +12,7 @@ import { stopSignal } from "../command/stop-signal.ts";
 import { diffLines, explainPartition, explainVoters, type WhyOptions } from "./history.ts";
 import { logLines } from "./log.ts";
 import { EXIT_STATUS, readPastStatus, readStatus, statusOutput } from "./status.ts";
-import { statusScreens } from "./status-watch.ts";
+import { statusScreens } from "./status-screens.ts";
 import { printWatch } from "./watch.ts";
 
 interface StatusOptions {
@@ -29,7 +29,7 @@ interface LogOptions {
   readonly broker?: number;
 }
 
-const WATCH_INTERVAL_MS = 1000;
+const REFRESH_INTERVAL_MS = 1000;
 
 export function addInspectionCommands(program: Command): void {
   addClientCommand(
@@ -107,16 +107,16 @@ async function printDiff(
 }
 
 async function printStatus(client: QuorateClient, { watch, at }: StatusOptions): Promise<void> {
-  if (watch === true) return watchStatus(client);
+  if (watch === true) return refreshStatus(client);
   if (at !== undefined) return show(await readPastStatus(client, at));
   const status = await readStatus(client);
   show(statusOutput(status));
   process.exitCode = EXIT_STATUS[status.health];
 }
 
-async function watchStatus(client: QuorateClient): Promise<void> {
+async function refreshStatus(client: QuorateClient): Promise<void> {
   void stopSignal().then(() => process.exit(0));
-  for await (const screen of statusScreens(client, WATCH_INTERVAL_MS)) {
+  for await (const screen of statusScreens(client, REFRESH_INTERVAL_MS)) {
     // Only a terminal is cleared. Elsewhere an empty line separates the screens.
     if (!isJson()) console.clear();
     show(statusOutput({ ...screen, lines: [...screen.lines, ""] }));

@@ -9,7 +9,7 @@ import type { QuorateClient } from "../../client/quorate-client.ts";
 import { awaitsReplacement, observersAmong } from "../../client/sentences/voters.ts";
 import { counted, sentencesOf } from "../../client/sentences/words.ts";
 import { replacementAdvice } from "../../src/controller/call-data/verification.ts";
-import { POLL_MS, toleranceLine, voterIdsText, type Wait, watchVoters } from "./voter-state.ts";
+import { monitorVoters, POLL_MS, toleranceLine, voterIdsText, type Wait } from "./voter-state.ts";
 
 /** Where a deployment on Cloudflare creates a new controller, or where one on a machine listens. */
 export type Placement = Pick<AddVoterRequest, "region" | "port">;
@@ -104,7 +104,7 @@ export class VoterChanges {
 
   /** Returns the quorum that the line describes. */
   async printTolerance(): Promise<KafkaQuorum> {
-    const state = await watchVoters(this.#client, this.#options.wait);
+    const state = await monitorVoters(this.#client, this.#options.wait);
     this.#options.print(toleranceLine(state));
     return state.quorum;
   }
@@ -139,7 +139,7 @@ export class VoterChanges {
    */
   async #replaceDirectory(id: number): Promise<void> {
     const { print, wait } = this.#options;
-    const { quorum, isRunning } = await watchVoters(this.#client, wait);
+    const { quorum, isRunning } = await monitorVoters(this.#client, wait);
     const voter = voterOf(quorum, id);
     if (voter === undefined) return this.add(id);
     if (isRunning(voter)) {
@@ -149,7 +149,7 @@ export class VoterChanges {
       return;
     }
     await this.#retry(async () => {
-      const { quorum: now, isRunning: fetches } = await watchVoters(this.#client, wait, [id]);
+      const { quorum: now, isRunning: fetches } = await monitorVoters(this.#client, wait, [id]);
       const observer = observersAmong(now, [id]).find(fetches);
       if (observer !== undefined) return catchUpOf(observer, now);
       return {

@@ -11,19 +11,19 @@ export type Wait = (delayMs: number) => Promise<unknown>;
 
 export interface VoterState {
   readonly quorum: KafkaQuorum;
-  /** Whether a replica of `quorum` has fetched while the command watched. */
+  /** Whether a replica of `quorum` has fetched while the command monitored. */
   isRunning(replica: QuorumReplica): boolean;
 }
 
 export const POLL_MS = 250;
 /** Several times the interval at which an idle follower fetches. */
-const WATCH_MS = 3000;
+const MONITOR_MS = 3000;
 
 /**
- * Watches the quorum until the voters and the observers with `observerIds` have fetched, for 3 s at
- * most. The time of the last fetch alone would count a controller that has just stopped.
+ * Monitors the quorum until the voters and the observers with `observerIds` have fetched, for 3 s
+ * at most. The time of the last fetch alone would count a controller that has just stopped.
  */
-export async function watchVoters(
+export async function monitorVoters(
   client: QuorateClient,
   wait: Wait,
   observerIds: readonly number[] = [],
@@ -34,7 +34,7 @@ export async function watchVoters(
     replica.is_leader ||
     (replica.last_fetch_timestamp_ms >= 0 && !before.has(lastFetchOf(replica)));
   let quorum = first;
-  for (let waitedMs = 0; waitedMs < WATCH_MS; waitedMs += POLL_MS) {
+  for (let waitedMs = 0; waitedMs < MONITOR_MS; waitedMs += POLL_MS) {
     if ([...quorum.voters, ...observersAmong(quorum, observerIds)].every(isRunning)) break;
     await wait(POLL_MS);
     quorum = (await client.quorum.get()).value;
@@ -68,7 +68,7 @@ export function toleranceLine({ quorum, isRunning }: VoterState): string {
 export async function listVoters(client: QuorateClient, wait: Wait): Promise<Output> {
   const controllers = await client.controllers.list().all();
   const ids = controllers.map(({ controller_id: id }) => id);
-  const state = await watchVoters(client, wait, ids);
+  const state = await monitorVoters(client, wait, ids);
   const { quorum, isRunning } = state;
   const item = (replica: QuorumReplica, role: string) => {
     const isOwn = ({ controller_id }: { controller_id: number }) =>

@@ -13,7 +13,7 @@ export const isActive = computed(() => isVisible.value && !isIdle.value);
 /** The time, updated every second. */
 export const nowMs = signal(Date.now());
 
-export function watchActivity(): void {
+export function monitorActivity(): void {
   let usedMs = Date.now();
   for (const type of ["visibilitychange", "keydown", "pointerdown", "pointermove"]) {
     document.addEventListener(type, () => {

@@ -65,7 +65,7 @@ export function navigate(target: string, mode: "push" | "replace" = "push"): voi
 }
 
 /** Follows links between screens without loading the page again. */
-export function watchLinks(): void {
+export function interceptLinks(): void {
   addEventListener("popstate", () => {
     url.value = new URL(location.href);
   });

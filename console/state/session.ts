@@ -44,7 +44,7 @@ export function api(): QuorateClient {
     token: token || undefined,
     clusterId: clusterId.peek() ?? undefined,
     maxTries: 1,
-    fetch: watchedFetch,
+    fetch: monitoredFetch,
   });
 }
 
@@ -112,7 +112,7 @@ export function signOut(problem: string | null): void {
   phase.value = "sign-in";
 }
 
-async function watchedFetch(url: string, init: RequestInit): Promise<Response> {
+async function monitoredFetch(url: string, init: RequestInit): Promise<Response> {
   const sent = token;
   // Chromium's cache makes equal requests of different tabs wait for each other.
   const response = await fetch(url, { ...init, cache: "no-store" });

@@ -6,7 +6,7 @@ import { isBrokerPrincipal } from "../../src/controller/requests/authorization/b
 import { printable } from "../output/table.ts";
 import { BridgePorts } from "./bridge-ports.ts";
 import { BridgeToken, type TokenOptions } from "./bridge-token.ts";
-import { CrashWatch } from "./crash-watch.ts";
+import { CrashMonitor } from "./crash-monitor.ts";
 import { Link, type LinkOptions } from "./link.ts";
 import { LocalConnection } from "./local-connection.ts";
 
@@ -31,7 +31,7 @@ export async function startBridge(options: BridgeOptions): Promise<Bridge> {
     return link;
   };
   const ports = new BridgePorts((id, socket) => linkTo(id).forward(new LocalConnection(socket)));
-  const crashes: CrashWatch = new CrashWatch((text) => {
+  const crashes: CrashMonitor = new CrashMonitor((text) => {
     for (const id of ports.voterIds) linkTo(id).send(text);
   });
   const close = (): Promise<void> => {

@@ -19,7 +19,7 @@ import { responseOf } from "../network/outbound/node-fetch.ts";
 import { failureReason } from "../network/outbound/route.ts";
 import { printable } from "../output/table.ts";
 import type { BridgeToken } from "./bridge-token.ts";
-import type { CrashWatch } from "./crash-watch.ts";
+import type { CrashMonitor } from "./crash-monitor.ts";
 import { keepAlive, MAX_SILENCE_MS } from "./keep-alive.ts";
 import type { LocalConnection } from "./local-connection.ts";
 
@@ -65,7 +65,7 @@ export class Link {
   readonly #url: URL;
   readonly #print: (line: string) => void;
   readonly #token: BridgeToken;
-  readonly #crashes: CrashWatch;
+  readonly #crashes: CrashMonitor;
   readonly #onVotersStale: () => void;
   /** The kinds of the problems that were printed since the last connection was opened. */
   readonly #problems = new Set<string>();
@@ -77,7 +77,12 @@ export class Link {
   readonly #webSockets = new Set<WebSocket>();
   #isClosed = false;
 
-  constructor(controllerId: number, token: BridgeToken, crashes: CrashWatch, options: LinkOptions) {
+  constructor(
+    controllerId: number,
+    token: BridgeToken,
+    crashes: CrashMonitor,
+    options: LinkOptions,
+  ) {
     this.#controllerId = controllerId;
     this.#print = (line) => options.print(printable(line));
     this.#token = token;
@@ -172,7 +177,7 @@ export class Link {
       else if (text === WAKE) remote.local?.wakeController();
       else if (!text.startsWith(CHECK_PREFIX)) webSocket.send(text);
       else if (remote.local !== null)
-        void this.#crashes.watch(text.slice(CHECK_PREFIX.length), remote.local, webSocket);
+        void this.#crashes.monitor(text.slice(CHECK_PREFIX.length), remote.local, webSocket);
     });
     keepAlive(webSocket, {
       receivedBytes,

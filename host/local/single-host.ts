@@ -6,7 +6,7 @@ import { serveListenerChecks } from "../network/listener-checker.ts";
 import { readCreatedPort } from "../storage/data/created-port.ts";
 import { databaseOf, singleFolder } from "../storage/databases/controller-databases.ts";
 import { lossOf } from "../storage/databases/quarantine.ts";
-import { watchClock } from "../workerd/clock-watch.ts";
+import { monitorClock } from "../workerd/clock-monitor.ts";
 import { lostMajorityMessage } from "../workerd/recoveries.ts";
 import { startSingleProcess } from "../workerd/single-process.ts";
 import { DATABASE_MISSING, unsupportedStorageIn } from "../workerd/storage-guard.ts";
@@ -52,7 +52,7 @@ export async function startSingleHost(options: HostOptions, workerSource?: strin
   });
   const { baseUrl } = workerd;
   supervisor.add(NAME, workerd);
-  const endWatch = watchClock(baseUrl, (reason) => supervisor.restart(NAME, reason));
+  const stopMonitoring = monitorClock(baseUrl, (reason) => supervisor.restart(NAME, reason));
   return {
     baseUrl,
     failed: supervisor.failed,
@@ -68,7 +68,7 @@ export async function startSingleHost(options: HostOptions, workerSource?: strin
     },
     close() {
       supervisor.close();
-      endWatch();
+      stopMonitoring();
       checks.close();
       process.off("exit", sockets.remove);
       sockets.remove();

@@ -48,7 +48,7 @@ import { databaseOf, processFolder } from "../storage/databases/controller-datab
 import { requireNodeSqlite } from "../storage/databases/node-version.ts";
 import { openLocalToken } from "../storage/secrets/local-access.ts";
 import { flush } from "../storage/secrets/private-files.ts";
-import { watchClock } from "../workerd/clock-watch.ts";
+import { monitorClock } from "../workerd/clock-monitor.ts";
 import { Recoveries } from "../workerd/recoveries.ts";
 import { DATABASE_MISSING, unsupportedStorageIn } from "../workerd/storage-guard.ts";
 import { Supervisor } from "../workerd/supervisor.ts";
@@ -244,11 +244,11 @@ async function supervise(
     supervisor.restart(PROCESS_NAME, reason);
     http.restartGateway(reason);
   };
-  const endWatch = watchClock("http://localhost", onSetBack, sockets.host);
+  const stopMonitoring = monitorClock("http://localhost", onSetBack, sockets.host);
   return {
     failed: Promise.race([lost.promise, supervisor.failed.then((reason) => new Error(reason))]),
     async stop() {
-      endWatch();
+      stopMonitoring();
       supervisor.close();
       const timer = setTimeout(() => void workerd.kill(), MAX_HANDOVER_MS);
       await workerd.resign();

@@ -32,7 +32,7 @@ import { LOCK_FILE } from "../storage/data/kernel-lock.ts";
 import { FOLLOWER_FILE } from "../storage/data/metadata-directory.ts";
 import { localProperties, openLocalToken } from "../storage/secrets/local-access.ts";
 import { createPrivateFolder, writeDurableFile } from "../storage/secrets/private-files.ts";
-import { watchClock } from "../workerd/clock-watch.ts";
+import { monitorClock } from "../workerd/clock-monitor.ts";
 import { Supervisor } from "../workerd/supervisor.ts";
 import { claimFolder, PermanentError } from "./controller-host.ts";
 
@@ -195,11 +195,11 @@ async function supervise(
     supervisor.restart(PROCESS_NAME, reason);
     http.restartGateway(reason);
   };
-  const endWatch = watchClock("http://localhost", onSetBack, common.sockets.host);
+  const stopMonitoring = monitorClock("http://localhost", onSetBack, common.sockets.host);
   return {
     failed: Promise.race([rewound.promise, supervisor.failed.then((reason) => new Error(reason))]),
     async stop() {
-      endWatch();
+      stopMonitoring();
       supervisor.close();
       await workerd.stop();
     },

@@ -24,10 +24,10 @@ interface ExitHandlers {
  * Reports the exit of a workerd process, and kills it shortly after SIGTERM. Returns the function
  * that ends both.
  */
-export function watchExit(child: ChildProcess, handlers: ExitHandlers): () => void {
+export function monitorExit(child: ChildProcess, handlers: ExitHandlers): () => void {
   let isEnding = false;
   let isClosed = false;
-  const watch = new SigtermWatch(handlers.httpSocket, () => {
+  const monitor = new SigtermMonitor(handlers.httpSocket, () => {
     handlers.onSigterm?.();
     const end = (): void => {
       isEnding = child.kill("SIGKILL");
@@ -36,7 +36,7 @@ export function watchExit(child: ChildProcess, handlers: ExitHandlers): () => vo
   });
   const close = (): void => {
     isClosed = true;
-    watch.close();
+    monitor.close();
   };
   const onExit = (): void => {
     if (isClosed) return;
@@ -54,7 +54,7 @@ export function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
 }
 
 /** Calls back after SIGTERM, when workerd has closed its ports and idle connections. */
-class SigtermWatch {
+class SigtermMonitor {
   readonly #httpSocket: HttpSocket;
   readonly #onSigterm: () => void;
   #socket: Socket | null = null;

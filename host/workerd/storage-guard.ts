@@ -1,4 +1,4 @@
-// Keeps a workerd process away from damaged databases: checks them before each start, watches the
+// Keeps a workerd process away from damaged databases: checks them before each start, monitors the
 // output for errors of SQLite, and moves a damaged one into quarantine. Its controller then starts
 // empty, and recovers from the other voters. It also copies a database whose controller is about to
 // give up committed records.

@@ -16,7 +16,7 @@ import {
 import { WORKER_FILE } from "./process-config.ts";
 import type { VoterConditions } from "./recoveries.ts";
 import { RepeatedWarnings } from "./repeated-warnings.ts";
-import { type HttpSocket, hasExited, watchExit } from "./sigterm.ts";
+import { type HttpSocket, hasExited, monitorExit } from "./sigterm.ts";
 import { StorageGuard } from "./storage-guard.ts";
 
 // The package exports the path of its binary, without types.
@@ -101,7 +101,7 @@ export class Workerd {
   #endReason: string | null = null;
   /** Resolves when the previous process has ended, and all its output is read. */
   #closed: Promise<unknown> = Promise.resolve();
-  #stopWatching: () => void = () => undefined;
+  #stopMonitoring: () => void = () => undefined;
 
   constructor(options: WorkerdOptions) {
     this.#options = options;
@@ -117,7 +117,7 @@ export class Workerd {
   async kill(): Promise<void> {
     const child = this.#child;
     this.#child = null;
-    this.#stopWatching();
+    this.#stopMonitoring();
     if (child !== null) await killed(child);
     await this.#closed;
   }
@@ -193,12 +193,12 @@ export class Workerd {
       await killed(child);
       throw new Error(`Cannot start ${name}: ${error}\n${lastLines.join("\n")}`);
     });
-    this.#watch(child);
+    this.#monitor(child);
   }
 
-  #watch(child: ChildProcess): void {
+  #monitor(child: ChildProcess): void {
     const { httpSocket, onSigterm, onExit } = this.#options;
-    this.#stopWatching = watchExit(child, {
+    this.#stopMonitoring = monitorExit(child, {
       httpSocket,
       onSigterm,
       onExit: (reason) => {

@@ -73,7 +73,7 @@ export class QuorumNode implements NodeWithParts {
     nowMs: number,
     sendBeforeWrite?: SendBeforeWrite,
   ): NodeEffect[] {
-    const { budget, peerWatch } = this.#context;
+    const { budget, peerMonitor } = this.#context;
     budget.reset();
     this.#state.beginBatch(nowMs);
     this.#handleEvents(events, nowMs);
@@ -86,7 +86,7 @@ export class QuorumNode implements NodeWithParts {
     const early = this.#outbox.takeBeforeWrite();
     if (early.length > 0) sendBeforeWrite?.(early);
     this.#state.endBatch(nowMs);
-    peerWatch.endBatch(nowMs);
+    peerMonitor.endBatch(nowMs);
 
     this.#outbox.pushReports(this.#context.events, this.parts, nowMs);
     const effects = this.#outbox.take();
@@ -97,7 +97,7 @@ export class QuorumNode implements NodeWithParts {
     return Math.min(
       this.#state.nextDeadlineMs(),
       this.#connections.nextDeadlineMs(),
-      this.#context.peerWatch.nextDeadlineMs(),
+      this.#context.peerMonitor.nextDeadlineMs(),
     );
   }
 

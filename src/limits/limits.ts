@@ -73,7 +73,7 @@ export const MEMORY = {
    * HTTP reads that wait for new records. Beyond it, a further long poll gets 429, and a read at an
    * offset goes to the active controller.
    */
-  parkedReadBytes: 2 * 1024 * 1024,
+  waitingReadBytes: 2 * 1024 * 1024,
   /**
    * Kafka responses that their clients have not read. Beyond it, the connection that has lagged for
    * the longest time is closed.
@@ -198,7 +198,7 @@ export const WORK = {
   requestUnits: 1_250_000,
   /**
    * Watches, feeds and long polls that wait at one controller, of which one principal can have
-   * three quarters, or about 1,000 within `parkedReadBytes`. A further one gets 429, and a stream
+   * three quarters, or about 1,000 within `waitingReadBytes`. A further one gets 429, and a stream
    * reconnects after 10 s.
    */
   waitingLogReads: 1536,

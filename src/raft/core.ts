@@ -16,8 +16,8 @@ import {
 } from "./membership/voter-set.ts";
 import { majorityOf } from "./progress/high-watermark.ts";
 import type { ObserverGuard } from "./progress/observer-guard.ts";
-import { ParkedFetches } from "./progress/parked-fetches.ts";
 import { ReadBarrierIds } from "./progress/read-barrier-ids.ts";
+import { WaitingFetches } from "./progress/waiting-fetches.ts";
 import { type Leader, QuorumState } from "./quorum-state.ts";
 import { RaftOutbox } from "./raft-outbox.ts";
 import { type EpochLeader, type RoleCause, RoleHistory } from "./role-history.ts";
@@ -156,7 +156,7 @@ export class Core {
   readonly quorumState: QuorumState;
   readonly eligibility: Eligibility;
   readonly outbox = new RaftOutbox();
-  readonly parked = new ParkedFetches();
+  readonly waitingFetches = new WaitingFetches();
   readonly readBarriers = new ReadBarrierIds();
   readonly history = new RoleHistory();
   nowMs: number;

@@ -5,7 +5,7 @@
  */
 
 import { type Core, exposedHighWatermark } from "./core.ts";
-import type { PendingFetch } from "./progress/parked-fetches.ts";
+import type { PendingFetch } from "./progress/waiting-fetches.ts";
 import type { Leader } from "./quorum-state.ts";
 
 /**
@@ -28,7 +28,7 @@ export function lingerDeadlineMs(core: Core, role: Leader, fetch: PendingFetch):
 /**
  * Whether the records after `fetchOffset` can be committed without this voter: enough other voters
  * to form a majority with the leader have these records or were sent them. Among voters with equal
- * logs, the one whose fetch was parked first gets the next records, and keeps getting them. Papers
+ * logs, the one whose fetch arrived first gets the next records, and keeps getting them. Papers
  * on Paxos call this "thrifty": send to a majority only.
  */
 function canCommitWithout(
@@ -50,8 +50,8 @@ function canCommitWithout(
  * another.
  *
  * Suppose that the round trip is 100 ms, and the leader answers both followers at once. It then has
- * no parked fetch for 100 ms. A change that arrives just afterwards waits for the next fetch, and
- * needs a second round trip to commit. So this fetch stays parked until enough other voters should
+ * no waiting fetch for 100 ms. A change that arrives just afterwards waits for the next fetch, and
+ * needs a second round trip to commit. So this fetch keeps waiting until enough other voters should
  * have fetched again to commit without it.
  */
 export function awaitTurn(core: Core, role: Leader, fetch: PendingFetch): void {

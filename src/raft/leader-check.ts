@@ -106,8 +106,8 @@ export function onLeaderCheckResponse(
   if (leaderEpoch !== epoch || leaderId !== knownId) return false;
   core.timeouts.onLeaderResponse(core.nowMs - role.check.sentMs);
   onLeaderContact(core, role);
-  // The leader may keep the fetch parked for fetchMaxWaitMs, so silence until then needs no further
-  // check.
+  // The leader may keep the fetch waiting for fetchMaxWaitMs, so silence until then needs no
+  // further check.
   role.check.dueMs = core.nowMs + core.timing.fetchMaxWaitMs;
   return true;
 }

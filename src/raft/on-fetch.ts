@@ -1,6 +1,6 @@
 /**
  * The leader's side of replication (KIP-595). A fetch first acknowledges the records below its
- * offset, which may commit them. It then gets the following records, or is parked until there are
+ * offset, which may commit them. It then gets the following records, or waits until there are
  * some. A replica that does not lead responds with the leader that it knows.
  */
 
@@ -23,7 +23,7 @@ import { advanceHighWatermark } from "./leading.ts";
 import { solePartition } from "./metadata-partition.ts";
 import { type ReplicaProgress, updateProgress } from "./progress/leader-progress.ts";
 import { CONTROLLER_REPLICA_EPOCH } from "./progress/observer-guard.ts";
-import type { FetchConditions, PendingFetch } from "./progress/parked-fetches.ts";
+import type { FetchConditions, PendingFetch } from "./progress/waiting-fetches.ts";
 import type { Leader } from "./quorum-state.ts";
 import type { SendOrder } from "./raft-outbox.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
@@ -41,7 +41,7 @@ const HIGH_WATERMARK_UNSUPPORTED = 2n ** 63n - 1n;
  */
 const MAX_SHARE_WAIT_MS = 1000;
 
-/** Responds to a fetch at once or parks it. */
+/** Responds to a fetch at once or lets it wait. */
 export function onFetch(core: Core, version: number, request: FetchRequest, token: unknown): void {
   const partition = requestedPartition(core, version, request);
   if (partition instanceof Refusal) {
@@ -56,14 +56,14 @@ export function onFetch(core: Core, version: number, request: FetchRequest, toke
   if (fetch.isController)
     core.eligibility.onOtherLog({ epoch: fetch.lastFetchedEpoch, endOffset: fetch.fetchOffset });
   recordFetch(core, fetch);
-  respondOrPark(core, fetch);
+  respondOrWait(core, fetch);
 }
 
-/** Responds to the parked fetches that a change or their deadline affects. */
-export function serveParked(core: Core): void {
-  for (const fetch of core.parked.takeAffected(fetchConditions(core), core.nowMs)) {
+/** Responds to the waiting fetches that a change or their deadline affects. */
+export function serveWaitingFetches(core: Core): void {
+  for (const fetch of core.waitingFetches.takeAffected(fetchConditions(core), core.nowMs)) {
     fetch.replica = core.voters.keyOf(fetch.sender);
-    respondOrPark(core, fetch);
+    respondOrWait(core, fetch);
   }
 }
 
@@ -71,13 +71,13 @@ function fetchConditions({ quorumState, log, highWatermark }: Core): FetchCondit
   return { quorumChanges: quorumState.changes, endOffset: log.endOffset, highWatermark };
 }
 
-function respondOrPark(core: Core, fetch: PendingFetch): void {
+function respondOrWait(core: Core, fetch: PendingFetch): void {
   const response = respondTo(core, fetch);
   if (response !== null) {
     core.outbox.reply(fetch.token, response, sendOrder(core, fetch));
     return;
   }
-  const evicted = core.parked.park(fetch, fetchConditions(core));
+  const evicted = core.waitingFetches.add(fetch, fetchConditions(core));
   if (evicted === null) return;
   const errorCode = ErrorCode.BROKER_NOT_AVAILABLE;
   core.outbox.reply(evicted.token, partitionError(core, evicted.version, errorCode));

@@ -50,7 +50,7 @@ import { onCheckedLeader } from "./fetching.ts";
 import { checkLeaderSoon } from "./leader-check.ts";
 import { appendAsLeader, resign, uncommittedSinceMs } from "./leading.ts";
 import type { Endpoint, ReplicaKey, Voter } from "./membership/voter-set.ts";
-import { serveParked } from "./on-fetch.ts";
+import { serveWaitingFetches } from "./on-fetch.ts";
 import type { ReplicaProgress } from "./progress/leader-progress.ts";
 import type { Role } from "./quorum-state.ts";
 import type { PeerApi, RaftApi, RaftEffect } from "./raft-outbox.ts";
@@ -207,7 +207,7 @@ export class Replica
     const core = this.#core;
     return Math.min(
       roleDeadlineMs(core, core.quorumState.role),
-      core.parked.nextDeadlineMs(),
+      core.waitingFetches.nextDeadlineMs(),
       core.eligibility.nextDeadlineMs(),
     );
   }
@@ -237,23 +237,25 @@ export class Replica
     return requestReadBarrier(this.#core);
   }
 
-  /** Ends the wait of the parked fetches of brokers. The next `takeEffects` has their responses. */
+  /**
+   * Ends the wait of the waiting fetches of brokers. The next `takeEffects` has their responses.
+   */
   answerBrokerFetches(): void {
-    this.#core.parked.expire(({ isController }) => !isController);
+    this.#core.waitingFetches.expire(({ isController }) => !isController);
   }
 
-  /** Drops a parked request whose connection is closed. */
+  /** Drops a waiting request whose connection is closed. */
   cancelRequest(token: unknown): void {
-    this.#core.parked.remove(token);
+    this.#core.waitingFetches.remove(token);
   }
 
   /**
-   * Removes and returns the messages to send. Parked fetches are answered here, so that one
+   * Removes and returns the messages to send. Waiting fetches are answered here, so that one
    * response carries all batches that were appended since the last call.
    */
   takeEffects(): RaftEffect[] {
     requestConfirmations(this.#core);
-    serveParked(this.#core);
+    serveWaitingFetches(this.#core);
     this.#core.fetchedBytes = 0;
     this.#core.voterFetchedBytes = 0;
     return this.#core.outbox.take();

@@ -36,7 +36,7 @@ test.for([3, 1])(
       const before = scrubs();
       await platform.restartObjects();
       await expect.poll(scrubs, { timeout: 120_000 }).toBeGreaterThan(before);
-      await cluster.untilWatched();
+      await cluster.untilMonitored();
     }
     if (controllerCount === 1) await untilAsleep(context, platform);
     await platform.takeUsage();
@@ -46,7 +46,7 @@ test.for([3, 1])(
     await annotate(`Idle: ${JSON.stringify(usage)}. In 30 days: ${JSON.stringify(cost)}`);
     expect(fencings()).toEqual([]);
 
-    await cluster.untilWatched();
+    await cluster.untilMonitored();
     const startMs = performance.now();
     await cluster.broker(12).kill();
     await expect.poll(fencings, { interval: 10 }).toEqual([[12, expect.any(String)]]);

@@ -37,7 +37,7 @@ const FACTS: Required<ControllerFacts> = {
     ],
     counts: ZERO_COUNTS,
     operation: null,
-    watchedBrokers: 0,
+    monitoredBrokers: 0,
     minIsrCounts: { "at-min-isr": 0, "under-min-isr": 0 },
     maintenanceIds: [],
     rememberedAnswers: 0,

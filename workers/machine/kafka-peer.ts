@@ -4,7 +4,7 @@ import type { RestoreOrigin } from "../../src/controller/call-data/restore.ts";
 import { clipped, type LogFields } from "../../src/controller/engine/reporting/event-lines.ts";
 import type { KnownQuorum } from "../../src/controller/node/part-event.ts";
 import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
-import type { PeerProblem } from "../../src/controller/quorum/peers/peer-watch.ts";
+import type { PeerProblem } from "../../src/controller/quorum/peers/peer-monitor.ts";
 import { FIRST_BOOTSTRAP_ID } from "../../src/raft/membership/peer-endpoints.ts";
 import type { Dialer } from "../bindings/host.ts";
 import { asError, MAX_PENDING_PER_PEER } from "../controller/peers/peer-transport.ts";
@@ -17,7 +17,7 @@ import { ConflictFailure, type Expectation, identify, softwareOf } from "./peer-
  * A connection delivers its responses in order, so requests that can take long have connections of
  * their own.
  * - `control`: votes, announcements of leaders, read barriers and the other small messages.
- * - `fetch`: Fetch, which the leader parks, and FetchSnapshot.
+ * - `fetch`: Fetch, which waits at the leader, and FetchSnapshot.
  * - `gateway`: calls of the gateway, whose replies can have megabytes.
  */
 type ChannelName = "control" | "fetch" | "gateway";

@@ -28,7 +28,7 @@ const PROBE_TICKS = 2;
 /** A connection that stays silent after its probe is closed. */
 const MAX_SILENT_TICKS = 7;
 /**
- * Longer than a leader parks a fetch, and than an idle connection waits for the response to its
+ * Longer than a leader lets a fetch wait, and than an idle connection waits for the response to its
  * probe.
  */
 const MAX_USUAL_TICKS = 4;

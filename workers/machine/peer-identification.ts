@@ -6,7 +6,7 @@ import type { RestoreOrigin } from "../../src/controller/call-data/restore.ts";
 import type { KnownQuorum } from "../../src/controller/node/part-event.ts";
 import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
 import { COUNT, ID } from "../../src/controller/quorum/peers/peer-messages.ts";
-import type { QuorumConflict } from "../../src/controller/quorum/peers/peer-watch.ts";
+import type { QuorumConflict } from "../../src/controller/quorum/peers/peer-monitor.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import {
   CONTROLLER_CALL,

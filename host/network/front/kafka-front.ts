@@ -24,10 +24,10 @@ const RESPONSE = Buffer.from(
 const REQUEST_WAIT_MS = 1000;
 
 /**
- * Watches a new connection. Returns the function that closes it if workerd has ended it without any
- * response.
+ * Monitors a new connection. Returns the function that closes it if workerd has ended it without
+ * any response.
  */
-export function watchForDialer(socket: Socket): () => void {
+export function detectDialer(socket: Socket): () => void {
   let client: "unknown" | "dialer" | "other" = "unknown";
   socket.prependOnceListener("data", (bytes: Buffer) => {
     client = bytes.includes(CONTROLLER_SOFTWARE_NAME) ? "dialer" : "other";
@@ -62,7 +62,7 @@ export function startKafkaFront(options: KafkaFrontOptions): Promise<Front> {
     const workerd = connectToWorkerd(socketPath);
     workerd.write(encodeHeader({ listener, host, principal } satisfies ConnectionHeader));
     const { unreadTimeoutMs } = acceptor.limits;
-    forward(socket, workerd, { closeUnanswered: watchForDialer(socket), unreadTimeoutMs });
+    forward(socket, workerd, { closeUnanswered: detectDialer(socket), unreadTimeoutMs });
     if (tls === null)
       socket.once("data", (bytes: Buffer) => acceptor.checkFirstBytes(socket, bytes));
   });

@@ -20,6 +20,7 @@ import { type WriteLine, writeEvent } from "../../output/write-event.ts";
 import { cipherOptions } from "./cipher-options.ts";
 import { type ClientSettings, clientHandshake, clientPrincipal } from "./handshakes.ts";
 import { type PrincipalMapping, principalMapping } from "./principal-mapping.ts";
+import { ReloadingStore } from "./reloading-store.ts";
 import { expiryMs, type StoreContent } from "./store-content.ts";
 import { type StoreKind, StoreSource } from "./store-source.ts";
 import {
@@ -28,7 +29,6 @@ import {
   TlsProperties,
   type TlsProtocol,
 } from "./tls-properties.ts";
-import { WatchedStore } from "./watched-store.ts";
 
 export interface ListenerTlsOptions {
   /** The name of the listener. For HTTPS it only appears in the log and in metrics. */
@@ -51,7 +51,7 @@ const SECURE_OPTIONS = constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTI
 export class ListenerTls {
   readonly #listener: string;
   readonly #writeLine: WriteLine;
-  readonly #stores: WatchedStore[] = [];
+  readonly #stores: ReloadingStore[] = [];
   readonly #ciphers: SecureContextOptions;
   readonly clientAuth: ClientAuth;
   readonly #mapping: PrincipalMapping | null;
@@ -83,8 +83,8 @@ export class ListenerTls {
   }
 
   /**
-   * Reads the stores and begins to watch their files. Rejects with one line that names the property
-   * and the cause.
+   * Reads the stores and begins to monitor their files. Rejects with one line that names the
+   * property and the cause.
    */
   static async open(options: ListenerTlsOptions): Promise<ListenerTls> {
     const properties = new TlsProperties(options.properties, options.listener, options.protocol);
@@ -98,7 +98,7 @@ export class ListenerTls {
     // files.
     const tls = new ListenerTls(options, properties);
     for (const source of [keys, trust].filter(({ isSet }) => isSet)) {
-      const store = await WatchedStore.open(source);
+      const store = await ReloadingStore.open(source);
       tls.#stores.push(store);
       tls.#warnOfContent(store.content);
     }
@@ -187,7 +187,7 @@ export class ListenerTls {
     }
   }
 
-  /** Ends the watch of the files. */
+  /** Ends the checks of the files. */
   close(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;

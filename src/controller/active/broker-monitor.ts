@@ -1,5 +1,5 @@
 /**
- * Watches the brokers for the active controller: fences those that the failure detector names, and
+ * Monitors the brokers for the active controller: fences those that the failure detector names, and
  * continues what one event has not finished, such as the removal of a broker from very many
  * partitions.
  */

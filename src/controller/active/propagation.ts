@@ -16,8 +16,8 @@ interface DelayedResponse {
 /** A broker needs less for its next fetch, unless its machine is overloaded. */
 const MAX_DELAY_MS = 3;
 /**
- * A broker without a fetch for this time is not waited for. The leader parks each fetch for half of
- * it.
+ * A broker without a fetch for this time is not waited for. The leader lets each fetch wait for
+ * half of it.
  */
 const LIVE_BROKER_MS = 1000;
 

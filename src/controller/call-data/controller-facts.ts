@@ -76,8 +76,8 @@ export interface MetadataFacts {
   readonly brokers: readonly BrokerFacts[];
   /** Null while a large cluster is being counted. */
   readonly counts: ClusterCounts | null;
-  /** See `FailureDetector.watchedCount`; 0 unless this controller is active. */
-  readonly watchedBrokers?: number;
+  /** See `FailureDetector.monitoredCount`; 0 unless this controller is active. */
+  readonly monitoredBrokers?: number;
   /** Null until the first count is complete. */
   readonly minIsrCounts?: MinIsrCounts | null;
   /** The brokers in maintenance. */

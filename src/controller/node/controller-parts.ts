@@ -10,13 +10,13 @@ import { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
 import type { NodeConfig } from "../../state/model/metadata-view.ts";
 import { CountedStore } from "../../state/table/counted-store.ts";
 import { ActiveController } from "../active/active-controller.ts";
-import { BrokerWatch } from "../active/broker-watch.ts";
+import { BrokerFaults } from "../active/broker-faults.ts";
 import { Leadership } from "../active/leadership.ts";
 import type { FormatDocument } from "../call-data/format-document.ts";
 import { membershipOf } from "../config/membership.ts";
 import type { Settings } from "../config/settings.ts";
 import { ApplyingLog } from "../engine/metadata/applying-log.ts";
-import { ConfigWatch } from "../engine/metadata/config-watch.ts";
+import { ConfigMonitor } from "../engine/metadata/config-monitor.ts";
 import { IdleRuns } from "../engine/metadata/idle-runs.ts";
 import { LocalMetadata } from "../engine/metadata/local-metadata.ts";
 import { AuditLog } from "../engine/reporting/audit-log.ts";
@@ -28,10 +28,10 @@ import { ElectionHistory } from "../quorum/election-history.ts";
 import { isHosted } from "../quorum/hosted-quorum.ts";
 import { serveIdentity } from "../quorum/membership/identity-check.ts";
 import { OwnMembership } from "../quorum/membership/own-membership.ts";
-import { watchProperties } from "../quorum/peers/property-watch.ts";
+import { monitorProperties } from "../quorum/peers/property-monitor.ts";
 import { QuorumClock } from "../quorum/peers/quorum-clock.ts";
-import { RecordWatch } from "../repair/recovery/record-watch.ts";
-import { StorageWatch } from "../repair/recovery/storage-watch.ts";
+import { RecordMonitor } from "../repair/recovery/record-monitor.ts";
+import { StorageMonitor } from "../repair/recovery/storage-monitor.ts";
 import { Verification } from "../repair/verification/verification.ts";
 import { ApiAuthentication } from "../requests/authorization/api-authentication.ts";
 import { Callers } from "../requests/authorization/callers.ts";
@@ -174,19 +174,19 @@ function createUpkeepParts(core: Core, stores: NodeStores, { damage, nowMs }: Op
     },
     nowMs,
   );
-  watchProperties(core);
+  monitorProperties(core);
   serveIdentity(core);
   return {
     verification,
     storageTasks,
-    storageWatch: new StorageWatch(core, damage, nowMs),
-    recordWatch: new RecordWatch({ ...core, storageTasks }),
-    brokerWatch: new BrokerWatch({
+    storageMonitor: new StorageMonitor(core, damage, nowMs),
+    recordMonitor: new RecordMonitor({ ...core, storageTasks }),
+    brokerFaults: new BrokerFaults({
       ...core,
       holdMs: config.brokerSilenceHoldMs,
       monitor: () => core.leadership.active?.brokers,
     }),
-    configWatch: new ConfigWatch(core),
+    configMonitor: new ConfigMonitor(core),
     // `quorate follow` does not belong to the quorum.
     ownMembership: document.isFollower ? null : new OwnMembership(core),
   };

@@ -57,7 +57,7 @@ export function createReplica(
     soleStartWaitMs: Math.min(startWaitMs, silenceMs),
     isApache: (id) => context.peerMessages.apachePeers.has(id),
     hasMoved: () => context.clones.hasMoved,
-    isReplaced: (nowMs) => context.peerWatch.isReplaced(nowMs),
+    isReplaced: (nowMs) => context.peerMonitor.isReplaced(nowMs),
     observerPartBytes: context.observerPartBytes,
   });
   return { replica, guard };

@@ -11,13 +11,13 @@ import { EventLog } from "../engine/reporting/event-log.ts";
 import { Faults } from "../engine/reporting/faults.ts";
 import { QuorumOrigin } from "../migration/restore/generation.ts";
 import { receiverId } from "../quorum/hosted-quorum.ts";
-import { CloneWatch } from "../quorum/peers/clone-watch.ts";
+import { CloneMonitor } from "../quorum/peers/clone-monitor.ts";
 import {
   type PeerCall,
   PeerMessages,
   type UnaddressedCall,
 } from "../quorum/peers/peer-messages.ts";
-import { PeerWatch } from "../quorum/peers/peer-watch.ts";
+import { PeerMonitor } from "../quorum/peers/peer-monitor.ts";
 import type { PartOutbox } from "./node-outbox.ts";
 import type { NodeOptions } from "./part-event.ts";
 
@@ -56,8 +56,8 @@ export function createContext(
     memory: new MemoryBudget(config.clientBufferBytes, options.isolateMemory),
     metrics: new ControllerMetrics(nowMs),
     origin: new QuorumOrigin(),
-    clones: new CloneWatch(peerMessages, options.document, config.properties, nowMs),
-    peerWatch: new PeerWatch(faults),
+    clones: new CloneMonitor(peerMessages, options.document, config.properties, nowMs),
+    peerMonitor: new PeerMonitor(faults),
   };
 }
 

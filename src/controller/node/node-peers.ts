@@ -27,7 +27,7 @@ export class NodePeers implements CallHandlers {
   }
 
   onEvent(event: PeerEvent, nowMs: number): void {
-    const { origin, peerWatch, peerMessages } = this.#context;
+    const { origin, peerMonitor, peerMessages } = this.#context;
     const state = this.#state();
     switch (event.kind) {
       case "peer-request":
@@ -42,7 +42,7 @@ export class NodePeers implements CallHandlers {
         if (state.kind === "open") origin.store(state.stores.formats);
         return;
       case "peer-problem":
-        peerWatch.onDialed(event.id, event.problem, nowMs);
+        peerMonitor.onDialed(event.id, event.problem, nowMs);
         return;
       case "peer-software":
         peerMessages.apachePeers.onConnected(event.id, event.software);
@@ -79,7 +79,7 @@ export class NodePeers implements CallHandlers {
   }
 
   onFormerVoter(id: number, nowMs: number): void {
-    this.#context.peerWatch.onFormerVoter(id, nowMs);
+    this.#context.peerMonitor.onFormerVoter(id, nowMs);
   }
 
   respondToObserver(request: Uint8Array): Uint8Array | null {

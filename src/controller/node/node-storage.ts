@@ -115,13 +115,13 @@ export class NodeStorage {
 
   /** Can throw a DamageError. */
   #stateOn(stores: NodeStores, opening: Opening): UnformattedNode | OpenNode {
-    const { origin, outbox, peerWatch } = this.#context;
+    const { origin, outbox, peerMonitor } = this.#context;
     origin.store(stores.formats);
     const document = stores.formats.load();
     if (document === null) return new UnformattedNode(stores);
     const parts = createParts(stores, document, this.#context, opening);
     stores.log.flush();
-    peerWatch.onOpen({ replica: parts.replica, log: stores.log });
+    peerMonitor.onOpen({ replica: parts.replica, log: stores.log });
     return new OpenNode(stores, parts, outbox);
   }
 

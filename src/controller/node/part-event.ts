@@ -20,7 +20,7 @@ import type { LogFields } from "../engine/reporting/event-lines.ts";
 import type { QuorumChange } from "../engine/reporting/event-log.ts";
 import type { PeerSoftware } from "../quorum/apache-peers.ts";
 import type { PeerCall } from "../quorum/peers/peer-messages.ts";
-import type { PeerProblem } from "../quorum/peers/peer-watch.ts";
+import type { PeerProblem } from "../quorum/peers/peer-monitor.ts";
 import type { ConnectionSource } from "../requests/kafka/kafka-connection.ts";
 
 export type PartEvent =

@@ -21,7 +21,7 @@ export function orderParts(
 
     // These two can make a leader resign, so they precede `leadership`: a controller with damaged
     // storage or a wrong clock does not become active first.
-    parts.storageWatch,
+    parts.storageMonitor,
     {
       beginBatch: (nowMs) => clock.observe(nowMs),
       settle: (nowMs) => clock.settle(replica, log.endOffset, nowMs),
@@ -55,7 +55,7 @@ export function orderParts(
 
     // After the parts that append, and before Raft sends: a record that this controller cannot
     // apply must not reach a follower.
-    parts.recordWatch,
+    parts.recordMonitor,
 
     // Reports a change of the voters to the host, and sends this controller's own requests to the
     // leader. No other part reads its results, so it can be anywhere.
@@ -72,7 +72,7 @@ export function orderParts(
 
     // These only report what the parts above have done.
     { settle: (nowMs) => metrics.observe(replica, log.endOffset, nowMs) },
-    parts.brokerWatch,
-    parts.configWatch,
+    parts.brokerFaults,
+    parts.configMonitor,
   ];
 }

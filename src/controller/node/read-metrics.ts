@@ -106,7 +106,7 @@ function readMetadataFacts(
     brokers: view.brokers().map((broker) => brokerFacts(broker, sessions, nowMs)),
     counts: log.counter.counts(() => view, nowMs),
     operation: operationFacts(describeOperation(view, clock.timeMs(nowMs))),
-    watchedBrokers: leadership.active?.scope.detector.watchedCount(view, nowMs) ?? 0,
+    monitoredBrokers: leadership.active?.scope.detector.monitoredCount(view, nowMs) ?? 0,
     minIsrCounts: reads.minIsrGauge.read(),
     maintenanceIds: maintenanceIds(view),
     rememberedAnswers: view.storedResponseCount(),

@@ -147,7 +147,7 @@ export class ParkingNode implements NodeWithParts {
       const bytes = event.kind === "peer-response" ? event.bytes : null;
       this.#messages.onResult(event.correlationId, bytes, nowMs);
     } else if (event.kind === "added-controllers" && this.#stopped === null) {
-      this.parts?.storageWatch.onAddedControllers(event.ids, event.wasParked, nowMs);
+      this.parts?.storageMonitor.onAddedControllers(event.ids, event.wasParked, nowMs);
     }
   }
 

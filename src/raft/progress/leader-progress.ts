@@ -27,7 +27,7 @@ export interface ReplicaProgress extends ReplicaKey {
   sentEndOffset: number;
   /** Time of the last fetch; -1 if it has not fetched from this leader. */
   lastFetchMs: number;
-  /** Time of the response to the last fetch of a voter; null while that fetch is parked. */
+  /** Time of the response to the last fetch of a voter; null while that fetch waits. */
   respondedMs: number | null;
   lastCaughtUpMs: number;
   /**

@@ -14,7 +14,7 @@ import { SeededMap } from "../../base/seeded-keys.ts";
 import { type LogGap, sourceEndBefore } from "../../protocol/log-gap.ts";
 import type { EpochEnd, RaftLog } from "../storage/raft-log.ts";
 import type { ReplicaProgress } from "./leader-progress.ts";
-import type { PendingFetch } from "./parked-fetches.ts";
+import type { PendingFetch } from "./waiting-fetches.ts";
 
 /**
  * A broker with metadata that the quorum lacks, for example after the restore of an older backup.

@@ -103,7 +103,7 @@ export class AdaptiveTimeouts {
     if (delayMs >= 0) this.onLeaderResponse(delayMs);
   }
 
-  /** A request to the leader has taken this time, without the time for which it was parked. */
+  /** A request to the leader has taken this time, without the time for which it has waited. */
   onLeaderResponse(responseMs: number): void {
     this.onRoundTrip(responseMs);
     this.#delay.add(responseMs - this.roundTripMs);

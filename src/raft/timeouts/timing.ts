@@ -13,7 +13,7 @@ export interface RaftTiming {
    * resigned.
    */
   readonly electionBackoffMaxMs: number;
-  /** How long the leader parks a fetch. */
+  /** How long the leader lets a fetch wait. */
   readonly fetchMaxWaitMs: number;
   readonly fetchMaxBytes: number;
   /**
@@ -26,8 +26,8 @@ export interface RaftTiming {
   /** How long the leader may take to answer that it is alive, in addition to the usual delays. */
   readonly leaderCheckTimeoutMs: number;
   /**
-   * How long a voter's fetch stays parked when only the high watermark has changed. `awaitTurn` can
-   * extend it.
+   * How long a voter's fetch keeps waiting when only the high watermark has changed. `awaitTurn`
+   * can extend it.
    */
   readonly highWatermarkLingerMs: number;
   /**

@@ -139,7 +139,7 @@ export class FailureDetector {
   }
 
   /** The number of brokers that would be fenced early if one of them crashed now. */
-  watchedCount(view: MetadataView, nowMs: number): number {
+  monitoredCount(view: MetadataView, nowMs: number): number {
     const unfenced = unfencedBrokers(view);
     if (this.#hasFencedLately(nowMs) || unfenced.some((one) => this.#isOverdue(one, nowMs)))
       return 0;

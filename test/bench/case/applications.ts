@@ -93,7 +93,7 @@ async function measure(
     await cluster.recover();
     await waitMs(SETTLE_MS);
     // Shortly after another fault Quorate fences no broker early, neither rightly nor wrongly.
-    if (cluster.quorum.name === "quorate") await cluster.untilWatched();
+    if (cluster.quorum.name === "quorate") await cluster.untilMonitored();
     add(FAILED_SENDS, (await traffic.takeWaits()).failedSends.length);
     await image.catchUp();
     const earlierFencings = image.fencings.length;

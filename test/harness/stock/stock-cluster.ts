@@ -28,7 +28,7 @@ const QUORUMS = { machines: startOnMachines, miniflare: startUnderMiniflare, apa
 const FIRST_BROKER_ID = 11;
 const TIMEOUT_MS = 300_000;
 const POLL_MS = 250;
-const WATCHED = /^quorate_brokers_watched\S* (\d+)$/gm;
+const MONITORED = /^quorate_brokers_monitored\S* (\d+)$/gm;
 
 /**
  * The topic of the producer and the consumer. It has three replicas and `min.insync.replicas=2`.
@@ -186,17 +186,20 @@ export class StockCluster {
   /**
    * Waits until Quorate would fence `count` brokers early if they crashed; by default all that run.
    */
-  async untilWatched(count = this.brokers.filter(({ isAlive }) => isAlive).length): Promise<void> {
+  async untilMonitored(
+    count = this.brokers.filter(({ isAlive }) => isAlive).length,
+  ): Promise<void> {
     const { http, metricsUrls } = this.quorum;
     const headers = http?.token === undefined ? {} : { authorization: `Bearer ${http.token}` };
     const check = async (): Promise<boolean> => {
       for (const url of metricsUrls) {
         const metrics = await (await fetch(url, { headers })).text();
-        if ([...metrics.matchAll(WATCHED)].some(([, value]) => Number(value) >= count)) return true;
+        if ([...metrics.matchAll(MONITORED)].some(([, value]) => Number(value) >= count))
+          return true;
       }
       return false;
     };
-    await waitUntil(`${count} brokers are watched`, TIMEOUT_MS, check, 2 * POLL_MS);
+    await waitUntil(`${count} brokers are monitored`, TIMEOUT_MS, check, 2 * POLL_MS);
   }
 
   untilInSync(): Promise<void> {

@@ -22,7 +22,7 @@ async function crash(
   broker: StockBroker,
   withController: boolean,
 ): Promise<unknown> {
-  await cluster.untilWatched();
+  await cluster.untilMonitored();
   const earlier = cluster.events("broker-fenced").length;
   const fencings = () => cluster.events("broker-fenced").slice(earlier);
   const active = withController ? await cluster.activeController() : null;
@@ -68,13 +68,13 @@ describe.each(["machines", "miniflare"] as const)("%s", (controllers) => {
     async (options) => {
       const { fencings, registrations } = cluster.image;
       const before = structuredClone({ fencings, registrations });
-      await cluster.untilWatched();
+      await cluster.untilMonitored();
       const second = await cluster.createBroker(options);
       await second.start();
       await expect.poll(() => second.logText(), { timeout: 300_000 }).toContain(DUPLICATE);
       await second.kill();
 
-      await cluster.untilWatched();
+      await cluster.untilMonitored();
       await cluster.image.catchUp();
       expect({ fencings, registrations }).toEqual(before);
     },

@@ -15,7 +15,7 @@ const MAX_CRASHES = 3;
 /** Kills a broker, and returns why it is not fenced at once. */
 async function crash(cluster: StockCluster, nodeId: number): Promise<unknown> {
   await cluster.recover();
-  await cluster.untilWatched();
+  await cluster.untilMonitored();
   const earlier = cluster.events("broker-disconnected").length;
   const doubts = () => cluster.events("broker-disconnected").slice(earlier);
   await cluster.broker(nodeId).kill();

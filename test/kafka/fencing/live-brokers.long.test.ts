@@ -87,7 +87,7 @@ test.each(["machines", "miniflare"] as const)(
       const startMs = performance.now();
       const victim = cluster.brokers[(round - 1) % BROKERS.length]!;
       for (const { name, inject } of FAULTS) {
-        await cluster.untilWatched();
+        await cluster.untilMonitored();
         await inject(cluster, victim, round % 2 === 1);
         await waitMs(AFTERMATH_MS);
         for (const event of cluster.events("broker-fenced").slice(fencings.length))
@@ -100,7 +100,7 @@ test.each(["machines", "miniflare"] as const)(
       );
     }
 
-    await cluster.untilWatched();
+    await cluster.untilMonitored();
     await cluster.image.catchUp();
     expect(fencings).toEqual([]);
     expect(cluster.image.fencings).toEqual([]);

@@ -51,7 +51,7 @@ test.each(["machines", "miniflare"] as const)(
 
     for (const downMs of DOWN_MS) {
       for (const { nodeId, link } of cluster.brokers) {
-        await cluster.untilWatched(VERSIONS.length);
+        await cluster.untilMonitored(VERSIONS.length);
         await link.restart(downMs);
         const restartedMs = performance.now();
         const isHeard = async (): Promise<boolean> => {

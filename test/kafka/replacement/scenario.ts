@@ -102,7 +102,7 @@ async function startCluster(configuration: Configuration) {
     if (task.result?.state === "fail") for (const voter of quorum.voters) reportLog(voter);
     return quorum.close();
   });
-  const faults = watchFaults(quorum);
+  const faults = monitorFaults(quorum);
   await quorum.start();
   const tool = await startTools(configuration, quorum);
   const hasAuthorizer = "authorizer.class.name" in controller;
@@ -129,7 +129,7 @@ async function startCluster(configuration: Configuration) {
 }
 
 /** The lines of all Quorate voters that report a fault or an unplanned restart. */
-function watchFaults({ voters }: MixedQuorum): readonly string[] {
+function monitorFaults({ voters }: MixedQuorum): readonly string[] {
   const faults: string[] = [];
   for (const { quorate } of voters) {
     quorate.onLine = (line) => {

@@ -231,7 +231,7 @@ export class DamageInjector {
     } else if (!damaged.hasCopy) {
       damaged.hasCopy = true;
       host.disk.takeCopy();
-      const hasSameVoters = this.#watchVoters(host);
+      const hasSameVoters = this.#monitorVoters(host);
       this.#world.scheduler.after(fault.forMs, () => {
         damaged.hasCopy = false;
         if (this.#world.allowsFaults && hasSameVoters()) this.#restoreCopy(fault, host, damaged);
@@ -243,7 +243,7 @@ export class DamageInjector {
    * After a loss without a trace, a voter waits only for the voters of its log. The result tells
    * whether those of now are still the only ones.
    */
-  #watchVoters({ disk }: ControllerHost): () => boolean {
+  #monitorVoters({ disk }: ControllerHost): () => boolean {
     const world = this.#world;
     if (world.plan.voterChanges === undefined) return () => true;
     const known = voterSetsOf(world, disk.log).at(-1)?.offset;

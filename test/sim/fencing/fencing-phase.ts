@@ -66,7 +66,7 @@ export function runFencing(world: World): void {
  * counts as gone, or has left an ISR. The first is the controller's own judgement, and the second
  * does not show for a broker that is in no ISR.
  */
-function watchRemoval(world: World, broker: Broker): () => boolean {
+function monitorRemoval(world: World, broker: Broker): () => boolean {
   const { id } = broker;
   const inSync = partitionsOf(world, broker).filter(({ partition }) => partition.isr.includes(id));
   if (inSync.length > 0) world.coverage.count("fencing: ISRs watched");
@@ -80,7 +80,7 @@ function watchRemoval(world: World, broker: Broker): () => boolean {
  * was removed.
  */
 function disconnect(world: World, broker: Broker): boolean {
-  const isRemoved = watchRemoval(world, broker);
+  const isRemoved = monitorRemoval(world, broker);
   broker.silence(PROXY_DOWN_MS);
   broker.closeConnections();
   pass(world, PROXY_DOWN_MS);
@@ -115,7 +115,7 @@ function rejectLater(world: World, broker: Broker): void {
 
 /** The listeners refuse for a moment while another broker is silent. That one returns first. */
 function rejectBriefly(world: World, broker: Broker): void {
-  const isRemoved = watchRemoval(world, broker);
+  const isRemoved = monitorRemoval(world, broker);
   otherThan(world, broker).silence(2 * PROXY_DOWN_MS);
   pass(world, PROXY_DOWN_MS);
   for (const port of Object.values(PORTS)) broker.intercepted.set(port, "refused");
@@ -200,7 +200,7 @@ function crashTwo(world: World, first: Broker): void {
 }
 
 function crashWithoutFencing(world: World, broker: Broker, when: string): void {
-  const isRemoved = watchRemoval(world, broker);
+  const isRemoved = monitorRemoval(world, broker);
   broker.crash(false);
   pass(world, EARLY_MS);
   if (isRemoved())

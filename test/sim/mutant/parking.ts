@@ -75,7 +75,7 @@ export const PARKING_MUTANTS: readonly Mutant[] = [
     knownSeed: 4,
     patches: [
       {
-        file: "src/controller/repair/recovery/storage-watch.ts",
+        file: "src/controller/repair/recovery/storage-monitor.ts",
         find: "ids.length === 0 && wasParked",
         replace: "false",
       },

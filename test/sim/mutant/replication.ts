@@ -137,8 +137,8 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "fetches-never-parked",
-    description: "a fetch without new records is answered at once instead of being parked",
+    name: "fetches-never-wait",
+    description: "a fetch without new records is answered at once instead of waiting",
     patches: [
       {
         file: "src/raft/on-fetch.ts",

@@ -9,7 +9,7 @@ import { type Profiler, Session } from "node:inspector/promises";
 export type Lines = Readonly<Record<string, readonly number[]>>;
 
 const ROOT = new URL("../../../", import.meta.url).href;
-const WATCHED = /^src\/(raft|state|controller)\//;
+const MONITORED = /^src\/(raft|state|controller)\//;
 
 export class CodeCoverage {
   readonly #session = new Session();
@@ -27,7 +27,7 @@ export class CodeCoverage {
     const lines: Record<string, readonly number[]> = {};
     for (const script of result) {
       const path = script.url.startsWith(ROOT) ? script.url.slice(ROOT.length) : "";
-      if (WATCHED.test(path) && !path.includes("?")) lines[path] = unreachedLines(script, path);
+      if (MONITORED.test(path) && !path.includes("?")) lines[path] = unreachedLines(script, path);
     }
     return lines;
   }

@@ -29,7 +29,7 @@ interface ReceivedRequest {
 /** The pending calls of one instance, oldest first. */
 interface OpenCalls {
   readonly calls: Map<number, Call>;
-  isWatched: boolean;
+  isMonitored: boolean;
 }
 
 const FORGED_CALL_ID = -1;
@@ -183,22 +183,22 @@ export class PeerCalls {
   #remember(call: Call): void {
     let open = this.#open.get(call.caller);
     if (open === undefined) {
-      open = { calls: new Map(), isWatched: false };
+      open = { calls: new Map(), isMonitored: false };
       this.#open.set(call.caller, open);
       call.caller.onEnd.set(this, () => this.#open.delete(call.caller));
     }
     open.calls.set(call.correlationId, call);
-    if (!open.isWatched) this.#watch(open, call.deadlineMs);
+    if (!open.isMonitored) this.#monitor(open, call.deadlineMs);
   }
 
   /** All calls have the same timeout, so the oldest one is the next to expire. */
-  #watch(open: OpenCalls, atMs: number): void {
-    open.isWatched = true;
+  #monitor(open: OpenCalls, atMs: number): void {
+    open.isMonitored = true;
     this.#world.scheduler.at(atMs, () => {
-      open.isWatched = false;
+      open.isMonitored = false;
       for (const call of open.calls.values()) {
         if (call.deadlineMs > this.#world.scheduler.nowMs) {
-          this.#watch(open, call.deadlineMs);
+          this.#monitor(open, call.deadlineMs);
           return;
         }
         this.#fail(call, 0, "timeout");

@@ -28,7 +28,7 @@ const HEADER = { correlationId: 0, clientId: "test" };
 const VOTE = encodeRequest({ api: "vote", version: 2, ...HEADER, body: {} });
 
 /** A fetch at the end of the leader's log. */
-function parkedFetch({ cluster, controllerId }: Server): Uint8Array {
+function waitingFetch({ cluster, controllerId }: Server): Uint8Array {
   const { epoch, logEndOffset } = cluster.status(controllerId);
   const position = { currentLeaderEpoch: epoch, lastFetchedEpoch: epoch };
   const partitions = [{ partition: 0, ...position, fetchOffset: BigInt(logEndOffset) }];
@@ -79,10 +79,10 @@ function failure({ peerId, port }: Client, cause: string, detail: unknown) {
   return { event: "peer-failed", peerId, address: `127.0.0.1:${port}`, cause, detail };
 }
 
-test("a parked fetch delays neither a vote nor a read barrier", async () => {
+test("a waiting fetch delays neither a vote nor a read barrier", async () => {
   const [client, server] = await connected();
   let isAnswered = false;
-  const fetch = client.call(parkedFetch(server)).finally(() => (isAnswered = true));
+  const fetch = client.call(waitingFetch(server)).finally(() => (isAnswered = true));
   await client.call(VOTE);
   expect(await confirmedLeader(client, server)).toBe(client.peerId);
   expect(isAnswered).toBe(false);
@@ -97,7 +97,7 @@ test("a parked fetch delays neither a vote nor a read barrier", async () => {
 
 test("a broken connection fails its calls at once, and the next call opens another", async () => {
   const [client, server] = await connected();
-  const calls = [client.call(parkedFetch(server)), client.call(VOTE)];
+  const calls = [client.call(waitingFetch(server)), client.call(VOTE)];
   for (const socket of server.open.keys()) socket.destroy();
   for (const { status } of await Promise.allSettled(calls)) expect(status).toBe("rejected");
   expect(await confirmedLeader(client, server)).toBe(client.peerId);
@@ -107,7 +107,7 @@ test("a broken connection fails its calls at once, and the next call opens anoth
 test("a timeout replaces all connections to the peer", async () => {
   const [client, server] = await connected();
   for (const socket of server.open.keys()) server.silent.add(socket);
-  const calls = Promise.allSettled([client.call(parkedFetch(server)), client.call(VOTE)]);
+  const calls = Promise.allSettled([client.call(waitingFetch(server)), client.call(VOTE)]);
   client.transport.onTimeout(client.peerCall(VOTE));
   expect(await calls).toMatchObject(Array(2).fill({ reason: { message: "a request timed out" } }));
   expect(await confirmedLeader(client, server)).toBe(client.peerId);
@@ -116,7 +116,7 @@ test("a timeout replaces all connections to the peer", async () => {
 test("the timeout of a call that has waited for the handshakes does not close their connection", async () => {
   const server = await Server.start();
   const client = await Client.create(server);
-  const call = client.peerCall(parkedFetch(server));
+  const call = client.peerCall(waitingFetch(server));
   let isAnswered = false;
   const response = new Promise((resolve, reject) =>
     client.transport.call(call, { resolve, reject }),
@@ -143,16 +143,16 @@ test("idle connections that drop their packets are replaced before a request nee
 test("a fetch to the former address of a peer fails as soon as a new connection reaches the peer", async () => {
   const [client, server] = await connected();
   for (const socket of server.open.keys()) server.silent.add(socket);
-  const fetch = client.call(parkedFetch(server));
+  const fetch = client.call(waitingFetch(server));
   client.tick(8);
   await expect(fetch).rejects.toThrow("the peer responds only on a new connection");
 });
 
-test("a connection is replaced before its SASL session ends, without failing a parked fetch", async () => {
+test("a connection is replaced before its SASL session ends, without failing a waiting fetch", async () => {
   const lifetime = { "connections.max.reauth.ms": "4000" };
   const [client, server] = await connected(withSasl("SASL_PLAINTEXT", "secret", lifetime));
   let isAnswered = false;
-  const fetch = client.call(parkedFetch(server)).finally(() => (isAnswered = true));
+  const fetch = client.call(waitingFetch(server)).finally(() => (isAnswered = true));
   client.tick(3);
   await until(() => server.accepted >= 5);
   await client.call(VOTE);
@@ -292,9 +292,9 @@ test("a made-up issuer in the chain of a server is ignored", async () => {
   expect(client.lines).toEqual([]);
 });
 
-test("a fetch that is answered at once does not wait for a parked one", async () => {
+test("a fetch that is answered at once does not wait for a waiting one", async () => {
   const [client, server] = await connected();
-  void client.call(parkedFetch(server)).catch(() => undefined);
+  void client.call(waitingFetch(server)).catch(() => undefined);
   const bytes = encodeRequest({ api: "fetch", version: 18, ...HEADER, body: {} });
   const call = { ...client.peerCall(bytes), isImmediate: true };
   const response = await new Promise<Uint8Array>((resolve, reject) =>

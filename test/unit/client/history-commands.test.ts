@@ -8,7 +8,7 @@ import { firstOffsetFrom, momentOf } from "../../../cli/command/moment.ts";
 import { diffLines, explainPartition } from "../../../cli/inspection/history.ts";
 import { logLines } from "../../../cli/inspection/log.ts";
 import { readPastStatus, readStatus } from "../../../cli/inspection/status.ts";
-import { statusScreens } from "../../../cli/inspection/status-watch.ts";
+import { statusScreens } from "../../../cli/inspection/status-screens.ts";
 import { ownFormat, type VoterSource } from "../../harness/controller/cluster-options.ts";
 import { type Incident, incident } from "../gateway/history/incident.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";

@@ -35,11 +35,11 @@ function fetch(lone: LoneReplica, id: number, offset: number): string {
 test("a leader sends new batches to voters before it writes them (SendOrder before-write)", () => {
   const lone = leading(3);
   lone.log.flush();
-  const parked = fetch(lone, 2, 3);
+  const waiting = fetch(lone, 2, 3);
   lone.append();
-  expect(lone.responseTo(parked)).not.toBeNull();
+  expect(lone.responseTo(waiting)).not.toBeNull();
   expect([lone.log.storedEndOffset, lone.log.endOffset]).toEqual([3, 4]);
-  expect(lone.sentBeforeWrite).toContain(parked);
+  expect(lone.sentBeforeWrite).toContain(waiting);
 });
 
 test("the responses of a leader wait for the write until the start of its epoch is stored", () => {

@@ -31,7 +31,7 @@ function partitionOf(response: unknown) {
   return (response as ResponseOf<"fetch">).responses[0]!.partitions[0]!;
 }
 
-/** A summary of a response; null while the fetch is parked. */
+/** A summary of a response; null while the fetch waits. */
 function brief(response: unknown) {
   if (response === null) return null;
   const { errorCode, highWatermark, records } = partitionOf(response);
@@ -140,9 +140,9 @@ test("a voter gets a new high watermark within 20 ms if there are no new records
   expect(fetch(lone, 18, { id: 2, offset: 4, highWatermark: 4 })).toBeNull();
 });
 
-test("new records go first to the voter whose fetch was parked first, and within 10 ms to the others", () => {
+test("new records go first to the voter whose fetch arrived first, and within 10 ms to the others", () => {
   const lone = leading();
-  const [first, second] = parkBoth(lone);
+  const [first, second] = fetchFromBoth(lone);
   lone.append();
   expect(brief(lone.responseTo(first))!.batches).toEqual([[3, 3]]);
   expect(fetch(lone, 18, { id: 3, offset: 4, highWatermark: 3 })).toBeNull();
@@ -162,7 +162,7 @@ test("new records go first to the voter whose fetch was parked first, and within
 
 test("records that are not committed within 10 ms are sent to the other voters", () => {
   const lone = leading();
-  const [, second] = parkBoth(lone);
+  const [, second] = fetchFromBoth(lone);
   lone.append();
   lone.advance(9);
   expect(lone.responseTo(second)).toBeNull();
@@ -172,7 +172,7 @@ test("records that are not committed within 10 ms are sent to the other voters",
 
 test("a voter that has not acknowledged the last records does not delay those for other voters", () => {
   const lone = leading();
-  parkBoth(lone);
+  fetchFromBoth(lone);
   lone.append();
   lone.advance(5);
   expect(fetch(lone, 18, { id: 2, offset: 4, highWatermark: 3 })).toBeNull();
@@ -181,8 +181,8 @@ test("a voter that has not acknowledged the last records does not delay those fo
   expect(brief(lone.responseTo(alone))!.batches).toEqual([[4, 4]]);
 });
 
-/** Parks fetches of voters 3 and 2, in this order, at the end of the log. Returns their tokens. */
-function parkBoth(lone: LoneReplica): [string, string] {
+/** Sends fetches of voters 3 and 2, in this order, at the end of the log. Returns their tokens. */
+function fetchFromBoth(lone: LoneReplica): [string, string] {
   fetch(lone, 18, { id: 2, offset: 3, highWatermark: 3 });
   lone.act((replica) => replica.cancelRequest(lone.lastToken));
   const tokens = [3, 2].map((id) => {
@@ -192,7 +192,7 @@ function parkBoth(lone: LoneReplica): [string, string] {
   return tokens as [string, string];
 }
 
-test("a parked fetch gets an empty response after its maximum wait time", () => {
+test("a waiting fetch gets an empty response after its maximum wait time", () => {
   const lone = leading();
   fetch(lone, 18, { id: 2, offset: 3, highWatermark: 3 });
   expect(fetch(lone, 18, { id: 2, offset: 3, highWatermark: 3, maxWaitMs: 300 })).toBeNull();
@@ -287,22 +287,22 @@ test("responses to brokers without a leader are delayed until a leader is known"
   });
 });
 
-test("parked fetches get a response when the leader resigns, and are dropped when their connection closes", () => {
+test("waiting fetches get a response when the leader resigns, and are dropped when their connection closes", () => {
   const lone = leading();
   fetch(lone, 18, { id: 2, offset: 3, highWatermark: 3 });
-  const parked = [2, 3].map((id) => {
+  const waiting = [2, 3].map((id) => {
     expect(fetch(lone, 18, { id, offset: 3, highWatermark: 3 })).toBeNull();
     return lone.lastToken;
   });
-  lone.act((replica) => replica.cancelRequest(parked[0]));
+  lone.act((replica) => replica.cancelRequest(waiting[0]));
   lone.request("beginQuorumEpoch", 1, beginEpoch(2, 4));
-  expect(lone.responseTo(parked[0]!)).toBeNull();
-  expect(partitionOf(lone.responseTo(parked[1]!))).toMatchObject({
+  expect(lone.responseTo(waiting[0]!)).toBeNull();
+  expect(partitionOf(lone.responseTo(waiting[1]!))).toMatchObject({
     errorCode: ErrorCode.FENCED_LEADER_EPOCH,
     currentLeader: { leaderId: 2, leaderEpoch: 4 },
   });
   lone.advance(1000);
-  expect(lone.responseTo(parked[0]!)).toBeNull();
+  expect(lone.responseTo(waiting[0]!)).toBeNull();
 });
 
 test("a resigned leader responds NOT_LEADER_OR_FOLLOWER to voters at once", () => {

@@ -54,14 +54,14 @@ test("a read barrier is complete within one round trip", () => {
   }
 });
 
-test("a fetch stays parked while its voter confirms a read barrier", () => {
+test("a fetch keeps waiting while its voter confirms a read barrier", () => {
   const lone = leading(3);
-  const parked = lone.lastToken;
+  const waiting = lone.lastToken;
   request(lone);
   const [call] = lone.takeConfirmLeaderCalls();
   lone.confirm(call!);
   expect(lone.replica.completedReadBarrier).toBe(1);
-  expect(lone.responseTo(parked)).toBeNull();
+  expect(lone.responseTo(waiting)).toBeNull();
 });
 
 test("simultaneous reads share a read barrier, for which one voter of three is asked", () => {

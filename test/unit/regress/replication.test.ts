@@ -1,6 +1,6 @@
 /**
- * Replication: when a record is committed, that it is never truncated, and when a parked fetch gets
- * its response.
+ * Replication: when a record is committed, that it is never truncated, and when a waiting fetch
+ * gets its response.
  */
 
 import { expect, test } from "vitest";
@@ -111,7 +111,7 @@ test("KAFKA-16530: a leader outside the voter set does not count its own log for
   expect(progress.reachedByMajority([self!, ...others], namesake, 20, endOffsetOf)).toBe(4);
 });
 
-test("KAFKA-15100: a parked fetch gets exactly one response, from the state at that time", () => {
+test("KAFKA-15100: a waiting fetch gets exactly one response, from the state at that time", () => {
   const lone = new LoneReplica(1, 3);
   lone.lead();
   expect(fetch(lone, { id: 2, offset: 3, highWatermark: 3 })).toBeNull();
@@ -129,7 +129,7 @@ test("KAFKA-15100: a parked fetch gets exactly one response, from the state at t
   lone.advance(1000);
 });
 
-test("KAFKA-15100: a fetch from a diverging log is not parked", () => {
+test("KAFKA-15100: a fetch from a diverging log does not wait", () => {
   const lone = new LoneReplica(1, 3);
   lone.lead();
   const response = fetch(lone, { id: 2, offset: 9, lastEpoch: 1, highWatermark: -1 });

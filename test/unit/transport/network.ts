@@ -113,7 +113,7 @@ export class Server {
       if (this.silent.has(socket)) return;
       this.apiKeys.push(bytes.readInt16BE(4));
       stream.send(new Uint8Array(bytes));
-      // Long enough for the delay of a failed authentication, and too short for a parked fetch.
+      // Long enough for the delay of a failed authentication, and too short for a waiting fetch.
       this.run(this.apiKeys.at(-1) === APIS.saslAuthenticate.key ? 100 : 0);
     });
   }

@@ -346,9 +346,9 @@ const OURS: readonly ControllerFamily[] = [
     ({ runtime }) => byLabel("cause", runtime.leaderChanges),
   ),
   gauge(
-    "quorate_brokers_watched",
+    "quorate_brokers_monitored",
     "Unfenced brokers whose crash the active controller could prove now, so that it would fence them before their session expires.",
-    ({ metadata }) => metadata?.watchedBrokers ?? 0,
+    ({ metadata }) => metadata?.monitoredBrokers ?? 0,
   ),
   counter(
     "quorate_broker_fencings_total",

@@ -15,7 +15,7 @@ import type { Settings } from "../../config/settings.ts";
 import type { LocalMetadata } from "../../engine/metadata/local-metadata.ts";
 import { clipped } from "../../engine/reporting/event-lines.ts";
 import type { EventLog } from "../../engine/reporting/event-log.ts";
-import type { CloneWatch } from "../peers/clone-watch.ts";
+import type { CloneMonitor } from "../peers/clone-monitor.ts";
 import type { PeerMessages } from "../peers/peer-messages.ts";
 import { missingRegistration, REGISTRATION_CHECK_INTERVAL_MS } from "./own-registration.ts";
 
@@ -24,7 +24,7 @@ interface OwnMembershipParts {
   readonly replica: RoleStatus & VoterStatus & RepairStatus;
   readonly metadata: LocalMetadata;
   readonly peerMessages: PeerMessages;
-  readonly clones: CloneWatch;
+  readonly clones: CloneMonitor;
   readonly events: EventLog;
   readonly prng: Prng;
 }

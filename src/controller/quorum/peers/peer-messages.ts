@@ -34,7 +34,7 @@ export interface PeerCall {
   timeoutMs: number;
   /**
    * True for a request that the receiver answers at once, although it may be a fetch. It must not
-   * wait for a parked one.
+   * wait for a waiting one.
    */
   isImmediate?: boolean;
 }
@@ -195,7 +195,7 @@ export class PeerMessages {
   }
 
   /**
-   * Like `request`, for a request of Kafka's protocol that is not part of Raft, and is not parked.
+   * Like `request`, for a request of Kafka's protocol that is not part of Raft, and does not wait.
    */
   requestKafka<N extends ApiName>(
     to: Receiver,

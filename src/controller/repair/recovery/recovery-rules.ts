@@ -60,7 +60,7 @@ export interface Situation {
   readonly elapsedMs: number;
   /**
    * Whether no other process runs as this voter; null until the caller has consulted its
-   * `CloneWatch`.
+   * `CloneMonitor`.
    */
   readonly isAlone: boolean | null;
   /**

@@ -12,7 +12,7 @@ import type { ElectionState } from "../../../raft/storage/election-store.ts";
 import type { FormatDocument } from "../../call-data/format-document.ts";
 import type { ControllerConfig } from "../../config/controller-config.ts";
 import { isHosted } from "../../quorum/hosted-quorum.ts";
-import type { CloneWatch } from "../../quorum/peers/clone-watch.ts";
+import type { CloneMonitor } from "../../quorum/peers/clone-monitor.ts";
 import type { PeerMessages } from "../../quorum/peers/peer-messages.ts";
 import { longestIntact, type Round } from "./leaderless-repair.ts";
 import { RecoveryPeers } from "./recovery-peers.ts";
@@ -51,7 +51,7 @@ interface RecoveryParts {
   readonly controllerId: number;
   readonly config: ControllerConfig;
   readonly peerMessages: PeerMessages;
-  readonly clones: CloneWatch;
+  readonly clones: CloneMonitor;
 }
 
 /** When a round began, and the revision of the peers that it has asked. */

@@ -1,5 +1,5 @@
 /**
- * Recognizes the connections of registered brokers, which the failure detector watches and a limit
+ * Recognizes the connections of registered brokers, which the failure detector monitors and a limit
  * on connections evicts last.
  */
 

@@ -24,7 +24,7 @@ export interface ResponseSlot {
   bytes: Uint8Array | null;
   /** The request stays in memory until then. */
   readonly requestBytes: number;
-  /** Until then, Raft can drop a parked fetch by its responder. */
+  /** Until then, Raft can drop a waiting fetch by its responder. */
   responder: Responder | null;
 }
 

@@ -103,7 +103,7 @@ function readBody(api: ApiName, frame: RequestFrame): object {
 }
 
 /**
- * Handles a request. Returns its responder, by which Raft can cancel a parked fetch when the
+ * Handles a request. Returns its responder, by which Raft can cancel a waiting fetch when the
  * connection is closed; null when the response needs no cancellation.
  */
 export function handleFrame(

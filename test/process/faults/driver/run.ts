@@ -22,7 +22,7 @@ const RETRY_TIMEOUT_MS = 60_000;
 const RETRY_MS = 50;
 
 /** Receives each line of a controller. Returns true for an internal error that is no violation. */
-type OutputWatcher = (controllerId: number, line: string) => boolean;
+type OutputMonitor = (controllerId: number, line: string) => boolean;
 
 /** The cluster of a run. */
 export interface ClusterPlan {
@@ -44,7 +44,7 @@ export class Run {
   readonly #seeds: Prng;
   readonly #clients: Promise<void>[] = [];
   #isOver = false;
-  #watcher: OutputWatcher = () => false;
+  #monitor: OutputMonitor = () => false;
 
   private constructor(
     seed: number,
@@ -68,7 +68,7 @@ export class Run {
     let run: Run | null = null;
     const onLine = (id: number, line: string): void => {
       evidence.line(id, line);
-      const isExpected = run === null ? false : run.#watcher(id, line);
+      const isExpected = run === null ? false : run.#monitor(id, line);
       if (!isExpected && INTERNAL_ERROR.test(line))
         findings.violations.push(`controller ${id} printed ${line}`);
     };
@@ -78,8 +78,8 @@ export class Run {
     return run;
   }
 
-  watchOutput(watcher: OutputWatcher): void {
-    this.#watcher = watcher;
+  monitorOutput(monitor: OutputMonitor): void {
+    this.#monitor = monitor;
   }
 
   /**

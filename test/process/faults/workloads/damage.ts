@@ -44,7 +44,7 @@ export function damageWorkload(): WorkloadPlan {
     quorum: { properties: PROPERTIES },
     create(run) {
       const detections = new Detections(run.findings);
-      run.watchOutput((id, line) => detections.onLine(id, line));
+      run.monitorOutput((id, line) => detections.onLine(id, line));
       const records = new Records(run);
       const clients = topicClients(records, PAUSES_MS);
       const topics = new TopicClient(new HttpClient(records, FILLING_CLIENT));

@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import { ownFormat } from "../../../harness/controller/cluster-options.ts";
-import { BROKER_IDS, WatchedBrokers } from "./watched-brokers.ts";
+import { BROKER_IDS, MonitoredBrokers } from "./monitored-brokers.ts";
 
 const DUPLICATE = ErrorCode.DUPLICATE_BROKER_REGISTRATION;
 const HOLD = { "quorate.broker.silence.hold.ms": "60000" };
@@ -22,13 +22,13 @@ const AUTHORIZED = {
 };
 const MALLORY = { listener: "SSL", certificatePrincipal: "User:mallory" };
 
-function canCheck({ cluster }: WatchedBrokers): unknown {
+function canCheck({ cluster }: MonitoredBrokers): unknown {
   const reply = cluster.api(1, { kind: "read", sender: null, read: { what: "heartbeats" } });
   return reply.kind === "result" && reply.result.what === "heartbeats" && reply.result.canCheck;
 }
 
 /** The controller restarts, and no broker has reached it yet. */
-function restartController(brokers: WatchedBrokers): void {
+function restartController(brokers: MonitoredBrokers): void {
   brokers.running.clear();
   brokers.cluster.start(1);
   brokers.cluster.runUntil(() => brokers.parts.leadership.isActive, "a controller is active");
@@ -36,7 +36,7 @@ function restartController(brokers: WatchedBrokers): void {
 
 describe("checks of listeners", () => {
   test("the host checks the registered addresses every 30 s, and more often after a failure", () => {
-    const brokers = new WatchedBrokers();
+    const brokers = new MonitoredBrokers();
     const address = { host: "broker-101", port: 9092 };
     expect(brokers.checks[0]).toMatchObject({ bridgeId: null, request: { addresses: [address] } });
     brokers.checks.length = 0;
@@ -52,7 +52,7 @@ describe("checks of listeners", () => {
     ["on a machine", {}],
     ["behind a bridge", BRIDGED],
   ])("a broker %s with 17 listeners is not checked, and not fenced early", (_, source) => {
-    const brokers = new WatchedBrokers({}, source);
+    const brokers = new MonitoredBrokers({}, source);
     brokers.listenerCounts.set(101, 16).set(102, 17);
     for (const id of [101, 102]) brokers.running.delete(id);
     brokers.pass(11_000);
@@ -79,7 +79,7 @@ describe("checks of listeners", () => {
   ])(
     "a loopback address of %s is checked only if it can mean nothing else",
     (_, host, source, ids, isChecked) => {
-      const brokers = new WatchedBrokers(
+      const brokers = new MonitoredBrokers(
         {
           ownFormat: (shared, id) => {
             const controllers = shared.controllers.map((one) => ({ ...one, host }));
@@ -101,7 +101,7 @@ describe("checks of listeners", () => {
   );
 
   test("a bridge is asked on the connection with the heartbeats of its broker, and again on the next one", () => {
-    const brokers = new WatchedBrokers({}, BRIDGED);
+    const brokers = new MonitoredBrokers({}, BRIDGED);
     const { contacts } = brokers.parts.leadership.active!.scope.detector;
     const expected = () =>
       BROKER_IDS.map((brokerId) => [brokerId, contacts.heartbeatsOf(brokerId)?.connectionId]);
@@ -117,7 +117,7 @@ describe("checks of listeners", () => {
 
 describe("closed connections", () => {
   test("a crashed broker is fenced after the grace period, and its next process registers", () => {
-    const brokers = new WatchedBrokers();
+    const brokers = new MonitoredBrokers();
     brokers.crash(101);
     brokers.pass(10);
     brokers.pass(39);
@@ -130,7 +130,7 @@ describe("closed connections", () => {
   });
 
   test("a proof ends the waiting fetches of the other brokers, whose next ones show that they run", () => {
-    const brokers = new WatchedBrokers();
+    const brokers = new MonitoredBrokers();
     brokers.running.clear();
     const responses = brokers.fetch(102, 500);
     responses.length = 0;
@@ -143,7 +143,7 @@ describe("closed connections", () => {
   });
 
   test("a listener that closes after the connections is checked again", () => {
-    const brokers = new WatchedBrokers();
+    const brokers = new MonitoredBrokers();
     brokers.disconnect(101);
     brokers.pass(100);
     brokers.listeners.set(101, "refused");
@@ -152,7 +152,7 @@ describe("closed connections", () => {
   });
 
   test("without a grace period nothing is checked, and a crashed broker keeps its session", () => {
-    const brokers = new WatchedBrokers({
+    const brokers = new MonitoredBrokers({
       properties: { "quorate.broker.disconnect.grace.ms": "0" },
     });
     brokers.crash(101);
@@ -164,7 +164,7 @@ describe("closed connections", () => {
   test.each(["accepted", "failed"] as const)(
     "a broker without connections keeps its session if a connection to its listener has %s",
     (outcome) => {
-      const brokers = new WatchedBrokers();
+      const brokers = new MonitoredBrokers();
       brokers.listeners.set(101, outcome);
       brokers.disconnect(101);
       brokers.pass(SUSPECTED_MS);
@@ -175,7 +175,7 @@ describe("closed connections", () => {
   test.each(["heartbeats", "fetches"] as const)(
     "a broker whose listener refuses keeps its session if only its %s have ended",
     (kind) => {
-      const brokers = new WatchedBrokers();
+      const brokers = new MonitoredBrokers();
       brokers.listeners.set(101, "refused");
       brokers.disconnect(101, [kind]);
       brokers.report(101, "closed");
@@ -185,7 +185,7 @@ describe("closed connections", () => {
   );
 
   test("a broker that returns within the grace period stays, although its listener has refused", () => {
-    const brokers = new WatchedBrokers({
+    const brokers = new MonitoredBrokers({
       properties: { "quorate.broker.disconnect.grace.ms": "3000" },
     });
     brokers.crash(101);
@@ -204,7 +204,7 @@ describe("closed connections", () => {
   ] as const)(
     "after a firewall has rejected all brokers, the last one to return is checked again, and its listener %s",
     (_, outcome, verdicts) => {
-      const brokers = new WatchedBrokers();
+      const brokers = new MonitoredBrokers();
       for (const id of BROKER_IDS) brokers.crash(id);
       brokers.pass(1000);
       brokers.listeners.clear();
@@ -216,7 +216,7 @@ describe("closed connections", () => {
   );
 
   test("a broker whose listener accepts again within the grace period stays, although it has not reconnected", () => {
-    const brokers = new WatchedBrokers({
+    const brokers = new MonitoredBrokers({
       properties: { "quorate.broker.disconnect.grace.ms": "3000" },
     });
     brokers.crash(101);
@@ -227,7 +227,7 @@ describe("closed connections", () => {
   });
 
   test("a broker that has survived an early fencing keeps its session at its next disconnection", () => {
-    const brokers = new WatchedBrokers();
+    const brokers = new MonitoredBrokers();
     brokers.crash(101);
     brokers.pass(600);
     brokers.listeners.clear();
@@ -235,7 +235,7 @@ describe("closed connections", () => {
     brokers.pass(12_000);
     const { leadership, metadata } = brokers.parts;
     expect(
-      leadership.active?.scope.detector.watchedCount(metadata.view(), brokers.cluster.nowMs),
+      leadership.active?.scope.detector.monitoredCount(metadata.view(), brokers.cluster.nowMs),
     ).toBe(2);
     brokers.crash(101);
     brokers.pass(1000);
@@ -249,7 +249,7 @@ describe("closed connections", () => {
     [10, "101 several-brokers"],
     [3000, "101 connections-closed"],
   ])("a broker that crashes %i ms after another one keeps its session", (apartMs, first) => {
-    const brokers = new WatchedBrokers();
+    const brokers = new MonitoredBrokers();
     brokers.crash(101);
     brokers.pass(1);
     brokers.pass(apartMs);
@@ -259,7 +259,7 @@ describe("closed connections", () => {
   });
 
   test("a broker that crashes after another one was lost with the active controller is fenced last, as in Kafka", () => {
-    const brokers = new WatchedBrokers();
+    const brokers = new MonitoredBrokers();
     brokers.createTopic("pair", [[101, 102]]);
     brokers.listeners.set(102, "failed");
     restartController(brokers);
@@ -276,7 +276,7 @@ describe("closed connections", () => {
   });
 
   test("a crashed broker keeps its session while only the next process of another one fetches", () => {
-    const brokers = new WatchedBrokers();
+    const brokers = new MonitoredBrokers();
     brokers.connect(102);
     brokers.running.delete(102);
     brokers.crash(101);
@@ -288,7 +288,7 @@ describe("closed connections", () => {
   });
 
   test("a new active controller fences a broker that has not reached it, on proof and when it has heard all others", () => {
-    const brokers = new WatchedBrokers({}, BRIDGED);
+    const brokers = new MonitoredBrokers({}, BRIDGED);
     restartController(brokers);
     brokers.report(101, "closed");
     brokers.connect(102);
@@ -305,7 +305,7 @@ describe("closed connections", () => {
     ["does not count for another epoch", "closed", BRIDGED, 1, "101 no-proof"],
     ["does not count without CLUSTER_ACTION", "closed", MALLORY, undefined, "101 no-proof"],
   ] as const)("the report of a bridge %s", (_, state, source, epoch, verdict) => {
-    const brokers = new WatchedBrokers({ properties: AUTHORIZED }, BRIDGED);
+    const brokers = new MonitoredBrokers({ properties: AUTHORIZED }, BRIDGED);
     brokers.report(101, state, source, epoch);
     brokers.disconnect(101);
     brokers.pass(SUSPECTED_MS);
@@ -315,7 +315,7 @@ describe("closed connections", () => {
   test.each([2000, 1])(
     "a crashed broker keeps only the partitions without another leader until its session ends (work budget %i)",
     (workBudget) => {
-      const brokers = new WatchedBrokers({ workBudget });
+      const brokers = new MonitoredBrokers({ workBudget });
       brokers.createTopic("solo", [[101]]);
       brokers.crash(101);
       brokers.pass(1500);
@@ -327,7 +327,7 @@ describe("closed connections", () => {
   );
 
   test("the next process registers at once after a controlled shutdown", () => {
-    const brokers = new WatchedBrokers();
+    const brokers = new MonitoredBrokers();
     brokers.sendHeartbeat(101, true);
     brokers.pass(100);
     expect([brokers.verdicts, brokers.register(101)]).toEqual([["101 shut-down"], DUPLICATE]);
@@ -337,7 +337,7 @@ describe("closed connections", () => {
   });
 
   test("a client without CLUSTER_ACTION cannot get a broker fenced by imitating its crash", () => {
-    const brokers = new WatchedBrokers({ properties: AUTHORIZED });
+    const brokers = new MonitoredBrokers({ properties: AUTHORIZED });
     brokers.connect(101, MALLORY);
     brokers.pass(3000);
     brokers.crash(101);
@@ -349,8 +349,8 @@ describe("closed connections", () => {
 
 describe("the silence of all brokers", () => {
   /** The last heartbeats are those of 102, 103 and 101, in this order. */
-  function silenced(properties: Record<string, string>, workBudget = 2000): WatchedBrokers {
-    const brokers = new WatchedBrokers({ properties, workBudget });
+  function silenced(properties: Record<string, string>, workBudget = 2000): MonitoredBrokers {
+    const brokers = new MonitoredBrokers({ properties, workBudget });
     for (const id of [102, 103, 101]) {
       brokers.running.delete(id);
       brokers.pass(100);
@@ -378,7 +378,7 @@ describe("the silence of all brokers", () => {
     { name: "the only unfenced broker is not held", earlier: [101, 102], fenced: [101, 102, 103] },
     { name: "two unfenced brokers are held", earlier: [101], fenced: [101] },
   ])("$name", ({ earlier, fenced }) => {
-    const brokers = new WatchedBrokers({ properties: HOLD });
+    const brokers = new MonitoredBrokers({ properties: HOLD });
     for (const id of earlier) brokers.running.delete(id);
     brokers.pass(10_000);
     brokers.running.clear();

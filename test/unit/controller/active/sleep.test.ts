@@ -1,15 +1,15 @@
 /** When a sole voter may sleep, and what it concludes when it wakes. */
 
 import { expect, test } from "vitest";
-import { BROKER_IDS, WatchedBrokers } from "./watched-brokers.ts";
+import { BROKER_IDS, MonitoredBrokers } from "./monitored-brokers.ts";
 
 const watched = (holdMs = 60_000) =>
-  new WatchedBrokers({ properties: { "quorate.broker.silence.hold.ms": `${holdMs}` } });
-const monitorOf = ({ parts }: WatchedBrokers) => parts.leadership.active!.brokers;
-const canSleep = (brokers: WatchedBrokers) => monitorOf(brokers).canSleep(brokers.cluster.nowMs);
+  new MonitoredBrokers({ properties: { "quorate.broker.silence.hold.ms": `${holdMs}` } });
+const monitorOf = ({ parts }: MonitoredBrokers) => parts.leadership.active!.brokers;
+const canSleep = (brokers: MonitoredBrokers) => monitorOf(brokers).canSleep(brokers.cluster.nowMs);
 
 /** No event arrives for a while, and the next one begins with the overdue tick. */
-function sleep(brokers: WatchedBrokers, durationMs: number): void {
+function sleep(brokers: MonitoredBrokers, durationMs: number): void {
   brokers.cluster.nowMs += durationMs;
   monitorOf(brokers).onSleepEnd(brokers.cluster.nowMs);
   brokers.cluster.deliver(1, { kind: "tick" });
@@ -24,8 +24,8 @@ test("a controller sleeps only if the hold would outlast the sleep", () => {
 });
 
 test.each([
-  ["stops fetching", (brokers: WatchedBrokers) => brokers.running.delete(101)],
-  ["closes its connections", (brokers: WatchedBrokers) => brokers.disconnect(101)],
+  ["stops fetching", (brokers: MonitoredBrokers) => brokers.running.delete(101)],
+  ["closes its connections", (brokers: MonitoredBrokers) => brokers.disconnect(101)],
 ])("a controller stays awake from the time when a broker %s until it is fenced", (_, fail) => {
   const brokers = watched();
   fail(brokers);

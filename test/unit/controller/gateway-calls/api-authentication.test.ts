@@ -212,7 +212,7 @@ describe("revocation", () => {
     expect([...seen].toSorted()).toEqual(["result", "unauthenticated"]);
   });
 
-  it("the revocation of an access token refuses a parked log read", () => {
+  it("the revocation of an access token refuses a waiting log read", () => {
     const { sender } = alice;
     const feed = (maxWaitMs: number): ApiRequest => ({
       kind: "log",
@@ -228,7 +228,7 @@ describe("revocation", () => {
     expect(waiting().kind).toBe("unauthenticated");
   });
 
-  it("the revocation of the permission to read the log refuses a parked log read", () => {
+  it("the revocation of the permission to read the log refuses a waiting log read", () => {
     const waiting = cluster.post(admin.target, {
       kind: "log",
       sender: alice.sender,

@@ -47,8 +47,8 @@ function isServed(stream: Stream): boolean {
   return stream.frames.splice(0).length === 1;
 }
 
-/** Sends a fetch at the end of the log, which is parked until there are new records. */
-function park(stream: Stream): void {
+/** Sends a fetch at the end of the log, which waits until there are new records. */
+function add(stream: Stream): void {
   const { logEndOffset, epoch } = cluster.status(admin.target);
   const partition = {
     currentLeaderEpoch: epoch,
@@ -90,9 +90,9 @@ describe("Kafka connections with an access token", () => {
     ]);
   });
 
-  it("a parked fetch gets no records that are committed after its token was revoked", () => {
+  it("a waiting fetch gets no records that are committed after its token was revoked", () => {
     const stream = opened(admin.newClient("User:alice"));
-    park(stream);
+    add(stream);
     expect(stream.frames).toEqual([]);
     revoke();
     cluster.run(1100);

@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { formerControllers } from "../../../../host/restore/checks.ts";
 import type { ReplayedCopy } from "../../../../host/restore/replay.ts";
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
-import { CloneWatch } from "../../../../src/controller/quorum/peers/clone-watch.ts";
+import { CloneMonitor } from "../../../../src/controller/quorum/peers/clone-monitor.ts";
 import { PeerMessages } from "../../../../src/controller/quorum/peers/peer-messages.ts";
 import { inMetadataTopic } from "../../../../src/raft/metadata-partition.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
@@ -132,7 +132,7 @@ test("a voter looks for its clone on the listener that it calls", () => {
   const called: unknown[] = [];
   const messages = new PeerMessages(({ endpoint }) => called.push(endpoint?.host), 1000);
   const properties = new Map([["controller.listener.names", "SECURE,QUORUM"]]);
-  new CloneWatch(messages, settings.document, properties, 0).check(replica.voters(), 0);
+  new CloneMonitor(messages, settings.document, properties, 0).check(replica.voters(), 0);
   expect(called).toEqual(["secure"]);
 });
 

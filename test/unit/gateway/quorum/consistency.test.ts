@@ -12,7 +12,7 @@ import { type Answer, LiveGateway } from "../live-gateway.ts";
  * A gateway that records which controllers it calls, and can keep controllers from receiving new
  * records.
  */
-class WatchedGateway extends LiveGateway {
+class RecordingGateway extends LiveGateway {
   readonly asked: [id: number, kind: string][] = [];
   override nearestId: number | null = null;
 
@@ -22,10 +22,10 @@ class WatchedGateway extends LiveGateway {
   }
 }
 
-let gateway: WatchedGateway;
+let gateway: RecordingGateway;
 
 beforeEach(async () => {
-  gateway = new WatchedGateway(31);
+  gateway = new RecordingGateway(31);
   gateway.cluster.format();
   await gateway.join(101);
 });

@@ -70,7 +70,7 @@ type Read = InputOf<typeof READ_INPUT>;
 type Reply = Send<ResultReply<ReadResult>>;
 
 /** A read that waits until this controller has its offset. */
-interface ParkedRead {
+interface WaitingRead {
   readonly request: Read;
   readonly principal: string;
   readonly bytes: number;
@@ -99,13 +99,13 @@ export class ApiReads {
   readonly watches: WatchReads;
   readonly minIsrGauge: MinIsrGauge;
   readonly #views: ViewReads;
-  readonly #parkedMemory: MemoryPool;
-  #parkedReads: ParkedRead[] = [];
+  readonly #waitingMemory: MemoryPool;
+  #waitingReads: WaitingRead[] = [];
 
   constructor(parts: ReadParts) {
     this.#parts = parts;
-    this.#parkedMemory = new MemoryPool(parts.memory.share("parkedReadBytes"));
-    const room = new WaitingRoom(WORK.waitingLogReads, this.#parkedMemory);
+    this.#waitingMemory = new MemoryPool(parts.memory.share("waitingReadBytes"));
+    const room = new WaitingRoom(WORK.waitingLogReads, this.#waitingMemory);
     this.log = new LogReads(parts, room);
     this.watches = new WatchReads(parts, { log: this.log, room });
     this.#views = new ViewReads(parts, this.watches.images);
@@ -202,13 +202,13 @@ export class ApiReads {
     const authorized = this.#admit(request, nowMs);
     if (authorized instanceof ApiRefusal) reply(this.#refuse(authorized));
     else if (isAvailable) this.#scheduleRead(authorized, consistency, reply);
-    else if (!this.#parkedMemory.hasRoom(authorized.caller.principal)) reply(this.#behind());
+    else if (!this.#waitingMemory.hasRoom(authorized.caller.principal)) reply(this.#behind());
     else {
       const deadlineMs = nowMs + OFFSET_TIMEOUT_MS;
       const { principal } = authorized.caller;
       const bytes = requestMemoryBytes(request.read);
-      this.#parkedMemory.add(principal, bytes);
-      this.#parkedReads.push({ request, principal, bytes, consistency, deadlineMs, reply });
+      this.#waitingMemory.add(principal, bytes);
+      this.#waitingReads.push({ request, principal, bytes, consistency, deadlineMs, reply });
     }
   }
 
@@ -280,24 +280,24 @@ export class ApiReads {
   }
 
   /**
-   * Replies to parked reads that can be executed now or have timed out. To be called after each
+   * Replies to waiting reads that can be executed now or have timed out. To be called after each
    * event.
    */
   settle(nowMs: number): void {
     this.#parts.idleRuns.scan();
-    this.#settleParkedReads(nowMs);
+    this.#settleWaitingReads(nowMs);
     this.log.settle(nowMs);
     this.watches.settle(nowMs);
     this.#views.settle(nowMs);
   }
 
-  #settleParkedReads(nowMs: number): void {
-    if (this.#parkedReads.length === 0) return;
-    this.#parkedReads = this.#parkedReads.filter((parked) => {
+  #settleWaitingReads(nowMs: number): void {
+    if (this.#waitingReads.length === 0) return;
+    this.#waitingReads = this.#waitingReads.filter((parked) => {
       const { request, consistency, deadlineMs, reply } = parked;
       const isAvailable = hasOffset(this.#parts.metadata, consistency);
       if (!isAvailable && deadlineMs > nowMs) return true;
-      this.#parkedMemory.remove(parked.principal, parked.bytes);
+      this.#waitingMemory.remove(parked.principal, parked.bytes);
       // Authorized again, because the token or the permission may have been revoked in the
       // meantime.
       const authorized = isAvailable ? this.#authorizeAgain(request, nowMs) : null;
@@ -310,7 +310,7 @@ export class ApiReads {
 
   nextDeadlineMs(): number {
     if (this.#parts.idleRuns.hasWork) return 0;
-    return this.#parkedReads.reduce(
+    return this.#waitingReads.reduce(
       (earliest, { deadlineMs }) => Math.min(earliest, deadlineMs),
       Math.min(this.log.nextDeadlineMs(), this.watches.nextDeadlineMs()),
     );

@@ -21,9 +21,9 @@ import { lostPositionMessage } from "../../queries/lost-position.ts";
 import { CommittedLog, type LogRead, type LogReply } from "../../queries/read-log.ts";
 import { logDenial } from "../../queries/read-permissions.ts";
 import type { Send } from "../call-entry.ts";
-import { ParkedLogReads } from "./parked-log-reads.ts";
 import { scheduleRead } from "./read-scheduling.ts";
 import type { ReadSource } from "./read-source.ts";
+import { WaitingLogReads } from "./waiting-log-reads.ts";
 import { NO_ROOM, type WaitingRoom } from "./waiting-room.ts";
 
 type Reply = Send<LogReply>;
@@ -51,12 +51,12 @@ export class LogReads {
   readonly #parts: LogReadParts;
   readonly #source: ReadSource;
   readonly #log: CommittedLog;
-  readonly #parkedLogReads: ParkedLogReads;
+  readonly #waitingLogReads: WaitingLogReads;
   /** By offset. All waiting streams are at the same few positions. */
   readonly #timestampsMs = new BoundedCache<number, number>(CACHED_TIMESTAMPS);
 
   constructor(parts: LogReadParts, room: WaitingRoom) {
-    this.#parkedLogReads = new ParkedLogReads(room);
+    this.#waitingLogReads = new WaitingLogReads(room);
     this.#parts = parts;
     this.#source = parts.readSource;
     this.#log = new CommittedLog(parts.metadata.log, parts.budget, parts.idleRuns);
@@ -94,7 +94,13 @@ export class LogReads {
       return;
     }
     if (
-      this.#parkedLogReads.add({ request, caller, deadlineMs: nowMs + waitMs, awaitsChange, reply })
+      this.#waitingLogReads.add({
+        request,
+        caller,
+        deadlineMs: nowMs + waitMs,
+        awaitsChange,
+        reply,
+      })
     )
       return;
     reply(NO_ROOM);
@@ -102,22 +108,22 @@ export class LogReads {
 
   /** To be called after each event. */
   settle(nowMs: number): void {
-    this.#settleParkedLogReads(nowMs);
+    this.#settleWaitingLogReads(nowMs);
     this.#log.endEvent();
   }
 
   nextDeadlineMs(): number {
-    return this.#parkedLogReads.nextDeadlineMs();
+    return this.#waitingLogReads.nextDeadlineMs();
   }
 
-  #settleParkedLogReads(nowMs: number): void {
+  #settleWaitingLogReads(nowMs: number): void {
     if (!this.#source.isServing) {
-      for (const { reply } of this.#parkedLogReads.takeAll()) {
+      for (const { reply } of this.#waitingLogReads.takeAll()) {
         reply(this.#source.redirection());
       }
       return;
     }
-    for (const read of this.#parkedLogReads.take(
+    for (const read of this.#waitingLogReads.take(
       this.#source.highWatermark,
       nowMs,
       this.#idleOffset,

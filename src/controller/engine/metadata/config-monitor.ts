@@ -9,21 +9,21 @@ import type { Settings } from "../../config/settings.ts";
 import type { EventLog } from "../reporting/event-log.ts";
 import type { LocalMetadata } from "./local-metadata.ts";
 
-interface ConfigWatchParts {
+interface ConfigMonitorParts {
   readonly settings: Settings;
   readonly metadata: LocalMetadata;
   readonly leadership: { readonly isActive: boolean };
   readonly events: EventLog;
 }
 
-export class ConfigWatch {
-  readonly #parts: ConfigWatchParts;
+export class ConfigMonitor {
+  readonly #parts: ConfigMonitorParts;
   /** The offset of the last change that was examined. */
   #checkedOffset: number | null = null;
   /** The values that were logged, by resource and name. */
   #logged: ReadonlyMap<string, string> = new Map();
 
-  constructor(parts: ConfigWatchParts) {
+  constructor(parts: ConfigMonitorParts) {
     this.#parts = parts;
   }
 

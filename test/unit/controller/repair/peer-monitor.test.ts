@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PeerProblem } from "../../../../src/controller/quorum/peers/peer-watch.ts";
+import type { PeerProblem } from "../../../../src/controller/quorum/peers/peer-monitor.ts";
 import { DamagedCluster } from "./damaged-cluster.ts";
 
 /**

@@ -12,7 +12,7 @@ import type { Faults } from "../engine/reporting/faults.ts";
 
 type Brokers = readonly { readonly brokerId: number }[];
 
-interface BrokerWatchParts {
+interface BrokerFaultsParts {
   readonly guard: ObserverGuard;
   readonly replica: Pick<Replica, "isLeader">;
   readonly faults: Faults;
@@ -25,11 +25,11 @@ interface BrokerWatchParts {
 
 const MAX_NAMED_BROKERS = 20;
 
-export class BrokerWatch {
-  readonly #parts: BrokerWatchParts;
+export class BrokerFaults {
+  readonly #parts: BrokerFaultsParts;
   readonly #holdNote: string;
 
-  constructor(parts: BrokerWatchParts) {
+  constructor(parts: BrokerFaultsParts) {
     this.#parts = parts;
     const { holdMs } = parts;
     const limit = holdMs % 60_000 === 0 ? `${holdMs / 60_000} min` : `${holdMs / 1000} s`;

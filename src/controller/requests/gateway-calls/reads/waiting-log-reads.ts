@@ -5,7 +5,7 @@ import type { LogRead, LogReply } from "../../queries/read-log.ts";
 import type { Send } from "../call-entry.ts";
 import type { WaitingRoom } from "./waiting-room.ts";
 
-interface ParkedLogRead {
+interface WaitingLogRead {
   readonly request: LogRead;
   readonly caller: Caller;
   readonly deadlineMs: number;
@@ -15,16 +15,16 @@ interface ParkedLogRead {
 }
 
 interface Entry {
-  readonly read: ParkedLogRead;
+  readonly read: WaitingLogRead;
   leave(): void;
 }
 
-const NONE: readonly ParkedLogRead[] = [];
+const NONE: readonly WaitingLogRead[] = [];
 
 /**
  * `take` runs after each event, so the lowest offset and the earliest deadline are kept up to date.
  */
-export class ParkedLogReads {
+export class WaitingLogReads {
   readonly #room: WaitingRoom;
   readonly #entries: Entry[] = [];
   #lowestOffset = Number.POSITIVE_INFINITY;
@@ -35,8 +35,8 @@ export class ParkedLogReads {
     this.#room = room;
   }
 
-  /** Parks a read. Returns false instead if its principal has no room. */
-  add(read: ParkedLogRead): boolean {
+  /** Adds a read. Returns false instead if its principal has no room. */
+  add(read: WaitingLogRead): boolean {
     const leave = this.#room.enter(read.caller.principal, read.request);
     if (leave !== null) this.#keep({ read, leave });
     return leave !== null;
@@ -55,13 +55,13 @@ export class ParkedLogReads {
    * Removes and returns the reads with records below `endOffset` and those past their deadline, in
    * order of arrival. From `idleOffset` on, the log has only idle batches.
    */
-  take(endOffset: number, nowMs: number, idleOffset = endOffset): readonly ParkedLogRead[] {
+  take(endOffset: number, nowMs: number, idleOffset = endOffset): readonly WaitingLogRead[] {
     const isAwaited = this.#lowestOffset < endOffset || this.#lowestChangeOffset < idleOffset;
     if (!isAwaited && this.#earliestDeadlineMs > nowMs) return NONE;
     this.#lowestChangeOffset = Number.POSITIVE_INFINITY;
     this.#lowestOffset = Number.POSITIVE_INFINITY;
     this.#earliestDeadlineMs = Number.POSITIVE_INFINITY;
-    const due: ParkedLogRead[] = [];
+    const due: WaitingLogRead[] = [];
     for (const entry of this.#entries.splice(0)) {
       const { read, leave } = entry;
       if (
@@ -77,11 +77,11 @@ export class ParkedLogReads {
     return due;
   }
 
-  takeAll(): readonly ParkedLogRead[] {
+  takeAll(): readonly WaitingLogRead[] {
     return this.take(Number.POSITIVE_INFINITY, 0);
   }
 
-  /** Infinity when no read is parked. */
+  /** Infinity when no read waits. */
   nextDeadlineMs(): number {
     return this.#earliestDeadlineMs;
   }

@@ -10,17 +10,17 @@ import type { RepairStatus, RoleStatus } from "../../../raft/replica-views.ts";
 import type { LocalMetadata } from "../../engine/metadata/local-metadata.ts";
 import type { Faults } from "../../engine/reporting/faults.ts";
 
-interface RecordWatchParts {
+interface RecordMonitorParts {
   readonly replica: RoleStatus & RepairStatus & Pick<Replica, "resign">;
   readonly metadata: LocalMetadata;
   readonly faults: Faults;
   readonly storageTasks: { verifySoon(): void };
 }
 
-export class RecordWatch {
-  readonly #parts: RecordWatchParts;
+export class RecordMonitor {
+  readonly #parts: RecordMonitorParts;
 
-  constructor(parts: RecordWatchParts) {
+  constructor(parts: RecordMonitorParts) {
     this.#parts = parts;
   }
 

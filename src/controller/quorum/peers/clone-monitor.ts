@@ -36,7 +36,7 @@ const INCARNATION: MessageKind<object, Incarnation> = {
 /** The pause before the next request, unless this controller has reached itself. */
 const RETRY_MS = 2000;
 
-export class CloneWatch {
+export class CloneMonitor {
   readonly #peerMessages: PeerMessages;
   /** The listener whose security protocol the calls of this controller use. */
   readonly #listenerName: string;

@@ -21,7 +21,7 @@ interface PropertyDigests {
   readonly digests: Readonly<Record<string, string>>;
 }
 
-interface PropertyWatchParts {
+interface PropertyMonitorParts {
   readonly settings: Settings;
   readonly replica: Pick<Replica, "voters">;
   readonly faults: Faults;
@@ -40,12 +40,12 @@ const FINGERPRINT_BYTES = 2;
  * Attaches the digests to all messages of `peerMessages`, and raises and clears the fault
  * `properties-differ`.
  */
-export function watchProperties({
+export function monitorProperties({
   settings,
   replica,
   faults,
   peerMessages,
-}: PropertyWatchParts): void {
+}: PropertyMonitorParts): void {
   const { controllerId, document, config, membership } = settings;
   // Such a controller takes the voters from the log, where an upgrade may have put those of the
   // others' properties.

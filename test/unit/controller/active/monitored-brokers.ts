@@ -20,7 +20,7 @@ export const BROKER_IDS = [101, 102, 103];
 const CONTROLLER_ID = 1;
 const FETCH_MS = 500;
 
-export class WatchedBrokers {
+export class MonitoredBrokers {
   readonly cluster: Cluster;
   readonly admin: Stream;
   /** The brokers that send requests while time passes. */

@@ -12,9 +12,9 @@ const MAX_SET_BACK_MS = 1000;
 
 /**
  * Calls `onSetBack` with the reason whenever the process at `baseUrl` needs a restart. `socketPath`
- * replaces the host and the port of the URL. Returns the function that ends the watch.
+ * replaces the host and the port of the URL. Returns the function that ends the checks.
  */
-export function watchClock(
+export function monitorClock(
   baseUrl: string,
   onSetBack: (reason: string) => void | Promise<void>,
   socketPath?: string,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Caller } from "../../../../src/controller/requests/authorization/caller.ts";
-import { ParkedLogReads } from "../../../../src/controller/requests/gateway-calls/reads/parked-log-reads.ts";
+import { WaitingLogReads } from "../../../../src/controller/requests/gateway-calls/reads/waiting-log-reads.ts";
 import { WaitingRoom } from "../../../../src/controller/requests/gateway-calls/reads/waiting-room.ts";
 import { requestMemoryBytes } from "../../../../src/limits/memory-budget.ts";
 import { MemoryPool } from "../../../../src/limits/memory-pool.ts";
@@ -15,14 +15,14 @@ const REQUEST = {
 } as const;
 
 /**
- * With memory for 16 reads. `park` returns how many of its reads are parked; their deadlines are 0,
+ * With memory for 16 reads. `add` returns how many of its reads wait; their deadlines are 0,
  * 1, 2 and so on.
  */
-function parkedReads() {
-  const reads = new ParkedLogReads(
+function waitingReads() {
+  const reads = new WaitingLogReads(
     new WaitingRoom(1000, new MemoryPool({ maxBytes: 16 * requestMemoryBytes(REQUEST) })),
   );
-  const park = (principal: string, length: number, fromOffset = 0): number => {
+  const add = (principal: string, length: number, fromOffset = 0): number => {
     const read = {
       request: { ...REQUEST, fromOffset },
       caller: { principal } as Caller,
@@ -31,34 +31,34 @@ function parkedReads() {
     return Array.from({ length }).filter((_, deadlineMs) => reads.add({ ...read, deadlineMs }))
       .length;
   };
-  return { reads, park };
+  return { reads, add };
 }
 
-test("The parked log reads of a principal can use three quarters of the memory that others leave free", () => {
-  const { park } = parkedReads();
-  expect(["a", "b", "c", "d"].map((principal) => park(principal, 20))).toEqual([12, 3, 1, 0]);
+test("The waiting log reads of a principal can use three quarters of the memory that others leave free", () => {
+  const { add } = waitingReads();
+  expect(["a", "b", "c", "d"].map((principal) => add(principal, 20))).toEqual([12, 3, 1, 0]);
 });
 
-test("Parked log reads past their deadline are taken in order of arrival and free their memory", () => {
-  const { reads, park } = parkedReads();
-  park("a", 12);
+test("Waiting log reads past their deadline are taken in order of arrival and free their memory", () => {
+  const { reads, add } = waitingReads();
+  add("a", 12);
   expect(reads.nextDeadlineMs()).toBe(0);
   expect(reads.take(0, 1).map(({ deadlineMs }) => deadlineMs)).toEqual([0, 1]);
-  expect([reads.take(0, 1), reads.nextDeadlineMs(), park("a", 20)]).toEqual([[], 2, 2]);
+  expect([reads.take(0, 1), reads.nextDeadlineMs(), add("a", 20)]).toEqual([[], 2, 2]);
 });
 
-test("Parked log reads of a later offset stay parked", () => {
-  const { reads, park } = parkedReads();
-  park("a", 3);
-  park("a", 1, 5);
+test("Waiting log reads of a later offset keep waiting", () => {
+  const { reads, add } = waitingReads();
+  add("a", 3);
+  add("a", 1, 5);
   expect(reads.take(5, -1)).toHaveLength(3);
   expect(reads.take(6, -1).map(({ request }) => request.fromOffset)).toEqual([5]);
 });
 
-test("All parked log reads can be taken at once", () => {
-  const { reads, park } = parkedReads();
-  park("a", 12);
+test("All waiting log reads can be taken at once", () => {
+  const { reads, add } = waitingReads();
+  add("a", 12);
   expect(reads.takeAll()).toHaveLength(12);
   expect([reads.takeAll(), reads.nextDeadlineMs()]).toEqual([[], Number.POSITIVE_INFINITY]);
-  expect(park("a", 20)).toBe(12);
+  expect(add("a", 20)).toBe(12);
 });

@@ -13,7 +13,7 @@ const FIRST_PAUSE_MS = 20;
 /** The proof is sent again after this time, for a controller that was restarting. */
 const REPEAT_MS = 1000;
 
-export class CrashWatch {
+export class CrashMonitor {
   readonly #checker = new ListenerChecker();
   /** By broker id, the newest request. It ends the checks that an earlier connection has caused. */
   readonly #requests = new Map<number, ListenerRequest>();
@@ -27,8 +27,8 @@ export class CrashWatch {
     this.#tellVoters = tellVoters;
   }
 
-  /** Answers a `ListenerRequest` in JSON, and watches the connection on which it has arrived. */
-  async watch(json: string, local: LocalConnection, remote: WebSocket): Promise<void> {
+  /** Answers a `ListenerRequest` in JSON, and monitors the connection on which it has arrived. */
+  async monitor(json: string, local: LocalConnection, remote: WebSocket): Promise<void> {
     try {
       const request = JSON.parse(json) as ListenerRequest;
       this.#requests.set(request.brokerId, request);

@@ -19,7 +19,7 @@ import { compareEnds } from "../../../raft/storage/raft-log.ts";
 import type { Settings } from "../../config/settings.ts";
 import type { LocalMetadata } from "../../engine/metadata/local-metadata.ts";
 import type { Faults } from "../../engine/reporting/faults.ts";
-import type { CloneWatch } from "../../quorum/peers/clone-watch.ts";
+import type { CloneMonitor } from "../../quorum/peers/clone-monitor.ts";
 import type { PeerMessages } from "../../quorum/peers/peer-messages.ts";
 import { AcknowledgedOffsets, endOffsetOf } from "./acknowledged-offsets.ts";
 import { BLOCKED_AFTER_MS, recoverCommand } from "./recovery.ts";
@@ -41,7 +41,7 @@ const REPAIR_FAULTS = [
   "committed-records-lost",
 ] as const;
 
-interface StorageWatchParts {
+interface StorageMonitorParts {
   readonly settings: Settings;
   readonly replica: RoleStatus &
     VoterStatus &
@@ -52,11 +52,11 @@ interface StorageWatchParts {
   readonly metadata: LocalMetadata;
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
-  readonly clones: CloneWatch;
+  readonly clones: CloneMonitor;
 }
 
-export class StorageWatch {
-  readonly #parts: StorageWatchParts;
+export class StorageMonitor {
+  readonly #parts: StorageMonitorParts;
   readonly #rounds: ReportRounds;
   /** Damage that could not be repaired, because no intact leader was available. */
   readonly #damage: Damage | null;
@@ -67,7 +67,7 @@ export class StorageWatch {
   #nextHandoverMs = 0;
   #addedIds: readonly number[] = [];
 
-  constructor(parts: StorageWatchParts, damage: Damage | null, nowMs: number) {
+  constructor(parts: StorageMonitorParts, damage: Damage | null, nowMs: number) {
     this.#parts = parts;
     this.#damage = damage;
     this.#openedMs = nowMs;

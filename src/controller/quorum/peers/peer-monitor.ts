@@ -40,7 +40,7 @@ const MAX_REPORTS = 16;
 /** Far longer than an election. A quorum without a leader for this time has stopped working. */
 const MAX_LEADERLESS_MS = 30_000;
 
-export class PeerWatch {
+export class PeerMonitor {
   readonly #faults: Faults;
   /** Null until the node is open. */
   #open: OpenStorage | null = null;

@@ -9,7 +9,7 @@ export type StoreChange =
   | { readonly kind: "reloaded" }
   | { readonly kind: "failed"; readonly reason: string };
 
-export class WatchedStore {
+export class ReloadingStore {
   readonly source: StoreSource;
   /** What new connections use. */
   content: StoreContent;
@@ -30,9 +30,9 @@ export class WatchedStore {
    * Rejects with a message that names the property. A certificate that is not valid now is left to
    * `check`.
    */
-  static async open(source: StoreSource): Promise<WatchedStore> {
+  static async open(source: StoreSource): Promise<ReloadingStore> {
     const bytes = await source.bytes();
-    return new WatchedStore(source, bytes, await parse(source, bytes));
+    return new ReloadingStore(source, bytes, await parse(source, bytes));
   }
 
   /**

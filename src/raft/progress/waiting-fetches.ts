@@ -29,7 +29,7 @@ export interface PendingFetch {
   isDelayed: boolean;
 }
 
-/** The values, apart from the time, whose change can alter the response to a parked fetch. */
+/** The values, apart from the time, whose change can alter the response to a waiting fetch. */
 export interface FetchConditions {
   /** `QuorumState.changes`. */
   readonly quorumChanges: number;
@@ -37,12 +37,12 @@ export interface FetchConditions {
   readonly highWatermark: number;
 }
 
-/** When more fetches are parked, the oldest one is evicted. */
-const MAX_PARKED = 10_000;
+/** When more fetches wait, the oldest one is evicted. */
+const MAX_WAITING = 10_000;
 
-export class ParkedFetches {
+export class WaitingFetches {
   readonly #byToken = new Map<unknown, PendingFetch>();
-  /** The conditions at the last check of the parked fetches. */
+  /** The conditions at the last check of the waiting fetches. */
   #conditions: FetchConditions = { quorumChanges: -1, endOffset: -1, highWatermark: -1 };
   #nextDeadlineMs = Number.POSITIVE_INFINITY;
 
@@ -51,14 +51,14 @@ export class ParkedFetches {
   }
 
   /**
-   * Parks a fetch. Returns the evicted fetch if there are too many; the caller has to respond to
+   * Adds a fetch. Returns the evicted fetch if there are too many; the caller has to respond to
    * it.
    */
-  park(fetch: PendingFetch, conditions: FetchConditions): PendingFetch | null {
+  add(fetch: PendingFetch, conditions: FetchConditions): PendingFetch | null {
     if (this.#byToken.size === 0) this.#conditions = conditions;
     this.#byToken.set(fetch.token, fetch);
     this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, fetch.deadlineMs);
-    if (this.#byToken.size <= MAX_PARKED) return null;
+    if (this.#byToken.size <= MAX_WAITING) return null;
     const [oldest = null] = this.#byToken.values();
     if (oldest !== null) this.#byToken.delete(oldest.token);
     return oldest;
@@ -96,7 +96,7 @@ export class ParkedFetches {
     this.#byToken.delete(token);
   }
 
-  /** The next deadline; Infinity when nothing is parked. May be early, never late. */
+  /** The next deadline; Infinity when nothing waits. May be early, never late. */
   nextDeadlineMs(): number {
     return this.#byToken.size === 0 ? Number.POSITIVE_INFINITY : this.#nextDeadlineMs;
   }
