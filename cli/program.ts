@@ -78,7 +78,7 @@ const MODULES: readonly CommandModule[] = [
   {
     summaries: {
       rebalance: "spread replicas and leaders evenly",
-      reassignment: "watch and control replica moves",
+      reassignment: "monitor and control replica moves",
     },
     add: async (to) =>
       (await import("./operations/reassignment-commands.ts")).addReassignmentCommands(to),

@@ -70,7 +70,7 @@ export function addReassignmentCommands(program: Command): void {
     );
   const parent = program
     .command("reassignment")
-    .description("watch and control replica moves, such as those of a decommission or rebalance");
+    .description("monitor and control replica moves, such as those of a decommission or rebalance");
   const add = (name: string, description: string) => addClientCommand(parent, name, description);
   withCommandConfig(
     add(

@@ -17,8 +17,8 @@ import { RISKS, type RiskName } from "../../src/state/planning/plan.ts";
 import { CommandError, ExitStatus } from "../command/exit-status.ts";
 import { type Output, report } from "../command/output.ts";
 import { type ClusterSizes, readSizes } from "../sizes/cluster-sizes.ts";
+import type { Move } from "../sizes/copies.ts";
 import { checkDisks, type DiskCheck, type DiskLimits, diskLines } from "../sizes/disk-check.ts";
-import type { Move } from "../sizes/disk-use.ts";
 import { DEFAULT_DISK_PERCENT, type ExecuteOptions, UNKNOWN_SIZES } from "./operation-options.ts";
 import { waitForOperation } from "./wait-for-operation.ts";
 

@@ -11,7 +11,7 @@ export type Wait = (delayMs: number) => Promise<unknown>;
 
 export interface VoterState {
   readonly quorum: KafkaQuorum;
-  /** Whether a replica of `quorum` has fetched while the command monitored. */
+  /** Whether a replica of `quorum` has fetched during `monitorVoters`. */
   isRunning(replica: QuorumReplica): boolean;
 }
 

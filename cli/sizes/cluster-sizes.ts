@@ -4,8 +4,8 @@ import { statSync } from "node:fs";
 import type { KafkaBroker, QuorateClient } from "../../client/quorate-client.ts";
 import { capitalized, duration } from "../../client/sentences/words.ts";
 import { showProgress } from "../../host/output/progress.ts";
+import { type Copies, type Move, predictCopies } from "./copies.ts";
 import { describeLogDirs } from "./describe-log-dirs.ts";
-import { type Copies, copiesOf, type Move } from "./disk-use.ts";
 import { type LogDirs, partitionName, readSizeFile, replicaBytes } from "./log-dirs.ts";
 
 export interface SizeOptions {
@@ -57,7 +57,11 @@ export async function readSizes(
       lagging.set(partitionName(move), move);
     }
   }
-  return { logDirs, backlog: copiesOf(logDirs, [...lagging.values()], true), gaps: reported.gaps };
+  return {
+    logDirs,
+    backlog: predictCopies(logDirs, [...lagging.values()], { areStarted: true }),
+    gaps: reported.gaps,
+  };
 }
 
 /**

@@ -5,7 +5,8 @@ import { brokerList, duration } from "../../client/sentences/words.ts";
 import { tableLines } from "../../host/output/table.ts";
 import { listed } from "../../src/base/name-list.ts";
 import type { ClusterSizes } from "./cluster-sizes.ts";
-import { type Copies, copiesOf, diskUse, joined, type Move } from "./disk-use.ts";
+import { type Copies, type Move, predictCopies, sumArrivals } from "./copies.ts";
+import { diskUse } from "./disk-use.ts";
 import { type LogDir, replicaBytes, sumOf } from "./log-dirs.ts";
 
 export interface DiskLimits {
@@ -34,7 +35,7 @@ export function checkDisks(
   moves: readonly Move[],
   { maxDiskPercent, rate }: DiskLimits,
 ): DiskCheck {
-  const copies = copiesOf(sizes.logDirs, moves, false, sizes.backlog);
+  const copies = predictCopies(sizes.logDirs, moves, { backlog: sizes.backlog });
   const brokers = [...sizes.logDirs]
     .sort(([a], [b]) => a - b)
     .map(([id, directories]) => brokerUse(id, directories, sizes, copies));
@@ -66,7 +67,7 @@ function brokerUse(
   { logDirs, backlog }: ClusterSizes,
   copies: Copies,
 ) {
-  const arrivals = joined(copies.arrivals.get(id), backlog.arrivals.get(id));
+  const arrivals = sumArrivals(copies.arrivals.get(id), backlog.arrivals.get(id));
   const departures = [copies, backlog].flatMap((one) => [...(one.departures.get(id) ?? [])]);
   const use = diskUse(directories, arrivals, departures);
   const bytes = sumOf(directories.map(({ replicas }) => sumOf(replicas.values())));

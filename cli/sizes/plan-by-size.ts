@@ -6,8 +6,9 @@ import { MIN_ISR_CONFIG } from "../../src/state/partitions/min-isr.ts";
 import { isInScope } from "../../src/state/planning/goal-rules.ts";
 import type { Scope } from "../../src/state/planning/plan.ts";
 import type { ClusterSizes } from "./cluster-sizes.ts";
+import { type Move, sumArrivals } from "./copies.ts";
 import { type DiskLimits, percentOf } from "./disk-check.ts";
-import { diskUse, joined, type Move } from "./disk-use.ts";
+import { diskUse } from "./disk-use.ts";
 import { partitionBytes, partitionName } from "./log-dirs.ts";
 import { evenOutBytes } from "./size-search.ts";
 
@@ -40,7 +41,7 @@ export async function planBySize(
     partitions: sized,
     canTake(id, arrivals) {
       if (goal.toBrokerIds?.includes(id) === false) return false;
-      const use = diskUse(logDirs.get(id) ?? [], joined(arrivals, backlog.arrivals.get(id)));
+      const use = diskUse(logDirs.get(id) ?? [], sumArrivals(arrivals, backlog.arrivals.get(id)));
       const hasRoom = percentOf(use?.peak ?? 0) <= goal.maxDiskPercent;
       if (!hasRoom) fullIds.add(id);
       return hasRoom;

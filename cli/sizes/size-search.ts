@@ -1,6 +1,6 @@
 // The local search of `rebalance --by size`. docs/internals/planning.md describes the method.
 
-import { type Arrivals, NO_ARRIVALS, withArrival } from "./disk-use.ts";
+import { type Arrivals, NO_ARRIVALS, withArrival, withoutArrival } from "./copies.ts";
 import { sumOf } from "./log-dirs.ts";
 
 export interface SizedPartition {
@@ -156,7 +156,7 @@ class SizeSearch {
     planned[planned.indexOf(from)] = to;
     from.items.delete(item);
     from.bytes -= bytes;
-    if (!replicas.includes(from.id)) from.arrivals = withArrival(from.arrivals, bytes, -1);
+    if (!replicas.includes(from.id)) from.arrivals = withoutArrival(from.arrivals, bytes);
     to.items.add(item);
     to.bytes += bytes;
     if (!replicas.includes(to.id)) to.arrivals = withArrival(to.arrivals, bytes);

@@ -237,9 +237,7 @@ export class Replica
     return requestReadBarrier(this.#core);
   }
 
-  /**
-   * Ends the wait of the waiting fetches of brokers. The next `takeEffects` has their responses.
-   */
+  /** Ends the wait of the fetches of brokers. The next `takeEffects` has their responses. */
   answerBrokerFetches(): void {
     this.#core.waitingFetches.expire(({ isController }) => !isController);
   }

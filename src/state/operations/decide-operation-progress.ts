@@ -40,13 +40,16 @@ interface ProgressContext {
   readonly selection: Selection | null;
 }
 
-interface Progress {
+/** The batch while it is being decided. */
+interface Draft {
   readonly view: MetadataView;
   readonly rules: TopicRuleCache;
   readonly slots: CopySlots;
+  /** The operation after this batch. */
   readonly next: { -readonly [K in keyof OperationState]: OperationState[K] };
+  /** The moves that copy after this batch; the same array as `next.moves`. */
   readonly moves: ActiveMove[];
-  /** At most one for each partition. */
+  /** By `partitionKey`, because a batch changes each partition at most once. */
   readonly changes: Map<string, NewRecord>;
 }
 
@@ -62,32 +65,45 @@ export function* decideOperationProgress(
   view: MetadataView,
   { timeMs, epoch, pauseReason, selection }: ProgressContext,
 ): Steps<Decision<Outcome>> {
-  const moves: ActiveMove[] = [];
-  const next = { ...operation, moves };
-  const slots = new CopySlots(operation.maxMovesPerBroker);
-  const rules = new TopicRuleCache(view);
-  const progress: Progress = { view, rules, slots, next, moves, changes: new Map() };
-  if (pauseReason !== null) pause(progress, pauseReason);
+  const draft = newDraft(operation, view);
+  const { next } = draft;
+  if (pauseReason !== null) pause(draft, pauseReason);
   if (next.state === "running") next.epoch = epoch;
   for (const move of operation.moves) {
-    follow(progress, move);
+    updateMove(draft, move);
     yield;
   }
-  const isStarting = next.state === "running" && selection !== null;
-  const started = isStarting ? yield* starting(progress, selection, timeMs) : [];
-  const isOver = isStarting ? selection.isGoalReached : next.state === "cancelling";
-  const { records: configs, ...throttles } = yield* decideThrottles(view, next);
-  const isClean = moves.length === 0 && throttles.throttledTopics.length === 0;
-  const cleanup = isOver && isClean ? end(progress, timeMs) : [];
+
+  const mayStartMoves = next.state === "running" && selection !== null;
+  const startedIndexes = mayStartMoves ? yield* startingMoves(draft, selection, timeMs) : [];
+  const { records: throttleRecords, ...throttles } = yield* decideThrottles(view, next);
+  const records = [...throttleRecords, ...draft.changes.values()];
+
+  const needsNoMoreMoves = mayStartMoves ? selection.isGoalReached : next.state === "cancelling";
+  const hasCleanedUp = next.moves.length === 0 && throttles.throttledTopics.length === 0;
+  if (needsNoMoreMoves && hasCleanedUp) records.push(...endOperation(draft, timeMs));
+
   const record = operationRecord({ ...next, ...throttles });
-  const isSame = isSameList(encodeRecord(record), encodeRecord(operationRecord(operation)));
-  const records = [...configs, ...progress.changes.values(), ...cleanup];
-  if (!isSame) records.push(record);
-  const response = { startedIndexes: started, isRunning: next.state === "running" };
+  const isUnchanged = isSameList(encodeRecord(record), encodeRecord(operationRecord(operation)));
+  if (!isUnchanged) records.push(record);
+  const response = { startedIndexes, isRunning: next.state === "running" };
   return { records, atomic: true, response, cause: operationCause(operation) };
 }
 
-function pause({ next }: Progress, reason: string, blockers: readonly Blocker[] = []): void {
+/** A draft without moves. `updateMove` adds those that continue. */
+function newDraft(operation: OperationState, view: MetadataView): Draft {
+  const moves: ActiveMove[] = [];
+  return {
+    view,
+    rules: new TopicRuleCache(view),
+    slots: new CopySlots(operation.maxMovesPerBroker),
+    next: { ...operation, moves },
+    moves,
+    changes: new Map(),
+  };
+}
+
+function pause({ next }: Draft, reason: string, blockers: readonly Blocker[] = []): void {
   if (next.state !== "running") return;
   next.state = "paused";
   next.pauseReason = reason;
@@ -96,41 +112,53 @@ function pause({ next }: Progress, reason: string, blockers: readonly Blocker[] 
 }
 
 /** Keeps a move that is still copying, and ends any other. */
-function follow(progress: Progress, move: ActiveMove): void {
-  const { view, next, moves, slots } = progress;
-  const { topicId, partitionIndex } = move;
-  const partition = view.partition(topicId, partitionIndex);
+function updateMove(draft: Draft, move: ActiveMove): void {
+  const partition = draft.view.partition(move.topicId, move.partitionIndex);
   if (partition === null) return;
   const state = progressOf(move, partition);
-  if (state === "overridden") {
-    // Only a blocker can name the topic, because readers without the permission must not see it.
-    const reason = `Another client has changed the target ${move.to.join()} to ${finalReplicas(partition).join()}.`;
-    pause(progress, OVERRIDDEN, [{ topicId, partitionIndex, reason }]);
-  } else if (state === "finished") {
-    if (!move.isLastStep) return;
-    next.finishedMoves += 1;
-    if (next.state === "running" && partition.leader !== NO_LEADER)
-      change(progress, partition, { topicId, partitionIndex }, "preferred");
-  } else if (isUnwanted(next, partition) && canRevert(partition)) {
-    const original = {
-      topicId,
-      partitionIndex,
-      replicas: move.from,
-      addingReplicas: [],
-      removingReplicas: [],
-    };
-    change(progress, partition, original, "online");
-  } else {
-    // An unclean election of the only new replica leaves its reassignment pending, and no change of
-    // the ISR follows.
-    if (isSameList(move.to, [partition.leader]))
-      change(progress, partition, { topicId, partitionIndex }, "online");
-    moves.push(move);
-    slots.add(partition);
-  }
+  if (state === "overridden") pauseForOverride(draft, move, partition);
+  else if (state === "finished") finishMove(draft, move, partition);
+  else if (isUnwanted(draft.next, partition) && canRevert(partition))
+    revertMove(draft, move, partition);
+  else keepMove(draft, move, partition);
 }
 
-/** The extension of a decommission can include the destination of a move. */
+function pauseForOverride(draft: Draft, move: ActiveMove, partition: PartitionState): void {
+  const { topicId, partitionIndex, to } = move;
+  // Only a blocker can name the topic, because readers without the permission must not see it.
+  const reason = `Another client has changed the target ${to.join()} to ${finalReplicas(partition).join()}.`;
+  pause(draft, OVERRIDDEN, [{ topicId, partitionIndex, reason }]);
+}
+
+/** After the last step of a move, counts it and elects the preferred leader. */
+function finishMove(draft: Draft, move: ActiveMove, partition: PartitionState): void {
+  const { topicId, partitionIndex, isLastStep } = move;
+  if (!isLastStep) return;
+  draft.next.finishedMoves += 1;
+  if (draft.next.state === "running" && partition.leader !== NO_LEADER)
+    changePartition(draft, partition, { topicId, partitionIndex }, "preferred");
+}
+
+function revertMove(draft: Draft, move: ActiveMove, partition: PartitionState): void {
+  const { topicId, partitionIndex, from } = move;
+  const original = { replicas: from, addingReplicas: [], removingReplicas: [] };
+  changePartition(draft, partition, { topicId, partitionIndex, ...original }, "online");
+}
+
+function keepMove(draft: Draft, move: ActiveMove, partition: PartitionState): void {
+  const { topicId, partitionIndex, to } = move;
+  // A change of the ISR normally completes a reassignment. None follows an unclean election of the
+  // only new replica, so this change completes it.
+  if (isSameList(to, [partition.leader]))
+    changePartition(draft, partition, { topicId, partitionIndex }, "online");
+  draft.moves.push(move);
+  draft.slots.add(partition);
+}
+
+/**
+ * A move is unwanted after a cancellation, or if its destination has since been added to the
+ * brokers that the operation empties.
+ */
 function isUnwanted(
   { state, brokerIds }: OperationState,
   { addingReplicas }: PartitionState,
@@ -150,23 +178,25 @@ export function canRevert(partition: PartitionState): boolean {
   return ![...isr, ...elr, ...lastKnownElr].some((id) => addingReplicas.includes(id));
 }
 
-function* starting(progress: Progress, selection: Selection, startedMs: number): Steps<number[]> {
-  const { view, next, moves, slots, changes } = progress;
+/** Starts the next step of each selected move that is still ready. Returns `startedIndexes`. */
+function* startingMoves(draft: Draft, selection: Selection, startedMs: number): Steps<number[]> {
+  const { view, next, moves, slots, changes } = draft;
   const directoryOf = (replica: number) => defaultDirectory(view, replica);
-  const stepOf = acceptedSteps(view, next);
+  const nextStep = acceptedSteps(view, next);
   const started: number[] = [];
   for (const [index, move] of selection.moves) {
     yield;
-    const step = stepOf(move);
+    const step = nextStep(move);
     if (step.kind !== "ready" || changes.has(partitionKey(move)) || !slots.take(step)) continue;
     const { partition, to, destination } = step;
     const position = { topicId: move.topicId, partitionIndex: move.partitionIndex };
     const target = { ...position, ...reassignmentTo(partition, to), directoryOf };
     const isLastStep = isSameList(to, move.to);
     if (isLastStep) started.push(index);
-    change(progress, partition, target, destination === undefined ? "preferred" : "online");
-    if (destination === undefined) next.finishedMoves += 1;
-    else moves.push({ ...position, from: partition.replicas, to, isLastStep, startedMs });
+    const needsCopy = destination !== undefined;
+    changePartition(draft, partition, target, needsCopy ? "online" : "preferred");
+    if (needsCopy) moves.push({ ...position, from: partition.replicas, to, isLastStep, startedMs });
+    else next.finishedMoves += 1;
   }
   next.waitingMoves = selection.waitingMoves - started.length;
   next.blockedCount = selection.blockedCount;
@@ -175,8 +205,8 @@ function* starting(progress: Progress, selection: Selection, startedMs: number):
 }
 
 /** An operation causes no unclean election, whatever the config of the topic. */
-function change(
-  { rules, changes }: Progress,
+function changePartition(
+  { rules, changes }: Draft,
   partition: PartitionState,
   target: PartitionTarget,
   mode: "preferred" | "online",
@@ -187,7 +217,7 @@ function change(
 }
 
 /** Returns the records that delete the stored targets. */
-function end({ view, next }: Progress, timeMs: number): NewRecord[] {
+function endOperation({ view, next }: Draft, timeMs: number): NewRecord[] {
   next.state = next.state === "cancelling" ? "cancelled" : "completed";
   next.endedMs = timeMs;
   next.leavingBrokerIds = next.leavingBrokerIds.filter((id) => view.broker(id) !== null);

@@ -146,15 +146,20 @@ export class LargeCluster {
     return this.#epochs.get(brokerId) ?? -1n;
   }
 
+  /** Writes the buffered rows to the database. */
+  writeRows(): void {
+    const { state, log } = this.parts;
+    this.finish();
+    state.requestWrite(log.endOffset);
+    while (state.isWriteDue) this.#turn(() => state.writeDue());
+  }
+
   /**
    * Writes the buffered rows. Returns the rows of the state that were read since the first call,
    * and all rows that were ever written.
    */
   rowCounts(): { readonly read: number; readonly written: number } {
-    const { state, log } = this.parts;
-    this.finish();
-    state.requestWrite(log.endOffset);
-    while (state.isWriteDue) this.#turn(() => state.writeDue());
+    this.writeRows();
     this.#sql.versionsRead ??= 0;
     const written = Number(this.#sql.all("SELECT total_changes() AS count")[0]?.count);
     return { read: this.#sql.versionsRead, written: written + this.#sql.indexRowsWritten };

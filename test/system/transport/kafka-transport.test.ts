@@ -292,7 +292,7 @@ test("a made-up issuer in the chain of a server is ignored", async () => {
   expect(client.lines).toEqual([]);
 });
 
-test("a fetch that is answered at once does not wait for a waiting one", async () => {
+test("a fetch that is answered at once does not queue behind a waiting one", async () => {
   const [client, server] = await connected();
   void client.call(waitingFetch(server)).catch(() => undefined);
   const bytes = encodeRequest({ api: "fetch", version: 18, ...HEADER, body: {} });

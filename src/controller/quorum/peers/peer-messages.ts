@@ -34,7 +34,7 @@ export interface PeerCall {
   timeoutMs: number;
   /**
    * True for a request that the receiver answers at once, although it may be a fetch. It must not
-   * wait for a waiting one.
+   * queue behind a waiting one.
    */
   isImmediate?: boolean;
 }
@@ -195,7 +195,8 @@ export class PeerMessages {
   }
 
   /**
-   * Like `request`, for a request of Kafka's protocol that is not part of Raft, and does not wait.
+   * Like `request`, for a request of Kafka's protocol that is not part of Raft, and gets its
+   * response at once.
    */
   requestKafka<N extends ApiName>(
     to: Receiver,

@@ -4,9 +4,10 @@
  */
 
 import { expect, test } from "vitest";
+import { type Move, predictCopies } from "../../../../cli/sizes/copies.ts";
 import { copiesBetween, copyLines, type Sample } from "../../../../cli/sizes/copy-progress.ts";
 import { checkDisks } from "../../../../cli/sizes/disk-check.ts";
-import { copiesOf, diskUse, type Move } from "../../../../cli/sizes/disk-use.ts";
+import { diskUse } from "../../../../cli/sizes/disk-use.ts";
 import type { LogDir, LogDirs } from "../../../../cli/sizes/log-dirs.ts";
 
 const MIB = 2 ** 20;
@@ -28,7 +29,11 @@ function move(partition_id: number, from_replicas: number[], to_replicas: number
 }
 
 function check(logDirs: LogDirs, moves: Move[], started: Move[] = []) {
-  const sizes = { logDirs, backlog: copiesOf(logDirs, started, true), gaps: [] };
+  const sizes = {
+    logDirs,
+    backlog: predictCopies(logDirs, started, { areStarted: true }),
+    gaps: [],
+  };
   return checkDisks(sizes, moves, { maxDiskPercent: 85, rate: 10 });
 }
 

@@ -1,4 +1,7 @@
-/** The history gives way before a database is full, and a start makes room in one that is. */
+/**
+ * A controller shortens its history before the database is full. If the database fills up anyway,
+ * the next start deletes what is not needed.
+ */
 
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
@@ -12,6 +15,8 @@ import { creation } from "../kafka/requests.ts";
 import { SnapshotCluster } from "./snapshot-cluster.ts";
 
 const FULL = "database or disk is full";
+/** Spreads each long task over many events, so that a test can act in between. */
+const SMALL_WORK_BUDGET = 100;
 const LONG_SESSIONS = { "broker.session.timeout.ms": "2000000000" };
 
 function largeCluster(properties: Readonly<Record<string, string>> = {}): LargeCluster {
@@ -27,7 +32,7 @@ function largeCluster(properties: Readonly<Record<string, string>> = {}): LargeC
  * Adds about 5 MB of history: each batch reassigns one partition in every 100, which adds a version
  * of its page.
  */
-function reassign(cluster: LargeCluster): void {
+function growHistory(cluster: LargeCluster): void {
   const { topicId } = cluster.view().topics("", 1)[0]!;
   for (let batch = 0; batch < 400; batch++) {
     cluster.append(
@@ -41,64 +46,81 @@ function reassign(cluster: LargeCluster): void {
 }
 
 /** Limits the database to its size, and uses up its free pages. */
-function fill(sql: Sql): void {
+function fillDatabase(sql: Sql): void {
+  // SQLite raises a limit that is too low to the current size.
   sql.exec("CREATE TABLE filler (bytes BLOB); PRAGMA max_page_count = 1");
   expect(() => {
     for (;;) sql.exec("INSERT INTO filler VALUES (zeroblob(3000))");
   }).toThrow(FULL);
 }
 
-const partitionsOf = (cluster: LargeCluster) => [...cluster.view().partitionsOfBroker(1)];
+const partitionsOfFirstBroker = (cluster: LargeCluster) => [
+  ...cluster.view().partitionsOfBroker(1),
+];
 
 test("reassignments and a rebuild do not fill a small database, even without a limit on the history", () => {
   const cluster = largeCluster({ "quorate.history.records": "-1" });
   cluster.sql.exec("PRAGMA max_page_count = 1000");
-  reassign(cluster);
-  const before = partitionsOf(cluster);
+  growHistory(cluster);
+  const before = partitionsOfFirstBroker(cluster);
   cluster.upgrade();
   cluster.finish();
-  expect(partitionsOf(cluster)).toEqual(before);
+  expect(partitionsOfFirstBroker(cluster)).toEqual(before);
 });
 
 test("a start without a free page deletes the history, and keeps the metadata and the log", () => {
   const cluster = largeCluster();
-  reassign(cluster);
-  const before = partitionsOf(cluster);
+  growHistory(cluster);
+  const before = partitionsOfFirstBroker(cluster);
   const { usedBytes } = cluster.sql.space();
   expect(cluster.sql.all("SELECT 1 FROM reserve")).toHaveLength(1);
-  fill(cluster.sql);
+  fillDatabase(cluster.sql);
   cluster.restart();
   cluster.finish();
-  expect(partitionsOf(cluster)).toEqual(before);
+  expect(partitionsOfFirstBroker(cluster)).toEqual(before);
   expect(cluster.parts.log.startOffset).toBe(0);
   expect(cluster.sql.space().usedBytes).toBeLessThan(usedBytes / 3);
   cluster.create(1, 1000, "after");
 });
 
+/** A full database whose table has random rows in eight versions, of which seven have expired. */
+function fullTable(seed: number) {
+  const sql = new NodeSql();
+  const prng = Prng.fromNumber(seed);
+  const table = new SqlVersionedStore(sql);
+  const reserve = new SpaceReserve(sql);
+  const randomRow = () => ({
+    key: `x/${prng.below(4000)}`,
+    value: new Uint8Array(prng.below(30) ** 2),
+  });
+  for (let offset = 0; offset < 8; offset++)
+    table.putAll(offset, Array.from({ length: 80 }, randomRow));
+  reserve.keep(Number.POSITIVE_INFINITY);
+  fillDatabase(sql);
+  table.setOldestOffset(7);
+  return { table, reserve };
+}
+
+function canPrune(table: SqlVersionedStore): boolean {
+  try {
+    let nextKey: string | null = "";
+    while (nextKey !== null) nextKey = table.prune(nextKey);
+    return true;
+  } catch (error) {
+    expect(String(error)).toContain(FULL);
+    return false;
+  }
+}
+
 test("the reserve provides the page that SQLite needs to prune some tables", () => {
-  const canPrune = (seed: number, usesReserve: boolean): boolean => {
-    const [sql, prng] = [new NodeSql(), Prng.fromNumber(seed)];
-    const [table, reserve] = [new SqlVersionedStore(sql), new SpaceReserve(sql)];
-    const row = () => ({
-      key: `x/${prng.below(4000)}`,
-      value: new Uint8Array(prng.below(30) ** 2),
-    });
-    for (let offset = 0; offset < 8; offset++)
-      table.putAll(offset, Array.from({ length: 80 }, row));
-    reserve.keep(Number.POSITIVE_INFINITY);
-    fill(sql);
-    if (usesReserve) reserve.release();
-    table.setOldestOffset(7);
-    try {
-      for (let from: string | null = ""; from !== null; ) from = table.prune(from);
-      return true;
-    } catch {
-      return false;
-    }
-  };
-  const seed = Array.from({ length: 200 }, (_, i) => i).find((one) => !canPrune(one, false));
-  expect(seed).toBeDefined();
-  expect(canPrune(seed!, true)).toBe(true);
+  // Whether a deletion needs a free page depends on the layout of the B-tree.
+  const seeds = Array.from({ length: 200 }, (_, seed) => seed);
+  const failingSeed = seeds.find((seed) => !canPrune(fullTable(seed).table));
+  expect(failingSeed).toBeDefined();
+
+  const { table, reserve } = fullTable(failingSeed!);
+  reserve.release();
+  expect(canPrune(table)).toBe(true);
 });
 
 test("a start deletes old snapshots and their log if they have filled the database", () => {
@@ -107,15 +129,15 @@ test("a start deletes old snapshots and their log if they have filled the databa
     cluster.create(1, 1, `before-${i}`);
     cluster.snapshot();
   }
-  cluster.rowCounts();
-  fill(cluster.sql);
+  cluster.writeRows();
+  fillDatabase(cluster.sql);
   cluster.restart();
   cluster.create(1, 1000, "after");
   expect(cluster.parts.storageTasks.snapshots.deleted[0]?.deletion?.reason).toBe("retention-bytes");
 });
 
 test("a controller that makes room takes several events, in which it is recovering and refuses a format", () => {
-  const cluster = new SnapshotCluster({}, 100);
+  const cluster = new SnapshotCluster({}, SMALL_WORK_BUDGET);
   const { follower, document } = cluster;
   cluster.createTopics(5);
   cluster.parts(follower).state.requestWrite(cluster.endOffset);
@@ -127,34 +149,50 @@ test("a controller that makes room takes several events, in which it is recoveri
   cluster.expectCaughtUp(follower);
 });
 
+/** Cuts a controller off, and restarts the others to end their fetches that wait there. */
+function isolate(cluster: SnapshotCluster, isolatedId: number): void {
+  cluster.route = (from, to) => (from === isolatedId || to === isolatedId ? "fail" : "pass");
+  for (const id of cluster.ids) if (id !== isolatedId) cluster.start(id);
+}
+
+/** Writes all rows of the active controller to its database, as it does when its buffer is full. */
+function storeUncommittedRows(cluster: SnapshotCluster): void {
+  const { state } = cluster.parts(cluster.active);
+  state.onCommit(cluster.endOffset);
+  state.requestWrite(cluster.endOffset);
+  while (state.isWriteDue) state.writeDue();
+}
+
 test("a start that makes room keeps the versions that a truncation needs", () => {
   const cluster = new SnapshotCluster();
   const { active, stream } = cluster;
   cluster.createTopics(1);
-  const offset = cluster.endOffset - 1;
-  const { state, metadata } = cluster.parts(active);
-  const topic = metadata.view().topicByName("t0");
-  cluster.route = (from, to) => (from === active || to === active ? "fail" : "pass");
-  // Ends the fetches that already wait at the leader.
-  for (const id of cluster.ids) if (id !== active) cluster.start(id);
-  stream.post("deleteTopics", { topics: [{ name: "t0" }], timeoutMs: 5000 });
-  // A crowded buffer writes uncommitted rows too.
-  state.onCommit(cluster.endOffset);
-  state.requestWrite(cluster.endOffset);
-  while (state.isWriteDue) state.writeDue();
-  expect(new SqlVersionedStore(cluster.database(active)).endOffset).toBeGreaterThan(offset + 1);
+  const committedOffset = cluster.endOffset - 1;
+  const topic = cluster.parts(active).metadata.view().topicByName("t0");
 
+  isolate(cluster, active);
+  stream.post("deleteTopics", { topics: [{ name: "t0" }], timeoutMs: 5000 });
+  storeUncommittedRows(cluster);
+  const stored = new SqlVersionedStore(cluster.database(active));
+  expect(stored.endOffset).toBeGreaterThan(committedOffset + 1);
+
+  // The others elect a leader without the deletion, so the former leader has to undo it.
   cluster.start(active, undefined, { wasFull: true });
   cluster.run(15_000);
   cluster.connect(cluster.leader()).call("createTopics", creation("later"));
   cluster.route = null;
   cluster.run(3000);
-  const { log, metadata: reopened } = cluster.parts(active);
-  expect([log.truncations, log.oldestOffset]).toEqual([1, offset]);
-  expect(reopened.view().topicByName("t0")).toEqual(topic);
+
+  const { log, metadata } = cluster.parts(active);
+  expect(log.truncations).toBe(1);
+  expect(log.oldestOffset).toBe(committedOffset);
+  expect(metadata.view().topicByName("t0")).toEqual(topic);
 });
 
-/** Counts more than the limit of the history as written after the current offset. */
+/**
+ * Makes a controller believe that it has written too much history. It compares two measurements, so
+ * this takes two changes.
+ */
 function exceedHistory(cluster: SnapshotCluster, id: number): void {
   for (let i = 0; i < 2; i++) {
     cluster.createTopics(1);
@@ -169,7 +207,7 @@ function exceedHistory(cluster: SnapshotCluster, id: number): void {
 
 test("a digest gives up when the history exceeds its limit in bytes, and a later one succeeds", () => {
   const properties = { "quorate.cleaning.interval.ms": "10" };
-  const cluster = new SnapshotCluster(properties, 100);
+  const cluster = new SnapshotCluster(properties, SMALL_WORK_BUDGET);
   const { follower } = cluster;
   cluster.createTopics(100);
   cluster.start(follower);
@@ -177,10 +215,13 @@ test("a digest gives up when the history exceeds its limit in bytes, and a later
   cluster.runUntil(() => Number.isFinite(verification.pinnedOffset), "a digest begins");
   const { pinnedOffset } = verification;
   cluster.run(500);
+
+  // The digest still needs the version of this topic that the pruning removes.
   cluster.stream.call("deleteTopics", { topics: [{ name: "t99" }], timeoutMs: 5000 });
   exceedHistory(cluster, follower);
   cluster.run(100);
   expect(log.oldestOffset).toBeGreaterThan(pinnedOffset);
+
   cluster.run(60_000);
   const rounds = cluster.logged.filter(({ event }) => event === "states-compared");
   expect(rounds.map(({ fields }) => fields.voters)).toEqual([

@@ -7,7 +7,8 @@ import { WATCH_READ, type WatchReply } from "../../../call-data/watch.ts";
 import type { Scheduler } from "../../../engine/scheduling/scheduler.ts";
 import { LOG_READ, type LogReply } from "../../queries/read-log.ts";
 import { gatewayCall, SENDER_OR_GATEWAY, type Send } from "../call-entry.ts";
-import { type ApiReads, AUTHENTICATE_INPUT, type Authenticated, READ_INPUT } from "./api-reads.ts";
+import { type ApiReads, AUTHENTICATE_INPUT, type Authenticated } from "./api-reads.ts";
+import { READ_INPUT } from "./read-admission.ts";
 import type { ReadResult } from "./read-table.ts";
 
 interface ReaderParts {

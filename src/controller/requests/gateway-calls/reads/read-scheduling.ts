@@ -3,6 +3,7 @@
  * others.
  */
 
+import { type Steps } from "../../../../base/steps.ts";
 import type { ApiFailure } from "../../../call-data/api.ts";
 import type { ControllerMetrics } from "../../../engine/reporting/controller-metrics.ts";
 import type { Scheduler } from "../../../engine/scheduling/scheduler.ts";
@@ -46,4 +47,9 @@ export function timingOut(
     metrics.exceededLimits["request-rate"] += 1;
     reply(OVERLOADED);
   };
+}
+
+/** Runs the steps of a read, and sends their result. */
+export function* replying<T>(steps: Steps<T>, reply: (reply: T) => void): Steps<void> {
+  reply(yield* steps);
 }
