@@ -30,7 +30,7 @@ async function runTests(name: string, args: readonly string[], env = process.env
     stdio: ["ignore", "inherit", "inherit"],
   });
   // Threads inherit the priority, so it is set before the child has started those of the simulator.
-  if (name === "sim") setPriority(child.pid!, constants.priority.PRIORITY_BELOW_NORMAL);
+  if (name === "sim") setPriority(child.pid!, constants.priority.PRIORITY_LOW);
   const [exitCode] = await once(child, "exit");
   if (exitCode !== 0) process.exitCode = 1;
   addToSummary(name, exitCode === 0, startMs);
@@ -49,12 +49,11 @@ if (!resume) forgetPassedFiles(isSelected);
 
 const parts = partsOf(release ? "release" : "all");
 const queue = parts.filter((part) => part.layer !== "sim" && !needsIdleMachine(part));
-await Promise.all([
-  // The simulator needs only CPU time, and gets what the others leave.
-  runLane(parts.filter(({ layer }) => layer === "sim")),
-  ...Array.from({ length: LANES }, () => runLane(queue)),
-]);
+// The simulator needs only CPU time, and gets what the others leave.
+const simulation = runLane(parts.filter(({ layer }) => layer === "sim"));
+await Promise.all(Array.from({ length: LANES }, () => runLane(queue)));
 await runLane(parts.filter(needsIdleMachine));
+await simulation;
 for (const { name, args, env } of release ? TIMED_RUNS : [])
   await runTests(name, args, { ...process.env, ...env });
 

@@ -28,8 +28,10 @@ export const TIMED_RUNS = [
 
 /** Apache's own test classes, and the migrations from and to Apache's controllers. */
 const RELEASE_TESTS = /^test\/kafka\/(apache-tests|migration|mixed|replacement)\//;
+/** Each of these files is a job of the nightly workflow, and belongs to neither suite. */
+const NIGHTLY_TESTS = /^test\/sim\/runs\/(http-seeds|mutants|seeds)\.long/;
 /** These groups are parts of their own. They run last, and even out the lanes. */
-const KAFKA_GROUPS = /^test\/kafka\/(configurations|differential|fencing|follow|tls)\b/;
+const KAFKA_GROUPS = /^test\/kafka\/(configurations|differential|elections|fencing|follow|tls)\b/;
 /** These files assert that no session expires, which does not hold on an overloaded machine. */
 const IDLE_TESTS =
   /^test\/(?:kafka\/fencing|production|system\/fleet)\/(forward-proxy|many-sessions|restarted-proxy|runtimes|stock-brokers)\.long/;
@@ -58,6 +60,7 @@ export function partsOf(suite: "all" | "release"): Part[] {
     const { include } = filesOf(layer, selectTests(["--long"]));
     const paths = globSync(include, { cwd: join(import.meta.dirname, "..") })
       .filter((path) => isReleaseTest(path) === (suite === "release"))
+      .filter((path) => !NIGHTLY_TESTS.test(path))
       .sort();
     const nameOf = (path: string): string =>
       (RELEASE_TESTS.exec(path) ?? IDLE_TESTS.exec(path) ?? KAFKA_GROUPS.exec(path))?.[1] ?? layer;

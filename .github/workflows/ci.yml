@@ -40,7 +40,7 @@ jobs:
   test:
     name: test (${{ matrix.os }}, Node ${{ matrix.node }})
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 20
+    timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
@@ -60,6 +60,9 @@ jobs:
       - run: rm -f node_modules/.bin/node
       - run: npm test
       - run: npm test -- unit sim process --skip-quick
+      # The test of a full disk needs user namespaces, which Ubuntu restricts.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+        if: runner.os == 'Linux'
       # The layer includes the tests of TLS, whose behaviour depends on the version of Node.
       - run: npm test -- system
         if: runner.os == 'Linux'

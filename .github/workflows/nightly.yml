@@ -9,9 +9,17 @@ permissions:
   contents: read
 
 jobs:
-  all:
+  # docs/internals/testing.md has the measured times, from which the limits follow.
+  suite:
+    name: test:${{ matrix.suite }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: ${{ matrix.minutes }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { suite: all, minutes: 240 }
+          - { suite: release, minutes: 120 }
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,12 +32,31 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: .kafka/libs-*
-          key: kafka-all-${{ hashFiles('test/harness/kafka/releases.ts', 'test/harness/kafka/apache-tests/pom.xml') }}
+          key: kafka-${{ matrix.suite }}-${{ hashFiles('test/harness/kafka/releases.ts', 'test/harness/kafka/apache-tests/pom.xml') }}
       # The test network needs user namespaces, which Ubuntu restricts.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: .ci/run all release
+      - run: .ci/run ${{ matrix.suite }}
 
-  # The seeds of `all` change only with the commit. These come from the time, so they are new every night.
+  simulation:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    strategy:
+      fail-fast: false
+      matrix:
+        file:
+          - test/sim/runs/seeds.long.test.ts
+          - test/sim/runs/http-seeds.long.test.ts
+          - test/sim/runs/mutants.long.test.ts
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+          cache: npm
+      - run: npm ci --no-audit --no-fund
+      - run: npm test -- sim ${{ matrix.file }}
+
+  # The seeds of the other jobs change only with the commit. These come from the time, so they are new every night.
   new-seeds:
     runs-on: ubuntu-24.04
     timeout-minutes: 75

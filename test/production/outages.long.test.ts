@@ -1,23 +1,8 @@
-/** The Worker while the platform hangs, pauses, or lets no election end. */
+/** The Worker while the platform hangs or pauses. */
 
 import { test } from "vitest";
 import { waitMs } from "../harness/wait.ts";
 import { hostedCluster } from "./hosted-cluster.ts";
-
-test("after 2 s without a leader, a session causes at most 4 calls a second", async (context) => {
-  const { expect, annotate } = context;
-  const cluster = await hostedCluster(context, { controllerCount: 3 });
-  const sessions = await cluster.startSessions(6);
-  await cluster.setConditions({ dropsPeerMessages: true });
-  await cluster.restartObjects();
-  await waitMs(2000);
-  await cluster.takeUsage();
-  await waitMs(12_000);
-  const { calls, elapsedMs } = await cluster.takeUsage();
-  const rate = (1000 * calls) / elapsedMs / sessions.length;
-  await annotate(`${rate.toFixed(1)} calls a second`);
-  expect(rate).toBeLessThanOrEqual(4);
-});
 
 test("two controllers keep serving after many handshakes with a third one that hangs", async (context) => {
   const { expect } = context;

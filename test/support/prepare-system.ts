@@ -6,18 +6,8 @@
 import { findProgram } from "../harness/programs.ts";
 import { isLongRun } from "../layers.ts";
 
-const PROGRAMS = ["cc", "git", "openssl"];
-const PROGRAMS_OF_LONG_TESTS = [
-  "bash",
-  "flock",
-  "ip",
-  "nft",
-  "nsenter",
-  "script",
-  "tar",
-  "unshare",
-  "zsh",
-];
+const PROGRAMS = ["cc", "git", "openssl", "unshare"];
+const PROGRAMS_OF_LONG_TESTS = ["bash", "flock", "ip", "nft", "nsenter", "script", "tar", "zsh"];
 
 export function setup(): void {
   const programs = isLongRun() ? [...PROGRAMS, ...PROGRAMS_OF_LONG_TESTS] : PROGRAMS;

@@ -41,8 +41,10 @@ test("the commands of CI in CONTRIBUTING.md run each file once, except the long 
   );
 });
 
-test("test:all and test:release together run each file once, except those of containers", () => {
+test("test:all, test:release and the other nightly jobs run each file once, except those of containers", () => {
   const files = [...partsOf("all"), ...partsOf("release")].flatMap((part) => part.files);
+  const workflow = readFileSync(join(ROOT, ".github/workflows/nightly.yml"), "utf8");
+  files.push(...(workflow.match(/test\/\S+\.test\.ts/g) ?? []));
   expect(files.sort()).toEqual(TEST_FILES.filter((file) => !file.startsWith("test/containers/")));
 });
 

@@ -1,4 +1,4 @@
-/** The short form of example.long.test.ts. */
+/** The brokers of examples/broker under Miniflare. */
 
 import { test } from "vitest";
 import { freePorts } from "../../../host/ports.ts";

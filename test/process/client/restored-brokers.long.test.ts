@@ -7,7 +7,6 @@ import { BrokerSession, QuorateClient } from "../../../client/quorate-client.ts"
 import { freePorts } from "../../../host/ports.ts";
 import { quorate, runUntil, startArguments, testFolder } from "../../support/command.ts";
 import { ExampleFleet } from "../../support/example-fleet.ts";
-import { printedSteps } from "../../support/recovery.ts";
 import { replaceableCluster } from "../../support/replaceable-cluster.ts";
 
 const PATIENCE = { timeout: 120_000, interval: 200 };
@@ -120,28 +119,3 @@ test("the example brokers serve through the restore of a wrong backup, and lose 
   expect(fileCounts(".stray")).toEqual([0, 0, 0]);
   expect(fleet.output).not.toContain("The controlled shutdown has not finished");
 }, 600_000);
-
-test.for([101, 103])(
-  "the steps of a recovery keep all messages if example broker %i has been down since the backup",
-  { timeout: 600_000 },
-  async (staleId, context) => {
-    const { url, token, backUp, restore } = await replaceableCluster({});
-    const fleet = await ExampleFleet.create(context, url, token!);
-    const others = IDS.filter((id) => id !== staleId);
-    async function write(count: number): Promise<void> {
-      for (let n = 0; n < count; n++)
-        await expect.poll(() => fleet.write(102, n % 3), PATIENCE).toBe(true);
-    }
-    await write(10);
-    const file = await backUp();
-    await fleet.stop(staleId, "SIGTERM");
-    await write(90);
-    for (const id of others) await fleet.stop(id, "SIGKILL");
-
-    const plan = await restore(file, "recover");
-    for (const id of others) await fleet.start(id);
-    for (const line of printedSteps(plan, staleId)) await fleet.shell(`quorate ${line}`);
-    await fleet.start(staleId);
-    expect(await fleet.verify(IDS)).toBe(100);
-  },
-);

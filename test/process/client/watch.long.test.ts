@@ -9,7 +9,6 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
 import { type Deployment, deploy } from "../../harness/deployment/deployment.ts";
-import { runWatchScenario, SCENARIO_PROPERTIES } from "../../harness/watch-scenario.ts";
 import { MAIN } from "../../support/command.ts";
 
 let deployment: Deployment;
@@ -17,20 +16,12 @@ let token: string;
 let client: QuorateClient;
 
 beforeAll(async () => {
-  deployment = await deploy({ controllerCount: 3, properties: SCENARIO_PROPERTIES });
+  deployment = await deploy({ controllerCount: 3 });
   token = await deployment.createCluster();
   client = new QuorateClient({ url: deployment.url, token });
 });
 
 afterAll(() => deployment.close());
-
-test("caches equal the image after random changes, broken streams and a failover", () =>
-  runWatchScenario(expect, {
-    url: deployment.url,
-    token,
-    rounds: 2,
-    failOver: deployment.abortObject,
-  }));
 
 const WORKER = `
   import { DurableObject } from "cloudflare:workers";

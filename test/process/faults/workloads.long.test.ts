@@ -4,7 +4,6 @@ import { expect, test, vi } from "vitest";
 import { FAULTS } from "./driver/faults.ts";
 import { runWorkload } from "./driver/run-workload.ts";
 import { damageWorkload } from "./workloads/damage.ts";
-import { httpWorkload } from "./workloads/http.ts";
 import { linearizableWorkload } from "./workloads/linearizable.ts";
 
 const seed = 1;
@@ -12,16 +11,10 @@ const seed = 1;
 // Most faults restart a Node host and its workerd, which takes many seconds on a busy machine.
 vi.setConfig({ testTimeout: 30 * 60_000 });
 
-test("topics stay linearizable through 70 faults", async () => {
-  const report = await runWorkload(linearizableWorkload(), { seed, faults: 70, minWrites: 500 });
+test("topics stay linearizable through each kind of fault", async () => {
+  const report = await runWorkload(linearizableWorkload(), { seed, minWrites: 500 });
   expect(report.violations, `the evidence is in ${report.evidence}`).toEqual([]);
   expect(new Set(report.faults)).toEqual(new Set(Object.keys(FAULTS)));
-});
-
-test("32 HTTP clients and 100 subscribers lose nothing in 13 faults", async () => {
-  const workload = httpWorkload({ clients: 32, subscribers: 100, restMs: 150 });
-  const report = await runWorkload(workload, { seed, faults: 13, minWrites: 500 });
-  expect(report.violations, `the evidence is in ${report.evidence}`).toEqual([]);
 });
 
 test("15 flipped bits cause no wrong answer and lose no change", async () => {

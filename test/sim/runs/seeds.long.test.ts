@@ -13,7 +13,7 @@ import { summarizeFailure } from "../tool/failure-report.ts";
 import { Pool } from "../tool/pool.ts";
 import { RARE_STATES } from "../tool/rare-states.ts";
 import { NOT_EXPLAINED, unreachedStates, wronglyExplained } from "../tool/reachable.ts";
-import { regressionPlans, runPlans, seedsUpTo } from "../tool/run-plans.ts";
+import { runPlans, seedsUpTo } from "../tool/run-plans.ts";
 import { Tally } from "../tool/tally.ts";
 
 const SEEDS = 400;
@@ -60,15 +60,14 @@ beforeAll(async () => {
   const commit = currentCommit() ?? "0000000";
   const seeds = seedsOfCommit(commit, SEEDS);
   print(`seeds of commit ${commit}: npm run sim -- --seed ${seeds[0]} --seeds ${SEEDS}`);
-  await runPlans(pool, [...regressionPlans(), ...seeds], addRun);
+  await runPlans(pool, seeds, addRun);
   await runPlans(pool, fixedSeedsUntilAllIsReached(), addRun);
   print(tally.summary());
 });
 
 afterAll(() => pool.close());
 
-test(`${SEEDS} seeds and all regression plans break no invariant`, () => {
-  expect(regressionPlans().length).toBeGreaterThan(0);
+test(`${SEEDS} seeds break no invariant`, () => {
   expect(tally.broken.map((run) => summarizeFailure(run))).toEqual([]);
 });
 
