@@ -7,6 +7,7 @@ import { DEFAULT_CLUSTER } from "../../bindings/cluster-record.ts";
 import { basePathOf, clusterNameOf, rootPathOf } from "../http/base-path.ts";
 import { clusterParameter } from "../http/cluster-parameter.ts";
 import type { HttpError } from "../http/kafka-error.ts";
+import { hasReason } from "../http/kafka-error.ts";
 import { ClusterExistsError, UnknownClusterError } from "../quorum/reply-error.ts";
 import { CLUSTERS } from "../routing/cluster-path.ts";
 import type { GatewayContext } from "../routing/gateway-context.ts";
@@ -30,7 +31,7 @@ export function nameAdvice(error: HttpError, context: GatewayContext): string | 
   if (error instanceof ClusterExistsError)
     return 'A further cluster needs its own "name", not only another "cluster_id".';
   if (error.status !== 401) return null;
-  if (error.headers["Quorate-Error-Reason"] === "not-an-access-token")
+  if (hasReason(error, "not-an-access-token"))
     return request.route === CLUSTERS
       ? `With the bootstrap token, GET ${root}/registry/clusters lists the clusters.`
       : null;

@@ -38,7 +38,7 @@ interface Selection<T> {
  * The next matching items. A page may have fewer than `limit` items when many do not match or they
  * have long texts, and more so that its position fits into a URL.
  */
-export function* takePage<T extends object>(
+export function* takePage<T extends object | string>(
   items: Iterable<T | Pause>,
   selection: Selection<T>,
 ): Steps<PageOfItems<T>> {

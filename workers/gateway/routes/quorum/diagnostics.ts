@@ -5,6 +5,7 @@ import { withDeadline } from "../../../bindings/timers.ts";
 import { isLoopbackName } from "../../auth/access.ts";
 import { backupFolder, storedBackups } from "../../backup/stored-backups.ts";
 import { hostnameOf } from "../../http/origin.ts";
+import { messageOfCause } from "../../http/platform-error.ts";
 import type { QuorumClient } from "../../quorum/quorum-client.ts";
 import { readMembers } from "../../quorum/read-members.ts";
 import { readProtection } from "../../quorum/read-protection.ts";
@@ -115,12 +116,12 @@ async function readBackups({ directory, timers }: QuorumClient, clusterId: strin
       error: null,
     };
   } catch (error) {
-    return { newest_timestamp_ms: null, unchanged_timestamp_ms: null, error: messageOf(error) };
+    return {
+      newest_timestamp_ms: null,
+      unchanged_timestamp_ms: null,
+      error: messageOfCause(error),
+    };
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 export const diagnosticsRoutes: readonly Route[] = [diagnostics];
