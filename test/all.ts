@@ -30,7 +30,7 @@ async function runTests(name: string, args: readonly string[], env = process.env
     stdio: ["ignore", "inherit", "inherit"],
   });
   // Threads inherit the priority, so it is set before the child has started those of the simulator.
-  if (name === "sim") setPriority(child.pid!, constants.priority.PRIORITY_LOW);
+  if (name === "sim") setPriority(child.pid!, constants.priority.PRIORITY_BELOW_NORMAL);
   const [exitCode] = await once(child, "exit");
   if (exitCode !== 0) process.exitCode = 1;
   addToSummary(name, exitCode === 0, startMs);
@@ -49,11 +49,12 @@ if (!resume) forgetPassedFiles(isSelected);
 
 const parts = partsOf(release ? "release" : "all");
 const queue = parts.filter((part) => part.layer !== "sim" && !needsIdleMachine(part));
-// The simulator needs only CPU time, and gets what the others leave.
-const simulation = runLane(parts.filter(({ layer }) => layer === "sim"));
 await Promise.all(Array.from({ length: LANES }, () => runLane(queue)));
-await runLane(parts.filter(needsIdleMachine));
-await simulation;
+await Promise.all([
+  runLane(parts.filter(needsIdleMachine)),
+  // The simulator has a lower priority, and gets the CPU time in which those tests wait.
+  runLane(parts.filter(({ layer }) => layer === "sim")),
+]);
 for (const { name, args, env } of release ? TIMED_RUNS : [])
   await runTests(name, args, { ...process.env, ...env });
 

@@ -6,8 +6,7 @@
 import { DEFAULT_CLUSTER } from "../../bindings/cluster-record.ts";
 import { basePathOf, clusterNameOf, rootPathOf } from "../http/base-path.ts";
 import { clusterParameter } from "../http/cluster-parameter.ts";
-import type { HttpError } from "../http/kafka-error.ts";
-import { hasReason } from "../http/kafka-error.ts";
+import { type HttpError, hasReason } from "../http/kafka-error.ts";
 import { ClusterExistsError, UnknownClusterError } from "../quorum/reply-error.ts";
 import { CLUSTERS } from "../routing/cluster-path.ts";
 import type { GatewayContext } from "../routing/gateway-context.ts";
