@@ -1,5 +1,5 @@
 // `quorate deploy check`: the build command of wrangler.toml, which stops `wrangler deploy` before
-// an invalid variable reaches the controllers.
+// an invalid variable reaches the controllers, and `wrangler dev` beside `npm start`.
 
 import type { Command } from "commander";
 import {
@@ -13,6 +13,7 @@ import {
 import { controllerConfig } from "../../src/controller/config/controller-config.ts";
 import { ignoredProperties } from "../../src/controller/config/properties/ignored-properties.ts";
 import { report, show } from "../command/output.ts";
+import { requireNoQuorateDev } from "./dev-data.ts";
 import { readDeploymentVars } from "./wrangler.ts";
 
 export function addDeployCheckCommand(program: Command): void {
@@ -31,6 +32,7 @@ export function addDeployCheckCommand(program: Command): void {
 
 function checkDeployment({ administrator }: { readonly administrator: string }): void {
   const vars = readDeploymentVars();
+  requireNoQuorateDev();
   const problem = superUsersProblem(controllerConfig(vars.CONTROLLER_PROPERTIES), administrator);
   if (problem !== null) throw new Error(`wrangler.toml: ${problem}`);
   const properties = new Map(Object.entries(vars.CONTROLLER_PROPERTIES ?? {}));

@@ -26,12 +26,11 @@ import { stopSignal } from "../command/stop-signal.ts";
 import { formatLine, type LogFormat } from "../server/event-lines.ts";
 import { logMessage } from "../server/log-message.ts";
 import { type ClusterOptions, openCluster } from "./dev-cluster.ts";
+import { DEFAULT_DATA, requireNoWranglerDev } from "./dev-data.ts";
 import { startDevServer } from "./dev-server.ts";
 import { describeDeployment, describeUnusableCluster } from "./dev-summary.ts";
 import { readDeploymentVars } from "./wrangler.ts";
 
-/** Wrangler's default, so plain `wrangler dev` has the same clusters. */
-const DEFAULT_DATA = ".wrangler/state";
 /** A write that fails on a full disk can leave this much space. */
 const FULL_DISK_BYTES = 1 << 20;
 const HTTP_PORT_ADVICE =
@@ -149,6 +148,7 @@ async function prepareFolders(data: string, { httpPort, release }: Options): Pro
   // Wrangler creates its folder with the user's umask.
   if (data === DEFAULT_DATA && existsSync(data)) makePrivate(data);
   process.once("exit", (await lockDataFolder(data)).release);
+  requireNoWranglerDev(data);
   ensureBootstrapToken(DEV_VARS);
 }
 

@@ -86,6 +86,30 @@ export function isLocked(directory: string): boolean {
 }
 
 /**
+ * Whether another process has a SQLite database in WAL mode open. False if the database cannot be
+ * read, or before Node 22.13.
+ */
+export function isDatabaseOpen(path: string): boolean {
+  const sqlite = loadNodeSqlite();
+  if (sqlite === undefined || !existsSync(path)) return false;
+  let database: DatabaseSync | undefined;
+  try {
+    database = new sqlite.DatabaseSync(path);
+    database.exec("PRAGMA locking_mode = EXCLUSIVE; PRAGMA schema_version");
+    return false;
+  } catch (error) {
+    return isBusy(error);
+  } finally {
+    database?.close();
+  }
+}
+
+function isBusy(error: unknown): boolean {
+  const { errcode = 0 } = error as { errcode?: number };
+  return errcode % 256 === SQLITE_BUSY;
+}
+
+/**
  * The database that holds the lock. SQLite locks a range that Kafka's lock of the whole file
  * includes.
  */
@@ -102,8 +126,8 @@ function tryFcntlLock(path: string, { readOnly }: { readOnly: boolean }): Databa
     return database;
   } catch (cause) {
     database?.close();
-    const { errcode = 0, message } = cause as Error & { errcode?: number };
-    if (errcode % 256 === SQLITE_BUSY) return "taken";
+    if (isBusy(cause)) return "taken";
+    const { message } = cause as Error;
     throw new Error(
       `Cannot lock ${path}: ${message}. It must be an empty file that this user can write.`,
       { cause },

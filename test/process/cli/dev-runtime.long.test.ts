@@ -1,11 +1,13 @@
 /** What `npm start` must do itself, because it runs Miniflare without `wrangler dev`. */
 
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { wranglerPath } from "../../../cli/deploy/wrangler.ts";
-import { runUntil } from "../../support/command.ts";
+import { MAIN, quorate, runUntil, testFolder } from "../../support/command.ts";
 import { OFFLINE, project, startDev } from "../../support/dev-project.ts";
+import { freeTriple } from "../../support/free-triple.ts";
 
 /** A project whose Worker runs `statements` before it passes a request to Quorate. */
 function projectWith(statements: string): string {
@@ -41,6 +43,23 @@ test("links stay local with a custom domain, no traces are stored, and wrangler 
   await expect
     .poll(async () => (await fetch(metadata.self, { headers })).json())
     .toMatchObject({ cluster_id });
+});
+
+test("npm start and wrangler dev each refuse to start while the other one uses the data", async () => {
+  const { cwd, stop } = await startDev([], project(1));
+  const args = [wranglerPath(), "dev", "--ip=127.0.0.1", "--port=0", "--inspector-port=0"];
+  const startWrangler = () => runUntil(args, "Ready on", { cwd, env: OFFLINE });
+  await expect(startWrangler()).rejects.toThrow(".wrangler/state is in use by `npm start`");
+  const env = { WRANGLER_COMMAND: "deploy" };
+  expect(quorate(["deploy", "check"], { cwd, env })).toMatchObject({ status: 0 });
+  await stop();
+
+  const { output } = await startWrangler();
+  // Wrangler's proxy is ready before the Worker.
+  await (await fetch(`${/http:\/\/127\.0\.0\.1:\d+/.exec(output())}/livez`)).text();
+  await expect(startDev([], cwd)).rejects.toThrow(
+    ".wrangler/state is in use, probably by `wrangler dev`",
+  );
 });
 
 test("each kind of uncaught error is printed once", async () => {
@@ -86,6 +105,30 @@ test.each([
   const cwd = project(1);
   appendFileSync(join(cwd, "wrangler.toml"), `${table}\nbinding = "A"\n`);
   await expect(startDev([], cwd)).rejects.toThrow(`A binding ${problem}.\nUse \`npx wrangler dev `);
+});
+
+test("a project with wrangler.jsonc is referred to wrangler dev", async () => {
+  const cwd = testFolder();
+  writeFileSync(join(cwd, "wrangler.jsonc"), "{}");
+  await expect(startDev([], cwd)).rejects.toThrow("wrangler.jsonc with `npx wrangler dev`.");
+});
+
+test("a Wrangler whose Miniflare lacks a function, as that of 4.40, is referred to wrangler dev", async () => {
+  const cwd = project(1);
+  const preload = join(cwd, "older-miniflare.cjs");
+  const miniflare = JSON.stringify(createRequire(wranglerPath()).resolve("miniflare"));
+  writeFileSync(
+    preload,
+    `if (process.argv[1]?.includes("dev-runtime")) {
+      const { convertV4MiniflareOptions, ...older } = require(${miniflare});
+      require.cache[${miniflare}].exports = older;
+    }`,
+  );
+  const env = { ...OFFLINE, NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
+  const args = [MAIN, "dev", `--http-port=${await freeTriple()}`];
+  await expect(runUntil(args, "Press Ctrl-C", { cwd, env })).rejects.toThrow(
+    /of Wrangler [\d.]+: .* is not a function\nUse `npx wrangler dev /,
+  );
 });
 
 test("a failed build shows its error", async () => {
