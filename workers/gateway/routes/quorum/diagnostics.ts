@@ -75,7 +75,7 @@ async function probe({ directory, timers, request }: QuorumClient, id: number, l
   const sender = present(request.identity, "the route requires authentication");
   const sentMs = timers.nowMs();
   const call = directory.call(id, { kind: "member", sender, probe: { locates } });
-  const reply = await withDeadline(timers, TIMEOUT_MS, call).catch(messageOf);
+  const reply = await withDeadline(timers, TIMEOUT_MS, call).catch(messageOfCause);
   if (typeof reply === "string") return { probe: null, error: reply };
   if (reply.kind === "not-controller" && reply.isApache)
     return { probe: null, error: "it is an Apache controller" };
