@@ -6,7 +6,17 @@
 import { setup as prepareCommand } from "../harness/prepare-command.ts";
 
 /** Each is a folder with a main.ts that reads its options from the command line. */
-const BENCHMARKS = ["http", "etcd", "cost", "clusters", "operations", "rows", "watch", "document"];
+const BENCHMARKS = [
+  "start",
+  "http",
+  "etcd",
+  "cost",
+  "clusters",
+  "operations",
+  "rows",
+  "watch",
+  "document",
+];
 
 // The modules of the benchmarks read the path of the command when they load.
 await prepareCommand();

@@ -11,7 +11,7 @@ import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
 import { bundleWorker } from "../../../tools/build/worker.ts";
 
 const WORKERD: string = createRequire(import.meta.url)("workerd").default;
-const BARE_WORKER = fileURLToPath(new URL("bare-worker.ts", import.meta.url));
+export const BARE_WORKER = fileURLToPath(new URL("bare-worker.ts", import.meta.url));
 const MODULE = "worker.js";
 
 /** A running bare Worker. */

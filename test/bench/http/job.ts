@@ -2,6 +2,8 @@
 
 export interface HttpJob {
   readonly port: number;
+  /** An access token. */
+  readonly token?: string;
   /** Requested in turn. */
   readonly paths: readonly string[];
   /** One for each path. Without them the method is GET, otherwise POST. */
@@ -9,7 +11,8 @@ export interface HttpJob {
   /** Each connection stays open and sends its next request after the response to the last one. */
   readonly connections: number;
   readonly warmUpMs: number;
-  readonly durationMs: number;
+  /** Null requests each path once, and needs at least as many paths as connections. */
+  readonly durationMs: number | null;
 }
 
 export interface HttpLoadResult {

@@ -9,7 +9,7 @@ import { parentPort } from "node:worker_threads";
 import type { HttpJob, HttpLoadResult } from "./job.ts";
 
 const HEAD_END = "\r\n\r\n";
-const OK = "HTTP/1.1 200 ";
+const SUCCESS = "HTTP/1.1 2";
 const LENGTH = "content-length: ";
 
 parentPort?.on("message", (job: HttpJob) => {
@@ -24,25 +24,29 @@ interface Run {
   readonly requests: readonly Buffer[];
   readonly startMs: number;
   readonly endMs: number;
+  readonly maxRequests: number;
   readonly latenciesMs: number[];
   sent: number;
   bytes: number;
 }
 
 async function run(job: HttpJob): Promise<HttpLoadResult> {
-  const { port, paths, bodies, connections, warmUpMs, durationMs } = job;
+  const { port, token, paths, bodies, connections, warmUpMs, durationMs } = job;
   const sockets = await Promise.all(Array.from({ length: connections }, () => open(port)));
   const startMs = performance.now() + warmUpMs;
+  const authorization = token === undefined ? "" : `\r\nAuthorization: Bearer ${token}`;
   const state: Run = {
     requests: paths.map((path, index) => {
-      const head = `${path} HTTP/1.1\r\nHost: 127.0.0.1:${port}`;
+      const head = `${path} HTTP/1.1\r\nHost: 127.0.0.1:${port}${authorization}`;
       const body = bodies?.[index];
       if (body === undefined) return Buffer.from(`GET ${head}${HEAD_END}`);
-      return Buffer.from(`POST ${head}\r\nContent-Length: ${body.length}${HEAD_END}${body}`);
+      const content = `Content-Type: application/json\r\nContent-Length: ${body.length}`;
+      return Buffer.from(`POST ${head}\r\n${content}${HEAD_END}${body}`);
     }),
     sent: 0,
     startMs,
-    endMs: startMs + durationMs,
+    endMs: startMs + (durationMs ?? Number.POSITIVE_INFINITY),
+    maxRequests: durationMs === null ? paths.length : Number.POSITIVE_INFINITY,
     latenciesMs: [],
     bytes: 0,
   };
@@ -52,11 +56,12 @@ async function run(job: HttpJob): Promise<HttpLoadResult> {
   } finally {
     for (const socket of sockets) socket.destroy();
   }
+  const elapsedMs = durationMs ?? performance.now() - startMs;
   const { utilization } = performance.eventLoopUtilization(before);
   const sorted = state.latenciesMs.sort((a, b) => a - b);
   const at = (part: number) => sorted[Math.floor(part * (sorted.length - 1))] ?? Number.NaN;
   return {
-    requestsPerSecond: sorted.length / (durationMs / 1000),
+    requestsPerSecond: sorted.length / (elapsedMs / 1000),
     p50Ms: at(0.5),
     p99Ms: at(0.99),
     bytes: state.bytes,
@@ -74,7 +79,7 @@ function open(port: number): Promise<Socket> {
 
 /**
  * Sends one request after the other until the end of the measurement; throws for any status
- * but 200.
+ * but 2xx.
  */
 function drive(socket: Socket, state: Run): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -103,7 +108,7 @@ function drive(socket: Socket, state: Run): Promise<void> {
       if (missing > 0) return;
       const nowMs = performance.now();
       if (sentMs >= state.startMs && nowMs < state.endMs) state.latenciesMs.push(nowMs - sentMs);
-      if (nowMs >= state.endMs) return resolve();
+      if (nowMs >= state.endMs || state.sent >= state.maxRequests) return resolve();
       sentMs = nowMs;
       socket.write(nextRequest(state));
     });
@@ -121,7 +126,7 @@ function nextRequest(state: Run): Buffer {
 
 /** The length of the body; null for an unexpected response. */
 function lengthOf(head: string, headEnd: number): number | null {
-  if (!head.startsWith(OK)) return null;
+  if (!head.startsWith(SUCCESS)) return null;
   const at = head.slice(0, headEnd).toLowerCase().indexOf(LENGTH);
   return at < 0 ? null : Number.parseInt(head.slice(at + LENGTH.length, headEnd), 10);
 }
