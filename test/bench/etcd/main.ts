@@ -4,15 +4,14 @@
  * watcher has it.
  */
 
-import { once } from "node:events";
-import { type IncomingMessage, request } from "node:http";
+import type { Readable } from "node:stream";
 import { parseArgs } from "node:util";
 import { median } from "../../harness/sample.ts";
 import { waitMs } from "../../harness/wait.ts";
 import { HttpLoad } from "../http/load.ts";
 import { startServers } from "../http/quorate-servers.ts";
 import { startEtcd } from "../side/etcd-side.ts";
-import { type Call, etcdTarget, quorateTarget, send, type Target } from "./targets.ts";
+import { etcdTarget, quorateTarget, send, type Target } from "./targets.ts";
 
 const { values } = parseArgs({
   options: {
@@ -26,6 +25,7 @@ const { values } = parseArgs({
 const ROUND_MS = Number(values["round-ms"]);
 /** The watchers have time to ask for the next change. */
 const CHANGE_INTERVAL_MS = 300;
+const PAUSE_PER_WATCHER_MS = 1;
 /** Longer than the text that stands for a change. */
 const TAIL_CHARACTERS = 64;
 
@@ -38,15 +38,7 @@ async function readsPerSecond({ port, reads }: Target, connections: number): Pro
   return (await load.run(job)).requestsPerSecond;
 }
 
-async function openWatch(port: number, { method, path, body }: Call): Promise<IncomingMessage> {
-  const sent = request({ host: "127.0.0.1", port, method, path, agent: false }).end(body);
-  const [response] = (await once(sent, "response")) as [IncomingMessage];
-  if (response.statusCode !== 200) throw new Error(`Cannot watch: ${response.statusCode}`);
-  await once(response.setEncoding("latin1"), "data");
-  return response;
-}
-
-function untilContains(watch: IncomingMessage, text: string): Promise<void> {
+function untilContains(watch: Readable, text: string): Promise<void> {
   return new Promise((resolve, reject) => {
     let tail = "";
     const onData = (chunk: string): void => {
@@ -61,12 +53,12 @@ function untilContains(watch: IncomingMessage, text: string): Promise<void> {
 }
 
 async function watchDelayMs(target: Target, count: number): Promise<number> {
-  const watches: IncomingMessage[] = [];
+  const watches: Readable[] = [];
   try {
-    while (watches.length < count) watches.push(await openWatch(target.port, target.watch));
+    while (watches.length < count) watches.push(await target.watch());
     const delaysMs: number[] = [];
     while (delaysMs.length < Number(values.changes)) {
-      await waitMs(CHANGE_INTERVAL_MS);
+      await waitMs(CHANGE_INTERVAL_MS + count * PAUSE_PER_WATCHER_MS);
       const { text, ...change } = target.change(String(++lastValue));
       const received = watches.map((watch) => untilContains(watch, text));
       const startMs = performance.now();
@@ -94,7 +86,7 @@ const etcd = await startEtcd();
 try {
   const ours = await quorateTarget(servers);
   const targets = [ours, await etcdTarget(await etcd.leaderPort(), ours)];
-  console.log("| median of the rounds | Quorate | etcd |\n|---|---|---|");
+  console.log("| median of the rounds | Quorate on machines | etcd |\n|---|---|---|");
   for (const [name, measure] of rows) {
     const results = targets.map((): number[] => []);
     for (let round = 0; round < Number(values.rounds); round++)

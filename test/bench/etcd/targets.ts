@@ -1,10 +1,12 @@
 /** The same reads, watch and change in the HTTP APIs of Quorate and of etcd. */
 
+import type { Readable } from "node:stream";
 import type { HttpJob } from "../http/job.ts";
 import { type Servers, topicName } from "../http/quorate-servers.ts";
 import { pathsOf } from "../http-reads.ts";
+import { watchEtcd, watchQuorate } from "./watchers.ts";
 
-export interface Call {
+interface Call {
   readonly method: string;
   readonly path: string;
   readonly body?: string;
@@ -13,7 +15,7 @@ export interface Call {
 export interface Target {
   readonly port: number;
   readonly reads: Pick<HttpJob, "paths" | "bodies">;
-  readonly watch: Call;
+  watch(): Promise<Readable>;
   /** The request that sets a value, and the text by which a watcher recognizes it. */
   change(value: string): Call & { readonly text: string };
 }
@@ -30,10 +32,11 @@ export async function send(port: number, { path, ...init }: Call): Promise<strin
 export async function quorateTarget(servers: Servers): Promise<Target> {
   const cluster = `/kafka/v3/clusters/${servers.clusterId}`;
   const path = `${cluster}/topics/${topicName(0)}/configs/retention.ms`;
+  const port = servers.portOf(await servers.activeId());
   return {
-    port: servers.portOf(await servers.activeId()),
+    port,
     reads: { paths: pathsOf("topic, committed", servers) },
-    watch: { method: "GET", path: `${cluster}/watch?topics=${topicName(0)}` },
+    watch: () => watchQuorate(port, `${cluster}/updates?topics=${topicName(0)}`),
     change: (value) => ({ method: "PUT", path, body: JSON.stringify({ value }), text: value }),
   };
 }
@@ -57,7 +60,7 @@ export async function etcdTarget(port: number, ours: Target): Promise<Target> {
   return {
     port,
     reads: { paths: paths.map(() => "/v3/kv/range"), bodies },
-    watch: post("/v3/watch", { create_request: { key: btoa("watched") } }),
+    watch: () => watchEtcd(port, "watched"),
     change: (value) => ({ ...put("watched", value), text: btoa(value) }),
   };
 }

@@ -4,17 +4,21 @@
  * counts the heartbeats and reads that fail.
  */
 
-import { once } from "node:events";
+import { once, setMaxListeners } from "node:events";
 import { Agent, type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { parseArgs } from "node:util";
+import type { HeartbeatSocket } from "../../../client/calls/heartbeat-socket.ts";
+import type { QuorateClient } from "../../../client/quorate-client.ts";
 import { deploy } from "../../harness/deployment/deployment.ts";
+import { waitUntil } from "../../harness/kafka/deadline.ts";
 import { Quorate } from "../../harness/quorate.ts";
 import { waitMs } from "../../harness/wait.ts";
 
 const FIRST_BROKER_ID = 101;
 /** The registrations at the same time. */
 const STARTING = 200;
+const SOCKETS_TIMEOUT_MS = 120_000;
 const TOPIC_INTERVAL_MS = 1500;
 /** Longer than the fields before the events. */
 const HEAD_BYTES = 2048;
@@ -24,10 +28,10 @@ const { values } = parseArgs({
     brokers: { type: "string", default: "1000" },
     topics: { type: "string", default: "30" },
     /**
-     * `processes`: all brokers use the gateway of the active controller, or with `spread` all
-     * three. Or `miniflare`.
+     * Or `processes`, the controllers on machines: all brokers use the gateway of the active one,
+     * or with `spread` all three.
      */
-    layout: { type: "string", default: "processes" },
+    layout: { type: "string", default: "miniflare" },
     spread: { type: "boolean", default: false },
     /** Kafka's default. */
     "heartbeat-ms": { type: "string", default: "2000" },
@@ -39,6 +43,9 @@ const HEARTBEAT_INTERVAL_MS = Number(values["heartbeat-ms"]);
 const properties = { "broker.session.timeout.ms": String(4.5 * HEARTBEAT_INTERVAL_MS) };
 
 interface Target {
+  readonly host: string;
+  /** Opens the WebSockets. Null on machines, which refuse them. */
+  readonly client: QuorateClient | null;
   /** The URLs of the cluster at its gateways. */
   readonly urls: readonly string[];
   readonly headers: Readonly<Record<string, string>>;
@@ -49,24 +56,29 @@ async function startTarget(): Promise<Target> {
   if (values.layout === "miniflare") {
     const deployment = await deploy({ controllerCount: 3, properties });
     const token = await deployment.createCluster();
-    const url = `${deployment.url}/kafka/v3/clusters/${await deployment.clientOf(token).cluster.id()}`;
-    return { urls: [url], headers: { Authorization: `Bearer ${token}` }, close: deployment.close };
+    const client = deployment.clientOf(token);
+    const urls = [`${deployment.url}/kafka/v3/clusters/${await client.cluster.id()}`];
+    const headers = { Authorization: `Bearer ${token}` };
+    return { host: "under Miniflare", client, urls, headers, close: deployment.close };
   }
+  if (values.layout !== "processes")
+    throw new Error(`--layout takes miniflare or processes, not ${values.layout}`);
   const quorate = await Quorate.start({ properties });
   const gateways = values.spread ? quorate.controllers : [await quorate.active()];
   const urls = gateways.map(({ baseUrl }) => `${baseUrl}/kafka/v3/clusters/${quorate.clusterId}`);
-  return { urls, headers: {}, close: () => quorate.close() };
+  return { host: "on machines", client: null, urls, headers: {}, close: () => quorate.close() };
 }
 
 const target = await startTarget();
 const failures = new Map<string, number>();
 /** The times between the responses to the heartbeats of a broker. */
 const gapsMs: number[] = [];
-let isOver = false;
+const end = new AbortController();
+setMaxListeners(0, end.signal);
 
 function countFailure(what: string, error: unknown): void {
   const key = `${what}: ${String(error).slice(0, 120)}`;
-  if (!isOver) failures.set(key, (failures.get(key) ?? 0) + 1);
+  if (!end.signal.aborted) failures.set(key, (failures.get(key) ?? 0) + 1);
 }
 
 /**
@@ -98,12 +110,13 @@ class Connection {
   }
 }
 
-/** Makes the requests of a `BrokerSession` without a WebSocket, but does not parse the events. */
+/** Makes the requests of a `BrokerSession`, with its WebSocket, but applies no events. */
 class Broker extends Connection {
   offset = -1;
   isFenced = true;
   /** When `offset` was reached. */
   updatedMs = 0;
+  socket: HeartbeatSocket | undefined;
   #position = "";
   #hasMore = true;
   #answeredMs: number | null = null;
@@ -121,11 +134,12 @@ class Broker extends Connection {
       response = await this.send("/brokers", body).catch(
         (error) => void countFailure("registration", error),
       );
+    this.socket = target.client?.brokers.heartbeatSocket(broker_id, end.signal);
     void this.#run(broker_id, JSON.parse(await text(response)).broker_epoch);
   }
 
   async #run(id: number, brokerEpoch: number): Promise<void> {
-    while (!isOver) {
+    while (!end.signal.aborted) {
       const isDue =
         this.offset >= 0 && performance.now() - (this.#answeredMs ?? 0) > HEARTBEAT_INTERVAL_MS;
       const what = this.#hasMore && !isDue ? "read" : "heartbeat";
@@ -146,8 +160,15 @@ class Broker extends Connection {
   async #heartbeat(id: number, broker_epoch: number): Promise<void> {
     const updates = { position: this.#position, wait_ms: HEARTBEAT_INTERVAL_MS };
     const body = { broker_epoch, current_metadata_offset: this.offset, updates };
-    const head = await this.#take(await this.send(`/brokers/${id}/heartbeats`, body));
-    this.isFenced = /"is_fenced":(\w+)/.exec(head)?.[1] === "true";
+    const state = await this.socket?.send(body);
+    if (state?.updates) {
+      this.#advance(state.updates.position, state.updates.has_more);
+      this.isFenced = state.is_fenced;
+    } else {
+      const head = await this.#take(await this.send(`/brokers/${id}/heartbeats`, body));
+      this.isFenced = head.includes('"is_fenced":true');
+      if (!this.isFenced && head.includes('"waiting_for":null')) void this.socket?.open();
+    }
     if (this.#answeredMs !== null) gapsMs.push(performance.now() - this.#answeredMs);
     this.#answeredMs = performance.now();
   }
@@ -160,13 +181,17 @@ class Broker extends Connection {
     });
     await once(response, "end");
     const [, position = "", hasMore] = /"position":"([^"]+)","has_more":(\w+)/.exec(head) ?? [];
-    this.#hasMore = hasMore === "true";
-    if (!this.#hasMore && position !== this.#position) {
+    this.#advance(position, hasMore === "true");
+    return head;
+  }
+
+  #advance(position: string, hasMore: boolean): void {
+    this.#hasMore = hasMore;
+    if (!hasMore && position !== this.#position) {
       this.offset = Number.parseInt(position, 10);
       this.updatedMs = performance.now();
     }
     this.#position = position;
-    return head;
   }
 }
 
@@ -197,6 +222,14 @@ try {
     `${brokers.length} brokers joined in ${((performance.now() - startMs) / 1000).toFixed(1)} s`,
   );
   console.log(`between heartbeats while joining: ${summary(gapsMs.splice(0))}`);
+  // The heartbeat that waits during the handshake of a socket is still a plain request.
+  const onSockets = () => brokers.filter(({ socket }) => socket?.isInUse).length;
+  if (target.client !== null)
+    await waitUntil(
+      "all brokers use their WebSockets",
+      SOCKETS_TIMEOUT_MS,
+      () => onSockets() === brokers.length,
+    );
   const delaysMs: number[] = [];
   for (let index = 0; index < Number(values.topics); index++) {
     await waitMs(TOPIC_INTERVAL_MS);
@@ -217,12 +250,13 @@ try {
     while (brokers.some((broker) => broker.offset < offset)) await waitMs(5);
     delaysMs.push(Math.max(...brokers.map(({ updatedMs }) => updatedMs)) - sentMs);
   }
+  console.log(`${target.host}, ${onSockets()} of ${brokers.length} brokers on WebSockets`);
   console.log(`from the request for a topic to the last watcher: ${summary(delaysMs)}`);
   console.log(`between heartbeats: ${summary(gapsMs)}`);
   console.log("failures:", failures.size === 0 ? "none" : failures);
   process.exitCode = failures.size === 0 ? 0 : 1;
 } finally {
-  isOver = true;
+  end.abort();
   for (const connection of [administrator, ...brokers]) connection.close();
   await target.close();
 }
