@@ -8,7 +8,8 @@ import { REPLICATION_FACTOR } from "../harness/side/cluster.ts";
 import type { Member } from "../harness/side/kafka-side.ts";
 import { waitMs } from "../harness/wait.ts";
 
-const GIVE_UP_MS = 300_000;
+/** Apache's controllers need minutes to load two million partitions. */
+const GIVE_UP_MS = 900_000;
 const PAUSE_MS = 5;
 /** A stopped controller never responds. */
 const ANSWER_TIMEOUT_MS = 300_000;

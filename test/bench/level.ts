@@ -3,7 +3,8 @@
 import { connectActive, type KafkaSide } from "../harness/side/kafka-side.ts";
 import { waitMs, withTimeout } from "../harness/wait.ts";
 
-const GIVE_UP_MS = 180_000;
+/** Apache's controllers need minutes to load two million partitions. */
+const GIVE_UP_MS = 900_000;
 const ASK_TIMEOUT_MS = 5000;
 /** Maximum lag of a voter while other writes continue, in records. */
 const MAX_LAG = 50n;

@@ -7,14 +7,17 @@ import { BROKER_FEATURES } from "../../host/local/demo/broker-features.ts";
 import type { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import type { RequestInit } from "../../src/protocol/apis.ts";
+import { waitMs } from "./wait.ts";
 
 const HEARTBEAT_INTERVAL_MS = 500;
 /** The newest one that the controllers of all releases serve. */
 const HEARTBEAT_VERSION = 1;
+/** The default of initial.broker.registration.timeout.ms. */
 const REGISTRATION_TIMEOUT_MS = 60_000;
 const RETRY_MS = 50;
-const TOO_EARLY: readonly number[] = [
+const RETRIABLE: readonly number[] = [
   ErrorCode.NOT_CONTROLLER,
+  ErrorCode.REQUEST_TIMED_OUT,
   ErrorCode.DUPLICATE_BROKER_REGISTRATION,
 ];
 
@@ -28,6 +31,10 @@ interface BrokerCluster {
 export interface BrokerOptions {
   readonly staysFenced?: boolean;
   readonly intervalMs?: number;
+  /** How long it repeats its registration, and a call of `sendHeartbeat`. */
+  readonly timeoutMs?: number;
+  /** The pause between those attempts. */
+  readonly retryMs?: number;
   readonly rack?: string;
   /** The port that it registers, and does not open. */
   readonly port?: number;
@@ -37,6 +44,8 @@ export class SimulatedBroker {
   readonly brokerId: number;
   readonly #home: BrokerCluster;
   readonly #intervalMs: number;
+  readonly #timeoutMs: number;
+  readonly #retryMs: number;
   /** When the first heartbeat without a successful response was sent; null after a success. */
   #waitingSinceMs: number | null = null;
   #longestWaitMs = 0;
@@ -46,8 +55,10 @@ export class SimulatedBroker {
   #client: KafkaClient | null = null;
   #done: Promise<void> = Promise.resolve();
 
-  private constructor(home: BrokerCluster, brokerId: number, intervalMs: number) {
-    this.#intervalMs = intervalMs;
+  private constructor(home: BrokerCluster, brokerId: number, options: BrokerOptions) {
+    this.#intervalMs = options.intervalMs ?? HEARTBEAT_INTERVAL_MS;
+    this.#timeoutMs = options.timeoutMs ?? REGISTRATION_TIMEOUT_MS;
+    this.#retryMs = options.retryMs ?? RETRY_MS;
     this.#home = home;
     this.brokerId = brokerId;
   }
@@ -56,14 +67,10 @@ export class SimulatedBroker {
   static async start(
     home: BrokerCluster,
     brokerId: number,
-    {
-      staysFenced = false,
-      intervalMs = HEARTBEAT_INTERVAL_MS,
-      rack,
-      port = 9092,
-    }: BrokerOptions = {},
+    options: BrokerOptions = {},
   ): Promise<SimulatedBroker> {
-    const broker = new SimulatedBroker(home, brokerId, intervalMs);
+    const { staysFenced = false, rack, port = 9092 } = options;
+    const broker = new SimulatedBroker(home, brokerId, options);
     broker.#wantFence = staysFenced;
     const request: RequestInit<"brokerRegistration"> = {
       brokerId,
@@ -76,28 +83,41 @@ export class SimulatedBroker {
       logDirs: [uuidOf(Buffer.from(`dir-${brokerId}`.padEnd(16)))],
       previousBrokerEpoch: -1n,
     };
-    const { client, registered } = await broker.#register(request);
-    if (registered.errorCode !== 0) throw new Error(`registration: ${registered.errorCode}`);
-    broker.#epoch = registered.brokerEpoch;
-    broker.#client = client;
+    broker.#epoch = await broker.#register(request);
     await broker.sendHeartbeat();
     broker.#done = broker.#keepAlive();
     return broker;
   }
 
   /**
-   * Retries while the new leader is not active yet, or the session of the broker's previous
-   * incarnation has not expired.
+   * Returns the broker epoch. Retries after a lost connection, while no leader is active, and while
+   * the session of the broker's previous incarnation has not expired.
    */
-  async #register(request: RequestInit<"brokerRegistration">) {
-    for (const endMs = Date.now() + REGISTRATION_TIMEOUT_MS; ; ) {
-      const client = await this.#home.connect();
-      const registered = await client.call("brokerRegistration", request);
-      const isTooEarly = TOO_EARLY.includes(registered.errorCode);
-      if (!isTooEarly || Date.now() > endMs) return { client, registered };
-      client.close();
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+  async #register(request: RequestInit<"brokerRegistration">): Promise<bigint> {
+    const { errorCode, brokerEpoch } = await this.#withRetries(async () => {
+      this.#client = await this.#home.connect();
+      const response = await this.#client.call("brokerRegistration", request);
+      if (RETRIABLE.includes(response.errorCode)) throw this.#refusal(response.errorCode);
+      return response;
+    });
+    if (errorCode !== 0) throw this.#refusal(errorCode);
+    return brokerEpoch;
+  }
+
+  async #withRetries<T>(attempt: () => Promise<T>): Promise<T> {
+    for (const endMs = Date.now() + this.#timeoutMs; ; await waitMs(this.#retryMs)) {
+      try {
+        return await attempt();
+      } catch (error) {
+        this.#client?.close();
+        this.#client = null;
+        if (Date.now() > endMs) throw error;
+      }
     }
+  }
+
+  #refusal(errorCode: number): Error {
+    return new Error(`broker ${this.brokerId}: ${errorName(errorCode)}`);
   }
 
   get epoch(): bigint {
@@ -108,18 +128,11 @@ export class SimulatedBroker {
    * Sends a heartbeat to the current active controller; by default the broker stays fenced or
    * unfenced as it was.
    */
-  async sendHeartbeat(fenced = this.#wantFence): Promise<void> {
-    for (const endMs = Date.now() + REGISTRATION_TIMEOUT_MS; ; ) {
-      try {
-        if ((await this.requestFenced(fenced)) === fenced) return;
+  sendHeartbeat(fenced = this.#wantFence): Promise<void> {
+    return this.#withRetries(async () => {
+      if ((await this.requestFenced(fenced)) !== fenced)
         throw new Error(`broker ${this.brokerId} is ${fenced ? "not" : "still"} fenced`);
-      } catch (error) {
-        if (Date.now() > endMs) throw error;
-        this.#client?.close();
-        this.#client = null;
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-      }
-    }
+    });
   }
 
   /**
@@ -130,7 +143,7 @@ export class SimulatedBroker {
     this.#wantFence = fenced;
     this.#client ??= await this.#home.connect();
     const { errorCode, isFenced } = await this.#heartbeat(this.#client);
-    if (errorCode !== 0) throw new Error(`broker ${this.brokerId}: ${errorName(errorCode)}`);
+    if (errorCode !== 0) throw this.#refusal(errorCode);
     return isFenced;
   }
 
@@ -180,7 +193,7 @@ export class SimulatedBroker {
         this.#client?.close();
         this.#client = null;
       }
-      await new Promise((resolve) => setTimeout(resolve, this.#intervalMs));
+      await waitMs(this.#intervalMs);
     }
     this.#client?.close();
   }

@@ -21,9 +21,12 @@ const [STOPPED, CRASHED] = [FIRST_BROKER_ID, FIRST_BROKER_ID + 1];
 const PARTITIONS_PER_TOPIC = 1000;
 /** The image reads the log after each part, before a snapshot replaces it. */
 const PARTITIONS_PER_PART = 50_000;
-const TIMEOUT_MS = 300_000;
-/** The default of stock brokers. */
-const HEARTBEAT_INTERVAL_MS = 2000;
+const TIMEOUT_MS = 900_000;
+/**
+ * A stock broker sends heartbeats and repeats its registration every 2 s. It exits after a minute
+ * without a registration, but its service starts it again.
+ */
+const STOCK_BROKER = { intervalMs: 2000, retryMs: 2000, timeoutMs: TIMEOUT_MS };
 
 /** Reports a reason to doubt a measurement. */
 type Warn = (text: string) => void;
@@ -105,7 +108,7 @@ async function fill(
   { partitions, brokers }: Plan["largest"],
 ): Promise<PartitionImage> {
   for (let index = cluster.brokerIds.length; index < brokers; index++)
-    await cluster.addBroker(FIRST_BROKER_ID + index, { intervalMs: HEARTBEAT_INTERVAL_MS });
+    await cluster.addBroker(FIRST_BROKER_ID + index, STOCK_BROKER);
   const image = new PartitionImage(cluster.side);
   while (cluster.partitions < partitions) {
     await image.catchUp();
@@ -116,8 +119,10 @@ async function fill(
   return image;
 }
 
-async function msAfterReturn(cluster: Cluster, image: PartitionImage): Promise<number> {
-  await cluster.addBroker(STOPPED);
+async function msAfterReturn(cluster: Cluster, image: PartitionImage, warn: Warn): Promise<number> {
+  const startMs = performance.now();
+  await cluster.addBroker(STOPPED, STOCK_BROKER);
+  warn(`not counted are ${Math.round(performance.now() - startMs)} ms until it was unfenced`);
   return await msUntilInSync(cluster, image, STOPPED, { timeoutMs: TIMEOUT_MS });
 }
 
@@ -137,13 +142,20 @@ async function msAfterCrash(cluster: Cluster, image: PartitionImage, warn: Warn)
   await broker.stop();
   await broker.sendHeartbeat();
   const startMs = performance.now();
-  const client = await cluster.connect();
+  let client = await cluster.connect();
+  const highWatermark = async (): Promise<number> => {
+    const quorum = await describeQuorum(client).catch(() => undefined);
+    if (quorum?.errorCode === 0) return Number(quorum.highWatermark);
+    client.close();
+    client = await cluster.connect();
+    return -1;
+  };
   try {
     let elapsedMs = 0;
     for (; changes > 0; changes = await countIsrs()) {
       if (elapsedMs > 0) warn("the time includes a pass over the image, and may be too high");
       const endOffset = image.endOffset + changes;
-      while (Number((await describeQuorum(client))?.highWatermark) < endOffset) {
+      while ((await highWatermark()) < endOffset) {
         if (performance.now() - startMs > TIMEOUT_MS) throw new Error("The broker is not fenced");
         await waitMs(10);
       }

@@ -1,6 +1,6 @@
 /** A side with simulated brokers, and the changes that the cases make. */
 
-import type { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
+import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
 import { type BrokerOptions, SimulatedBroker } from "../simulated-broker.ts";
 import { waitMs } from "../wait.ts";
@@ -27,6 +27,7 @@ export class Cluster {
   partitions = 0;
   #names = 0;
   #client: KafkaClient | null = null;
+  #search: Promise<Member> | null = null;
 
   private constructor(side: KafkaSide) {
     this.side = side;
@@ -53,10 +54,21 @@ export class Cluster {
   }
 
   async addBroker(id: number, options?: BrokerOptions): Promise<SimulatedBroker> {
-    const home = { clusterId: this.side.clusterId, connect: () => this.connect() };
+    const home = { clusterId: this.side.clusterId, connect: () => this.#connectBroker() };
     const broker = await SimulatedBroker.start(home, id, options);
     this.#brokers.set(id, broker);
     return broker;
+  }
+
+  /**
+   * The brokers share one search for the leader. It polls all controllers, and 100 searches would
+   * take the CPU time that the election needs.
+   */
+  async #connectBroker(): Promise<KafkaClient> {
+    this.#search ??= this.active().finally(() => {
+      this.#search = null;
+    });
+    return KafkaClient.open((await this.#search).port);
   }
 
   broker(id: number): SimulatedBroker {
