@@ -2,13 +2,14 @@
 // quorum through their fixed bootstrap servers. So a port stays open after the removal of its
 // voter, and leads to the other voters in turn.
 
-import { createServer, type Server, type Socket } from "node:net";
+import { createServer, type Server } from "node:net";
 import { LOOPBACK } from "../ports.ts";
+import { LocalConnection } from "./local-connection.ts";
 
 interface OpenPort {
   readonly server: Server;
   /** The controller of each connection. */
-  readonly sockets: Map<Socket, number>;
+  readonly connections: Map<LocalConnection, number>;
 }
 
 export interface PortFailure {
@@ -17,13 +18,13 @@ export interface PortFailure {
 }
 
 export class BridgePorts {
-  readonly #forward: (controllerId: number, socket: Socket) => void;
+  readonly #forward: (controllerId: number, local: LocalConnection) => void;
   readonly #open = new Map<number, OpenPort>();
   #voterPorts: ReadonlyMap<number, number> = new Map();
   #turn = 0;
 
   /** `forward` gets each new connection. */
-  constructor(forward: (controllerId: number, socket: Socket) => void) {
+  constructor(forward: (controllerId: number, local: LocalConnection) => void) {
     this.#forward = forward;
   }
 
@@ -42,9 +43,10 @@ export class BridgePorts {
     this.#voterPorts = voterPorts;
     for (const [id, port] of voterPorts) {
       // A broker that has connected before this bridge knew the voter would keep talking to another
-      // one.
-      for (const [socket, reachedId] of this.#open.get(port)?.sockets ?? [])
-        if (reachedId !== id) socket.destroy();
+      // one. Heartbeats move by themselves at NOT_CONTROLLER, and until then they reach the leader:
+      // closing their connection would cost the broker most of its session.
+      for (const [local, reachedId] of this.#open.get(port)?.connections ?? [])
+        if (reachedId !== id && !local.carriesHeartbeats) local.socket.destroy();
     }
     const failures: PortFailure[] = [];
     for (const port of new Set([...voterPorts.values(), ...bootstrapPorts])) {
@@ -56,27 +58,28 @@ export class BridgePorts {
 
   /** Stops listening and closes every connection. */
   async close(): Promise<void> {
-    const closed = [...this.#open.values()].map(({ server, sockets }) => {
+    const closed = [...this.#open.values()].map(({ server, connections }) => {
       const done = new Promise((resolve) => server.close(resolve));
-      for (const socket of sockets.keys()) socket.destroy();
+      for (const { socket } of connections.keys()) socket.destroy();
       return done;
     });
     await Promise.all(closed);
   }
 
   #listen(port: number): Promise<void> {
-    const sockets = new Map<Socket, number>();
+    const connections = new Map<LocalConnection, number>();
     const server = createServer({ noDelay: true }, (socket) => {
       const controllerId = this.#controllerAt(port);
-      sockets.set(socket, controllerId);
-      socket.once("close", () => sockets.delete(socket));
-      this.#forward(controllerId, socket);
+      const local = new LocalConnection(socket);
+      connections.set(local, controllerId);
+      socket.once("close", () => connections.delete(local));
+      this.#forward(controllerId, local);
     });
     return new Promise((resolve, reject) => {
       // The listener stays: a failed accept, for example without a free descriptor, must not end
       // the process.
       server.on("error", reject).listen(port, LOOPBACK, () => {
-        this.#open.set(port, { server, sockets });
+        this.#open.set(port, { server, connections });
         resolve();
       });
     });

@@ -8,7 +8,6 @@ import { BridgePorts } from "./bridge-ports.ts";
 import { BridgeToken, type TokenOptions } from "./bridge-token.ts";
 import { CrashMonitor } from "./crash-monitor.ts";
 import { Link, type LinkOptions } from "./link.ts";
-import { LocalConnection } from "./local-connection.ts";
 
 /** What to bridge. */
 interface BridgeOptions extends LinkOptions, TokenOptions {
@@ -30,7 +29,7 @@ export async function startBridge(options: BridgeOptions): Promise<Bridge> {
     links.set(controllerId, link);
     return link;
   };
-  const ports = new BridgePorts((id, socket) => linkTo(id).forward(new LocalConnection(socket)));
+  const ports = new BridgePorts((id, local) => linkTo(id).forward(local));
   const crashes: CrashMonitor = new CrashMonitor((text) => {
     for (const id of ports.voterIds) linkTo(id).send(text);
   });

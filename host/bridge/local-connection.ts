@@ -39,6 +39,11 @@ export class LocalConnection {
     return this.#requests.isInFlight;
   }
 
+  /** Whether a broker uses this connection for its heartbeats. */
+  get carriesHeartbeats(): boolean {
+    return this.#requests.hasSentHeartbeat;
+  }
+
   /** Forwards the connection over an open, unused WebSocket until either side closes. */
   forwardTo(remote: WebSocket): void {
     const { socket } = this;

@@ -5,6 +5,9 @@
 import { Writable } from "node:stream";
 import { PREFIX_BYTES } from "../../src/protocol/frame-splitter.ts";
 
+/** The API key of BrokerHeartbeat, as the first two bytes of a request. */
+const HEARTBEAT_KEY = [0, 63];
+
 /**
  * Finds the ends of length-prefixed frames without buffering them. The controller validates the
  * lengths.
@@ -12,12 +15,15 @@ import { PREFIX_BYTES } from "../../src/protocol/frame-splitter.ts";
 class FrameEnds {
   #prefixBytes = 0;
   #remainingBytes = 0;
+  /** The first two bytes after the prefix of the latest frame, as far as they have arrived. */
+  firstBytes: number[] = [];
 
   /**
    * Consumes bytes up to the end of the current frame and returns their number; null if the frame
    * continues after them.
    */
   next(bytes: Uint8Array): number | null {
+    if (this.#prefixBytes === 0) this.firstBytes = [];
     let position = 0;
     for (; this.#prefixBytes < PREFIX_BYTES; this.#prefixBytes++) {
       const byte = bytes[position++];
@@ -25,6 +31,7 @@ class FrameEnds {
       this.#remainingBytes = this.#remainingBytes * 256 + byte;
     }
     const end = position + this.#remainingBytes;
+    this.firstBytes.push(...bytes.subarray(position, end).subarray(0, 2 - this.firstBytes.length));
     this.#remainingBytes = Math.max(end - bytes.length, 0);
     if (end > bytes.length) return null;
     this.#prefixBytes = 0;
@@ -40,6 +47,7 @@ export class RequestGate extends Writable {
   readonly #requests = new FrameEnds();
   readonly #responses = new FrameEnds();
   #isInFlight = false;
+  #hasSentHeartbeat = false;
   #resume: (() => void) | null = null;
 
   constructor(send: Send) {
@@ -50,6 +58,10 @@ export class RequestGate extends Writable {
   /** Whether a complete request has been passed on, and its response is not complete. */
   get isInFlight(): boolean {
     return this.#isInFlight;
+  }
+
+  get hasSentHeartbeat(): boolean {
+    return this.#hasSentHeartbeat;
   }
 
   override _write(bytes: Uint8Array, _encoding: string, done: () => void): void {
@@ -71,6 +83,8 @@ export class RequestGate extends Writable {
     else {
       const end = this.#requests.next(bytes);
       this.#isInFlight = end !== null;
+      const { firstBytes } = this.#requests;
+      this.#hasSentHeartbeat ||= HEARTBEAT_KEY.every((byte, i) => byte === firstBytes[i]);
       const length = end ?? bytes.length;
       this.#send(bytes.subarray(0, length), () => this.#forward(bytes.subarray(length), done));
     }

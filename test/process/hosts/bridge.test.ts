@@ -4,11 +4,12 @@ import { on, once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { type Bridge, startBridge } from "../../../host/bridge/bridge.ts";
 import { freePorts } from "../../../host/ports.ts";
 import { type SingleProcess, startSingleProcess } from "../../../host/workerd/single-process.ts";
+import { APIS } from "../../../src/protocol/apis.ts";
 import { ECHO_HEADER } from "../../../workers/controller/connections/websocket-connection.ts";
 import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
 import { workerSource } from "./echo-source.ts";
@@ -46,6 +47,29 @@ test("quorate bridge forwards frames in order, independent of how TCP splits the
     expect(await client.texts(4)).toEqual(["one", "", "three", "4"]);
   }
   client.socket.destroy();
+});
+
+test("a new voter takes over the port of a removed one without interrupting the heartbeats on it", async () => {
+  const [leaderPort = 0, reusedPort = 0] = await freePorts(2);
+  const voters = new Map([[1, leaderPort]]);
+  const own = await startBridge({ url: controller.baseUrl, ports: voters, print: () => {} });
+  onTestFinished(own.close);
+  await own.follow(voters, [reusedPort]);
+  const send = async (client: EchoClient, apiKey: number) => {
+    const request = String.fromCharCode(0, apiKey);
+    client.socket.write(frameOf(request));
+    expect(await client.texts(1)).toEqual([request]);
+  };
+  const heartbeats = await EchoClient.open(reusedPort);
+  const fetches = await EchoClient.open(reusedPort);
+  await send(heartbeats, APIS.apiVersions.key);
+  await send(heartbeats, APIS.brokerHeartbeat.key);
+  await send(fetches, APIS.fetch.key);
+
+  const closed = once(fetches.socket, "close");
+  await own.follow(new Map([...voters, [2, reusedPort]]), [reusedPort]);
+  await closed;
+  await send(heartbeats, APIS.brokerHeartbeat.key);
 });
 
 test("quorate bridge applies backpressure in both directions", async () => {
