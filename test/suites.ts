@@ -26,8 +26,9 @@ export const TIMED_RUNS = [
   },
 ];
 
-/** Apache's own test classes, and the migrations from and to Apache's controllers. */
-const RELEASE_TESTS = /^test\/kafka\/(apache-tests|migration|mixed|replacement)\//;
+/** Apache's own test classes, the migrations from and to its controllers, and the benchmarks. */
+const RELEASE_TESTS =
+  /^test\/(?:kafka\/)?(apache-tests|migration|mixed|replacement|bench(?=\/.*\.long))\//;
 /** Each of these files is a job of the nightly workflow, and belongs to neither suite. */
 const NIGHTLY_TESTS = /^test\/sim\/runs\/(http-seeds|mutants|seeds)\.long/;
 /** These groups are parts of their own. They run last, and even out the lanes. */

@@ -23,13 +23,15 @@ beforeAll(async () => {
     while (waiting.length > 0) {
       const pool = new Pool({ size: 1 });
       for (const mutant of waiting.splice(0, MUTANTS_PER_THREAD)) {
-        detections.set(mutant.name, await findDetectingSeed(pool, mutant, MAX_SEEDS));
+        const detection = await findDetectingSeed(pool, mutant, MAX_SEEDS);
+        detections.set(mutant.name, detection);
+        // The search for a bug that survives can outlast the time limit of the job.
+        process.stdout.write(`${formatDetection(detection)}\n`);
       }
       await pool.close();
     }
   };
   await Promise.all(Array.from({ length: availableParallelism() }, search));
-  process.stdout.write(`${[...detections.values()].map(formatDetection).join("\n")}\n`);
 });
 
 describe(`a planted bug is detected within ${MAX_SEEDS} seeds`, () => {
