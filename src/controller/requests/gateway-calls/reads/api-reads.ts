@@ -7,11 +7,11 @@ import * as v from "valibot";
 import { isSteps, type Steps } from "../../../../base/steps.ts";
 import { type InputOf, int8, shortText } from "../../../../limits/call-input.ts";
 import { WORK } from "../../../../limits/limits.ts";
-import { type MemoryBudget } from "../../../../limits/memory-budget.ts";
+import type { MemoryBudget } from "../../../../limits/memory-budget.ts";
 import { MemoryPool } from "../../../../limits/memory-pool.ts";
 import type { LeaderProgress } from "../../../../raft/replica-views.ts";
 import type { MetadataView } from "../../../../state/model/metadata-view.ts";
-import { type ApiFailure, type Consistency } from "../../../call-data/api.ts";
+import type { ApiFailure, Consistency } from "../../../call-data/api.ts";
 import { ApiRefusal } from "../../../call-data/api-refusal.ts";
 import type { OffsetAndEpoch } from "../../../call-data/offset-and-epoch.ts";
 import type { RequestIdentity } from "../../../call-data/request-identity.ts";
@@ -30,7 +30,7 @@ import {
   type SendResult,
 } from "./read-admission.ts";
 import { ownerOf, replying, timingOut } from "./read-scheduling.ts";
-import { type MetadataRead } from "./read-table.ts";
+import type { MetadataRead } from "./read-table.ts";
 import { stalledReply } from "./stalled-changes.ts";
 import { type ReadReply, type ViewReadParts, ViewReads } from "./view-reads.ts";
 import { WaitingRoom } from "./waiting-room.ts";

@@ -3,7 +3,7 @@
  * others.
  */
 
-import { type Steps } from "../../../../base/steps.ts";
+import type { Steps } from "../../../../base/steps.ts";
 import type { ApiFailure } from "../../../call-data/api.ts";
 import type { ControllerMetrics } from "../../../engine/reporting/controller-metrics.ts";
 import type { Scheduler } from "../../../engine/scheduling/scheduler.ts";
