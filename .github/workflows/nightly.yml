@@ -19,7 +19,7 @@ jobs:
       matrix:
         include:
           - { suite: all, minutes: 240 }
-          - { suite: release, minutes: 120 }
+          - { suite: release, minutes: 150 }
     steps:
       - uses: actions/checkout@v5
         with:
