@@ -10,7 +10,7 @@ import { constants, setPriority } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { forgetPassedFiles, readPassedFiles } from "./passed-files.ts";
-import { isReleaseTest, needsIdleMachine, type Part, partsOf, TIMED_RUNS } from "./suites.ts";
+import { isReleaseTest, type Part, partsOf, queueOf, TIMED_RUNS } from "./suites.ts";
 
 const MAIN = join(import.meta.dirname, "main.ts");
 /** Tests with real processes often wait, so several parts run at a time. */
@@ -48,13 +48,11 @@ const isSelected = (path: string): boolean => isReleaseTest(path) === release;
 if (!resume) forgetPassedFiles(isSelected);
 
 const parts = partsOf(release ? "release" : "all");
-const queue = parts.filter((part) => part.layer !== "sim" && !needsIdleMachine(part));
-await Promise.all(Array.from({ length: LANES }, () => runLane(queue)));
-await Promise.all([
-  runLane(parts.filter(needsIdleMachine)),
-  // The simulator has a lower priority, and gets the CPU time in which those tests wait.
-  runLane(parts.filter(({ layer }) => layer === "sim")),
-]);
+const { shared = [], idle = [], sim = [], alone = [] } = Object.groupBy(parts, queueOf);
+await Promise.all(Array.from({ length: LANES }, () => runLane(shared)));
+// The simulator has a lower priority, and gets the CPU time in which the other tests wait.
+await Promise.all([runLane(idle), runLane(sim)]);
+await runLane(alone);
 for (const { name, args, env } of release ? TIMED_RUNS : [])
   await runTests(name, args, { ...process.env, ...env });
 

@@ -36,6 +36,9 @@ const KAFKA_GROUPS = /^test\/kafka\/(configurations|differential|elections|fenci
 /** These files assert that no session expires, which does not hold on an overloaded machine. */
 const IDLE_TESTS =
   /^test\/(?:kafka\/fencing|production|system\/fleet)\/(forward-proxy|many-sessions|restarted-proxy|runtimes|stock-brokers)\.long/;
+/** The clients of this file need both cores: beside other work, their reads time out. */
+const ALONE_TESTS = /^test\/system\/fleet\/(start-together)\.long/;
+const GROUPS = [RELEASE_TESTS, ALONE_TESTS, IDLE_TESTS, KAFKA_GROUPS];
 /** The long layers come first. The layer `containers` needs root. */
 const ORDER: readonly Layer[] = [
   "sim",
@@ -52,8 +55,11 @@ export function isReleaseTest(path: string): boolean {
   return RELEASE_TESTS.test(path);
 }
 
-export function needsIdleMachine({ files }: Part): boolean {
-  return files.some((path) => IDLE_TESTS.test(path));
+/** The parts of a queue have the same needs for CPU time. `all.ts` says when each queue runs. */
+export function queueOf({ layer, files }: Part): "shared" | "idle" | "sim" | "alone" {
+  if (layer === "sim") return "sim";
+  if (files.some((path) => ALONE_TESTS.test(path))) return "alone";
+  return files.some((path) => IDLE_TESTS.test(path)) ? "idle" : "shared";
 }
 
 export function partsOf(suite: "all" | "release"): Part[] {
@@ -64,7 +70,7 @@ export function partsOf(suite: "all" | "release"): Part[] {
       .filter((path) => !NIGHTLY_TESTS.test(path))
       .sort();
     const nameOf = (path: string): string =>
-      (RELEASE_TESTS.exec(path) ?? IDLE_TESTS.exec(path) ?? KAFKA_GROUPS.exec(path))?.[1] ?? layer;
+      GROUPS.find((group) => group.test(path))?.exec(path)?.[1] ?? layer;
     return [...Map.groupBy(paths, nameOf)].map(([name, files]) => ({ name, layer, files }));
   });
   const isGroup = ({ name, layer }: Part): boolean => name !== layer;
