@@ -1,6 +1,7 @@
 /** The commands of docs/operating/runbook.md, after the failure that each section describes. */
 
 import { expect, test } from "vitest";
+import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { brokerAccess, newWorkstation, startBrokers } from "./workstation.ts";
 
 const METADATA = "/var/lib/quorate/metadata";
@@ -34,7 +35,11 @@ test("every command of the runbook repairs the failure of its section", async ()
     `quorate voter remove 3 && on 3 '${STOP}'`,
   );
   await shell.run("BACKUP=metadata.backup; quorate backup $BACKUP");
-  const [broker] = await startBrokers(workstation, ["4.4.0"], await brokerAccess(workstation));
+  const [broker] = await startBrokers(
+    workstation,
+    [NEWEST_VERSION],
+    await brokerAccess(workstation),
+  );
   const recover = async (section: string, ...failure: string[]): Promise<void> => {
     for (const command of failure) await shell.run(command);
     await workstation.runSection("docs/operating/backup.md", "Recover");

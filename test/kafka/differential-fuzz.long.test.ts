@@ -6,6 +6,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { coverageGaps } from "./differential/coverage.ts";
 import { EXPLAINED } from "./differential/explained.ts";
 import { reportText } from "./differential/report.ts";
@@ -18,7 +19,7 @@ const REQUESTS = Number(process.env.QUORATE_REQUESTS ?? 5000);
 /** The default release of new clusters, and the newest one. */
 const LEVELS: readonly Level[] = [
   { release: "4.0", features: {} },
-  { release: "4.4", features: {} },
+  { release: NEWEST_VERSION, features: {} },
 ];
 
 const reports: RunReport[] = [];

@@ -6,6 +6,7 @@ import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { randomKafkaId } from "../harness/kafka/kafka-id.ts";
+import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { type StockBroker, StockCluster } from "../harness/stock/stock-cluster.ts";
 import { runQuorate } from "../support/recovery.ts";
 
@@ -15,8 +16,8 @@ const POLL = { timeout: 300_000, interval: 250 };
 /** Each order has the leader and the followers, of which `stale` leaves the ISR before `best`. */
 const CASES = [
   { version: "3.9.2", elr: false, orders: ["leader stale best", "stale best leader"] },
-  { version: "4.4.0", elr: true, orders: ["leader stale best", "best leader stale"] },
-  { version: "4.4.0", elr: false, orders: ["stale leader best"] },
+  { version: NEWEST_VERSION, elr: true, orders: ["leader stale best", "best leader stale"] },
+  { version: NEWEST_VERSION, elr: false, orders: ["stale leader best"] },
 ];
 
 describe.each(CASES)("brokers $version, ELR $elr", ({ version, elr, orders }) => {

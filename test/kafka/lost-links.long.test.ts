@@ -4,6 +4,7 @@
  */
 
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
+import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { StockCluster } from "../harness/stock/stock-cluster.ts";
 import { waitMs } from "../harness/wait.ts";
 
@@ -13,7 +14,7 @@ const POLL = { interval: 500 };
 
 const cluster = new StockCluster({
   controllers: "miniflare",
-  brokers: [{ version: "4.4.0" }, { version: "3.9.2" }, { version: "4.4.0" }],
+  brokers: [{ version: NEWEST_VERSION }, { version: "3.9.2" }, { version: NEWEST_VERSION }],
   partitions: 300,
   intervalMs: 200,
 });

@@ -1,7 +1,9 @@
 /** The ends of the supported range: the oldest broker release and the newest metadata.version. */
 import { afterEach, expect, test } from "vitest";
+import { MetadataVersion } from "../../src/state/features/metadata-version.ts";
 import { type Broker, createBroker, internalTopics } from "../harness/kafka/broker.ts";
 import { ClientSession } from "../harness/kafka/client-session.ts";
+import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { Quorate } from "../harness/quorate.ts";
 import { readMetadataLog } from "../support/metadata-log.ts";
@@ -47,9 +49,9 @@ async function levelsOf(quorate: Quorate): Promise<Map<unknown, unknown>> {
   return new Map(levels.map(({ data }) => [data.name, data.featureLevel]));
 }
 
-test("4.4.0 brokers work in a cluster at the newest supported metadata.version", async () => {
-  const { quorate, session } = await startCluster("4.4", ["4.4.0", "4.4.0"]);
-  expect((await levelsOf(quorate)).get("metadata.version")).toBe(33);
+test("the newest brokers work in a cluster at the newest supported metadata.version", async () => {
+  const { quorate, session } = await startCluster(NEWEST_VERSION, [NEWEST_VERSION, NEWEST_VERSION]);
+  expect((await levelsOf(quorate)).get("metadata.version")).toBe(MetadataVersion.MAX_SUPPORTED);
   await session.createTopic("newest", { partitions: 4, replicationFactor: 2 });
   const produced = await session.produce("newest", { count: 1000, prefix: "m" });
   expect(produced).toMatchObject({ acknowledged: [[0, 999]], failures: 0 });

@@ -1,5 +1,5 @@
 /**
- * Controllers and stock brokers 3.9.2 and 4.4.0 on separate hosts. `npm run faults -- network`
+ * Controllers and old and new stock brokers on separate hosts. `npm run faults -- network`
  * prints the pauses of the service.
  */
 

@@ -4,16 +4,16 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runJava } from "../harness/kafka/jvm.ts";
-import { fetchRelease, TOOL_VERSION } from "../harness/kafka/releases.ts";
+import { fetchRelease, NEWEST_VERSION, TOOL_VERSION } from "../harness/kafka/releases.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { toolFlags } from "../harness/kafka/tools.ts";
 import { Quorate } from "../harness/quorate.ts";
 import { exportLog } from "../support/export-log.ts";
 import { printedRecords } from "./printed-records.ts";
 
-test("the classes of 4.4.0 read UnregisterController records, which older releases do not know", async () => {
-  const newest = await Quorate.startInOneProcess({ release: "4.4" });
-  const records = makeTestFolder("exported-log-4.4");
+test("the classes of the newest release read UnregisterController records, which older releases do not know", async () => {
+  const newest = await Quorate.startInOneProcess({ release: NEWEST_VERSION });
+  const records = makeTestFolder("exported-log-newest");
   try {
     const client = await newest.connect();
     const controllerId = 9;
@@ -23,9 +23,9 @@ test("the classes of 4.4.0 read UnregisterController records, which older releas
     });
     client.close();
     const path = await exportLog(newest, records.path);
-    // Release 4.4.0 has no tools: the dump tool of the older release runs with its classes.
+    // The newest release comes without tools, so an older dump tool runs with its classes.
     const tools = await fetchRelease(TOOL_VERSION);
-    const release = await fetchRelease("4.4.0");
+    const release = await fetchRelease(NEWEST_VERSION);
     const tool = readdirSync(tools.libs).find((name) =>
       name.startsWith(`kafka-tools-${TOOL_VERSION}`),
     );

@@ -10,11 +10,12 @@ import type { UntypedLogRecord } from "../../client/generated/types.ts";
 import type { KafkaOperation } from "../../client/quorate-client.ts";
 import { waitUntil } from "../harness/kafka/deadline.ts";
 import { countOf, missingFrom } from "../harness/kafka/ranges.ts";
+import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { StockCluster } from "../harness/stock/stock-cluster.ts";
 import { MAIN } from "../support/command.ts";
 
 const OLD = { version: "3.9.2" };
-const NEW = { version: "4.4.0" };
+const NEW = { version: NEWEST_VERSION };
 const TIMEOUT_MS = 300_000;
 const MIN_ISR = 2;
 const CONFIGS = { "min.insync.replicas": String(MIN_ISR) };

@@ -7,7 +7,7 @@ import { type Broker, createBroker } from "../harness/kafka/broker.ts";
 import { ClientSession } from "../harness/kafka/client-session.ts";
 import { waitUntil } from "../harness/kafka/deadline.ts";
 import { runJava } from "../harness/kafka/jvm.ts";
-import { fetchRelease, TOOL_VERSION } from "../harness/kafka/releases.ts";
+import { fetchRelease, NEWEST_VERSION, TOOL_VERSION } from "../harness/kafka/releases.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { runToolOk, toolFlags } from "../harness/kafka/tools.ts";
 import { Quorate } from "../harness/quorate.ts";
@@ -55,7 +55,7 @@ async function ownTypes(): Promise<string[]> {
 
 beforeAll(async () => {
   quorate = await Quorate.startInOneProcess();
-  for (const [i, version] of ["4.0.2", "4.4.0"].entries()) {
+  for (const [i, version] of ["4.0.2", NEWEST_VERSION].entries()) {
     brokers.push(
       await createBroker({
         version,
@@ -81,7 +81,7 @@ afterAll(async () => {
   folder.remove();
 });
 
-test("the log that brokers of 4.0.2 and 4.4.0 follow contains access tokens, stored responses and their removal", async () => {
+test("the log that brokers of 4.0.2 and the newest release follow contains access tokens, stored responses and their removal", async () => {
   const { token_id: id } = (await send("POST", "/access-tokens", {
     principal: "User:alice",
   })) as { token_id: string };
@@ -117,7 +117,7 @@ test("a restarted broker reads all of Quorate's own records from the beginning",
   for (const each of brokers) expect(each.logText()).not.toMatch(/Encountered .*fault/);
 });
 
-test("the classes of 4.0.2 and 4.4.0 print Quorate's own records as NoOpRecords", async () => {
+test("the classes of 4.0.2 and the newest release print Quorate's own records as NoOpRecords", async () => {
   const ours = (await readMetadataLog(quorate)).filter(({ control }) => !control);
   // Second, because the log grows while the restarted broker returns to the ISRs.
   const file = await exportLog(quorate, folder.path);
@@ -140,10 +140,10 @@ function typesIn(dump: string): string[] {
   return [...dump.matchAll(/ payload: \{"type":"([A-Z_]+)"/g)].map(([, type]) => type ?? "");
 }
 
-/** Release 4.4.0 has no tools: those of an older release run with its classes. */
+/** The newest release comes without tools, so those of an older release run with its classes. */
 async function dumpOnNewest(file: string): Promise<string> {
   const tools = await fetchRelease(TOOL_VERSION);
-  const release = await fetchRelease("4.4.0");
+  const release = await fetchRelease(NEWEST_VERSION);
   const tool = readdirSync(tools.libs).find((name) =>
     name.startsWith(`kafka-tools-${TOOL_VERSION}`),
   );

@@ -13,6 +13,7 @@ import {
 } from "../harness/controllers.ts";
 import { createBroker } from "../harness/kafka/broker.ts";
 import { ClientSession } from "../harness/kafka/client-session.ts";
+import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { ToolSession } from "../harness/kafka/tool-session.ts";
 import type { ToolName } from "../harness/kafka/tools.ts";
 import { testFolder } from "../support/command.ts";
@@ -41,7 +42,7 @@ async function startCluster() {
   await observer.start();
   const voters = controllers.map(({ id, address }) => `${id}@${address}`).join();
   const broker = await createBroker({
-    version: "4.4.0",
+    version: NEWEST_VERSION,
     nodeId: 11,
     controllers: "",
     clusterId,

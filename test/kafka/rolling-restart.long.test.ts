@@ -11,6 +11,7 @@ import { createInterface } from "node:readline";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { MAIN } from "../harness/command.ts";
 import { waitUntil } from "../harness/kafka/deadline.ts";
+import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { type StockBroker, StockCluster } from "../harness/stock/stock-cluster.ts";
 import { ROOT, testFolder } from "../support/command.ts";
 
@@ -25,7 +26,7 @@ const PROGRAMS = {
 
 const cluster = new StockCluster({
   controllers: "machines",
-  brokers: [{ version: "4.4.0" }, { version: "3.9.2" }, { version: "4.4.0" }],
+  brokers: [{ version: NEWEST_VERSION }, { version: "3.9.2" }, { version: NEWEST_VERSION }],
   partitions: 6,
   intervalMs: 200,
   // A killed broker then stays in its ISRs for its whole session, as after a loss of power.

@@ -12,6 +12,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { DiskCheck } from "../../cli/sizes/disk-check.ts";
 import { freePorts } from "../../host/ports.ts";
 import { randomKafkaId } from "../harness/kafka/kafka-id.ts";
+import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { runToolOk } from "../harness/kafka/tools.ts";
 import { Namespace } from "../harness/network/namespace.ts";
@@ -21,7 +22,7 @@ import { MAIN } from "../support/command.ts";
 const TIMEOUT_MS = 300_000;
 const PATIENCE = { timeout: 120_000, interval: 500 };
 const PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
-const [OLD, NEW] = ["3.9.2", "4.4.0"];
+const [OLD, NEW] = ["3.9.2", NEWEST_VERSION];
 
 const folder = makeTestFolder("sizes");
 let cluster: StockCluster;

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Broker, createBroker } from "../harness/kafka/broker.ts";
 import { waitUntil } from "../harness/kafka/deadline.ts";
+import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { Quorate } from "../harness/quorate.ts";
 
@@ -61,7 +62,7 @@ test("new brokers of the oldest and the newest release join from a snapshot", as
   await cleanLog();
   const { clusterId, bootstrapControllers: controllers } = quorate;
   const properties = { "controller.quorum.fetch.snapshot.max.bytes": "500" };
-  for (const [i, version] of ["3.9.2", "4.4.0"].entries()) {
+  for (const [i, version] of ["3.9.2", NEWEST_VERSION].entries()) {
     brokers.push(
       await createBroker({
         version,

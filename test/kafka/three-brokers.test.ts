@@ -7,7 +7,7 @@ import { type Broker, createBroker, internalTopics } from "../harness/kafka/brok
 import { ClientSession } from "../harness/kafka/client-session.ts";
 import { waitUntil } from "../harness/kafka/deadline.ts";
 import { missingFrom } from "../harness/kafka/ranges.ts";
-import { TOOL_VERSION } from "../harness/kafka/releases.ts";
+import { NEWEST_VERSION, TOOL_VERSION } from "../harness/kafka/releases.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import {
   parseQuorumReplication,
@@ -23,7 +23,7 @@ import { readMetadataLog } from "../support/metadata-log.ts";
 const VERSIONS = new Map([
   [11, isLongRun() ? "4.0.2" : TOOL_VERSION],
   [12, TOOL_VERSION],
-  [13, isLongRun() ? "4.4.0" : TOOL_VERSION],
+  [13, isLongRun() ? NEWEST_VERSION : TOOL_VERSION],
 ]);
 
 /** Brokers learn of a change, or of a new leader, some time after the controllers. */

@@ -15,6 +15,7 @@ import {
 } from "../harness/controllers.ts";
 import { createBroker } from "../harness/kafka/broker.ts";
 import { ClientSession } from "../harness/kafka/client-session.ts";
+import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { ToolSession } from "../harness/kafka/tool-session.ts";
 import { startBrokerLoad } from "../support/broker-load.ts";
 import { testFolder } from "../support/command.ts";
@@ -55,7 +56,7 @@ test(
     });
     onTestFinished(added.close);
     const broker = await createBroker({
-      version: "4.4.0",
+      version: NEWEST_VERSION,
       nodeId: 11,
       // A broker that has lost the leader asks only these, so one of them must run.
       controllers: `${bootstrap},${added.controllers[3]!.address}`,

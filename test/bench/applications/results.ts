@@ -1,5 +1,6 @@
 /** The samples of `applications`, and the first table of the performance page. */
 
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { median, SHORT_SESSION, type SideName, WITH_BRIDGES } from "../../harness/sample.ts";
 import type { Run } from "../json.ts";
 
@@ -25,7 +26,7 @@ export type ApplicationRun = Pick<Run, "startedAt" | "build" | "machine" | "samp
 const COLUMNS: readonly (readonly [SideName, string])[] = [
   ["quorate", "Quorate on machines"],
   [WITH_BRIDGES, "Quorate under Miniflare, behind bridges"],
-  ["apache", "Apache Kafka 4.4.0"],
+  ["apache", `Apache Kafka ${NEWEST_VERSION}`],
   [SHORT_SESSION, "Apache, session of 2 s"],
 ];
 const HEADING = "Longest wait in seconds: producer / consumer (wrong fencings)";

@@ -1,5 +1,6 @@
 /** How long a default producer and a default consumer of stock brokers wait during faults. */
 
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { SHORT_SESSION, type SideName, WITH_BRIDGES } from "../../harness/sample.ts";
 import { StockCluster, type StockClusterOptions } from "../../harness/stock/stock-cluster.ts";
 import { waitMs } from "../../harness/wait.ts";
@@ -13,7 +14,7 @@ import {
 } from "../applications/results.ts";
 import type { Case, Measuring, RowSpec } from "./case.ts";
 
-const BROKERS = Array.from({ length: 3 }, () => ({ version: "4.4.0" }));
+const BROKERS = Array.from({ length: 3 }, () => ({ version: NEWEST_VERSION }));
 const INTERVAL_MS = 20;
 /**
  * Quorate's share of the producer's wait. Brokers and clients need the rest to change the leaders.

@@ -28,16 +28,20 @@ export interface Release {
   readonly logging: "log4j2" | "reload4j";
 }
 
+/** The newest release that Quorate supports, which is the one that was recorded last. */
+export const NEWEST_VERSION = readFileSync(
+  join(import.meta.dirname, "../../fixtures/kafka-newest/release.txt"),
+  "utf8",
+).trim();
+
 /** The server releases that tests use, oldest first. */
-export const SERVER_VERSIONS = ["3.9.2", "4.0.2", "4.3.1", "4.4.0"] as const;
+export const SERVER_VERSIONS = ["3.9.2", "4.0.2", "4.3.1", NEWEST_VERSION] as const;
 
 /** The release of the command line tools and clients, for servers of all releases. */
 export const TOOL_VERSION = "4.3.1";
 
 const FETCH_TIMEOUT_MS = 600_000;
 const MANIFEST = "manifest.json";
-// kafka-tools and kafka-shell are not published for 4.4.0.
-const WITHOUT_TOOLS = new Set(["4.4.0"]);
 
 /** The folder for downloaded releases and the caches made from them. */
 export function cacheFolder(): string {
@@ -107,7 +111,9 @@ function releaseAt(libs: string, version: string): Release {
 }
 
 function artifactsOf(version: string): string[] {
-  const tools = WITHOUT_TOOLS.has(version) ? [] : ["kafka-tools", "kafka-shell"];
+  // The tools of a new release can reach Maven Central much later than its server.
+  const hasTools = version.localeCompare(TOOL_VERSION, "en", { numeric: true }) <= 0;
+  const tools = hasTools ? ["kafka-tools", "kafka-shell"] : [];
   return [
     `org.apache.kafka:kafka_2.13:${version}`,
     ...tools.map((name) => `org.apache.kafka:${name}:${version}`),

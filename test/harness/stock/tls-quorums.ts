@@ -11,6 +11,7 @@ import { Authority } from "../certificates.ts";
 import { CommandProcess } from "../controller-process.ts";
 import { planControllers } from "../controllers.ts";
 import { ApacheQuorum } from "../kafka/apache-quorum.ts";
+import { NEWEST_VERSION } from "../kafka/releases.ts";
 import { forwardPort } from "../network/forward-port.ts";
 import { Link } from "../network/link.ts";
 import type { Member } from "../side/kafka-side.ts";
@@ -68,7 +69,7 @@ export async function startApache({ folder, release, properties }: QuorumOptions
   const { clusterId, controllers } = new ApacheQuorum(
     {
       folder,
-      version: "4.4.0",
+      version: NEWEST_VERSION,
       releaseVersion: release,
       advertisedHost: CONTROLLER_HOST,
       properties: ({ id }) => ({ ...tls.properties, ...advertise(ports[id - 1]!), ...properties }),

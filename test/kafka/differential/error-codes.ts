@@ -1,5 +1,5 @@
 /**
- * The error codes that each API can return in Kafka 4.4.0. NOT_CONTROLLER and REQUEST_TIMED_OUT are
+ * The error codes that each API can return in Kafka. NOT_CONTROLLER and REQUEST_TIMED_OUT are
  * left out, because they depend on the controller and not on the request; AlterPartition also uses
  * NOT_CONTROLLER for a single partition.
  */

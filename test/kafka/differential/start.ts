@@ -1,22 +1,12 @@
 /** Starts the two clusters of a comparison, with the same metadata.version and properties. */
 
+import { levelName, levelOf } from "../../../src/state/features/metadata-version.ts";
 import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { Quorate } from "../../harness/quorate.ts";
 import { APACHE_PROPERTIES, COMMON_PROPERTIES } from "./properties.ts";
 import { Side } from "./side.ts";
-
-const APACHE_RELEASE = "4.4.0";
-
-/** Quorate's name of a release and the matching version of Apache's format tool. */
-const LEVELS: Readonly<Record<string, string>> = {
-  "3.9": "3.9-IV0",
-  "4.0": "4.0-IV3",
-  "4.1": "4.1-IV1",
-  "4.2": "4.2-IV1",
-  "4.3": "4.3-IV0",
-  "4.4": "4.4-IV2",
-};
 
 export interface Level {
   /** Such as `4.0`. */
@@ -41,13 +31,13 @@ export async function startSides(level: Level): Promise<Sides> {
 
 async function startApache({ release, features }: Level): Promise<Side> {
   const folder = makeTestFolder("differential");
-  const releaseVersion = LEVELS[release];
-  if (releaseVersion === undefined) throw new Error(`Cannot format at ${release}: no such release`);
+  const level = levelOf(release);
+  if (level === null) throw new Error(`Cannot format at ${release}: no such release`);
   const quorum = await createApacheQuorum({
     folder: folder.path,
     size: 1,
-    version: APACHE_RELEASE,
-    releaseVersion,
+    version: NEWEST_VERSION,
+    releaseVersion: levelName(level),
     features: Object.entries(features).map(([name, value]) => `${name}=${value}`),
     properties: { ...COMMON_PROPERTIES, ...APACHE_PROPERTIES },
   });

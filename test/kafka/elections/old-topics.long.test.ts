@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ClientSession } from "../../harness/kafka/client-session.ts";
 import { randomKafkaId } from "../../harness/kafka/kafka-id.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { printedSteps, runQuorate } from "../../support/recovery.ts";
 import { MovingCluster } from "../migration/moving-cluster.ts";
@@ -132,7 +133,7 @@ async function expectAllMessages(): Promise<void> {
     .toEqual([]);
 }
 
-describe.each(["3.9.2", "4.4.0"])("brokers %s", (version) => {
+describe.each(["3.9.2", NEWEST_VERSION])("brokers %s", (version) => {
   beforeAll(async () => {
     cluster = new MovingCluster(await freeTriple());
     await startControllers();

@@ -4,11 +4,12 @@
  */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { type StockBroker, StockCluster } from "../../harness/stock/stock-cluster.ts";
 
 const BROKERS = [
   { nodeId: 11, version: "3.9.2" },
-  { nodeId: 12, version: "4.4.0" },
+  { nodeId: 12, version: NEWEST_VERSION },
 ];
 const CRASHES = ["alone", "with the active controller"].flatMap((how) =>
   BROKERS.map((broker) => ({ ...broker, how })),
@@ -35,7 +36,7 @@ async function crash(
 describe.each(["machines", "miniflare"] as const)("%s", (controllers) => {
   let cluster: StockCluster;
   beforeAll(() => {
-    const brokers = [...BROKERS, { version: "4.4.0" }];
+    const brokers = [...BROKERS, { version: NEWEST_VERSION }];
     cluster = new StockCluster({ controllers, brokers, partitions: 300, intervalMs: 100 });
     return cluster.start();
   });

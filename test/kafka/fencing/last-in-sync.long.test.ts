@@ -5,6 +5,7 @@
  */
 
 import { expect, onTestFinished, test } from "vitest";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { StockCluster, TRAFFIC_TOPIC } from "../../harness/stock/stock-cluster.ts";
 
 /** Leaves time for the requests before the fencing. */
@@ -26,7 +27,7 @@ async function crash(cluster: StockCluster, nodeId: number): Promise<unknown> {
 test("after the crash of a broker with a last in-sync replica, producers continue at once, and DeleteRecords times out until the fencing", async () => {
   const cluster = new StockCluster({
     controllers: "machines",
-    brokers: Array(3).fill({ version: "4.4.0" }),
+    brokers: Array(3).fill({ version: NEWEST_VERSION }),
     partitions: 1,
     controllerProperties: { "broker.session.timeout.ms": String(SESSION_TIMEOUT_MS) },
     brokerProperties: { "initial.broker.registration.timeout.ms": String(POLL.timeout) },

@@ -7,11 +7,12 @@ import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { type StockBroker, StockCluster } from "../../harness/stock/stock-cluster.ts";
 import { waitMs } from "../../harness/wait.ts";
 
 const ROUNDS = Number(process.env.QUORATE_ROUNDS ?? 2);
-const BROKERS = ["3.9.2", "4.4.0", "4.4.0"].map((version) => ({ version }));
+const BROKERS = ["3.9.2", NEWEST_VERSION, NEWEST_VERSION].map((version) => ({ version }));
 const SUSPENSION_MS = 5000;
 /** Longer than the start of a bridge on an idle machine. */
 const BRIDGE_DOWN_MS = 1500;

@@ -6,11 +6,12 @@
 
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../../host/ports.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { Link } from "../../harness/network/link.ts";
 import { CONTROLLER_HOST } from "../../harness/stock/quorum.ts";
 import { addressOf, StockCluster } from "../../harness/stock/stock-cluster.ts";
 
-const VERSIONS = ["3.9.2", "4.4.0"];
+const VERSIONS = ["3.9.2", NEWEST_VERSION];
 const BROKER_IDS = [11, 12, 13, 14];
 const DOWN_MS = [0, 300, 1000, 3000];
 const POLL = { timeout: 60_000, interval: 250 };

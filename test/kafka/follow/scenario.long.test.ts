@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freePorts } from "../../../host/ports.ts";
 import { ApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { ToolSession } from "../../harness/kafka/tool-session.ts";
 import { Follower } from "../../support/follower.ts";
@@ -61,7 +62,7 @@ beforeAll(async () => {
   ports = (await playScenario(home)).map((address) => Number(address.split(":")[1]));
   // The scenario needs the whole log, so the same controllers restart to write snapshots.
   const properties = { ...CONTROLLER_PROPERTIES, ...SHORTEST_LOG };
-  apache = new ApacheQuorum({ folder: home, version: "4.4.0", properties }, ports);
+  apache = new ApacheQuorum({ folder: home, version: NEWEST_VERSION, properties }, ports);
   playedEndOffset = Math.min(...apache.controllers.map((node) => copyOf(node).end.endOffset));
   await apache.start();
 }, PLAY_TIMEOUT_MS);

@@ -9,6 +9,7 @@ import { QuorateClient } from "../../../client/quorate-client.ts";
 import { type HostedController, startControllers } from "../../harness/controllers.ts";
 import { createBroker } from "../../harness/kafka/broker.ts";
 import { ClientSession } from "../../harness/kafka/client-session.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { testFolder } from "../../support/command.ts";
 import { loseDisks, rejoin, returnWithLostDisk, runQuorate } from "../../support/recovery.ts";
 
@@ -24,7 +25,7 @@ async function startCluster() {
   const { bootstrap: controllers, clusterId } = quorum;
   const properties = { "metadata.log.max.record.bytes.between.snapshots": "1000" };
   const broker = await createBroker({
-    version: "4.4.0",
+    version: NEWEST_VERSION,
     nodeId: 11,
     controllers,
     clusterId,

@@ -3,6 +3,7 @@
 import { readdirSync, rmSync } from "node:fs";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import type { ClientSession } from "../../harness/kafka/client-session.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { MovingCluster, runQuorate, SOON } from "./moving-cluster.ts";
 
@@ -31,7 +32,7 @@ async function expectAllMessages(group: string): Promise<void> {
 beforeAll(async () => {
   const { clusterId, baseUrl } = await cluster.startQuorate(data);
   // Only the newer one sends its high watermark.
-  session = await cluster.startBrokers(clusterId, ["3.9.2", "4.4.0"]);
+  session = await cluster.startBrokers(clusterId, ["3.9.2", NEWEST_VERSION]);
   await fillTopic("before");
   await runQuorate("backup", backup, "--url", baseUrl);
   await fillTopic("after");
@@ -74,7 +75,7 @@ test("a cluster that has lost all controllers recovers from the directory of a r
   await expectAllMessages("recovered");
 });
 
-test.each(["3.9.2", "4.0.2", "4.4.0"])(
+test.each(["3.9.2", "4.0.2", NEWEST_VERSION])(
   "an Apache %s controller continues from an export, and Quorate from its directory",
   async (version) => {
     const exported = cluster.path(version);

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
 import type { ClientSession } from "../../harness/kafka/client-session.ts";
 import { countOf, missingFrom } from "../../harness/kafka/ranges.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { ToolSession } from "../../harness/kafka/tool-session.ts";
 import type { ToolName } from "../../harness/kafka/tools.ts";
 import { freeTriple } from "../../support/free-triple.ts";
@@ -81,7 +82,7 @@ async function moveUnderLoad(
 
 beforeAll(async () => {
   apache = await cluster.createApache();
-  session = await cluster.startBrokers(apache.clusterId, ["3.9.2", "4.0.2", "4.4.0"]);
+  session = await cluster.startBrokers(apache.clusterId, ["3.9.2", "4.0.2", NEWEST_VERSION]);
   tools = await ToolSession.start();
   await session.createTopic("orders", { ...SIZE, configs: { "retention.ms": "86400000" } });
   await addUser("alice");
@@ -89,7 +90,7 @@ beforeAll(async () => {
 
 afterAll(() => Promise.all([tools?.close(), cluster.close()]));
 
-test("brokers of 3.9.2, 4.0.2 and 4.4.0 move from Apache 4.3.1 controllers to Quorate without a restart or a lost message", async () => {
+test("brokers of 3.9.2, 4.0.2 and the newest release move from Apache 4.3.1 controllers to Quorate without a restart or a lost message", async () => {
   const args = [
     "migrate",
     "import",

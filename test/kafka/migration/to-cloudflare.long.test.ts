@@ -1,6 +1,6 @@
 /**
  * The route to Cloudflare, with the commands of `quorate migrate check`: a static quorum of Kafka
- * 3.9.2 with the brokers 1 (3.9.2) and 2 (4.4.0) moves to a deployment under Miniflare. `quorate`
+ * 3.9.2 with the brokers 1 (3.9.2) and 2 (newest) moves to a deployment under Miniflare. `quorate`
  * is the packaged command. The tests continue one another.
  */
 
@@ -19,6 +19,7 @@ import { type Deployment, deploy } from "../../harness/deployment/deployment.ts"
 import { type Broker, createBroker, internalTopics } from "../../harness/kafka/broker.ts";
 import { ClientSession } from "../../harness/kafka/client-session.ts";
 import { KafkaNode } from "../../harness/kafka/kafka-node.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { ToolSession } from "../../harness/kafka/tool-session.ts";
 import { runUntil } from "../../support/command.ts";
@@ -95,7 +96,7 @@ beforeAll(async () => {
   const common = { controllers: "", clusterId: CLUSTER_ID, folder: folder.path };
   const properties = { ...voters, ...internalTopics(2) };
   brokers.push(await createBroker({ ...common, nodeId: 1, version: "3.9.2", properties }));
-  brokers.push(await createBroker({ ...common, nodeId: 2, version: "4.4.0", properties }));
+  brokers.push(await createBroker({ ...common, nodeId: 2, version: NEWEST_VERSION, properties }));
   const listeners = `PLAINTEXT://${brokers[1]!.bootstrap},SSL://127.0.0.1:${tlsPort},SASL://127.0.0.1:${saslPort}`;
   brokers[1]!.configure({
     listeners,

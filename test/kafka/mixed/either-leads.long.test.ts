@@ -2,12 +2,13 @@
 
 import { expect, test } from "vitest";
 import { readStatus } from "../../../cli/inspection/status.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { MixedCluster, PATIENTLY, TIMEOUT_MS } from "./mixed-cluster.ts";
 
 const QUORUMS = [
   { version: "3.9.2", isStatic: true },
   { version: "4.3.1", isStatic: false },
-  { version: "4.4.0", isStatic: false },
+  { version: NEWEST_VERSION, isStatic: false },
 ];
 
 test.for(QUORUMS)(

@@ -1,6 +1,7 @@
 /** Mixed quorums under faults. `npm run faults -- mixed` runs any number of them. */
 
 import { expect, test } from "vitest";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { runWorkload } from "../../process/faults/driver/run-workload.ts";
 import { mixedWorkload } from "../../process/faults/workloads/mixed.ts";
 
@@ -10,7 +11,7 @@ const TIMEOUT_MS = 3_600_000;
 
 test.each([
   { apache: 2, release: "3.9.2" },
-  { apache: 1, release: "4.4.0" },
+  { apache: 1, release: NEWEST_VERSION },
 ])(
   "with $apache of three voters on Apache $release, topics stay linearizable and the logs equal",
   async (options) => {

@@ -1,6 +1,7 @@
-/** The replacement of a dynamic quorum of Kafka 4.4.0 with passwords. */
+/** The replacement of a dynamic quorum of the newest Kafka with passwords. */
 
 import { test } from "vitest";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { testFolder } from "../../support/command.ts";
 import { replaceAndRevert, SCENARIO_TIMEOUT_MS } from "./scenario.ts";
 
@@ -21,12 +22,12 @@ function node(jaasConfig: string) {
 }
 
 test(
-  "a dynamic 4.4.0 quorum with SASL is replaced and put back without a lost message or a restarted broker",
+  "a dynamic quorum of the newest release with SASL is replaced and put back without a lost message or a restarted broker",
   { timeout: SCENARIO_TIMEOUT_MS },
   () =>
     replaceAndRevert({
       folder: testFolder(),
-      version: "4.4.0",
+      version: NEWEST_VERSION,
       isStatic: false,
       controller: node(jaas("controller", ...USERS)),
       broker: node(jaas("broker")),

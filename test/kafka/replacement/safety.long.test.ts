@@ -19,6 +19,7 @@ import {
   type MixedQuorumOptions,
   type MixedVoter,
 } from "../../harness/kafka/mixed-quorum.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { testFolder } from "../../support/command.ts";
 import { appendBatches, copyOf } from "../follow/apache-files.ts";
 import {
@@ -72,7 +73,7 @@ test.each([
   ["3.9.2", true],
   ["4.0.2", false],
   ["4.3.1", false],
-  ["4.4.0", true],
+  [NEWEST_VERSION, true],
 ])(
   "a controller of %s (static: %s) and Quorate take turns in one directory, and neither starts out of turn",
   async (version, isStatic) => {

@@ -1,9 +1,10 @@
 /**
- * The brokers of a scenario: 11 of release 4.0.2, 12 of 4.3.1, 13 of 4.4.0, each with a plain and a
+ * The brokers of a scenario: 11 runs 4.0.2, 12 runs 4.3.1, 13 the newest, each with a plain and a
  * SASL listener.
  */
 
 import { type Broker, createBroker, internalTopics } from "../../harness/kafka/broker.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { CONTROLLER_PROPERTIES } from "./controllers.ts";
 
 export const BROKER_IDS = [11, 12, 13] as const;
@@ -12,7 +13,7 @@ export type BrokerId = (typeof BROKER_IDS)[number];
 const RELEASES: Readonly<Record<BrokerId, string>> = {
   11: "4.0.2",
   12: "4.3.1",
-  13: "4.4.0",
+  13: NEWEST_VERSION,
 };
 
 /** The ports of a broker: the same in both runs, because records and tool output contain them. */

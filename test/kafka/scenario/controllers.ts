@@ -4,6 +4,7 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { Quorate } from "../../harness/quorate.ts";
 import type { LogBytesFrom, LoggedRecord } from "./metadata-log.ts";
 
@@ -35,11 +36,11 @@ export const CONTROLLER_PROPERTIES: Readonly<Record<string, string>> = {
   "leader.imbalance.check.interval.seconds": "86400",
 };
 
-/** Starts three Apache controllers of release 4.4.0 at 4.0-IV3, with their data in `folder`. */
+/** Starts three of the newest Apache controllers at 4.0-IV3, with their data in `folder`. */
 export async function startApacheControllers(folder: string): Promise<Controllers> {
   const quorum = await createApacheQuorum({
     folder,
-    version: "4.4.0",
+    version: NEWEST_VERSION,
     releaseVersion: "4.0-IV3",
     // Before Fetch version 18 a broker learns that a record is committed only from the next record:
     // this makes it arrive soon.

@@ -7,6 +7,7 @@ import { type Broker, createBroker } from "../../../harness/kafka/broker.ts";
 import { ClientSession } from "../../../harness/kafka/client-session.ts";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";
 import { countOf, missingFrom } from "../../../harness/kafka/ranges.ts";
+import { NEWEST_VERSION } from "../../../harness/kafka/releases.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import type { Host } from "../../../harness/network/host.ts";
 import { NO_ID, type Records } from "../clients/records.ts";
@@ -15,7 +16,7 @@ import type { Machines } from "./machines.ts";
 
 const VERSIONS = new Map([
   [11, "3.9.2"],
-  [12, "4.4.0"],
+  [12, NEWEST_VERSION],
 ]);
 const TOPIC = "messages";
 const PREFIX = "message";
