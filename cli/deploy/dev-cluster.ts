@@ -1,10 +1,13 @@
-// The cluster of `quorate dev`: the default cluster of the deployment, and its stored tokens.
+// The cluster of `quorate dev`: the default cluster of the deployment, and the files that belong
+// to it.
 
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { verdictOf } from "../../client/http/verdict.ts";
-import type { QuorateClient } from "../../client/quorate-client.ts";
+import type { KafkaQuorum, QuorateClient } from "../../client/quorate-client.ts";
+import { bootstrapEndpointsOf, endpointsOf } from "../../host/bridge/endpoints.ts";
 import { gatewayClient } from "../../host/network/outbound/gateway-client.ts";
+import { brokerFileText } from "../../host/output/broker-properties.ts";
 import { checkPortsFree, DEFAULT_KAFKA_PORT } from "../../host/ports.ts";
 import { writeDurableFile } from "../../host/storage/secrets/private-files.ts";
 import {
@@ -44,6 +47,17 @@ export function adminTokenFile(data: string): string {
   return join(data, "admin.token");
 }
 
+export function brokerFile(data: string): string {
+  return join(data, "server.properties");
+}
+
+/** Writes the properties for a Kafka broker, unless the file exists: the user may have edited it. */
+export function ensureBrokerFile(data: string, quorum: KafkaQuorum): void {
+  if (existsSync(brokerFile(data))) return;
+  const text = brokerFileText(quorum.cluster_id, bootstrapEndpointsOf(quorum), endpointsOf(quorum));
+  writeDurableFile(brokerFile(data), text);
+}
+
 /**
  * Opens the cluster, and creates it first if the deployment has none. Throws a `QuorateError` if
  * the deployment refuses that, or if the stored token of the administrator is invalid.
@@ -54,7 +68,7 @@ export async function openCluster(options: ClusterOptions): Promise<DevCluster> 
   const registered = (await unlessStatus(404, deployment.registry.get(DEFAULT_CLUSTER)))?.value;
   const isNew = registered === undefined || registered.state === "purged";
   const tokenFile = adminTokenFile(data);
-  if (isNew) rmSync(tokenFile, { force: true });
+  if (isNew) for (const path of [brokerFile(data), tokenFile]) rmSync(path, { force: true });
   // After an interrupted first start, the repeated request finishes the same cluster.
   if (!existsSync(tokenFile)) {
     writeDurableFile(tokenFile, `${await createCluster(deployment, options)}\n`);

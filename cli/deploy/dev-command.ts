@@ -25,7 +25,7 @@ import { write } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
 import { formatLine, type LogFormat } from "../server/event-lines.ts";
 import { logMessage } from "../server/log-message.ts";
-import { type ClusterOptions, openCluster } from "./dev-cluster.ts";
+import { type ClusterOptions, ensureBrokerFile, openCluster } from "./dev-cluster.ts";
 import { DEFAULT_DATA, requireNoWranglerDev } from "./dev-data.ts";
 import { startDevServer } from "./dev-server.ts";
 import { describeDeployment, describeUnusableCluster } from "./dev-summary.ts";
@@ -165,6 +165,7 @@ async function serveCluster(
   const token = readSecretFile(tokenFile);
   await bridgeQuorum(quorum, { url, token, tokenFile, print, portAdvice: KAFKA_PORT_ADVICE });
   if (isDemo) await startDemo(client, resolve(data));
+  else ensureBrokerFile(data, quorum);
   publishDeployment({ url, token: adminToken }, quorum.cluster_id);
   return describeDeployment({ ...options, ...cluster, quorum, isDemo });
 }

@@ -27,7 +27,7 @@ export function JoinCommands() {
   return (
     <>
       <Command
-        label="Save the server.properties that Quorate has printed at its start, then start a broker"
+        label="Start a broker with the server.properties from Quorate. npm start writes that file to .wrangler/state, and other commands print it"
         text={`kafka-storage.sh format --cluster-id${/^'?-/.test(id) ? "=" : " "}${id} --config server.properties\nkafka-server-start.sh server.properties`}
       />
       <Command

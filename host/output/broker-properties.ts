@@ -27,7 +27,12 @@ export const TIMEOUT_ADVICE = [
   ...SHORT_TIMEOUTS.map((line) => `  ${line}`),
 ];
 
-/** Describes how to start a broker of the cluster, one line each. */
+const NOTES = [
+  "Each additional broker needs its own node.id and log.dirs. Brokers on one machine also need different ports in listeners.",
+  "The broker's clients are User:ANONYMOUS. If the cluster has an authorizer, see docs/operating/access-control.md.",
+];
+
+/** Describes how to configure and start a broker of the cluster, one line each. */
 export function describeBroker(
   clusterId: string,
   bootstrapServers: readonly ControllerEndpoint[],
@@ -38,23 +43,36 @@ export function describeBroker(
     "",
     ...brokerProperties(clusterId, bootstrapServers, voters),
     "",
-    "Each further broker needs its own node.id and log.dirs. On one machine it needs another port in listeners, also in another cluster.",
-    "Its clients are User:ANONYMOUS. If the cluster has an authorizer, see docs/operating/access-control.md.",
-    "Format the broker's log directory once, then start the broker:",
-    "",
-    `  kafka-storage.sh format ${clusterIdOption(clusterId)} --config server.properties`,
-    "  kafka-server-start.sh server.properties",
+    ...NOTES,
+    ...describeBrokerStart(clusterId, "server.properties"),
   ];
 }
 
-/**
- * As one or two arguments of a POSIX shell. Kafka's tools take a separate value that begins with a
- * dash for an option.
- */
-function clusterIdOption(clusterId: string): string {
-  if (/^\w[\w.-]*$/.test(clusterId)) return `--cluster-id ${clusterId}`;
-  const quoted = `'${printable(clusterId).replaceAll("'", "'\\''")}'`;
-  return `--cluster-id${clusterId.startsWith("-") ? "=" : " "}${quoted}`;
+/** The properties and notes of `describeBroker`, as the text of a server.properties file. */
+export function brokerFileText(
+  clusterId: string,
+  bootstrapServers: readonly ControllerEndpoint[],
+  voters: readonly ControllerEndpoint[],
+): string {
+  const comments = NOTES.map((note) => `# ${note}`);
+  return [...comments, ...brokerProperties(clusterId, bootstrapServers, voters), ""].join("\n");
+}
+
+/** Describes how to start a broker whose properties are in the file `path`, one line each. */
+export function describeBrokerStart(clusterId: string, path: string): string[] {
+  // Kafka's tools take a separate value that begins with a dash for an option.
+  const separator = clusterId.startsWith("-") ? "=" : " ";
+  return [
+    "To join a Kafka broker, format its log directory once, and then start it:",
+    "",
+    `  kafka-storage.sh format --cluster-id${separator}${shellWord(clusterId)} --config ${shellWord(path)}`,
+    `  kafka-server-start.sh ${shellWord(path)}`,
+  ];
+}
+
+/** Quotes the text for a POSIX shell, if that is necessary. */
+function shellWord(text: string): string {
+  return /^[\w./][\w./-]*$/.test(text) ? text : `'${printable(text).replaceAll("'", "'\\''")}'`;
 }
 
 /** Returns a complete server.properties for one broker on this machine. */

@@ -1,6 +1,6 @@
 /** A newcomer's first steps: `npm start`, the README's requests, and the first guide. */
 
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { freePorts } from "../../host/ports.ts";
@@ -43,10 +43,10 @@ test("after the requests of the README, a stock broker passes messages before an
   pasteReadmeIntoZsh(cwd);
 
   const [port = 0] = await freePorts(1);
-  const properties = output()
-    .match(/^[a-z.]+=.+$/gm)!
-    .join("\n");
-  writeFileSync(join(cwd, "server.properties"), properties.replace(":9092", `:${port}`));
+  expect(output()).toContain("  kafka-server-start.sh .wrangler/state/server.properties\n");
+  expect(output()).not.toContain("process.roles");
+  const file = join(cwd, ".wrangler/state/server.properties");
+  writeFileSync(file, readFileSync(file, "utf8").replace(":9092", `:${port}`));
   await shell.run(`PATH=${await writeKafkaScripts()}:$PATH`);
   const before = (await client.quorum.get()).value;
   const steps = stepsOf("docs/getting-started/first-cluster.md", { 9092: port });

@@ -3,6 +3,8 @@
  * of a person.
  */
 
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { QuorateClient } from "../../client/quorate-client.ts";
@@ -41,7 +43,8 @@ async function takeTour({ cwd, client }: { cwd: string; client: QuorateClient })
 test("the tour gets the documented responses without a broker and again with one, and leaves the cluster as it was", async () => {
   const quorum = await startDev();
   await takeTour(quorum);
-  const { broker, session } = await startPrintedBroker(quorum.output(), testFolder());
+  const properties = readFileSync(join(quorum.cwd, ".wrangler/state/server.properties"), "utf8");
+  const { broker, session } = await startPrintedBroker(properties + quorum.output(), testFolder());
   await takeTour(quorum);
   await session.produce("orders", { prefix: "after", count: 10 });
   expect(await session.consume("orders", { group: "g", count: 20 })).toMatchObject({
