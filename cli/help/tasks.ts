@@ -122,10 +122,10 @@ quorate acl allow User:alice --read-only
 quorate acl remove User:ci --create-prefix ci-
 quorate acl list User:alice
 quorate voter list
-quorate voter add 4
-quorate voter remove 2
-quorate voter lead 3
-quorate voter replace 2 4
+quorate voter add 3003
+quorate voter remove 3001
+quorate voter lead 3002
+quorate voter replace 3001 3003
 quorate snapshot list
 quorate snapshot create
 quorate snapshot download --to snapshots

@@ -42,7 +42,7 @@ export function addStartCommand(program: Command): void {
     .option("--cluster-id <id>", "id of a new cluster, any text (default: a random UUID)")
     .option(
       "--controller-ids <id,...>",
-      "node ids of the controllers of a new cluster, such as 1 for only one (default: 1,2,3)",
+      "node ids of the controllers of a new cluster, such as 3000 for only one (default: 3000,3001,3002)",
       controllerIdListOf,
     )
     .option(

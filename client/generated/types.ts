@@ -349,6 +349,7 @@ export interface ControllerFault {
     | "quorum-conflict"
     | "broker-ahead"
     | "broker-stuck"
+    | "broker-id-conflict"
     | "brokers-silent"
     | "replica-emptied"
     | "disk-full"

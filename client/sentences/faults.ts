@@ -91,6 +91,12 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     remedy:
       "Check their logs, and the proxies between them and the controllers. If the cause is in a broker, restart it. Stop no other broker until then.",
   },
+  "broker-id-conflict": {
+    cause:
+      "A broker has the same node ID as a controller. A Kafka broker crashes whenever that controller is the leader.",
+    remedy:
+      "Give the broker another `node.id` and empty log directories, and unregister its old ID. If it already stores messages, read docs/operating/faults.md#broker-id-conflict first.",
+  },
   "brokers-silent": {
     cause:
       "All brokers have fallen silent together, so their fencing is on hold. They keep their partitions, but may be down.",

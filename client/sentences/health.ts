@@ -79,7 +79,13 @@ const MAX_BEHIND_MS = 30_000;
 const MAX_NAMED_BROKERS = 4;
 
 /** The active controller reports these faults, but their causes are in the brokers. */
-const BROKER_FAULTS = ["broker-ahead", "broker-stuck", "brokers-silent", "replica-emptied"];
+const BROKER_FAULTS = [
+  "broker-ahead",
+  "broker-stuck",
+  "broker-id-conflict",
+  "brokers-silent",
+  "replica-emptied",
+];
 
 const PARTITION_RULES = [
   {

@@ -13,7 +13,7 @@ import { quickCounts } from "../state/counts.ts";
 import { atOffset, href } from "../state/location.ts";
 import { useEvents } from "../state/log-window.ts";
 import { useQuery } from "../state/query.ts";
-import { follower } from "../state/voters.ts";
+import { follower, members } from "../state/voters.ts";
 
 /** Larger clusters are probably in use, and the tour stops nodes. */
 const MAX_TOPICS = 100;
@@ -99,12 +99,17 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       commands: (
         <Command
           label="Transfer the leadership to a voter that is not the leader, for example"
-          text="npx quorate voter lead 2"
+          text={`npx quorate voter lead ${followerId()}`}
         />
       ),
       result: seen(elections.find(({ firstOffset }) => firstOffset > 0)),
     },
   ];
+}
+
+function followerId(): number | string {
+  const voter = members.value?.data.find(({ state }) => state?.role === "follower");
+  return voter?.controller_id ?? "<id>";
 }
 
 function snapshotSteps(list: KafkaSnapshotList | undefined): Step[] {

@@ -7,7 +7,11 @@ import { isAuthenticationRequired } from "../../workers/gateway/auth/access.ts";
 import { gatewayClient } from "../network/outbound/gateway-client.ts";
 import { parseEvent } from "../output/log-event.ts";
 import { checkPortsFree, freePortRange, LOOPBACK } from "../ports.ts";
-import { controllerIdsOf, writeControllerIds } from "../storage/data/controller-ids.ts";
+import {
+  controllerIdsOf,
+  hasControllers,
+  writeControllerIds,
+} from "../storage/data/controller-ids.ts";
 import {
   checkUnknownPort,
   choosePort,
@@ -90,7 +94,7 @@ export interface StartOptions {
   kafkaPort?: number | undefined;
   /** The id of a new cluster. Default: a random UUID. */
   clusterId?: string | undefined;
-  /** The node ids, ascending. Default: those of the existing cluster, or 1, 2 and 3. */
+  /** The node ids, ascending. Default: those of the existing cluster, or 3000, 3001 and 3002. */
   controllerIds?: readonly number[] | undefined;
   /** Runs `quorate controller` for each voter. */
   processes: boolean;
@@ -247,7 +251,7 @@ async function prepare(data: string, options: StartOptions) {
     ...httpPorts.map((port) => ({ port, advice: httpAdvice })),
     ...endpoints.map(({ port }) => ({ port, advice: kafkaAdvice })),
   ]);
-  if (ids.join() !== controllerIdsOf(data).join()) writeControllerIds(data, ids);
+  if (!hasControllers(data)) writeControllerIds(data, ids);
   return { httpPort, kafkaPort, endpoints };
 }
 
@@ -270,7 +274,7 @@ function checkLayout(data: string, processes: boolean): void {
       `The cluster in ${data} was created ${processes ? "without" : "with"} --processes, and must be started the same way. For a new cluster, use --data for another folder.`,
     );
   }
-  if (readCreatedPort(data) !== null && ![single, launched].some(existsSync))
+  if (readCreatedPort(data) !== null && !hasControllers(data))
     throw new Error(lostClusterMessage(data));
 }
 
@@ -281,10 +285,7 @@ function checkLayout(data: string, processes: boolean): void {
 function chooseIds(data: string, { controllerIds, demo }: StartOptions): readonly number[] {
   const stored = controllerIdsOf(data);
   const ids = controllerIds ?? stored;
-  if (
-    ids.join() !== stored.join() &&
-    [singleFolder(data), processesFolder(data)].some(existsSync)
-  ) {
+  if (ids.join() !== stored.join() && hasControllers(data)) {
     throw new Error(
       `The controllers in ${data} have the ids ${stored.join()}. Omit --controller-ids, or use --data for another folder.`,
     );

@@ -2,14 +2,14 @@
 // (docs/getting-started/embedding.md).
 
 import { QuorateClient } from "../../client/quorate-client.ts";
-import { MAX_CONTROLLERS } from "../../workers/bindings/placement.ts";
+import { defaultControllerIds, MAX_CONTROLLERS } from "../../workers/bindings/placement.ts";
 import { requireSupportedPlatform } from "../workerd/platform.ts";
 import { DemoCluster } from "./demo/demo-cluster.ts";
 import { start } from "./start.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 
 export interface TestQuorumOptions {
-  /** The number of controllers, from 1 to 9. Their ids begin at 1. Default: 1. */
+  /** The number of controllers, from 1 to 9. Their IDs begin at 3000. Default: 1. */
   readonly controllers?: number | undefined;
   /**
    * The number of simulated brokers, from 0 to 100. Their ids begin at 11. They store no messages.
@@ -68,7 +68,7 @@ export async function startQuorum(options: TestQuorumOptions = {}): Promise<Test
     httpPort: 0,
     kafkaPort: 0,
     processes: false,
-    controllerIds: idsFrom(1, controllers),
+    controllerIds: defaultControllerIds(controllers),
     properties,
     release,
   };
@@ -82,7 +82,7 @@ export async function startQuorum(options: TestQuorumOptions = {}): Promise<Test
   const token = quorum.accessToken ?? undefined;
   const client = new QuorateClient({ url, clusterId, token });
   const simulated = new DemoCluster(client);
-  const brokerIds = idsFrom(FIRST_BROKER_ID, brokers);
+  const brokerIds = Array.from({ length: brokers }, (_, index) => FIRST_BROKER_ID + index);
   const silentIds = new Set<number>();
   const checked = (id: number): number => {
     if (brokerIds.includes(id)) return id;
@@ -120,10 +120,6 @@ export async function startQuorum(options: TestQuorumOptions = {}): Promise<Test
 }
 
 function ignore(): void {}
-
-function idsFrom(first: number, length: number): number[] {
-  return Array.from({ length }, (_, index) => first + index);
-}
 
 function requireCount(name: string, count: number, min: number, max: number): void {
   if (!Number.isInteger(count) || count < min || count > max)

@@ -10,12 +10,12 @@ import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-conf
 import { MAX_SOURCE_EPOCH } from "../../src/controller/migration/restore/takeover.ts";
 import { SnapshotUpload } from "../../src/controller/node/snapshot-upload.ts";
 import { sqlStores } from "../../src/controller/storage/node-stores.ts";
-import { MAX_CONTROLLERS } from "../../workers/bindings/placement.ts";
+import { defaultControllerIds, MAX_CONTROLLERS } from "../../workers/bindings/placement.ts";
 import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import { restoredDocument } from "../../workers/gateway/backup/restore-cluster.ts";
 import { showProgress } from "../output/progress.ts";
-import { DEFAULT_CONTROLLER_IDS, writeControllerIds } from "../storage/data/controller-ids.ts";
+import { writeControllerIds } from "../storage/data/controller-ids.ts";
 import { writeCreatedPort } from "../storage/data/created-port.ts";
 import { CLUSTER_ENTRIES, lockDataFolder, requireStopped } from "../storage/data/data-lock.ts";
 import { META_PROPERTIES } from "../storage/data/meta-properties.ts";
@@ -115,8 +115,9 @@ function idsFor(source: Source, { controllerIds, controllers }: FolderOptions): 
   if (given !== undefined && given.length > MAX_CONTROLLERS)
     throw new Error(`A data folder has at most ${MAX_CONTROLLERS} controllers.`);
   const former = source.controllers.map(({ id }) => id);
-  const isKept = former.length >= DEFAULT_CONTROLLER_IDS.length && former.length <= MAX_CONTROLLERS;
-  return given ?? freeIds(isKept ? former : DEFAULT_CONTROLLER_IDS, source);
+  const defaultIds = defaultControllerIds();
+  const isKept = former.length >= defaultIds.length && former.length <= MAX_CONTROLLERS;
+  return given ?? freeIds(isKept ? former : defaultIds, source);
 }
 
 /** Returns the folder with the former controllers; null if there were none. */

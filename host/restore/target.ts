@@ -1,6 +1,7 @@
 // The new controllers of a restore, an import or an export.
 
 import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
+import { FIRST_CONTROLLER_ID } from "../../workers/bindings/placement.ts";
 import { DEFAULT_KAFKA_PORT, LOOPBACK } from "../ports.ts";
 import type { Risk } from "./checks.ts";
 import type { Source } from "./source.ts";
@@ -27,11 +28,6 @@ export interface TargetOptions {
   readonly adminPrincipal?: string | undefined;
 }
 
-/**
- * Far from the ids that further brokers get. Kafka's tests number their controllers from here too.
- */
-const FIRST_FREE_ID = 3000;
-
 /** `preferred`, or if a broker has one of them, as many ids that no broker has. Ascending. */
 export function freeIds(
   preferred: readonly number[],
@@ -40,7 +36,7 @@ export function freeIds(
   const taken = new Set(brokerIds);
   if (!preferred.some((id) => taken.has(id))) return preferred;
   const ids: number[] = [];
-  for (let id = FIRST_FREE_ID; ids.length < preferred.length; id++)
+  for (let id = FIRST_CONTROLLER_ID; ids.length < preferred.length; id++)
     if (!taken.has(id)) ids.push(id);
   return ids;
 }

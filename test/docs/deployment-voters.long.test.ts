@@ -53,7 +53,7 @@ function startWrites(client: QuorateClient) {
 test(
   "a broker keeps running while one voter grows to 3, all are replaced, and they grow to 5 and shrink to 1",
   async () => {
-    const cwd = project(1);
+    const cwd = project([1]);
     const deployment = await serve(cwd);
     const { client } = clientOf(deployment);
     const { value: token } = await client.accessTokens.create({ principal: "Broker:bridge" });
@@ -109,7 +109,7 @@ test(
 test(
   "requests for unknown voters create no object, and a restarted gateway finds the added voters",
   async () => {
-    const deployment = await serve(project(3));
+    const deployment = await serve(project([1, 2, 3]));
     const { client, env } = clientOf(deployment);
     const { changes, placed, voters, lines } = voterCommands(client);
     for (const id of [1, 2, 3]) await changes.replace(id, id + 3);

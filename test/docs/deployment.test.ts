@@ -18,7 +18,7 @@ async function scan(url: string): Promise<string[]> {
   const routes = [
     ...ROUTES,
     { method: "GET", path: "/" },
-    { method: "GET", path: "/controllers/1/kafka" },
+    { method: "GET", path: "/controllers/3000/kafka" },
   ];
   const served = new Set<string>();
   const scanRoute = async ({ method, path }: (typeof routes)[number], index: number) => {
@@ -45,7 +45,7 @@ async function scan(url: string): Promise<string[]> {
 
 /** Replaces what differs between runs: offsets, epochs, and the id of the active controller. */
 function masked(output: string): string {
-  return output.replaceAll(/(?<=(?:offset|epoch)":)\d+|(?<="leader_id":)[1-3]\b/g, "N");
+  return output.replaceAll(/(?<=(?:offset|epoch)":)\d+|(?<="leader_id":)300[0-2]\b/g, "N");
 }
 
 async function followBrokerGuide(cwd: string, port: string): Promise<void> {

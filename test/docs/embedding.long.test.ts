@@ -102,13 +102,13 @@ test("Quorate runs below a path of the same Worker without printing errors, and 
   expect(await (await fetch(`${origin}/quorate/`)).text()).toContain("<title>Quorate</title>");
   // It restarts controllers under open feeds and a bridge, and purges its cluster.
   await run(`npx quorate smoke-test --url ${origin}/quorate`);
-  await run("npx quorate voter replace 2 --yes");
+  await run("npx quorate voter replace 3001 --yes");
   await dev.stop();
   const log = dev.output().split("The data is kept.\n")[1]!.trim().split("\n");
   expect(log.filter((line) => !/^\d\d:\d\d:\d\d (\[[\w-]+\] )?\S+(?<!:) /.test(line))).toEqual([]);
   expect(dev.output()).not.toMatch(/error/i);
   expect(dev.output()).toContain(" purged the cluster named ");
-  expect(dev.output()).toContain(" controller 2 is deleted\n");
+  expect(dev.output()).toContain(" controller 3001 is deleted\n");
 
   const ports = `--ip 127.0.0.1 --port ${port} --inspector-port ${inspectorPort}`;
   await serve(`${commandsWith("app/wrangler.toml")} ${ports}`, "Ready on");

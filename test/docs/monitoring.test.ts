@@ -263,6 +263,7 @@ test("each fault fires its own alert while it lasts, and after a repair between 
       "controller-down",
       "broker-ahead",
       "broker-stuck",
+      "broker-id-conflict",
       "brokers-silent",
       "replica-emptied",
     ].includes(fault)

@@ -92,7 +92,7 @@ async function checkProxy(
       `grep -m 1 -o orders <(${curl} -m 30 "${url}/log/feed?offset=0&type=TOPIC_RECORD") | uniq`,
     ),
   ).toBe("orders");
-  const socket = new WebSocket(`wss://localhost:${tlsPort}/controllers/2/kafka`, {
+  const socket = new WebSocket(`wss://localhost:${tlsPort}/controllers/3001/kafka`, {
     ca: readFileSync(certificate),
     headers: { authorization },
   });

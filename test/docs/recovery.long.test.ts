@@ -80,7 +80,7 @@ test("a data folder continues from its last voter, at the ports that the brokers
 }, 600_000);
 
 test("a new deployment continues from the last object of the former one", async () => {
-  const cwd = project(3);
+  const cwd = project([1, 2, 3]);
   const former = await serve(cwd);
   const env = former.createCluster();
   const ports = await replaceVoters(

@@ -68,10 +68,11 @@ export async function runUntil(
   return { child, stop, output: () => output };
 }
 
-/** The arguments of `quorate start` with a new data folder and free ports. */
+/** The arguments of `quorate start` with a new data folder, free ports and small node IDs. */
 export async function startArguments(...options: readonly string[]) {
   const data = join(testFolder(), "data");
   const [httpPort, kafkaPort] = [await freeTriple(), await freeTriple()];
+  const controllerIds = [1, 2, 3];
   const args = [
     MAIN,
     "start",
@@ -81,7 +82,8 @@ export async function startArguments(...options: readonly string[]) {
     `${httpPort}`,
     "--kafka-port",
     `${kafkaPort}`,
+    `--controller-ids=${controllerIds}`,
     ...options,
   ];
-  return { args, data, httpPort, kafkaPort, url: `http://127.0.0.1:${httpPort}` };
+  return { args, data, httpPort, kafkaPort, controllerIds, url: `http://127.0.0.1:${httpPort}` };
 }

@@ -9,13 +9,16 @@ import { freeTriple } from "./free-triple.ts";
 
 export const OFFLINE = { WRANGLER_SEND_METRICS: "false", CLOUDFLARE_CF_FETCH_ENABLED: "false" };
 
-/** A folder with the project's wrangler.toml. */
-export function project(controllerCount: number): string {
+/** A folder with the project's wrangler.toml. Pass the number of controllers, or their IDs. */
+export function project(controllers: number | readonly number[]): string {
   const cwd = testFolder();
   const config = readFileSync(join(ROOT, "wrangler.toml"), "utf8");
   writeFileSync(
     join(cwd, "wrangler.toml"),
-    config.replace('COUNT = "3"', `COUNT = "${controllerCount}"`),
+    config.replace(
+      'COUNT = "3"',
+      `${Array.isArray(controllers) ? "IDS" : "COUNT"} = "${controllers}"`,
+    ),
   );
   for (const name of ["cli", "host", "ops", "tools", "workers"])
     symlinkSync(join(ROOT, name), join(cwd, name));

@@ -5,7 +5,7 @@ import { onTestFinished } from "vitest";
 import { builtWorker } from "#worker";
 import { type CreateClusterRequest, QuorateClient } from "../../client/quorate-client.ts";
 import { newSecret } from "../../host/storage/secrets/secret-sources.ts";
-import { WORKER_OPTIONS } from "../harness/deployment/miniflare-options.ts";
+import { smallIds, WORKER_OPTIONS } from "../harness/deployment/miniflare-options.ts";
 import { waitMs } from "../harness/wait.ts";
 import { testFolder } from "./command.ts";
 
@@ -16,6 +16,7 @@ interface Options {
   readonly folder?: string;
   /** The bundle of the Worker. */
   readonly script?: string;
+  /** The controllers get small IDs, unless CONTROLLER_COUNT asks for the default ones. */
   readonly vars?: Readonly<Record<string, string | Record<string, string>>>;
 }
 
@@ -27,7 +28,11 @@ export async function deploy({ folder = testFolder(), script, vars }: Options = 
     ...convertV4MiniflareOptions({
       script: script ?? (await builtWorker()),
       ...WORKER_OPTIONS,
-      bindings: { BOOTSTRAP_TOKEN: DEPLOYMENT_TOKEN, ...vars },
+      bindings: {
+        BOOTSTRAP_TOKEN: DEPLOYMENT_TOKEN,
+        ...(vars?.CONTROLLER_COUNT === undefined && { CONTROLLER_IDS: smallIds(3) }),
+        ...vars,
+      },
       handleStructuredLogs: ({ message }: { readonly message: string }) =>
         void lines.push(message.startsWith("{") ? JSON.parse(message) : { event: "text", message }),
     }),

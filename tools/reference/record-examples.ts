@@ -13,6 +13,7 @@ import {
   WITH_AUTHORIZER,
 } from "../../test/unit/gateway/live-gateway.ts";
 import { readSome, requestOf } from "../../test/unit/gateway/operation.ts";
+import { defaultControllerIds } from "../../workers/bindings/placement.ts";
 import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
 import type { RecordedExample } from "../../workers/gateway/docs/openapi.ts";
 import { DEPLOYMENT_ROUTES } from "../../workers/gateway/registry/deployment-routes.ts";
@@ -22,7 +23,8 @@ import { WRITTEN_EXAMPLES } from "./written-examples.ts";
 
 const ORIGIN = "http://127.0.0.1:8080";
 const STREAM_LINES = 3;
-const CONTROLLERS = [1, 2, 3].map((id) => ({ id, host: "127.0.0.1", port: 9092 + id }));
+const IDS = defaultControllerIds();
+const CONTROLLERS = IDS.map((id, index) => ({ id, host: "127.0.0.1", port: 9093 + index }));
 const WITH_BOOTSTRAP_TOKEN = { Authorization: `Bearer ${BOOTSTRAP_TOKEN}` };
 
 const recorded = new Map(Object.entries(WRITTEN_EXAMPLES));
@@ -33,7 +35,11 @@ function newGateway(): LiveGateway {
     "super.users": "User:admin",
     [AUTHENTICATION_REQUIRED]: "true",
   };
-  const gateway = new LiveGateway(21, { properties, bootstrapToken: BOOTSTRAP_TOKEN });
+  const gateway = new LiveGateway(21, {
+    controllers: IDS,
+    properties,
+    bootstrapToken: BOOTSTRAP_TOKEN,
+  });
   Date.now = () => gateway.cluster.nowMs;
   return gateway;
 }
@@ -79,7 +85,8 @@ async function recordCluster(gateway: LiveGateway): Promise<void> {
   gateway.token = (
     await send("createCluster", { body, headers: WITH_BOOTSTRAP_TOKEN })
   ).access_token;
-  await send("transferLeadership", { body: { controller_id: (gateway.cluster.leader() % 3) + 1 } });
+  const followerId = IDS.find((id) => id !== gateway.cluster.leader());
+  await send("transferLeadership", { body: { controller_id: followerId } });
   const registrations = [];
   for (const broker_id of [101, 102]) {
     const listeners = [{ name: "PLAINTEXT", host: `broker-${broker_id}.example.com`, port: 9092 }];
@@ -105,7 +112,11 @@ async function recordCluster(gateway: LiveGateway): Promise<void> {
   await send("deleteTopic", { params: { topic_name: "payments" } });
   gateway.cluster.run(1000);
   await gateway.makeToken("User:alice");
-  for (const example of EXAMPLES) await record(gateway, example);
+  for (const example of EXAMPLES) {
+    const hasController = example.status === undefined && example.params?.controller_id;
+    const params = { ...example.params, ...(hasController && { controller_id: IDS[0] ?? 0 }) };
+    await record(gateway, { ...example, params });
+  }
 }
 
 async function recordRestore(source: LiveGateway): Promise<void> {

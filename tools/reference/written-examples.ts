@@ -17,7 +17,7 @@ const registered = {
   name: "staging",
   url: `${ORIGIN}/clusters/staging`,
   state: "active",
-  controller_ids: [1, 2, 3],
+  controller_ids: [3000, 3001, 3002],
   regions: [],
   jurisdiction: null,
   properties: {},
@@ -28,9 +28,9 @@ const registered = {
 const ofStaging = { target: STAGING, status: 200, response: registered };
 
 export const WRITTEN_EXAMPLES: Readonly<Record<string, RecordedExample>> = {
-  addVoter: { target: `${CLUSTER}/quorum/voters`, body: { controller_id: 4 }, status: 204 },
-  removeVoter: { target: `${CLUSTER}/quorum/voters/4`, status: 204 },
-  unregisterController: { target: `${CLUSTER}/controllers/4`, status: 204 },
+  addVoter: { target: `${CLUSTER}/quorum/voters`, body: { controller_id: 3003 }, status: 204 },
+  removeVoter: { target: `${CLUSTER}/quorum/voters/3003`, status: 204 },
+  unregisterController: { target: `${CLUSTER}/controllers/3003`, status: 204 },
   listRegisteredClusters: {
     target: REGISTRY,
     status: 200,

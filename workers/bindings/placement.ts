@@ -14,6 +14,11 @@ export const MAX_CONTROLLERS = 9;
 /** What `parseControllerIds` accepts, for error messages. */
 export const ID_LIST = `1 to ${MAX_CONTROLLERS} distinct integers from 0 to 2147483647, separated by commas`;
 const DEFAULT_COUNT = 3;
+/**
+ * Brokers are usually numbered from 0 or 1, and a Kafka broker exits when a controller with its own
+ * ID becomes the leader. Kafka's own tests number their controllers from here too.
+ */
+export const FIRST_CONTROLLER_ID = 3000;
 export const HINTS: readonly DurableObjectLocationHint[] = [
   "wnam",
   "enam",
@@ -27,6 +32,11 @@ export const HINTS: readonly DurableObjectLocationHint[] = [
   "afr",
   "me",
 ];
+
+/** The node IDs of the controllers of a new cluster, unless its creator chooses others. */
+export function defaultControllerIds(count = DEFAULT_COUNT): number[] {
+  return Array.from({ length: count }, (_, index) => FIRST_CONTROLLER_ID + index);
+}
 
 /** The ids in the order of the text; null unless it is an `ID_LIST`. */
 export function parseControllerIds(text: string): number[] | null {
@@ -43,8 +53,8 @@ export function controllerIds(vars: DeploymentVars): number[] {
 /** In the order of CONTROLLER_LOCATIONS. */
 export function listedIds({ CONTROLLER_IDS, CONTROLLER_COUNT }: DeploymentVars): number[] {
   if (CONTROLLER_IDS !== undefined) return parseControllerIds(String(CONTROLLER_IDS)) ?? [];
-  const length = isCount(Number(CONTROLLER_COUNT)) ? Number(CONTROLLER_COUNT) : DEFAULT_COUNT;
-  return Array.from({ length }, (_, index) => index + 1);
+  const count = Number(CONTROLLER_COUNT);
+  return defaultControllerIds(isCount(count) ? count : DEFAULT_COUNT);
 }
 
 function isCount(count: number): boolean {
@@ -53,7 +63,7 @@ function isCount(count: number): boolean {
 
 /**
  * The first voter whose default region a controller has. Later ids take the regions in turn: with
- * 1, 2 and 3, controller 4 has that of 1.
+ * 3000, 3001 and 3002, controller 3003 has that of 3000.
  */
 function homeOf(vars: DeploymentVars, controllerId: number): number {
   const ids = controllerIds(vars);

@@ -20,8 +20,8 @@ export type QuorateEnv = {
   /** The number of the first voters. Default: 3. */
   CONTROLLER_COUNT?: string;
   /**
-   * Their node ids, separated by commas. Replaces CONTROLLER_COUNT, which stands for the ids from 1
-   * upwards.
+   * Their node ids, separated by commas. Replaces CONTROLLER_COUNT, which stands for the IDs from
+   * 3000 upwards.
    */
   CONTROLLER_IDS?: string;
   /** Cloudflare's location hints in the order of the controller ids, separated by commas. */

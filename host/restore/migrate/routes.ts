@@ -4,6 +4,7 @@
 import { listed } from "../../../src/base/name-list.ts";
 import type { ControllerEndpoint } from "../../../src/controller/call-data/controller-facts.ts";
 import { BOOTSTRAP_SERVERS } from "../../../src/controller/config/properties/node-config.ts";
+import { defaultControllerIds } from "../../../workers/bindings/placement.ts";
 import { addressText } from "../../controller/controller-file.ts";
 import { LOOPBACK } from "../../ports.ts";
 import { freeIds } from "../target.ts";
@@ -191,7 +192,7 @@ function stopAndImport(layout: Layout): Route {
 /** For dedicated controllers whose listener is that of a bridge. */
 export function routeToCloudflare(layout: Layout): Route {
   const { controllers, leaderId, clientOptions } = layout;
-  const ids = freeIds([1, 2, 3], layout);
+  const ids = freeIds(defaultControllerIds(), layout);
   const added =
     layout.chosen ?? ids.map((id, i) => ({ id, host: LOOPBACK, port: FIRST_NEW_PORT + i }));
   const token = clientOptions.length > 0 ? " --token-file .quorate-follow/quorate/local-token" : "";

@@ -1,6 +1,7 @@
 /**
- * Raises the faults about brokers that stay unfenced, and so look healthy: those that get no
- * metadata, those that are held, and those with emptied replicas that must not lead.
+ * Raises the faults about brokers whose problem is not visible in their own state: those that get
+ * no metadata, those that are held, those with emptied replicas that must not lead, and those that
+ * have the node ID of a voter.
  */
 
 import { listedWithoutCount } from "../../base/name-list.ts";
@@ -12,22 +13,28 @@ import type { Faults } from "../engine/reporting/faults.ts";
 
 type Brokers = readonly { readonly brokerId: number }[];
 
+type Findings = Readonly<
+  Record<"heldBrokers" | "stuckBrokers" | "emptiedBrokers" | "conflictingBrokers", Brokers>
+>;
+
 interface BrokerFaultsParts {
   readonly guard: ObserverGuard;
   readonly replica: Pick<Replica, "isLeader">;
   readonly faults: Faults;
   readonly holdMs: number;
   /** The findings of the active controller. */
-  readonly monitor: () =>
-    | Readonly<Record<"heldBrokers" | "stuckBrokers" | "emptiedBrokers", Brokers>>
-    | undefined;
+  readonly monitor: () => Findings | undefined;
 }
 
 const MAX_NAMED_BROKERS = 20;
+/** The broker exits at once, so the fault must last until its operator has had time to look. */
+const CONFLICT_REPORT_MS = 5 * 60_000;
 
 export class BrokerFaults {
   readonly #parts: BrokerFaultsParts;
   readonly #holdNote: string;
+  /** When a broker last tried to join with the node ID of a voter, by that ID. */
+  readonly #conflictsMs = new Map<number, number>();
 
   constructor(parts: BrokerFaultsParts) {
     this.#parts = parts;
@@ -36,7 +43,12 @@ export class BrokerFaults {
     this.#holdNote = `; the hold lasts at most ${limit}`;
   }
 
-  /** A leader has periodic tasks, so this needs no deadline. */
+  /** Reports a broker that cannot even register, because it has the node ID of this voter. */
+  onIdConflict(voterId: number, nowMs: number): void {
+    this.#conflictsMs.set(voterId, nowMs);
+  }
+
+  /** A leader has periodic tasks and a follower fetches, so this needs no deadline. */
   endBatch(nowMs: number): void {
     const { guard, replica, monitor } = this.#parts;
     const { heldBrokers = [], stuckBrokers = [], emptiedBrokers = [] } = monitor() ?? {};
@@ -46,6 +58,16 @@ export class BrokerFaults {
     this.#report("broker-stuck", without(stuckBrokers, ahead), nowMs);
     this.#report("brokers-silent", heldBrokers, nowMs, this.#holdNote);
     this.#report("replica-emptied", emptiedBrokers, nowMs);
+    this.#report("broker-id-conflict", this.#conflictingBrokers(nowMs), nowMs);
+  }
+
+  #conflictingBrokers(nowMs: number): Brokers {
+    const registered = this.#parts.monitor()?.conflictingBrokers ?? [];
+    if (this.#conflictsMs.size === 0) return registered;
+    for (const [id, seenMs] of this.#conflictsMs)
+      if (nowMs - seenMs > CONFLICT_REPORT_MS) this.#conflictsMs.delete(id);
+    const turnedAway = Array.from(this.#conflictsMs.keys(), (brokerId) => ({ brokerId }));
+    return [...registered, ...without(turnedAway, registered)];
   }
 
   #report(name: FaultName, brokers: Brokers, nowMs: number, note = ""): void {

@@ -53,6 +53,11 @@ export class BrokerMonitor {
   stuckBrokers: readonly BrokerState[] = [];
   /** Brokers whose emptied replicas kept a partition offline at the last check. */
   emptiedBrokers: readonly { readonly brokerId: number }[] = [];
+  /**
+   * The registered brokers that had the node ID of a Quorate voter at the last check. An Apache
+   * voter may share its ID with a broker, because one process can have both roles.
+   */
+  conflictingBrokers: readonly BrokerState[] = [];
 
   /** Gives every unfenced broker a full session. */
   constructor(scope: DecisionScope, answerFetches: () => void, nowMs: number) {
@@ -150,6 +155,8 @@ export class BrokerMonitor {
     this.heldBrokers = view.brokers().filter((broker) => detector.isHeld(broker, nowMs));
     this.stuckBrokers = view.brokers().filter((broker) => this.#sessions.isStuck(broker, nowMs));
     this.emptiedBrokers = firstBlockingReplicas(view);
+    const { quorateVoters } = this.#scope.apachePeers;
+    this.conflictingBrokers = quorateVoters.flatMap(({ id }) => view.broker(id) ?? []);
     return null;
   }
 

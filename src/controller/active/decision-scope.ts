@@ -27,7 +27,7 @@ export interface DecisionScope {
   readonly budget: WorkBudget;
   /** The newest voters, committed or not. */
   readonly voters: () => readonly Voter[];
-  readonly apachePeers: Pick<ApachePeers, "isMixed" | "mixedMs" | "description">;
+  readonly apachePeers: Pick<ApachePeers, "isMixed" | "mixedMs" | "description" | "quorateVoters">;
   readonly sessions: BrokerSessions;
   readonly detector: FailureDetector;
   readonly mutationQuotas: MutationQuotas;

@@ -54,6 +54,8 @@ export const FAULT_NAMES = [
    * committed log.
    */
   "broker-stuck",
+  /** A broker has the node ID of a voter, and exits whenever that voter leads. */
+  "broker-id-conflict",
   /** All brokers have fallen silent together, and this leader holds their fencing back. */
   "brokers-silent",
   /**

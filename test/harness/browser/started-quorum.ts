@@ -91,8 +91,9 @@ export async function startQuorum(
           replicationFactor: 3,
         }));
         await waitUntil(`load-${first} is created`, WAIT_MS, async () => {
-          const { leader_id: leaderId } = (await client.quorum.get()).value;
-          const connection = await KafkaClient.open(port + 2 + leaderId);
+          const { leader_id: leaderId, endpoints } = (await client.quorum.get()).value;
+          const leader = endpoints.find(({ controller_id: id }) => id === leaderId);
+          const connection = await KafkaClient.open(leader!.port);
           const response = await connection
             .call("createTopics", { topics, timeoutMs: WAIT_MS })
             .finally(() => connection.close());

@@ -12,7 +12,7 @@ import { QuorateClient } from "../../../client/quorate-client.ts";
 import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
 import { bundleWorker } from "../../../tools/build/worker.ts";
 import { waitMs } from "../wait.ts";
-import { WORKER_OPTIONS } from "./miniflare-options.ts";
+import { smallIds, WORKER_OPTIONS } from "./miniflare-options.ts";
 import { ABORT_PATH, USAGE_PATH, type Usage } from "./usage.ts";
 
 const ENTRY = fileURLToPath(new URL("./metered-worker.ts", import.meta.url));
@@ -22,7 +22,7 @@ const MAIN_WORKER = "quorate";
 
 export interface DeploymentOptions {
   readonly controllerCount: number;
-  /** The value of CONTROLLER_IDS, for other ids than those from 1 on. */
+  /** The value of CONTROLLER_IDS. Default: `smallIds`. */
   readonly controllerIds?: string;
   readonly properties?: Readonly<Record<string, string>>;
   /** The folder of the storage; a temporary one if absent. */
@@ -120,8 +120,7 @@ export async function deploy(options: DeploymentOptions) {
     bindings: {
       ...(maxPages !== undefined && { MAX_PAGES: maxPages }),
       BOOTSTRAP_TOKEN: bootstrapToken,
-      CONTROLLER_COUNT: String(controllerCount),
-      ...(options.controllerIds && { CONTROLLER_IDS: options.controllerIds }),
+      CONTROLLER_IDS: options.controllerIds ?? smallIds(controllerCount),
       CONTROLLER_PROPERTIES: properties,
     },
   };

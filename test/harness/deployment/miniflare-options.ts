@@ -15,3 +15,8 @@ export const WORKER_OPTIONS = {
   r2Buckets: ["BACKUPS"],
   unsafeTriggerHandlers: true,
 };
+
+/** A value of CONTROLLER_IDS with the IDs from 1 on, which are easier to read than the defaults. */
+export function smallIds(count: number): string {
+  return Array.from({ length: count }, (_, index) => index + 1).join();
+}

@@ -15,6 +15,7 @@ import { builtWorker } from "#worker";
 import { freePorts, LOOPBACK } from "../../../host/ports.ts";
 import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
 import { accessTo, DeploymentLog, type DeploymentOptions } from "../deployment/deployment.ts";
+import { smallIds } from "../deployment/miniflare-options.ts";
 import { waitUntil } from "../kafka/deadline.ts";
 import { waitMs } from "../wait.ts";
 import type { Conditions, Control, ObjectUsage, PlatformUsage } from "./conditions.ts";
@@ -136,7 +137,7 @@ function configOf(options: PlatformOptions, controlPort: number, isolatePorts: r
   const { rawConfig: wrangler } = readConfig({ config: join(project, "wrangler.toml") });
   const variables = {
     ...wrangler.vars,
-    ...(options.controllerCount && { CONTROLLER_COUNT: String(options.controllerCount) }),
+    CONTROLLER_IDS: smallIds(options.controllerCount ?? 3),
     ...(options.properties && { CONTROLLER_PROPERTIES: options.properties }),
     BOOTSTRAP_TOKEN: options.bootstrapToken,
     KV_BINDINGS: (wrangler.kv_namespaces ?? []).map(({ binding }) => binding),

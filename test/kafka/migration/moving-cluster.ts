@@ -1,7 +1,7 @@
 /** Stock brokers whose controllers are replaced, always at the same three addresses. */
 
 import { execFile } from "node:child_process";
-import { cpSync } from "node:fs";
+import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { QuorateClient } from "../../../client/quorate-client.ts";
@@ -77,7 +77,9 @@ export class MovingCluster {
   async startQuorate(data: string): Promise<RunningQuorum & { client: QuorateClient }> {
     const ports = { httpPort: await freeTriple(), kafkaPort: this.#ports[0] };
     const options = { data, ...ports, processes: false, release: "3.9", properties: AUTHORIZER };
-    this.#quorate = await start(options, (line) => this.events.push(line));
+    // A new cluster gets the IDs of `startApache`, so that it can be exported to those nodes.
+    const controllerIds = existsSync(data) ? undefined : [1, 2, 3];
+    this.#quorate = await start({ ...options, controllerIds }, (line) => this.events.push(line));
     return { ...this.#quorate, client: new QuorateClient({ url: this.#quorate.baseUrl }) };
   }
 

@@ -50,7 +50,7 @@ async function runStart() {
   });
   const client = new QuorateClient({ url: `http://127.0.0.1:${httpPort}` });
   const { leader_id: leaderId } = (await client.quorum.get()).value;
-  const kafka = await KafkaClient.open(kafkaPort + leaderId - 1);
+  const kafka = await KafkaClient.open(kafkaPort + leaderId - 3000);
   onTestFinished(() => kafka.close());
   return { command, workerdPid: present(workerd ?? null, "workerd runs").pid, kafka, stop };
 }

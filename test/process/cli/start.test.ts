@@ -22,7 +22,8 @@ let first: RunningQuorum;
 
 beforeAll(async () => {
   const httpPort = await freeTriple();
-  options = { data, processes: false, workerSource, httpPort, kafkaPort: await freeTriple() };
+  const [kafkaPort, controllerIds] = [await freeTriple(), [1, 2, 3]];
+  options = { data, processes: false, workerSource, httpPort, kafkaPort, controllerIds };
   first = await start(options, print);
   expect(lines.join("\n")).toContain("Created a new cluster.");
   await first.close();

@@ -71,6 +71,6 @@ test("the examples of docs/reference/client.md print the output that the page sh
   const { stdout } = await run(process.execPath, ["--disable-warning=ExperimentalWarning", file]);
   const documented = EXAMPLES.flatMap((code) => code.match(/(?<=^\/\/ ).*$/gm) ?? []);
   const [leader, ...lines] = stdout.trim().split("\n");
-  expect(leader).toMatch(/^controller [123] leads in epoch \d+$/);
+  expect(leader).toMatch(/^controller \d+ leads in epoch \d+$/);
   expect(lines).toEqual(documented.slice(1).map(withAddresses));
 });

@@ -6,7 +6,6 @@ import { expect, onTestFailed, onTestFinished } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../../host/local/start.ts";
 import { parseEvent } from "../../../host/output/log-event.ts";
-import { DEFAULT_CONTROLLER_IDS } from "../../../host/storage/data/controller-ids.ts";
 import { findDatabase } from "../../../host/storage/databases/controller-databases.ts";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { MAIN } from "../../harness/command.ts";
@@ -16,6 +15,7 @@ import { storeState } from "../../support/store-state.ts";
 
 /** Only ends a test that hangs. */
 export const EVENTUALLY = { timeout: 60_000, interval: 20 };
+const IDS = [1, 2, 3];
 const MAX_SHOWN_LINES = 60;
 const CONFIG = "configs/consumer.session.timeout.ms";
 
@@ -59,7 +59,7 @@ export class LocalQuorum {
   async crash(): Promise<void> {
     if (this.#running === null) return;
     signalAll(workerdProcessesIn(this.data), "SIGSTOP");
-    const files = DEFAULT_CONTROLLER_IDS.flatMap((id) => findDatabase(this.data, id) ?? [])
+    const files = IDS.flatMap((id) => findDatabase(this.data, id) ?? [])
       .flatMap((path) => [path, `${path}-wal`])
       .filter(existsSync)
       .map((path) => ({ path, bytes: readFileSync(path) }));
@@ -186,7 +186,7 @@ export class LocalQuorum {
 }
 
 export function othersOf(id: number): number[] {
-  return DEFAULT_CONTROLLER_IDS.filter((other) => other !== id);
+  return IDS.filter((other) => other !== id);
 }
 
 /** Flips a bit in a file: at a position, or in the first occurrence of a text. */

@@ -28,6 +28,7 @@ beforeAll(async () => {
   options = {
     data,
     processes: false,
+    controllerIds: [1, 2, 3],
     properties: REQUIRED,
     httpPort: await freeTriple(),
     kafkaPort: await freeTriple(),

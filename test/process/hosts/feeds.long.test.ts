@@ -30,7 +30,9 @@ beforeAll(async () => {
     "super.users": "User:admin;User:ANONYMOUS",
   };
   const options = { data, processes: true, properties, httpPort, kafkaPort: await freeTriple() };
-  quorum = await start({ ...options, program: MAIN }, (line) => lines.push(line));
+  quorum = await start({ ...options, controllerIds: [1, 2, 3], program: MAIN }, (line) =>
+    lines.push(line),
+  );
   adminToken = lines.join("\n").match(/TOKEN=(kr_\S+)/)?.[1] ?? "";
   urls = [0, 1, 2].map((index) => `http://127.0.0.1:${httpPort + index}`);
   admin = new QuorateClient({ url: quorum.baseUrl, token: adminToken });

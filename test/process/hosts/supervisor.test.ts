@@ -26,6 +26,7 @@ class Started {
       data: this.data,
       processes: true,
       program: MAIN,
+      controllerIds: [1, 2, 3],
       httpPort,
       kafkaPort,
       ...options,

@@ -87,8 +87,8 @@ describe.each(recordedRevisions())("the data of %s", (revision) => {
   });
 
   test("a restored backup serves every feature, and its operation waits", async () => {
-    const { args, data, kafkaPort, url } = await startArguments(...PROPERTIES);
-    await execute(fileWith(recordedBackup(revision)), { data, kafkaPort });
+    const { args, data, kafkaPort, controllerIds, url } = await startArguments(...PROPERTIES);
+    await execute(fileWith(recordedBackup(revision)), { data, kafkaPort, controllerIds });
     await runUntil(args, url);
     const client = new QuorateClient({ url });
     await expectFeatures(client);

@@ -121,7 +121,7 @@ test("the route to Cloudflare stops the active controller last", () => {
   expect(text.slice(text.indexOf("Route:"))).toMatchInlineSnapshot(`
     "Route: import the copy of a follower. The brokers restart one at a time, and have no controller for seconds.
     Guide: docs/operating/import.md#move-to-cloudflare
-      1. Deploy with CONTROLLER_IDS = "1,2,3" and the properties of the controllers, and create no cluster. Export BOOTSTRAP_TOKEN, and the URL as GATEWAY.
+      1. Deploy with CONTROLLER_IDS = "3000,3001,3002" and the properties of the controllers, and create no cluster. Export BOOTSTRAP_TOKEN, and the URL as GATEWAY.
            quorate cluster list --url $GATEWAY
       2. Restart the brokers one at a time with this property. Keep controller.quorum.voters if they have it.
            controller.quorum.bootstrap.servers=127.0.0.1:29091,127.0.0.1:29092,127.0.0.1:29093,127.0.0.1:19093,127.0.0.1:19094,127.0.0.1:19095
@@ -129,11 +129,11 @@ test("the route to Cloudflare stops the active controller last", () => {
            quorate follow --bootstrap-controller 127.0.0.1:29091,127.0.0.1:29092,127.0.0.1:29093 --cluster-id='it'\\''s mine'
       4. Rehearse. Only the risks source-running and brokers-ahead may remain.
            quorate snapshot create
-           quorate migrate import http://127.0.0.1:8080 --url $GATEWAY --controllers 1@127.0.0.1:19093,2@127.0.0.1:19094,3@127.0.0.1:19095 --bridge-token-file bridge.token
+           quorate migrate import http://127.0.0.1:8080 --url $GATEWAY --controllers 3000@127.0.0.1:19093,3001@127.0.0.1:19094,3002@127.0.0.1:19095 --bridge-token-file bridge.token
       5. Copy bridge.token to each machine with a broker, and start a bridge there. It waits for the cluster.
            quorate bridge --url $GATEWAY --token-file bridge.token
       6. Stop the controllers 1, 3, and a second later the active one, now 2. Import at once, and disable their services.
-           quorate migrate import http://127.0.0.1:8080 --url $GATEWAY --controllers 1@127.0.0.1:19093,2@127.0.0.1:19094,3@127.0.0.1:19095 --bridge-token-file bridge.token --execute"
+           quorate migrate import http://127.0.0.1:8080 --url $GATEWAY --controllers 3000@127.0.0.1:19093,3001@127.0.0.1:19094,3002@127.0.0.1:19095 --bridge-token-file bridge.token --execute"
   `);
 });
 

@@ -23,7 +23,9 @@ export async function startShifted(processes: boolean, properties: Record<string
   const [httpPort, kafkaPort] = [await freeTriple(), await freeTriple()];
   const lines: string[] = [];
   const options = { data: join(folder, "data"), processes, httpPort, kafkaPort, properties };
-  const quorum = await start({ ...options, program: MAIN }, (line) => lines.push(line));
+  const quorum = await start({ ...options, controllerIds: [1, 2, 3], program: MAIN }, (line) =>
+    lines.push(line),
+  );
   onTestFinished(async () => {
     await quorum.close();
     vi.unstubAllEnvs();

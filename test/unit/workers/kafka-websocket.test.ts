@@ -67,7 +67,8 @@ function envWith(properties: Record<string, string>): Env {
       },
     };
   };
-  return { CONTROLLER: { getByName }, CONTROLLER_PROPERTIES: properties } as unknown as Env;
+  const vars = { CONTROLLER_IDS: "1,2,3", CONTROLLER_PROPERTIES: properties };
+  return { CONTROLLER: { getByName }, ...vars } as unknown as Env;
 }
 
 const CLOSED = envWith({});
@@ -86,7 +87,7 @@ test("the refusal of a deleted controller has an error code, so that a bridge re
   expect(await response.json()).toEqual({ error_code: 404, message: "Controller 1 is deleted." });
 });
 
-const NINE: Env = { ...OPEN, CONTROLLER_COUNT: "9" };
+const NINE: Env = { ...OPEN, CONTROLLER_IDS: "1,2,3,4,5,6,7,8,9" };
 
 test.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
   "a WebSocket at /controllers/%i/kafka reaches that controller",

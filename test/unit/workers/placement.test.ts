@@ -14,11 +14,11 @@ const retry = { maxRetries: 0 };
 test("every stub has the location of its controller and no retries of the platform", async () => {
   const CONTROLLER = { getByName: (...args: unknown[]) => ({ api: async () => args }) };
   const env = { CONTROLLER, CONTROLLER_LOCATIONS: "weur, enam,mars" };
-  const stubs = [1, 2, 3].map((id) => controllerStub(env as unknown as Env, id));
+  const stubs = [3000, 3001, 3002].map((id) => controllerStub(env as unknown as Env, id));
   expect(await Promise.all(stubs.map((stub) => stub?.api({ kind: "status" })))).toEqual([
-    ["controller-1", { locationHint: "weur", retry }],
-    ["controller-2", { locationHint: "enam", retry }],
-    ["controller-3", { retry }],
+    ["controller-3000", { locationHint: "weur", retry }],
+    ["controller-3001", { locationHint: "enam", retry }],
+    ["controller-3002", { retry }],
   ]);
 });
 
@@ -39,6 +39,19 @@ test("the gateway calls no id besides the voters, because a call would create it
   const env = { CONTROLLER: { getByName: (name: string) => names.push(name) } };
   const reply = await directoryOf(env as unknown as Env).call(4, { kind: "status" });
   expect([reply.kind, names]).toEqual(["not-controller", []]);
+});
+
+test.each([
+  [{}, {}, [3000, 3001, 3002]],
+  [{ CONTROLLER_COUNT: "1" }, {}, [3000]],
+  [{ CONTROLLER_COUNT: "3" }, { size: 1 }, [3000]],
+  [{ CONTROLLER_COUNT: "3" }, { size: 5 }, [3000, 3001, 3002, 3003, 3004]],
+  [{ CONTROLLER_COUNT: "1", CONTROLLER_IDS: "1,2,3" }, {}, [1, 2, 3]],
+])("the variables %j and the settings %j give a new cluster the IDs %j", (vars, settings, ids) => {
+  const scope = { env: vars as Env, name: "default", nowMs: 0, newKey: "key" };
+  expect(decideChange(null, { kind: "register", settings }, scope)).toMatchObject({
+    controllerIds: ids,
+  });
 });
 
 test.each([

@@ -4,6 +4,8 @@
  */
 
 import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
+import type { RequestOf } from "../../../protocol/apis.ts";
+import { CONTROLLER_REPLICA_EPOCH } from "../../../raft/progress/observer-guard.ts";
 import type { ContactConnection } from "../../../state/brokers/broker-contacts.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import type { ConnectionClient } from "../authorization/callers.ts";
@@ -59,6 +61,27 @@ export function observeContact(
   if (isFetch) contacts.onFetch(connection, brokerId, parts.scheduler.nowMs);
   else if (parts.metadata.view().broker(brokerId)?.epoch === epoch)
     contacts.onHeartbeat(connection, brokerId);
+}
+
+/**
+ * Notices a broker that has the node ID of a voter and will therefore never register: it exits as
+ * soon as it learns that this ID leads, or when its fetch in the name of the voter is refused. The
+ * active controller finds the other brokers with such an ID among the registered ones.
+ */
+export function observeIdConflict(
+  { replica, apachePeers, callers, brokerFaults, scheduler }: FrameParts,
+  { api, body }: DecodedRequest,
+  client: ConnectionClient,
+  isRefused: boolean,
+): void {
+  if (api !== "fetch" || body === null) return;
+  const senderId = senderIdOf(body);
+  if (senderId !== replica.leaderId && !isRefused) return;
+  if ((body as RequestOf<typeof api>).replicaState.replicaEpoch === CONTROLLER_REPLICA_EPOCH)
+    return;
+  const isVoterId = apachePeers.quorateVoters.some(({ id }) => id === senderId);
+  if (isVoterId && mayActAsBroker(callers, client))
+    brokerFaults.onIdConflict(senderId, scheduler.nowMs);
 }
 
 /** -1 for a request that names no sender. */
