@@ -37,6 +37,8 @@ export const QUICK_TESTS = [
   "test/unit/workers/**/*.test.ts",
   // The whole HTTP API.
   "test/unit/client/every-method.test.ts",
+  // The rules by which a broker acknowledges messages.
+  "test/unit/client/replicas.test.ts",
   // Some seeds, and the source text that the planted bugs quote.
   "test/sim/runs/few-seeds.test.ts",
   "test/sim/mutant/every-mutant.test.ts",

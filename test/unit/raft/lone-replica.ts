@@ -17,7 +17,7 @@ import { decode, encode } from "../../../src/protocol/codec.ts";
 import type { ConfirmLeaderResponse } from "../../../src/protocol/confirm-leader.ts";
 import { encodeBatch } from "../../../src/protocol/record-batch.ts";
 import type { Schema } from "../../../src/protocol/schema/schema.ts";
-import { Core } from "../../../src/raft/core.ts";
+import { Core, type ReplicaOptions } from "../../../src/raft/core.ts";
 import type { Voter } from "../../../src/raft/membership/voter-set.ts";
 import type { RaftApi, RaftEffect } from "../../../src/raft/raft-outbox.ts";
 import { Replica } from "../../../src/raft/replica.ts";
@@ -37,6 +37,7 @@ export const DIRECTORY = [
   "QfIa8X9gSpGiXTT1TYQFNg",
   "msa6PV3MSZKwUlveI5ow9A",
   "44444444444444444444RA",
+  "55555555555555555555RA",
 ];
 
 export function votersOf(count: number): Voter[] {
@@ -65,7 +66,7 @@ export function coreOutsideVoters(): Core {
   });
 }
 
-type Send = Extract<RaftEffect, { kind: "send" }>;
+export type Send = Extract<RaftEffect, { kind: "send" }>;
 /** A ConfirmLeader request to a voter. */
 export type ConfirmLeaderCall = Extract<RaftEffect, { kind: "confirm-leader" }>;
 
@@ -80,6 +81,7 @@ export class LoneReplica {
   readonly apacheIds = new Set<number>();
   observerPartBytes = Number.POSITIVE_INFINITY;
   readonly #id: number;
+  readonly #options: Partial<ReplicaOptions>;
   #sent: Send[] = [];
   #confirmLeaderCalls: ConfirmLeaderCall[] = [];
   readonly #responses = new Map<unknown, { version: number; api: ApiName; body: unknown }>();
@@ -92,8 +94,10 @@ export class LoneReplica {
     voterCount: number,
     stored?: ElectionState,
     log: RaftLog = new MemoryLog(),
+    options: Partial<ReplicaOptions> = {},
   ) {
     this.#id = id;
+    this.#options = options;
     this.log = log;
     this.voters = votersOf(voterCount);
     if (stored !== undefined) this.elections.save(stored);
@@ -124,6 +128,7 @@ export class LoneReplica {
       kraftVersionRange: { min: 0, max: 1 },
       isApache: (id) => this.apacheIds.has(id),
       observerPartBytes: () => this.observerPartBytes,
+      ...this.#options,
     });
   }
 
@@ -314,7 +319,7 @@ export function fetchRequest(fields: FetchFields): RequestInit<"fetch"> {
   };
 }
 
-type FetchedInit = NonNullable<
+export type FetchedInit = NonNullable<
   NonNullable<ResponseInit<"fetch">["responses"]>[number]["partitions"]
 >[number];
 
