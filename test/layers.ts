@@ -39,6 +39,10 @@ export const QUICK_TESTS = [
   "test/unit/client/every-method.test.ts",
   // The rules by which a broker acknowledges messages.
   "test/unit/client/replicas.test.ts",
+  // Request bodies, which must mean what they say.
+  "test/unit/gateway/routing/request-bodies.test.ts",
+  // The search for the leader, with imitated controllers.
+  "test/unit/gateway/quorum/leader-client.test.ts",
   // Some seeds, and the source text that the planted bugs quote.
   "test/sim/runs/few-seeds.test.ts",
   "test/sim/mutant/every-mutant.test.ts",

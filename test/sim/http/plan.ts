@@ -4,6 +4,8 @@ import { Prng } from "../../../src/base/prng.ts";
 import { pick } from "../pick.ts";
 
 export const BROKER_IDS = [11, 12, 13];
+/** The broker that uses the plain loop of the guide. It has no replica of the topic with messages. */
+export const GUIDE_BROKER_ID = 14;
 /** Faults begin within this time after the setup. */
 export const FAULTY_MS = 90_000;
 
@@ -37,6 +39,8 @@ export interface HttpPlan {
   readonly faultsPerMille: number;
   /** The brokers whose heartbeat sockets no proxy refuses. */
   readonly socketIds: readonly number[];
+  /** Whether a request ends when its client disconnects, as on Cloudflare, or continues. */
+  readonly cancelsRequests: boolean;
   readonly properties: Readonly<Record<string, string>>;
   readonly faults: readonly { atMs: number; kind: FaultKind; brokerId: number }[];
 }
@@ -62,5 +66,6 @@ export function drawHttpPlan(seed: number): HttpPlan {
       "controller.quorum.fetch.timeout.ms": pick(prng, ["2000", "5000"]),
     },
     faults,
+    cancelsRequests: prng.below(2) === 0,
   };
 }

@@ -12,8 +12,8 @@ import { sharedDocument } from "../../harness/controller/cluster-options.ts";
 import type { Run } from "../simulate.ts";
 import { AIMED_FAULTS } from "./aimed-faults.ts";
 import { RANDOM_FAULTS } from "./faults.ts";
-import { runOutage } from "./outage.ts";
-import { BROKER_IDS, FAULTY_MS, type HttpPlan } from "./plan.ts";
+import { runOutages } from "./outage.ts";
+import { BROKER_IDS, FAULTY_MS, GUIDE_BROKER_ID, type HttpPlan } from "./plan.ts";
 import { sleep } from "./platform/clock.ts";
 import { replaceGlobals } from "./platform/globals.ts";
 import { MAX_LATE_MS } from "./platform/network.ts";
@@ -81,7 +81,7 @@ async function runPhases(world: HttpWorld, fleet: Fleet): Promise<void> {
   network.faultsPerMille = 0;
   world.log("all faults have ended");
   await awaitRecovery(world, fleet, completedMs);
-  await runOutage(world, fleet);
+  await runOutages(world, fleet);
 }
 
 async function setUp(world: HttpWorld, fleet: Fleet): Promise<void> {
@@ -105,6 +105,10 @@ async function setUp(world: HttpWorld, fleet: Fleet): Promise<void> {
     replication_factor: BROKER_IDS.length,
     configs: [{ name: "min.insync.replicas", value: "2" }],
   });
+  const { guideBroker } = fleet;
+  const { value } = await client.accessTokens.create({ principal: `Broker:${GUIDE_BROKER_ID}` });
+  clock.after(guideBroker, 0, () => guideBroker.run(value.access_token));
+  await clock.until(() => !guideBroker.isFenced);
 }
 
 /** Each user must make progress after the faults, and no dead process may stay unfenced. */
@@ -123,8 +127,10 @@ async function awaitRecovery(
       if (!fleet.isInSync(broker)) yield `${broker.name} is ${broker.state}, and not in each ISR`;
       else if (broker.session!.cache.offset < offset) yield `${broker.name} has old metadata`;
     }
+    const { name, isFenced, offset: seenOffset } = fleet.guideBroker;
+    if (isFenced || seenOffset < offset) yield `${name} is fenced or has old metadata`;
     for (const { brokerId, fenced, epoch } of committed.view.brokers())
-      if (!fenced && epoch <= offset && !BROKER_IDS.includes(brokerId))
+      if (!fenced && epoch <= offset && ![...BROKER_IDS, GUIDE_BROKER_ID].includes(brokerId))
         yield `broker ${brokerId} stays unfenced`;
     for (const id of PARTITION_IDS)
       if (fleet.leaders.acknowledgedCount(id) === counts[id])

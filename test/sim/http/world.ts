@@ -10,8 +10,8 @@ import { Trace } from "../world/trace.ts";
 import type { CheckName } from "./checks/names.ts";
 import { CommittedLog } from "./committed-log.ts";
 import type { HttpPlan } from "./plan.ts";
-import { Clock, Program } from "./platform/clock.ts";
-import { Deployment } from "./platform/deployment.ts";
+import { Clock, Invocation, Program } from "./platform/clock.ts";
+import { Deployment, type Gateway } from "./platform/deployment.ts";
 import { Network } from "./platform/network.ts";
 
 /** A request with its response, when that reaches a client that still waits for it. */
@@ -26,6 +26,8 @@ export interface Answered {
 interface ClientOptions extends Pick<QuorateClientOptions, "token" | "maxTries" | "timeoutMs"> {
   /** A header that does not reach the gateway. */
   readonly without?: "Idempotency-Key" | "Upgrade" | undefined;
+  /** Uses the first gateway, which no other client reaches. */
+  readonly isAlone?: boolean;
 }
 
 const SAFE_TO_REPEAT = /^GET |heartbeats$|isr-changes$|directory-assignments$/;
@@ -86,27 +88,30 @@ export class HttpWorld {
     }
   }
 
-  /** A client whose requests each reach any of the gateways. */
-  client({ without, ...options }: ClientOptions): QuorateClient {
+  /** A client whose requests each reach any of the shared gateways. */
+  client({ without, isAlone, ...options }: ClientOptions): QuorateClient {
+    const [first, ...shared] = this.deployment.gateways;
     const fetch = (url: string, init: RequestInit) => {
       const headers = new Headers(init.headers);
       if (without !== undefined) headers.delete(without);
-      return this.#fetch(url, init, headers);
+      return this.#fetch(isAlone ? first! : pick(this.prng, shared), url, { ...init, headers });
     };
     return new QuorateClient({ url: "https://quorate.test", fetch, ...options });
   }
 
-  async #fetch(url: string, init: RequestInit, headers: Headers): Promise<Response> {
-    const { method = "GET", signal } = init;
+  async #fetch(to: Gateway, url: string, init: RequestInit & { headers: Headers }) {
+    const { method = "GET", signal, headers } = init;
     const body = String(init.body ?? "");
     const name = `${method} ${url.replace(/^.*\.test(\/kafka\/v3\/clusters\/[^/]+)?|\?.*/g, "")}`;
-    const source = `${this.clock.current.name} at ${this.clock.elapsedMs}`;
-    const to = pick(this.prng, this.deployment.gateways);
+    const from = this.clock.current;
+    const source = `${from.name} at ${this.clock.elapsedMs}`;
     const isRepeatable = SAFE_TO_REPEAT.test(name) || headers.has("Idempotency-Key");
     this.requests.sent += 1;
     const exchange = this.network.exchange({ to, name, isRepeatable }, async () => {
+      const onResponse = this.#cancelOnDisconnect(from, signal!);
       const response = await to.fetch(new Request(url, { method, headers, body: body || null }));
       const text = await response.text();
+      onResponse();
       this.log(`${name} of ${source} ${body} -> ${response.status} ${text}`);
       if (response.status === 500) this.fail("no-unexpected-exception", `${name} returns 500`);
       return { response, text };
@@ -116,5 +121,29 @@ export class HttpWorld {
     for (const listener of this.responseListeners)
       listener({ name, body, status: response.status, text });
     return new Response(text || null, response);
+  }
+
+  /**
+   * Cancels the request that begins in this step if its client gives up or exits before the returned
+   * function is called. A request that arrives even later comes from a proxy, and runs to its end.
+   */
+  #cancelOnDisconnect(client: Program, signal: AbortSignal): () => void {
+    if (!this.plan.cancelsRequests) return () => {};
+    const invocation = new Invocation();
+    this.clock.invocation = invocation;
+    const stopListening = () => {
+      signal.removeEventListener("abort", disconnect);
+      client.exitListeners.delete(disconnect);
+    };
+    const disconnect = () => {
+      stopListening();
+      invocation.isDisconnected = true;
+      this.coverage.count("request cancelled");
+    };
+    if (!signal.aborted) {
+      signal.addEventListener("abort", disconnect);
+      client.exitListeners.add(disconnect);
+    }
+    return stopListening;
   }
 }

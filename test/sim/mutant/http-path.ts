@@ -32,6 +32,12 @@ const OF_CLIENT_AND_GATEWAY: readonly Mutant[] = [
     patches: [{ file: "client/broker/replicas.ts", find: "...proposedIds, ", replace: "" }],
   },
   {
+    name: "leader-ignores-elr",
+    description: "a leader does not wait for the eligible leader replicas",
+    detectedBy: "leader-awaits-isr",
+    patches: [{ file: "client/broker/replicas.ts", find: ", ...partition.elr]", replace: "]" }],
+  },
+  {
     name: "crash-reported-as-clean",
     description:
       "a session stores its epoch at the start, so a power loss counts as a clean shutdown",
@@ -104,6 +110,18 @@ const OF_CLIENT_AND_GATEWAY: readonly Mutant[] = [
         replace: `const silentMs = performance.now() - this.#answeredMs;
           if (this.#options.brokerId === 11 && silentMs > 10_000 && silentMs < 40_000) await sleep(40_000 - silentMs);
           const state = await send(this.#options.request());`,
+      },
+    ],
+  },
+  {
+    name: "long-poll-never-probes",
+    description: "a gateway that gets only long polls keeps sending them to a hanging leader",
+    detectedBy: "session-survives-outage",
+    patches: [
+      {
+        file: "workers/gateway/quorum/leader-client.ts",
+        find: " || this.#timers.nowMs() >= overdueAtMs",
+        replace: "",
       },
     ],
   },

@@ -21,6 +21,7 @@ const EVENTS = [
   "expansion refused",
   "heartbeat socket in use",
   "message acknowledged",
+  "request cancelled",
   "unflushed messages lost",
 ];
 

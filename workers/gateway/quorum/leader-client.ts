@@ -56,6 +56,11 @@ const MAX_LATE_MS = 500;
 export const PROBES_PER_SECOND = 4;
 /** A probe calls several controllers, so it is followed by a longer pause. */
 const PAUSES_PER_PROBE = 2;
+/**
+ * A long poll probes once its reply is this late. It must do so before its client gives up, because
+ * Cloudflare then cancels the request, and the next one would go to the same hanging controller.
+ */
+const OVERDUE_MS = 900;
 
 export type LeaderOutcome =
   /** `isRepeated`: an earlier attempt may have taken effect. */
@@ -232,13 +237,15 @@ export class LeaderClient {
   ): Promise<ApiReply | null> {
     return new Promise((resolve) => {
       let isAbandoned = false;
+      const maxWaitMs = maxWaitMsOf(request);
+      const overdueAtMs = this.#timers.nowMs() + maxWaitMs + OVERDUE_MS;
       const stop = probeForNewLeader(id, timeoutMs, {
         directory: this.#directory,
         timers: this.#timers,
         cachedLeaderId: () => this.#cache.leaderId,
         pending: search.pendingProbes,
         canProbe: () =>
-          maxWaitMsOf(request) === 0 &&
+          (maxWaitMs === 0 || this.#timers.nowMs() >= overdueAtMs) &&
           this.#probes.take("", this.#timers.nowMs()) === 0 &&
           this.#backoff.takeTurn(PAUSES_PER_PROBE),
         onEnd: (result) => {

@@ -1,6 +1,6 @@
 /**
  * The leader of a partition has each message that was acknowledged up to its epoch, and waits for
- * each member of the committed ISR.
+ * each member of the committed ISR and ELR.
  */
 
 import type { Partition } from "../../../../examples/broker/partition.ts";
@@ -49,14 +49,13 @@ export class Leaders {
         );
       if (lost !== undefined)
         world.fail("acknowledged-messages-stay", `${leader} without offset ${lost.offset}`);
-      const { isr, leaderEpoch: committedEpoch } = world.committed.view.partition(
-        topicId,
-        partitionId,
-      )!;
-      if (committedEpoch === leaderEpoch && isr.some((id) => !requiredIds.includes(id)))
+      const committed = world.committed.view.partition(topicId, partitionId)!;
+      const { isr, elr } = committed;
+      const isIgnored = [...isr, ...elr].some((id) => !requiredIds.includes(id));
+      if (committed.leaderEpoch === leaderEpoch && isIgnored)
         world.fail(
           "leader-awaits-isr",
-          `${leader} with the ISR ${isr}, and waits for ${requiredIds}`,
+          `${leader} with the ISR ${isr} and the ELR ${elr}, and waits for ${requiredIds}`,
         );
     }
   }

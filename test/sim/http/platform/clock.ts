@@ -28,11 +28,34 @@ export class Program {
   }
 }
 
+/**
+ * The work of a gateway for one request. Cloudflare cancels it when the client disconnects, as soon
+ * as the promises that it has passed to `waitUntil` have settled.
+ */
+export class Invocation {
+  isDisconnected = false;
+  #pendingCount = 0;
+
+  get isCancelled(): boolean {
+    return this.isDisconnected && this.#pendingCount === 0;
+  }
+
+  waitUntil(work: Promise<unknown>): void {
+    this.#pendingCount += 1;
+    void work.finally(() => this.#pendingCount--);
+  }
+}
+
 export class Clock {
   /** Runs the faults and the phases of a run. */
   readonly simulator = new Program("simulator");
   /** The program of the current step. */
   current = this.simulator;
+  /**
+   * The request that the current step serves, if the platform may cancel it. After a batched read,
+   * the other requests of the batch count as part of the one that sent it.
+   */
+  invocation: Invocation | null = null;
   steps = 0;
   readonly #fake = FakeTimers.install({
     now: START_MS,
@@ -43,11 +66,7 @@ export class Clock {
 
   /** Replaces the global timers and clocks until `uninstall`. */
   constructor() {
-    this.#fake.setTimeout = (run, delayMs = 0) => {
-      const program = this.current;
-      const { exits } = program;
-      return this.after(program, delayMs, () => program.exits === exits && run());
-    };
+    this.#fake.setTimeout = (run, delayMs = 0) => this.continuation()(delayMs, run);
     syncBuiltinESMExports();
   }
 
@@ -59,8 +78,24 @@ export class Clock {
   after(program: Program, delayMs: number, run: () => unknown) {
     return this.#setTimeout(() => {
       this.current = program;
+      this.invocation = null;
       run();
     }, Math.ceil(delayMs));
+  }
+
+  /**
+   * Returns a function that schedules a later step of the current work. That step is dropped if the
+   * process has exited or the request was cancelled in between.
+   */
+  continuation() {
+    const { current: program, invocation } = this;
+    const { exits } = program;
+    return (delayMs: number, run: () => unknown) =>
+      this.after(program, delayMs, () => {
+        if (program.exits !== exits || invocation?.isCancelled) return;
+        this.invocation = invocation;
+        run();
+      });
   }
 
   /**

@@ -1,4 +1,4 @@
-/** The Worker as Cloudflare runs it for one cluster: three gateways and three controllers. */
+/** The Worker as Cloudflare runs it for one cluster: four gateways and three controllers. */
 
 import type { ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import { clusterEnv } from "../../../../workers/bindings/cluster-env.ts";
@@ -28,7 +28,7 @@ const RECORD: ClusterRecord = {
 };
 
 /** One isolate, which has found the cluster in the registry already. */
-class Gateway extends Program {
+export class Gateway extends Program {
   #serve: ReturnType<typeof createFetchHandler> | null = null;
   readonly #env: Env;
 
@@ -66,7 +66,7 @@ export class Deployment {
     this.#options = options;
     const getByName = (name: string) => this.stubOf(controllerIdOfName(name));
     const env = { CONTROLLER: { getByName }, CONTROLLER_PROPERTIES: options.properties } as Env;
-    this.gateways = [1, 2, 3].map((index) => new Gateway(index, env));
+    this.gateways = [1, 2, 3, 4].map((index) => new Gateway(index, env));
     this.controllers = RECORD.controllerIds.map((id) => new ObjectHost(id, env, RECORD));
   }
 

@@ -1,7 +1,7 @@
 /**
  * Carries requests from clients to gateways, and calls from there to controllers. They are late,
- * lost or repeated, and overtake each other. A request continues when its sender has given up or
- * has ended.
+ * lost or repeated, and overtake each other. A message that is on its way still arrives after its
+ * sender has given up or exited.
  */
 
 import type { Prng } from "../../../../src/base/prng.ts";
@@ -53,11 +53,9 @@ export class Network {
     const { clock } = this;
     const from = clock.current;
     const { to } = sent;
-    const { exits } = from;
     const { promise, resolve, reject } = Promise.withResolvers<T>();
     const lose = () => reject(new TypeError("Network connection lost."));
-    const settle = (delayMs: number, run: () => void) =>
-      clock.after(from, delayMs, () => from.exits === exits && run());
+    const settle = clock.continuation();
     const fail = () => settle(this.#hopMs, lose);
     const serveCopy = (delayMs: number) => clock.after(to, delayMs, () => serve().catch(() => {}));
     const arrive = async () => {

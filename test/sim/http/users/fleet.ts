@@ -7,12 +7,14 @@ import { BROKER_IDS } from "../plan.ts";
 import { sleep } from "../platform/clock.ts";
 import type { HttpWorld } from "../world.ts";
 import { Broker, PARTITION_IDS, TOPIC } from "./broker.ts";
+import { GuideBroker } from "./guide-broker.ts";
 
 const WRITE_INTERVAL_MS = 700;
 const HOP_MS = 20;
 
 export class Fleet {
   readonly brokers: readonly Broker[];
+  readonly guideBroker: GuideBroker;
   readonly leaders: Leaders;
   readonly #world: HttpWorld;
   /** The brokers that are not in sync since a crash, and whether they have lost messages. */
@@ -26,6 +28,7 @@ export class Fleet {
     );
     const checks = { leaders: this.leaders, responses: new BrokerResponses(world) };
     this.brokers = BROKER_IDS.map((id) => new Broker(world, id, checks));
+    this.guideBroker = new GuideBroker(world);
   }
 
   broker(id: number): Broker {

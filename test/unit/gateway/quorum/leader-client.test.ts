@@ -259,7 +259,7 @@ test("a write is not retried after its stored response may have expired", async 
   expect(await callWhileFrozen(18_000, READ)).toMatchObject({ kind: "answered" });
 });
 
-test("a long poll does not probe for a new leader, and is given up when another call has found one", async () => {
+test("a long poll does not probe during its wait, and is given up when another call has found a new leader", async () => {
   const poll: ApiRequest = {
     kind: "log",
     sender: null,
@@ -277,6 +277,16 @@ test("a long poll does not probe for a new leader, and is given up when another 
   expect(await asked).toMatchObject({ kind: "answered" });
   expect(timers.nowMs()).toBe(1500);
   expect(calls).toEqual(["log 1", "log 3"]);
+});
+
+test("a long poll leaves a hanging leader 1 s after its wait, before its client gives up", async () => {
+  const elected: Behaviour = (request) =>
+    request.kind === "status" ? statusOf(3, 4) : leads(request);
+  const leader = leaderOf({ 1: silent, 2: knows(3, 4), 3: elected });
+  memory.leaderId = 1;
+  expect(await leader.call({ ...WATCH, maxWaitMs: 2000 })).toMatchObject({ kind: "answered" });
+  expect(timers.nowMs()).toBe(3000);
+  expect(calls).toEqual(["watch 1", "status 1", "status 2", "status 3", "watch 3"]);
 });
 
 test("a write has an unknown outcome when its response is lost and no new leader is found", async () => {
