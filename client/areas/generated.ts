@@ -1007,8 +1007,9 @@ export class TopicsEndpoints extends Area {
   }
 
   /**
-   * Create a topic. Takes either partitions_count and replication_factor or
-   * replicas_assignments. Absent values are the defaults of the cluster.
+   * Create a topic. Takes partitions_count and replication_factor, or replicas_assignments. A
+   * request that has both must not contradict itself. Absent values are the defaults of the
+   * cluster.
    * @returns The request is valid. Nothing was created. Or: Created.
    */
   create(

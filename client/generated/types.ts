@@ -2759,7 +2759,7 @@ export interface EnableMaintenanceRequest {
 
 /** The request body of setClusterConfig ("Set a config of all brokers"). */
 export interface SetClusterConfigRequest {
-  /** The value of the config. */
+  /** The value of the config. A number or a boolean is accepted too, as written. */
   readonly value: string;
 }
 
@@ -2772,13 +2772,13 @@ export interface AlterClusterConfigsRequest {
   readonly data: readonly {
     /** The name of a config. */
     readonly name: string;
-    /** The value of the config. */
+    /** The value of the config. A number or a boolean is accepted too, as written. */
     readonly value?: string | null | undefined;
     /**
      * SET and DELETE apply to the whole value, APPEND and SUBTRACT to the items of a list.
      * Default: "SET".
      */
-    readonly operation?: "SET" | "DELETE" | "APPEND" | "SUBTRACT" | undefined;
+    readonly operation?: "SET" | "DELETE" | "APPEND" | "SUBTRACT" | null | undefined;
   }[];
   /** Check the request, and change nothing. Default: false. */
   readonly validate_only?: boolean | undefined;
@@ -2969,13 +2969,13 @@ export interface AlterConfigsOfTopicsRequest {
     readonly configs: readonly {
       /** The name of a config. */
       readonly name: string;
-      /** The value of the config. */
+      /** The value of the config. A number or a boolean is accepted too, as written. */
       readonly value?: string | null | undefined;
       /**
        * SET and DELETE apply to the whole value, APPEND and SUBTRACT to the items of a list.
        * Default: "SET".
        */
-      readonly operation?: "SET" | "DELETE" | "APPEND" | "SUBTRACT" | undefined;
+      readonly operation?: "SET" | "DELETE" | "APPEND" | "SUBTRACT" | null | undefined;
     }[];
   }[];
   /** Check the request, and change nothing. Default: false. */
@@ -3037,8 +3037,9 @@ export interface StartReassignmentRequest {
 }
 
 /**
- * The request body of createTopic ("Create a topic"). Takes either partitions_count and
- * replication_factor or replicas_assignments. Absent values are the defaults of the cluster.
+ * The request body of createTopic ("Create a topic"). Takes partitions_count and
+ * replication_factor, or replicas_assignments. A request that has both must not contradict
+ * itself. Absent values are the defaults of the cluster.
  */
 export interface CreateTopicRequest {
   /** The name of the topic. */
@@ -3054,7 +3055,7 @@ export interface CreateTopicRequest {
     | readonly {
         /** The name of the config. */
         readonly name: string;
-        /** The value of the config. */
+        /** The value of the config. A number or a boolean is accepted too, as written. */
         readonly value: string;
       }[]
     | undefined;

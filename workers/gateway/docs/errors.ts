@@ -48,7 +48,8 @@ export function errorsOf(route: Route): RouteErrors {
     ...(route.permission === null ? [] : [40101, 40301, 42901, 42902, 42903, 50003, 50302]),
     ...(isClusterScoped(route) ? [404] : []),
     ...(takesPosition(route) ? [41001] : []),
-    ...(route.body === null ? [] : [413, 415]),
+    ...(route.method === "GET" ? [] : [413]),
+    ...(route.body === null ? [] : [415]),
     ...(route.takesIdempotencyKey ? [42201, 42202] : []),
     ...(route.headers?.[IF_MATCH] === undefined ? [] : [41201]),
   ];

@@ -29,20 +29,26 @@ export const configName = v.pipe(
   v.description("The name of a config."),
 );
 
-const value = freeText(32_767);
+/** A route with this field sets `hasConfigValues`. */
+export const configValue = v.pipe(
+  freeText(32_767),
+  v.description("The value of the config. A number or a boolean is accepted too, as written."),
+);
 
-export const setBody = fields({ value });
+export const setBody = fields({ value: configValue });
 
 const changeEntry = v.pipe(
   fields({
     name: configName,
-    value: v.optional(v.nullable(value), null),
-    operation: v.optional(oneOf(OPERATIONS), "SET"),
+    value: v.optional(v.nullable(configValue), null),
+    operation: v.nullish(oneOf(OPERATIONS), "SET"),
   }),
   v.check(
-    ({ value: given, operation }) => (given === null) === (operation === "DELETE"),
+    ({ value: given, operation }) => given !== null || operation === "DELETE",
     "must have a value, unless its operation is DELETE",
   ),
+  // Kafka ignores the value of a DELETE, so it must not be validated either.
+  v.transform((change) => (change.operation === "DELETE" ? { ...change, value: null } : change)),
 );
 
 /**
@@ -54,11 +60,7 @@ export function withoutDuplicateNames<T extends { readonly name: string }>() {
   return v.check<T[], string>(areOnce, "must not have duplicate config names");
 }
 
-export const changes = v.pipe(
-  listOf(changeEntry),
-  v.minLength(1, "must have at least one entry"),
-  withoutDuplicateNames(),
-);
+export const changes = v.pipe(listOf(changeEntry), withoutDuplicateNames());
 
 export const alterBody = fields({
   data: changes,

@@ -153,6 +153,7 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
     summary: `Set a config of ${resourceLabel}`,
     params: { ...params, name: configName },
     body: setBody,
+    hasConfigValues: true,
     handle: (call) => alterOne(call, { operation: "SET", value: call.body.value }),
   });
   const reset = route({
@@ -175,6 +176,7 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
     description: "The changes are atomic.",
     params,
     body: alterBody,
+    hasConfigValues: true,
     handle: (call) =>
       alterSome(call, of.resourceOf(call.params), call.body.data, {
         validateOnly: call.body.validate_only,

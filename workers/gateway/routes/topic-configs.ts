@@ -75,17 +75,10 @@ const alterMany = route({
   summary: "Alter configs of several topics",
   description: "The changes of one topic are atomic. Each topic succeeds or fails on its own.",
   body: fields({
-    data: v.pipe(
-      listOf(
-        fields({
-          topic_name: text(249),
-          configs: changes,
-        }),
-      ),
-      v.minLength(1, "must have at least one entry"),
-    ),
+    data: listOf(fields({ topic_name: text(249), configs: changes })),
     validate_only: v.optional(boolean, false),
   }),
+  hasConfigValues: true,
   responses: {
     ...CHANGED,
     207: {
@@ -101,6 +94,11 @@ const alterMany = route({
     const { data, validate_only: validateOnly } = call.body;
     if (!areDistinct(data, (entry) => entry.topic_name)) {
       throw badRequest('Field "data" must not have duplicate topic names.');
+    }
+    if (data.length === 0) {
+      // An empty change needs no permission, so any token could fill the log with stored responses.
+      await call.quorumClient.authenticate(null);
+      return call.nothing();
     }
     const { responses } = await call.quorumClient.write(
       "incrementalAlterConfigs",

@@ -15,7 +15,6 @@ import {
   booleanText,
   dictionary,
   fields,
-  freeText,
   int32,
   integer,
   integerText,
@@ -36,7 +35,7 @@ import { ETAG_HEADER, type Route, route, UNKNOWN_TOPIC, withEtag } from "../rout
 import type { Call } from "../routing/route-context.ts";
 import { suggestion } from "../routing/similar-names.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
-import { withoutDuplicateNames } from "./config-calls.ts";
+import { configValue, withoutDuplicateNames } from "./config-calls.ts";
 
 type TopicResult = Extract<ReadResult, { readonly what: "topic" }>;
 
@@ -152,6 +151,34 @@ function withSuggestion(
   return hint === "" ? errorMessage : `${errorMessage}.${hint}`;
 }
 
+/**
+ * Kafka refuses counts beside an assignment, and Confluent's REST Proxy ignores them. We accept the
+ * counts if they describe the assignment, and throw 400 otherwise.
+ */
+function placementOf(body: {
+  readonly partitions_count: number;
+  readonly replication_factor: number;
+  readonly replicas_assignments: Record<string, number[]>;
+}) {
+  const { partitions_count: numPartitions, replication_factor: replicationFactor } = body;
+  const assignments = Object.entries(body.replicas_assignments).map(([index, brokerIds]) => ({
+    partitionIndex: Number(index),
+    brokerIds,
+  }));
+  const [first] = assignments;
+  if (first === undefined) return { numPartitions, replicationFactor, assignments };
+  const counts = [
+    ["partitions_count", assignments.length],
+    ["replication_factor", first.brokerIds.length],
+  ] as const;
+  for (const [name, count] of counts) {
+    if (body[name] === -1 || body[name] === count) continue;
+    const message = `Field "${name}" contradicts replicas_assignments. Leave it out, or set it to ${count}.`;
+    throw kafkaError("INVALID_REQUEST", message);
+  }
+  return { numPartitions: -1, replicationFactor: -1, assignments };
+}
+
 const create = route({
   method: "POST",
   path: TOPICS,
@@ -160,7 +187,7 @@ const create = route({
   tag: "Topics",
   summary: "Create a topic",
   description:
-    "Takes either partitions_count and replication_factor or replicas_assignments. Absent values are the defaults of the cluster.",
+    "Takes partitions_count and replication_factor, or replicas_assignments. A request that has both must not contradict itself. Absent values are the defaults of the cluster.",
   body: fields({
     topic_name: text(1000),
     partitions_count: v.optional(integer(-1, MAX_PARTITIONS), -1),
@@ -183,11 +210,12 @@ const create = route({
       {},
     ),
     configs: v.optional(
-      v.pipe(listOf(fields({ name: text(249), value: freeText(32_767) })), withoutDuplicateNames()),
+      v.pipe(listOf(fields({ name: text(249), value: configValue })), withoutDuplicateNames()),
       [],
     ),
     validate_only: v.optional(boolean, false),
   }),
+  hasConfigValues: true,
   responses: {
     200: {
       description: "The request is valid. Nothing was created.",
@@ -214,12 +242,7 @@ const create = route({
       topics: [
         {
           name: body.topic_name,
-          numPartitions: body.partitions_count,
-          replicationFactor: body.replication_factor,
-          assignments: Object.entries(body.replicas_assignments).map(([index, brokerIds]) => ({
-            partitionIndex: Number(index),
-            brokerIds,
-          })),
+          ...placementOf(body),
           configs: body.configs,
         },
       ],

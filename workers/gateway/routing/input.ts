@@ -230,8 +230,24 @@ export function requireJson(headers: Headers): void {
   }
 }
 
-/** Parses and validates a JSON body. Throws 400 with the first problem. */
-export function parseBody(bytes: Uint8Array, schema: v.GenericSchema): Body {
+/**
+ * A field named "value" with a number or a boolean. In valid JSON this cannot match inside a string,
+ * where the quotes would be escaped.
+ */
+const UNQUOTED_VALUE = /([{,]\s*"value"\s*:\s*)(-?\d[\d.eE+-]*|true|false)/g;
+
+/**
+ * Parses and validates a JSON body. Throws 400 with the first problem.
+ *
+ * With `hasConfigValues`, a number or a boolean in a field named "value" is read as the text that
+ * the client wrote, as in Confluent's REST Proxy. Converting a parsed number back to text would
+ * round it: 9223372036854775807 is a common config value, and does not fit into a double.
+ */
+export function parseBody(
+  bytes: Uint8Array,
+  schema: v.GenericSchema,
+  { hasConfigValues = false }: { readonly hasConfigValues?: boolean } = {},
+): Body {
   if (bytes.length === 0) throw badRequest("The request body is empty; it must be a JSON object.");
   let json: string;
   let sent: unknown;
@@ -245,11 +261,36 @@ export function parseBody(bytes: Uint8Array, schema: v.GenericSchema): Body {
   if (Array.isArray(sent)) throw badRequest("The request body must be an object.");
   const repeated = duplicateJsonKey(json);
   if (repeated !== null) throw badRequest(`Duplicate field ${quoted(repeated)}.`);
+  const withText = hasConfigValues ? json.replace(UNQUOTED_VALUE, '$1"$2"') : json;
+  if (withText !== json) sent = parseClientJson(withText);
   const checked = check(schema, sent, "Field");
   if (valueCount(checked) <= SIZE.httpBodyValues) return { sent, checked };
   throw badRequest(
     `The request body has more than ${SIZE.httpBodyValues} values. Divide the request.`,
   );
+}
+
+/** What clients send when they have nothing to say. */
+const EMPTY_BODY = /^(\{\s*\}|null)?$/;
+
+/**
+ * Throws 400 unless a body is empty, `{}` or `null`. Ignoring other bodies would be dangerous: a
+ * client that sends `validate_only` with a DELETE expects that nothing is deleted.
+ */
+export function requireEmptyBody(bytes: Uint8Array): void {
+  if (!EMPTY_BODY.test(new TextDecoder().decode(bytes).trim())) throw unexpectedBody();
+}
+
+/**
+ * The same check for GET and HEAD. The Fetch API does not expose their bodies, so only the length
+ * can show that a body has content. The limit leaves room for `{}` and a line break.
+ */
+export function requireEmptyLength(headers: Headers): void {
+  if (Number(headers.get("Content-Length")) > "{}\r\n".length) throw unexpectedBody();
+}
+
+function unexpectedBody(): HttpError {
+  return badRequest("This operation takes no request body. Leave the body out, or send {}.");
 }
 
 function valueCount(value: unknown): number {

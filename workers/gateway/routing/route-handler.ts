@@ -7,7 +7,13 @@ import { respondWithList } from "./complete-list.ts";
 import { withPermission } from "./denial.ts";
 import { IF_MATCH, IF_NONE_MATCH } from "./etags.ts";
 import type { GatewayContext } from "./gateway-context.ts";
-import { type Body, parseBody, requireJson } from "./input.ts";
+import {
+  type Body,
+  parseBody,
+  requireEmptyBody,
+  requireEmptyLength,
+  requireJson,
+} from "./input.ts";
 import { consistencyOf } from "./parameters.ts";
 import { parseUrl } from "./parse-url.ts";
 import { isClusterScoped, type Route } from "./route.ts";
@@ -43,10 +49,18 @@ async function serve(route: Route, context: GatewayContext): Promise<Response> {
       handle(new Call(context, { ...checked, query: { ...(query as object), ...page } }, rewrite)),
     );
   };
-  const { body: schema } = route;
-  if (schema === null) return respond(NO_BODY);
-  requireJson(context.req.raw.headers);
-  return withRequestBody(context, (bytes) => respond(parseBody(bytes, schema)));
+  if (route.method === "GET") {
+    requireEmptyLength(context.req.raw.headers);
+    return respond(NO_BODY);
+  }
+  if (route.body !== null) requireJson(context.req.raw.headers);
+  return withRequestBody(context, (bytes) => respond(bodyOf(route, bytes)));
+}
+
+function bodyOf(route: Route, bytes: Uint8Array): Body {
+  if (route.body !== null) return parseBody(bytes, route.body, route);
+  requireEmptyBody(bytes);
+  return NO_BODY;
 }
 
 const NO_BODY: Body = { sent: null, checked: null };

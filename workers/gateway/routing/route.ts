@@ -107,6 +107,8 @@ interface RouteDeclaration {
   readonly noIdempotencyReason?: string;
   /** The fields of the body that contain secrets. */
   readonly secretFields?: readonly string[];
+  /** True when the body's "value" fields are configs, which may be sent as numbers or booleans. */
+  readonly hasConfigValues?: boolean;
   /**
    * Runs before the body is read, and throws for a caller without permission. For routes with
    * expensive work in the gateway.

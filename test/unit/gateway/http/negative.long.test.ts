@@ -154,13 +154,16 @@ const WITH_BODY = EXAMPLES.filter(({ body }) => body !== undefined);
 test.each(WITH_BODY)("$operationId: hostile fields of the body", async (example) => {
   const base = BODIES[example.operationId] ?? example.body;
   const schema = operationOf(example).requestBody?.content["application/json"]?.schema ?? {};
+  const { hasConfigValues } = routeOf(example.operationId);
   for (const field of fieldsOf(schema)) {
     const name = String(field.path.at(-1));
     const good = withParents(base, schema, field.path);
     for (const value of HOSTILE_VALUES) {
       const body = withValue(good, field.path, value);
       const { target, init } = requestOf(gateway, { ...example, body });
-      await send(target, init, { mustFail: isForbidden(field.schema, value), names: name });
+      const isText = name === "value" && hasConfigValues && /number|boolean/.test(typeof value);
+      const mustFail = isForbidden(field.schema, isText ? String(value) : value);
+      await send(target, init, { mustFail, names: name });
     }
     if (field.required) {
       const body = withValue(good, field.path, undefined);

@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import { ErrorCode, errorName } from "../../../../src/base/error-code.ts";
+import { onCluster } from "../../../../src/controller/requests/authorization/authorization.ts";
 import {
   AclOperation,
   nameOf,
@@ -175,9 +176,7 @@ const createMany = route({
   tag: "Security",
   summary: "Create ACLs",
   description: "Each entry succeeds or fails on its own.",
-  body: fields({
-    data: v.pipe(listOf(entry), v.minLength(1, "must have at least one entry")),
-  }),
+  body: fields({ data: listOf(entry) }),
   responses: {
     ...CREATED,
     207: { description: "Some ACLs were not created.", schema: SECURITY_SCHEMAS.AclFailures },
@@ -186,6 +185,9 @@ const createMany = route({
   permission: ALTER_CLUSTER,
   async handle(call) {
     const request = { creations: call.body.data.map(creationOf) };
+    // Kafka reports a missing permission for each entry, so an empty batch would always succeed.
+    if (request.creations.length === 0)
+      await call.quorumClient.authenticate(onCluster(AclOperation.ALTER));
     const { results } = await call.quorumClient.write("createAcls", request, NOT_IDEMPOTENT);
     const refused = results.flatMap(({ errorCode, errorMessage }, index) =>
       errorCode === ErrorCode.NONE ? [] : [{ index, errorCode, errorMessage }],
