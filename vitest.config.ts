@@ -93,6 +93,9 @@ export default defineConfig({
           exclude: [...exclude, ...passed.map(({ path }) => path)],
           sequence: { groupOrder },
           setupFiles: ["test/support/property-seed.ts"],
+          // The path is relative, so each test project has its own. In the user's registry, a test
+          // could get the requests of another test, or those of the user's own Workers.
+          env: { CLOUDFLARE_DEV_REGISTRY_PATH: ".wrangler/dev-registry" },
           ...timeouts(10),
           expect: { poll: { timeout: 60_000 } },
           ...OPTIONS[name],

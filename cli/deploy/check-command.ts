@@ -21,7 +21,9 @@ export function addDeployCheckCommand(program: Command): void {
     .command("deploy")
     .description("check the configuration for `wrangler deploy`")
     .command("check")
-    .description("validate the variables in wrangler.toml; Wrangler runs this before each build")
+    .description(
+      "validate the variables of each environment in wrangler.toml; Wrangler runs this before each build",
+    )
     .option(
       "--administrator <principal>",
       "principal of the first access token",
@@ -31,13 +33,17 @@ export function addDeployCheckCommand(program: Command): void {
 }
 
 function checkDeployment({ administrator }: { readonly administrator: string }): void {
-  const vars = readDeploymentVars();
+  const ofAllEnvironments = new Map<string, string>();
+  readDeploymentVars(({ CONTROLLER_PROPERTIES: given }) => {
+    const properties = new Map(Object.entries(given ?? {}));
+    for (const [name, value] of properties) ofAllEnvironments.set(name, value);
+    const [unknown] = ignoredProperties(properties, null).unknown;
+    return (
+      superUsersProblem(controllerConfig(given), administrator) ??
+      (unknown === undefined ? null : unknownPropertyMessage(unknown))
+    );
+  });
   requireNoQuorateDev();
-  const problem = superUsersProblem(controllerConfig(vars.CONTROLLER_PROPERTIES), administrator);
-  if (problem !== null) throw new Error(`wrangler.toml: ${problem}`);
-  const properties = new Map(Object.entries(vars.CONTROLLER_PROPERTIES ?? {}));
-  const [unknown] = ignoredProperties(properties, null).unknown;
-  if (unknown !== undefined) throw new Error(`wrangler.toml: ${unknownPropertyMessage(unknown)}`);
-  reportIgnoredProperties(properties, null, report);
+  reportIgnoredProperties(ofAllEnvironments, null, report);
   show({ value: { is_valid: true }, lines: [] });
 }

@@ -18,10 +18,13 @@ import {
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
 import { DEFAULT_CLUSTER } from "../../workers/bindings/cluster-record.ts";
 import { requestErrorOf } from "../command/exit-status.ts";
+import { storedWorkers } from "./dev-data.ts";
+import type { NameClaim } from "./dev-registry.ts";
 
 export interface ClusterOptions {
   readonly url: string;
   readonly data: string;
+  readonly worker: NameClaim;
   /** They are added to those that the cluster has. */
   readonly properties: Readonly<Record<string, string>>;
   /** The other options apply only to a new cluster. */
@@ -60,7 +63,8 @@ export function ensureBrokerFile(data: string, quorum: KafkaQuorum): void {
 
 /**
  * Opens the cluster, and creates it first if the deployment has none. Throws a `QuorateError` if
- * the deployment refuses that, or if the stored token of the administrator is invalid.
+ * the deployment refuses that, or if the stored token of the administrator is invalid. Throws
+ * an `Error` if the stored token may belong to a Worker with another name.
  */
 export async function openCluster(options: ClusterOptions): Promise<DevCluster> {
   const { url, data, properties } = options;
@@ -68,6 +72,7 @@ export async function openCluster(options: ClusterOptions): Promise<DevCluster> 
   const registered = (await unlessStatus(404, deployment.registry.get(DEFAULT_CLUSTER)))?.value;
   const isNew = registered === undefined || registered.state === "purged";
   const tokenFile = adminTokenFile(data);
+  if (isNew && existsSync(tokenFile)) requireSameWorker(options);
   if (isNew) for (const path of [brokerFile(data), tokenFile]) rmSync(path, { force: true });
   // After an interrupted first start, the repeated request finishes the same cluster.
   if (!existsSync(tokenFile)) {
@@ -86,6 +91,17 @@ export async function openCluster(options: ClusterOptions): Promise<DevCluster> 
     expires_in_seconds: CONSOLE_TOKEN_SECONDS,
   });
   return { isNew, client, adminToken, bridgeTokenFile, consoleToken: value.access_token };
+}
+
+/** A new cluster replaces the stored token, which the cluster of a renamed Worker still needs. */
+function requireSameWorker({ data, worker }: ClusterOptions): void {
+  const others = storedWorkers(data).filter((name) => name !== worker.name);
+  if (others.length === 0) return;
+  const lines = [
+    `The Worker "${worker.name}" has no cluster in ${data}, and the token in that folder may belong to the Worker "${others.join('" or "')}". Wrangler stores data by the Worker's name, which depends on \`name\` in wrangler.toml and on CLOUDFLARE_ENV.`,
+    `To open the earlier cluster, go back to its name. To create another cluster, use --data with another folder. If you no longer need the earlier cluster, delete ${adminTokenFile(data)}.`,
+  ];
+  throw new Error(lines.join("\n"));
 }
 
 /** Returns the first access token. */

@@ -100,10 +100,11 @@ async function runDev(data: string, options: Options): Promise<void> {
   };
   const server = startDevServer({ httpPort, data, log, print });
   const serve = async (): Promise<void> => {
-    await server.ready;
+    const worker = await server.ready;
     const cluster: ClusterOptions = {
       url: `http://${LOOPBACK}:${httpPort}${rootPathOf(vars)}`,
       data,
+      worker,
       properties: options.property ?? {},
       firstProperties: options.demo ? DEMO_PROPERTIES : {},
       controllerCount: controllerIds(vars).length,

@@ -2,19 +2,28 @@
 // takes no lock, and two runtimes would run each voter twice, which corrupts all logs.
 
 import { existsSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { isHostRunning } from "../../host/storage/data/data-lock.ts";
 import { isDatabaseOpen } from "../../host/storage/data/kernel-lock.ts";
 
 /** Wrangler's default, so plain `wrangler dev` has the same clusters. */
 export const DEFAULT_DATA = ".wrangler/state";
 
+/** Miniflare has a folder `<Worker>-<class>` for each Durable Object class. */
+function classFolders(data: string): string[] {
+  const parent = join(data, "v3/do");
+  return existsSync(parent) ? readdirSync(parent).map((name) => join(parent, name)) : [];
+}
+
+/** The names of the Workers that have stored Durable Objects in a data folder. */
+export function storedWorkers(data: string): string[] {
+  return [...new Set(classFolders(data).flatMap((path) => /^.+(?=-)/.exec(basename(path)) ?? []))];
+}
+
 /** Throws if a runtime has the Durable Objects of a data folder open. */
 export function requireNoWranglerDev(data: string): void {
-  const classes = join(data, "v3/do");
-  if (!existsSync(classes)) return;
   // workerd opens this database of each class at its start, even if no object runs.
-  const paths = readdirSync(classes).map((name) => join(classes, name, "metadata.sqlite"));
+  const paths = classFolders(data).map((folder) => join(folder, "metadata.sqlite"));
   if (!paths.some(isDatabaseOpen)) return;
   throw new Error(
     `Data folder ${data} is in use, probably by \`wrangler dev\`. Stop that command, or use --data for another folder.`,

@@ -31,6 +31,7 @@ const env = {
     ),
   ),
   ...OFFLINE,
+  CLOUDFLARE_DEV_REGISTRY_PATH: join(folder.path, "dev-registry"),
   npm_config_audit: "false",
   npm_config_prefer_offline: "true",
 };
@@ -89,7 +90,7 @@ test("the page names the versions of Wrangler, Miniflare and Vitest that this pr
 });
 
 test("Quorate runs below a path of the same Worker without printing errors, and behind a service binding", async () => {
-  const [port, inspectorPort] = await freePorts(2);
+  const [port, appPort, inspectorPort] = await freePorts(3);
   const origin = `http://127.0.0.1:${port}`;
   const options = `--http-port ${port} --kafka-port ${await freePortRange(6)} --log text`;
   const first = await serve(`${commandsWith("quorate dev")} ${options}`, "Press Ctrl-C");
@@ -103,16 +104,15 @@ test("Quorate runs below a path of the same Worker without printing errors, and 
   // It restarts controllers under open feeds and a bridge, and purges its cluster.
   await run(`npx quorate smoke-test --url ${origin}/quorate`);
   await run("npx quorate voter replace 3001 --yes");
+  const app = commandsWith("app/wrangler.toml").replace("8788", `${appPort}`);
+  await serve(`${app} --ip 127.0.0.1 --inspector-port ${inspectorPort}`, "Ready on");
+  expect(await (await fetch(`http://127.0.0.1:${appPort}`)).json()).toEqual({ topics: [] });
   await dev.stop();
   const log = dev.output().split("The data is kept.\n")[1]!.trim().split("\n");
   expect(log.filter((line) => !/^\d\d:\d\d:\d\d (\[[\w-]+\] )?\S+(?<!:) /.test(line))).toEqual([]);
   expect(dev.output()).not.toMatch(/error/i);
   expect(dev.output()).toContain(" purged the cluster named ");
   expect(dev.output()).toContain(" controller 3001 is deleted\n");
-
-  const ports = `--ip 127.0.0.1 --port ${port} --inspector-port ${inspectorPort}`;
-  await serve(`${commandsWith("app/wrangler.toml")} ${ports}`, "Ready on");
-  expect(await (await fetch(origin)).json()).toEqual({ topics: [] });
 });
 
 test("the recipe for Miniflare creates a cluster", async () => {

@@ -26,12 +26,12 @@ export function project(controllers: number | readonly number[]): string {
 }
 
 /** Runs the command of `npm start` on free ports, until the test ends. */
-export async function startDev(options: readonly string[] = [], cwd = project(3)) {
+export async function startDev(options: readonly string[] = [], cwd = project(3), env = {}) {
   // A voter that replaces another one gets a further port.
   const [httpPort, kafkaPort] = [await freeTriple(), await freeTriple(6)];
   const ports = [`--http-port=${httpPort}`, `--kafka-port=${kafkaPort}`];
   const args = [MAIN, "dev", ...ports, "--log=text", ...options];
-  const running = await runUntil(args, "Press Ctrl-C", { cwd, env: OFFLINE });
+  const running = await runUntil(args, "Press Ctrl-C", { cwd, env: { ...OFFLINE, ...env } });
   const url = `http://127.0.0.1:${httpPort}`;
   const token = () =>
     parseEnv(readFileSync(join(cwd, ".wrangler/quorate/env"), "utf8")).QUORATE_TOKEN!;

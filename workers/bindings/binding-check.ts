@@ -28,7 +28,7 @@ export function bindingProblem(env: Env): string | null {
 export function classProblem(binding: ObjectBinding, errorText: string): string | null {
   const name = CLASSES[binding];
   if (errorText.includes("new_sqlite_classes"))
-    return `The Durable Objects of the binding ${binding} have no SQLite storage. List ${name} in new_sqlite_classes of a migration, or set useSQLite in Miniflare.`;
+    return `The Durable Objects of the binding ${binding} have no SQLite storage. Set storage = "sqlite" in [exports.${name}], list ${name} in new_sqlite_classes of a migration, or set useSQLite in Miniflare.`;
   if (/does not implement the method|does not support RPC/.test(errorText))
     return `The binding ${binding} has the wrong class. Bind it to ${name} of quorate/worker.`;
   return null;

@@ -46,6 +46,7 @@ export async function withNpmStart<T>(
     ...process.env,
     WRANGLER_SEND_METRICS: "false",
     WRANGLER_LOG_PATH: cwd,
+    CLOUDFLARE_DEV_REGISTRY_PATH: join(cwd, ".wrangler/dev-registry"),
     CLOUDFLARE_CF_FETCH_ENABLED: "false",
   };
   const logPath = join(cwd, "output.log");

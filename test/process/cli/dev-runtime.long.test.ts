@@ -62,6 +62,36 @@ test("npm start and wrangler dev each refuse to start while the other one uses t
   );
 });
 
+test("a service binding leads to the first instance with its name, and after a kill to the next one that starts", async () => {
+  const app = testFolder();
+  const env = { ...OFFLINE, CLOUDFLARE_DEV_REGISTRY_PATH: join(app, "registry") };
+  const first = await startDev([], project(1), env);
+  expect(first.output()).toContain('can bind to the service "quorate"');
+  const second = await startDev([], project(1), env);
+  expect(second.output()).toContain('"quorate": another development server has that name');
+  writeFileSync(
+    join(app, "index.js"),
+    'export default { fetch: (_, env) => env.QUORATE.fetch("http://quorate/v1/metadata/id") };',
+  );
+  writeFileSync(
+    join(app, "wrangler.toml"),
+    `name = "app"
+    main = "index.js"
+    compatibility_date = "2026-10-01"
+    services = [{ binding = "QUORATE", service = "quorate" }]`,
+  );
+  const port = await freeTriple();
+  const args = [wranglerPath(), "dev", "--ip=127.0.0.1", `--port=${port}`, "--inspector-port=0"];
+  await runUntil(args, "Ready on", { cwd: app, env });
+  const boundCluster = async () => (await fetch(`http://127.0.0.1:${port}`)).json();
+  await expect.poll(boundCluster).toMatchObject({ id: await first.client.cluster.id() });
+
+  first.child.kill("SIGKILL");
+  await expect.poll(() => fetch(first.url).then(String, () => "closed")).toBe("closed");
+  const third = await startDev([], project(1), env);
+  await expect.poll(boundCluster).toMatchObject({ id: await third.client.cluster.id() });
+});
+
 test("each kind of uncaught error is printed once", async () => {
   const cwd = projectWith(`
     if (pathname === "/handler") throw new Error("in a handler");

@@ -2,7 +2,7 @@
 
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -62,6 +62,23 @@ test("a start after a purge creates a new cluster", async () => {
   await stop();
   expect((await startDev([], cwd)).output()).toContain("Created a new cluster.");
   expect(quorate(["topic", "list"], { cwd })).toMatchObject({ status: 0 });
+});
+
+test("a renamed Worker keeps the token and the edited broker properties of its earlier cluster", async () => {
+  const { cwd, stop, token } = await startDev([], project(1));
+  const firstToken = token();
+  await stop();
+  const properties = join(cwd, ".wrangler/state/server.properties");
+  writeFileSync(properties, "edited");
+  const config = join(cwd, "wrangler.toml");
+  const original = readFileSync(config, "utf8");
+  writeFileSync(config, original.replace('name = "quorate"', 'name = "renamed"'));
+  await expect(startDev([], cwd)).rejects.toThrow(
+    '"renamed" has no cluster in .wrangler/state, and the token in that folder may belong to the Worker "quorate".',
+  );
+  writeFileSync(config, original);
+  expect((await startDev([], cwd)).output()).toContain("Opened the existing cluster.");
+  expect([token(), readFileSync(properties, "utf8")]).toEqual([firstToken, "edited"]);
 });
 
 test("brokers that fall silent together are fenced without a hold", async () => {

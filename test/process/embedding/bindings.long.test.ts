@@ -35,11 +35,11 @@ test.each([
     { CONTROLLERS: CONTROLLER, REGISTRY },
   ],
   [
-    "The Durable Objects of the binding REGISTRY have no SQLite storage. List RegistryObject in new_sqlite_classes of a migration, or set useSQLite in Miniflare.",
+    'The Durable Objects of the binding REGISTRY have no SQLite storage. Set storage = "sqlite" in [exports.RegistryObject], list RegistryObject in new_sqlite_classes of a migration, or set useSQLite in Miniflare.',
     { CONTROLLER: "ControllerObject", REGISTRY: "RegistryObject" },
   ],
   [
-    "The Durable Objects of the binding CONTROLLER have no SQLite storage. List ControllerObject in new_sqlite_classes of a migration, or set useSQLite in Miniflare.",
+    'The Durable Objects of the binding CONTROLLER have no SQLite storage. Set storage = "sqlite" in [exports.ControllerObject], list ControllerObject in new_sqlite_classes of a migration, or set useSQLite in Miniflare.',
     { CONTROLLER: "ControllerObject", REGISTRY },
   ],
   [
