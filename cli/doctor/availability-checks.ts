@@ -10,6 +10,7 @@ import {
   healthFindings,
   notApplicable,
   notChecked,
+  ONLY_DEPLOYED,
   type Outcome,
   probesOf,
   unknown,
@@ -31,8 +32,7 @@ export function checkQuorum(facts: Facts): Outcome {
 export function checkLocations(facts: MeasuredFacts): Outcome {
   const { host, voters } = facts.diagnostics;
   if (host === "cloudflare") return checkDataCentres(facts);
-  if (host === "emulator")
-    return notChecked("An emulator has no data centres. Run this command against the deployment.");
+  if (host === "emulator") return ONLY_DEPLOYED;
   const remedy = "Give each voter a machine of its own (docs/operating/machines.md).";
   if (host === "start") {
     const message = `\`quorate start\` stops with its machine. ${remedy}`;
@@ -81,6 +81,7 @@ function sharedPlaces(placement: Placement, voterCount: number, remedy: string):
 
 export function checkIsolates({ diagnostics }: MeasuredFacts): Outcome {
   const { host, voters } = diagnostics;
+  if (host === "emulator") return ONLY_DEPLOYED;
   if (voters.length === 1) return notApplicable("one voter");
   const { probes, unmeasured } = probesOf(diagnostics);
   const placement = probes.map(([id, probe]) => [id, probe.isolate_id.slice(0, 8)] as const);

@@ -27,6 +27,9 @@ export function notApplicable(reason: string): Outcome {
   return { observed: reason, findings: [], isInapplicable: true };
 }
 
+/** For the checks of a production setup, which a development server cannot and need not pass. */
+export const ONLY_DEPLOYED = notApplicable("a development server; check this on the deployment");
+
 export function notChecked(reason: string): Outcome {
   return { observed: "", findings: [unknown(reason)] };
 }

@@ -9,6 +9,7 @@ import {
   type Finding,
   notApplicable,
   notChecked,
+  ONLY_DEPLOYED,
   type Outcome,
   probesOf,
   unknown,
@@ -62,6 +63,7 @@ export function checkBackup(facts: MeasuredFacts): Outcome {
       "The cluster keeps no record of `quorate backup`. Name the file or its folder with --backup.",
     );
   }
+  if (backups === null && host === "emulator") return ONLY_DEPLOYED;
   if (backups === null) {
     const message =
       "No R2 bucket is bound. Schedule backups (docs/operating/backup.md), or name your own with --backup.";
@@ -108,10 +110,10 @@ export function checkProtection({ partitions }: Facts): Outcome {
 }
 
 export function checkAccess(facts: MeasuredFacts): Outcome {
-  const { is_authentication_required: isRequired, has_authorizer } = facts.diagnostics;
+  const { is_authentication_required: isRequired, has_authorizer, host } = facts.diagnostics;
   return {
     observed: `tokens ${isRequired ? "required" : "not required"}, ${has_authorizer ? "with" : "no"} authorizer`,
-    findings: [...httpFindings(facts), ...listenerFindings(facts)],
+    findings: host === "emulator" ? [] : [...httpFindings(facts), ...listenerFindings(facts)],
   };
 }
 

@@ -9,6 +9,7 @@ import {
   type Finding,
   notApplicable,
   notChecked,
+  ONLY_DEPLOYED,
   type Outcome,
   probesOf,
   unknown,
@@ -26,6 +27,7 @@ type Offset = Probe["clock_offset"];
 
 export function checkRoundTrips({ diagnostics, quorum }: MeasuredFacts): Outcome {
   const { voters } = diagnostics;
+  if (diagnostics.host === "emulator") return ONLY_DEPLOYED;
   if (voters.length === 1) return notApplicable("one voter");
   const { probes, unmeasured } = probesOf(diagnostics);
   const trips = probes.flatMap(([from, probe]) =>
@@ -76,8 +78,9 @@ export function checkFlush({ diagnostics }: MeasuredFacts): Outcome {
     diagnostics.host === "cloudflare"
       ? "If that lasts, move it to another region with `quorate voter replace`."
       : "Give it an SSD that no broker writes to, and check the load of its machine.";
+  // A development server may have a slow disk, but not one that refuses the write.
   const slow = probes
-    .filter(([, probe]) => probe.flush_ms > SLOW_FLUSH_MS)
+    .filter(([, probe]) => diagnostics.host !== "emulator" && probe.flush_ms > SLOW_FLUSH_MS)
     .map(([id, { flush_ms: ms }]) =>
       warning(`Controller ${id} needs ${ms} ms to make a write durable. ${remedy}`),
     );

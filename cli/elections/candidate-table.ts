@@ -18,7 +18,10 @@ export interface Proposal {
 /** The partitions whose rows have times. Each costs a read of its history. */
 const MAX_TIMED = 20;
 
-/** One row for each replica of each partition. */
+const RESTORE_NOTE =
+  "A replica that left the ISR right after a restore may have left only because its restored session expired. That shows nothing about its log, but a later time shows when its broker failed or fell behind.";
+
+/** One row for each replica of each partition, and a note if an ISR dates from a restore. */
 export async function candidateTable(
   client: QuorateClient,
   proposals: readonly Proposal[],
@@ -26,10 +29,14 @@ export async function candidateTable(
   const times = await Promise.all(
     proposals.slice(0, MAX_TIMED).map(({ partition }) => readEpochTimes(client, partition)),
   );
-  return tableLines(
+  const table = tableLines(
     ["PARTITION", "BROKER", "END OFFSET", "LEFT THE ISR", "CHOSEN", "STATE"],
     proposals.flatMap((proposal, i) => candidateRows(proposal, times[i])),
   );
+  const hasRestored = proposals.some(({ partition }) =>
+    partition.candidates?.some((one) => one.is_restored),
+  );
+  return hasRestored ? [...table, RESTORE_NOTE] : table;
 }
 
 /** The time in ms of each recent partition epoch. */
@@ -69,7 +76,7 @@ function candidateRows(
         `${topic}/${index}`,
         id,
         replica?.endOffset === undefined ? "unknown" : grouped(replica.endOffset),
-        is_restored ? "unknown since a restore" : recorded,
+        is_restored ? `${recorded} (after a restore)` : recorded,
         id === choice ? "yes" : "no",
         `${isActive ? "active" : absence}${problem ? `; ${DISK_PROBLEM_TEXTS[problem]}` : ""}`,
       ];

@@ -39,7 +39,7 @@ export function addElectionCommands(program: Command): void {
       new Option(
         "--accept <risk>",
         "allow a --leader that lacks messages of other replicas, or a choice that the logs cannot confirm",
-      ).choices(["data-loss", "unknown-sizes"]),
+      ).choices(["data-loss", "unproven-leader"]),
     );
   withCommandConfig(unclean).addOption(yesOption()).action(run(runUnclean));
 }

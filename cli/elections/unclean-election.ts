@@ -19,7 +19,7 @@ import { readLogEnds } from "./log-ends.ts";
 
 export interface UncleanOptions extends ConfirmOptions {
   readonly leader?: number;
-  readonly accept?: "data-loss" | "unknown-sizes";
+  readonly accept?: "data-loss" | "unproven-leader";
   readonly commandConfig?: string;
 }
 
@@ -50,9 +50,9 @@ const REMEDIES: Readonly<Record<Obstacle["kind"], string>> = {
   unavailable: `Start the brokers that may have more, or repair their disks, and repeat the command. If a broker is gone for good, run \`quorate broker unregister <id>\` first. To give up the messages of one partition instead, run ${FORCED}.`,
   undecided: `A longer log can end with messages that were never committed. Read the last batch of each replica with kafka-dump-log.sh. Choose the highest partitionLeaderEpoch, and among those the highest lastOffset. Then run ${FORCED}.`,
   unmeasured:
-    "The command can read offsets only from Kafka brokers that run and accept its credentials. If no data was moved to a new log directory, add `--accept unknown-sizes` to choose by the order of leaving the ISR.",
+    "The command can read offsets only from Kafka brokers that run and accept its credentials. If no data was moved to a new log directory, add `--accept unproven-leader` to choose by the order of leaving the ISR.",
   "restored-absent": `A broker that has fallen behind can lead when it starts, and the others then discard their newer messages. ${RESTORED_ISR_STEPS.join(" ")}`,
-  "restored-unproven": `With \`--accept unknown-sizes\` the command chooses the longest log, or any replica if the offsets are unknown, so keep to this order. ${RESTORED_ISR_STEPS.join(" ")}`,
+  "restored-unproven": `With \`--accept unproven-leader\` the command chooses the longest log, or any replica if the offsets are unknown, so keep to this order. ${RESTORED_ISR_STEPS.join(" ")}`,
   loss: `Without --leader, the command chooses only a replica that keeps these messages. To discard them, name each partition: ${FORCED}.`,
 };
 
@@ -99,7 +99,7 @@ async function propose(
   const proposals = offline.map((partition): Proposal => {
     const replicas = replicasOf(partition, registeredIds, logEnds);
     if (leader === undefined)
-      return { partition, replicas, choice: chooseLeader(replicas, accept === "unknown-sizes") };
+      return { partition, replicas, choice: chooseLeader(replicas, accept === "unproven-leader") };
     const loss = isNamed && accept === "data-loss" ? null : lossWith(leader, replicas);
     return { partition, replicas, choice: loss ?? leader };
   });

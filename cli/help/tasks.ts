@@ -96,7 +96,7 @@ quorate election preferred
 quorate election preferred orders 0
 quorate election unclean
 quorate election unclean --command-config client.properties
-quorate election unclean orders --accept unknown-sizes
+quorate election unclean orders --accept unproven-leader
 quorate election unclean orders 0 --leader 12 --accept data-loss
 quorate feature list
 quorate feature upgrade metadata.version 4.1 --dry-run

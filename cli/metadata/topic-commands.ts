@@ -1,8 +1,13 @@
 // `quorate topic`: lists, describes, creates, extends, protects and deletes topics.
 
 import { type Command, Option } from "commander";
-import type { KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
-import { counted, factorText } from "../../client/sentences/words.ts";
+import { verdictOf } from "../../client/http/verdict.ts";
+import type {
+  KafkaPartition,
+  KafkaTopicConfig,
+  QuorateClient,
+} from "../../client/quorate-client.ts";
+import { configText, counted, factorText } from "../../client/sentences/words.ts";
 import { MAX_REPLICATION_FACTOR } from "../../src/state/partitions/placement.ts";
 import { addConfig, countUpTo, dryRunOption, integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
@@ -36,9 +41,11 @@ export function addTopicCommands(program: Command): void {
   addClientCommand(topic, "list", "list topics")
     .option("--prefix <text>", "only topics whose name begins with this text")
     .action(run((client, { prefix }: { prefix?: string }) => listTopics(client, prefix)));
-  addClientCommand(topic, "describe <topic>", "show a topic and its partitions").action(
-    run(describeTopic),
-  );
+  addClientCommand(
+    topic,
+    "describe <topic>",
+    "show a topic with its configs and partitions",
+  ).action(run(describeTopic));
   addClientCommand(topic, "create <topic>", "create a topic")
     .option("--partitions <count>", "number of partitions (default: num.partitions)", integerOf)
     .option(
@@ -116,6 +123,7 @@ export async function describeTopic(client: QuorateClient, name: string): Promis
   const { value: topic } = await client.topics.get(name);
   const partitions = await client.partitions.list(name).all();
   const { value: protection } = await client.topics.getProtection(name);
+  const configs = await ownConfigs(client, name);
   const sizes = partitions.map((one) => one.replica_ids.length - one.adding_replicas.length);
   const factors = [...new Set(sizes)].sort((a, b) => a - b);
   const lines = [
@@ -124,10 +132,29 @@ export async function describeTopic(client: QuorateClient, name: string): Promis
     `Partitions          ${topic.partitions_count}`,
     `Replication factor  ${factorText(factors)}`,
     `Protected           ${protectionText(protection)}`,
+    ...configLines(configs).map((line, i) => `${(i === 0 ? "Configs" : "").padEnd(20)}${line}`),
     "",
     ...partitionTable(partitions, "No partitions.").lines,
   ];
-  return { value: { ...topic, replication_factors: factors, protection, partitions }, lines };
+  const value = { ...topic, replication_factors: factors, protection, configs, partitions };
+  return { value, lines };
+}
+
+/** The configs that are set on the topic itself; null if the caller may not read them. */
+async function ownConfigs(client: QuorateClient, name: string): Promise<KafkaTopicConfig[] | null> {
+  try {
+    const configs = await client.topicConfigs.list(name).all();
+    return configs.filter(({ source }) => source === "DYNAMIC_TOPIC_CONFIG");
+  } catch (error) {
+    if (verdictOf(error) === 403) return null;
+    throw error;
+  }
+}
+
+function configLines(configs: readonly KafkaTopicConfig[] | null): string[] {
+  if (configs === null) return ["unknown: you need DESCRIBE_CONFIGS on the topic"];
+  if (configs.length === 0) return ["none"];
+  return configs.map(({ name, value }) => `${name}=${configText(name, value)}`);
 }
 
 async function listPartitions(

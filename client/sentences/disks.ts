@@ -65,7 +65,7 @@ export function brokerDiskSentences(
 export const RESTORED_ISR_STEPS = [
   "Stop each broker that was down or behind when the last messages were written, or has lost a disk, and keep it stopped.",
   "Start the other brokers, and run `quorate broker unregister <id>` for each stopped one.",
-  "When the others are active, run `quorate election unclean --accept unknown-sizes`.",
+  "When the others are active, run `quorate election unclean --accept unproven-leader`.",
   "Start the stopped brokers last, and one that has lost a disk only when the rest are active. If partitions stay offline, repeat the election.",
 ] as const;
 

@@ -17,6 +17,7 @@ import {
   type Reference,
   schemaOf,
 } from "./openapi.ts";
+import { Prose } from "./prose.tsx";
 import { Field, Fields } from "./schema-fields.tsx";
 
 const CLUSTER_PATH = "/kafka/v3/clusters/{cluster_id}";
@@ -80,13 +81,15 @@ function Operations({ reference }: { reference: Reference }) {
         ))}
       </nav>
       <div>
-        <p>{reference.info.description}</p>
+        <p>
+          <Prose text={reference.info.description} />
+        </p>
         <p class="muted">
           In the paths below, … stands for <code>{CLUSTER_PATH}</code>.
         </p>
         {tags.map(({ name, description }) => (
           <div key={name} id={encodeURIComponent(name)}>
-            <Section title={name} aside={description}>
+            <Section title={name} aside={<Prose text={description} />}>
               {byTag.get(name)?.map((operation) => {
                 const { operationId: id, method, path, summary } = operation;
                 const isOpen = param("operation") === id;
@@ -98,7 +101,9 @@ function Operations({ reference }: { reference: Reference }) {
                       aria-expanded={isOpen}
                     >
                       <span class={`tag ${method.toLowerCase()}`}>{method}</span>
-                      <span>{summary}</span>
+                      <span>
+                        <Prose text={summary} />
+                      </span>
                       <code>{path.replace(`${CLUSTER_PATH}/`, "…/")}</code>
                     </a>
                     {isOpen && <Details operation={operation} />}
@@ -139,7 +144,11 @@ function Details({ operation }: { operation: Operation }) {
   );
   return (
     <div class="details" ref={element}>
-      {description && <p>{description}</p>}
+      {description && (
+        <p>
+          <Prose text={description} />
+        </p>
+      )}
       <p class="muted">Permission: {permissions.map(permissionText).join(" and ")}.</p>
       <Command text={curlAt(method, example.path, example.body)} />
       {operation["x-codeSamples"]?.map(({ source }) => (
@@ -191,7 +200,7 @@ function Outcome({
   return (
     <details open={example !== undefined}>
       <summary>
-        <b>{status}</b> <Lines text={text ?? ""} />
+        <b>{status}</b> <Lines text={text ?? ""} isProse />
       </summary>
       <p class="note">{Object.keys(response.content ?? {})[0] ?? "No body"}</p>
       {example && (
@@ -205,13 +214,16 @@ function Outcome({
 }
 
 /** The console shows a line break inside a text as a control character. */
-function Lines({ text }: { text: string }) {
+function Lines({ text, isProse = false }: { text: string; isProse?: boolean }) {
   return (
     <>
       {text
         .trimEnd()
         .split("\n")
-        .flatMap((line, index) => (index === 0 ? [line] : [<br key={index} />, line]))}
+        .flatMap((line, index) => [
+          index > 0 && <br key={index} />,
+          isProse ? <Prose key={`text-${index}`} text={line} /> : line,
+        ])}
     </>
   );
 }

@@ -1,6 +1,7 @@
 /** The fields of a JSON schema as a nested list. */
 
 import type { Schema } from "./openapi.ts";
+import { Prose } from "./prose.tsx";
 
 function typeOf(schema: Schema): string {
   const variants = schema.anyOf ?? schema.oneOf;
@@ -37,7 +38,11 @@ export function Field({
     <li>
       <code class="type">{name}</code>{" "}
       <span class="muted">{facts.filter(Boolean).join(" · ")}</span>
-      {schema.description && <p>{schema.description}</p>}
+      {schema.description && (
+        <p>
+          <Prose text={schema.description} />
+        </p>
+      )}
       <Fields schema={schema} />
     </li>
   );

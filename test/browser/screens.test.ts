@@ -48,6 +48,19 @@ test("the address that quorate start prints shows the active controller and the 
   expect((await eventRow(page, "went silent").boundingBox())!.y).toBeLessThan(PHONE.height);
 });
 
+test("the tiles are equally wide, and an older event shows its links only when it is in use", async () => {
+  const page = await browser.open(quorum.url, { viewport: { width: 1280, height: 900 } });
+  const widths = await page
+    .locator(".tiles a")
+    .evaluateAll((tiles) => tiles.map((tile) => Math.round(tile.getBoundingClientRect().width)));
+  expect(widths).toEqual(Array(7).fill(widths[0]));
+  const actions = page.locator(".events .actions").last();
+  const opacity = () => actions.evaluate((one) => getComputedStyle(one).opacity);
+  expect(await opacity()).toBe("0");
+  await actions.getByText("Records").focus();
+  expect(await opacity()).toBe("1");
+});
+
 test("the script is smaller than 70 KB, is loaded once, and the policy blocks inline scripts", async () => {
   const page = await browser.open(quorum.url);
   const scriptBytes = () =>
@@ -311,6 +324,12 @@ test("the API reference lists every operation, and a copied example runs in a sh
   const { stdout } = await shell(await page.evaluate(() => navigator.clipboard.readText()));
   expect(JSON.parse(stdout)).toMatchObject({ topic_name: "my-topic", partitions_count: 3 });
   await quorum.client.topics.delete("my-topic");
+});
+
+test("the API reference shows the code in its descriptions without backticks", async () => {
+  const page = await browser.open(`${quorum.url}/docs?operation=getQuorumDiagnostics`);
+  await page.locator(".fields code", { hasText: "quorate start" }).waitFor();
+  expect(await page.textContent("main")).not.toContain("`");
 });
 
 test("the gateway accepts the example of every operation that needs no secret or generated id", async () => {

@@ -39,6 +39,7 @@ test("after the requests of the README, a stock broker passes messages before an
   const printedRequest = /^ {2}(\. .*)$/m.exec(output())![1]!;
   expect(JSON.parse(await shell.run(printedRequest))).toMatchObject({ data: [] });
   expect(await shell.run("env")).not.toMatch(/^QUORATE_(URL|TOKEN)=/m);
+  expect(await shell.run("quorate doctor --skip clocks")).toMatch(/^\d+ ok, \d+ skipped$/m);
   await sendReadmeRequests(cwd);
   pasteReadmeIntoZsh(cwd);
 

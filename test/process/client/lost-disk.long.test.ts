@@ -38,7 +38,7 @@ test("the messages of the followers survive the loss of the leader's disk, twice
       .poll(states, { timeout: 120_000 })
       .toEqual(Array(3).fill("3 active, emptied"));
     // These brokers report no offsets.
-    await fleet.shell("quorate election unclean --accept unknown-sizes --yes");
+    await fleet.shell("quorate election unclean --accept unproven-leader --yes");
     context.expect(await fleet.verify([101, 102, 103])).toBeGreaterThan(0);
   }
 }, 600_000);

@@ -42,10 +42,12 @@ describe.each([25, 26])("at metadata.version %i", (level) => {
     expect(plan).toContain("the replicas on brokers 11, 12, 13 were not compared");
     for (const id of [11, 12]) await cluster.register(id);
     expect(await say("why orders 0")).toContain(STEPS);
-    const refusal = await say("election unclean --accept unknown-sizes --yes");
+    const refusal = await say("election unclean --accept unproven-leader --yes");
     expect(refusal).toContain("the ISR dates from a restore, so broker 13 can be ahead or behind");
     expect(refusal).toContain(STEPS);
-    expect(refusal).not.toMatch(/partition epoch|still in it|may have more/);
+    expect(refusal).not.toContain("may have more");
+    expect(refusal).toMatch(/orders\/0 11 unknown partition epoch \d+, 20\S+Z \(after a restore\)/);
+    expect(refusal).toContain("may have left only because its restored session expired");
     expect(await cluster.leaders()).toEqual([-1, -1]);
     const [unregister, elect] = printedSteps(plan, 13);
     await say(unregister!);

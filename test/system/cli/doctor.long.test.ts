@@ -176,8 +176,8 @@ test("a deployment reports its data centres, its shared isolate and its backups,
     .poll(async () => resultsOf(await doctor(origin)))
     .toMatchObject({
       quorum: ["ok"],
-      locations: ["unknown", expect.stringMatching(/^An emulator has no data centres/)],
-      isolates: ["warning", expect.stringMatching(/^Controllers 1, 2, 3 share a thread/)],
+      locations: ["skipped"],
+      isolates: ["skipped"],
       backup: ["warning", expect.stringMatching(/^The cluster has no backup there/)],
     });
   expect(outgoing).toEqual([]);
@@ -193,6 +193,7 @@ test("a deployment reports its data centres, its shared isolate and its backups,
     })
     .toMatchObject({
       locations: ["warning", expect.stringMatching(/^A failure of FRA stops controllers 1, 2, 3/)],
+      isolates: ["warning", expect.stringMatching(/^Controllers 1, 2, 3 share a thread/)],
       backup: ["ok"],
       access: [
         "warning",

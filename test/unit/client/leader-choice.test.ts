@@ -63,7 +63,7 @@ test.each([
     "restored-absent",
   ],
   ["no running broker", "down, down", "no-replica"],
-])("%s (%s) gives %s, also if unknown sizes are accepted", (_, replicas, expected) => {
+])("%s (%s) gives %s, also if an unproven leader is accepted", (_, replicas, expected) => {
   expect([choose(replicas, false), choose(replicas, true)]).toEqual([expected, expected]);
 });
 
@@ -71,7 +71,7 @@ test.each([
   ["brokers without offsets", "unknown, unknown, emptied", 2],
   ["an emptied replica that is down", "100, emptied down", 1],
   ["a survivor that is down and left the ISR with another", "100, together down, emptied 0", 1],
-])("%s (%s) gives %s only if unknown sizes are accepted", (_, replicas, expected) => {
+])("%s (%s) gives %s only if an unproven leader is accepted", (_, replicas, expected) => {
   expect([choose(replicas, false), choose(replicas, true)]).toEqual(["unmeasured", expected]);
 });
 

@@ -9,7 +9,7 @@ import { RestartCluster } from "./restart-cluster.ts";
 
 const NEW_DISK = "NewDirectoryAAAAAAAAAA";
 /** These brokers report no offsets. */
-const ELECTION = "election unclean --accept unknown-sizes --yes";
+const ELECTION = "election unclean --accept unproven-leader --yes";
 
 async function startWithTopic(replicas: number[], { elr = false, properties = {} } = {}) {
   const cluster = await RestartCluster.start({ properties, metadataVersion: elr ? 26 : 25 });

@@ -73,7 +73,7 @@ describe.each([false, true])("with ELR %s", (elr) => {
     const { cluster, start } = await startOffline({ t: [[11, 12, 13]] }, elr);
     await start(11, { t: [0] });
     await start(12, { t: [100] });
-    for (const scope of ["", " t", " t 0", " t 0 --accept unknown-sizes"])
+    for (const scope of ["", " t", " t 0", " t 0 --accept unproven-leader"])
       expect(await cluster.command(`election unclean${scope} --yes`)).toEqual([
         2,
         HEAD,
@@ -115,10 +115,10 @@ test("without offsets the command passes over an emptied replica only with the o
   expect(cluster.notes.slice(-3)).toEqual([
     expect.stringContaining("Cannot read the log end offsets of brokers 11, 12, 13"),
     "--command-config sets the protocol and the credentials.",
-    expect.stringContaining("add `--accept unknown-sizes`"),
+    expect.stringContaining("add `--accept unproven-leader`"),
   ]);
   const [status, json] = await cluster
-    .command("election unclean --yes --accept unknown-sizes --json")
+    .command("election unclean --yes --accept unproven-leader --json")
     .finally(() => setJson(false));
   expect([status, JSON.parse(String(json))]).toMatchObject([
     0,

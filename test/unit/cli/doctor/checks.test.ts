@@ -191,12 +191,21 @@ test("a data centre is reported if the other voters are no majority", () => {
   expect(check("locations", { locations: ["FRA", "FRA", "WAW", "IAD"] })[0]).toBe("warning");
 });
 
+test("a new development server passes, also on a slow machine, unless a voter does not respond", () => {
+  const probe = { isolate_id: "shared", flush_ms: 200 };
+  const statusWith = (third: Partial<Probe> | null) => {
+    const diagnostics = { host: "emulator", has_authorizer: false, backups: null } as const;
+    const probes = { 1: probe, 2: probe, 3: third };
+    return reportOf(factsOf({ diagnostics, probes, roundTripMs: () => 200 })).status;
+  };
+  expect([statusWith(probe), statusWith(null)]).toEqual(["ok", "unknown"]);
+});
+
 test("locations that are not known do not pass", () => {
   expect(check("locations", { locations: ["FRA", null, "IAD"] })).toEqual([
     "unknown",
     "Cloudflare has not told controller 2 its data centre.",
   ]);
-  expect(check("locations", { diagnostics: { host: "emulator" } })[0]).toBe("unknown");
   expect(check("locations", { diagnostics: { host: "machines" } })[0]).toBe("unknown");
 });
 

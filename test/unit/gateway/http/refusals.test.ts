@@ -32,6 +32,12 @@ test.each([
   ["GET", "/kafka/v3/Clusters", 404, UNKNOWN_PATH],
   ["GET", "/kafka/v3/clusters/x", 404, "Cluster x cannot be found."],
   ["GET", "/kafka/v3/clusters/x%2Fy/topics", 404, "Cluster x/y cannot be found."],
+  [
+    "POST",
+    "/kafka/v3/clusters/x/brokers/5/heartbeat",
+    404,
+    "The API has no such path. Open /docs in a browser for the list of paths.",
+  ],
   ["POST", "/controllers/1/kafka", 404, UNKNOWN_PATH],
 ])("%s %s gets %i: %s", async (method, path, status, message) => {
   const response = await gateway.raw(path, { method });
