@@ -52,6 +52,35 @@ const MAX_PAUSE_MS = 2000;
 const IDLE_MS = 60_000;
 const SHUT_DOWN = new Error("The broker session is shut down.");
 
+/**
+ * Handles an HTTP broker's side of the conversation with the controllers. The session registers the
+ * broker, sends its heartbeats, and tells it which partitions to lead or follow. Storing and
+ * replicating messages is up to you. Create one session each time the process starts.
+ *
+ * @example
+ * ```ts
+ * import { BrokerSession, type IdentityStore, QuorateClient } from "quorate/client";
+ *
+ * // Your broker provides these two, on the disk that holds its messages.
+ * declare const store: IdentityStore;
+ * declare function flushMessages(): Promise<void>;
+ *
+ * const client = new QuorateClient({ url: "http://127.0.0.1:8787", token: "<access token>" });
+ * const session = new BrokerSession(client, {
+ *   brokerId: 101,
+ *   listeners: [{ name: "HTTP", host: "broker-101", port: 9101 }],
+ *   store,
+ *   onReplica: ({ topicName, partitionId, isLeader }) =>
+ *     console.log(isLeader ? "leading" : "following", topicName, partitionId),
+ *   onRemoved: ({ topicName, partitionId }) => console.log("removed", topicName, partitionId),
+ *   onError: (error) => console.warn(error),
+ * });
+ * await session.start();
+ *
+ * // When it is time to stop, hand the partitions over to other brokers.
+ * await session.shutDown(flushMessages);
+ * ```
+ */
 export class BrokerSession {
   /**
    * All brokers, and the topics and partitions of this one. The offset of any other change arrives

@@ -1,11 +1,11 @@
 /**
  * The examples of docs/reference/client.md, compiled with the sources of the client and run in
- * order against a running quorum.
+ * order against a running quorum. The `@example` blocks of the client's classes are compiled too.
  */
 import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -13,12 +13,32 @@ import { Quorate } from "../../harness/quorate.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const PAGE = readFileSync(join(ROOT, "docs/reference/client.md"), "utf8");
-const EXAMPLES = [...PAGE.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, code = ""]) => code);
+const EXAMPLES = examplesIn(PAGE);
 const run = promisify(execFile);
 
 let quorate: Quorate;
 const folder = mkdtempSync(join(tmpdir(), "quorate-examples-"));
 const file = join(folder, "tour.mts");
+
+function examplesIn(markdown: string): string[] {
+  return [...markdown.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, code = ""]) => code);
+}
+
+function withClientPath(code: string): string {
+  return code.replaceAll('"quorate/client"', `"${join(ROOT, "client/quorate-client.ts")}"`);
+}
+
+/** Saves each example in the client's doc comments as a module, and returns the paths. */
+function writeCommentExamples(): string[] {
+  return globSync("client/**/*.ts", { cwd: ROOT }).flatMap((source) => {
+    const text = readFileSync(join(ROOT, source), "utf8").replaceAll(/^ +\* ?/gm, "");
+    return examplesIn(text).map((code, index) => {
+      const path = join(folder, `${basename(source, ".ts")}-${index}.mts`);
+      writeFileSync(path, withClientPath(code));
+      return path;
+    });
+  });
+}
 
 /** Nothing listens at port 1. */
 function withAddresses(text: string): string {
@@ -32,10 +52,7 @@ beforeAll(async () => {
   quorate = await Quorate.startInOneProcess({ release: "4.4", properties });
   const imports = EXAMPLES.flatMap((code) => code.match(/^import .*$/gm) ?? []);
   const code = EXAMPLES.map((one) => one.replaceAll(/^import .*\n/gm, "")).join("\n");
-  const text = `${imports.join("\n")}\n${code}`.replaceAll(
-    '"quorate/client"',
-    `"${join(ROOT, "client/quorate-client.ts")}"`,
-  );
+  const text = withClientPath(`${imports.join("\n")}\n${code}`);
   const token = await quorate.client().accessTokens.create({ principal: "User:app" });
   writeFileSync(file, withAddresses(text).replace("<access token>", token.value.access_token));
   const registration = {
@@ -53,13 +70,22 @@ afterAll(async () => {
   await quorate.close();
 });
 
-test("the examples of docs/reference/client.md compile with the types of a browser only", async () => {
+test("the examples of docs/reference/client.md and of the doc comments compile with the types of a browser only", async () => {
+  const commentExamples = writeCommentExamples();
+  expect(commentExamples.map((path) => basename(path))).toEqual(
+    expect.arrayContaining([
+      "broker-session-0.mts",
+      "metadata-cache-0.mts",
+      "quorate-client-0.mts",
+      "quorate-error-0.mts",
+    ]),
+  );
   const browser = ["--lib", "es2024,dom,dom.iterable,dom.asynciterable", "--types", ""];
   const modules = ["--module", "nodenext", "--target", "es2024", "--allowImportingTsExtensions"];
   const strict = ["--strict", "--exactOptionalPropertyTypes", "--noUncheckedIndexedAccess"];
   const options = ["--noEmit", "--ignoreConfig", ...browser, ...modules, ...strict];
   const tsc = join(ROOT, "node_modules/.bin/tsc");
-  const said = await run(tsc, [...options, file], { cwd: ROOT }).then(
+  const said = await run(tsc, [...options, file, ...commentExamples], { cwd: ROOT }).then(
     ({ stdout }) => stdout,
     (error: { stdout?: string }) => error.stdout,
   );
