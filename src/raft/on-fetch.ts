@@ -1,7 +1,12 @@
 /**
- * The leader's side of replication (KIP-595). A fetch first acknowledges the records below its
- * offset, which may commit them. It then gets the following records, or waits until there are
- * some. A replica that does not lead responds with the leader that it knows.
+ * The leader's side of replication (KIP-595). In KRaft, the leader does not push records. Voters
+ * pull them with Fetch requests, and so do observers, which are replicas without a vote, such as
+ * brokers.
+ *
+ * A fetch does two things. By asking for an offset, a voter confirms that it has stored everything
+ * before it, which may commit those records (`recordFetch`). The leader then responds with the
+ * records that follow, or holds the request until there are some (`respondTo`). A controller that
+ * is not the leader responds with an error that names the leader, if it knows one.
  */
 
 import { ErrorCode } from "../base/error-code.ts";
@@ -33,15 +38,18 @@ import { announceIntervalMs } from "./timeouts/timing.ts";
 const FIRST_VERSION_WITH_TOPIC_ID = 13;
 const FIRST_VERSION_WITH_REPLICA_STATE = 15;
 const FIRST_VERSION_WITH_HIGH_WATERMARK = 18;
-/** The default of the field, the largest int64: the replica does not send its high watermark. */
+/** The field's default value, which means that the replica does not report its high watermark. */
 const HIGH_WATERMARK_UNSUPPORTED = 2n ** 63n - 1n;
 /**
- * How long an observer's fetch may wait beyond its own limit for its turn to read the log. Brokers
- * give up after 2 s.
+ * When many replicas fetch at once, they take turns to read the log. An observer waits for its turn
+ * at most this much longer than it asked to wait, because brokers give up after 2 s.
  */
 const MAX_SHARE_WAIT_MS = 1000;
 
-/** Responds to a fetch at once or lets it wait. */
+/**
+ * Responds to a fetch, now or once there is something to send. `token` identifies the request, and
+ * is passed back with the response.
+ */
 export function onFetch(core: Core, version: number, request: FetchRequest, token: unknown): void {
   const partition = requestedPartition(core, version, request);
   if (partition instanceof Refusal) {
@@ -59,7 +67,7 @@ export function onFetch(core: Core, version: number, request: FetchRequest, toke
   respondOrWait(core, fetch);
 }
 
-/** Responds to the waiting fetches that a change or their deadline affects. */
+/** Looks again at each waiting fetch whose time is up, or for which there may be news. */
 export function serveWaitingFetches(core: Core): void {
   for (const fetch of core.waitingFetches.takeAffected(fetchConditions(core), core.nowMs)) {
     fetch.replica = core.voters.keyOf(fetch.sender);
@@ -168,8 +176,8 @@ function pendingFetch(
 }
 
 /**
- * Updates the leader's view of the replica. The fetch of a voter acknowledges records and may
- * commit them.
+ * Notes how far the replica's log reaches. If the replica is a voter, a majority may now have more
+ * records than before, and the high watermark (the end of the committed log) advances.
  */
 function recordFetch(core: Core, fetch: PendingFetch): void {
   const { role, epoch } = core.quorumState;
@@ -181,8 +189,8 @@ function recordFetch(core: Core, fetch: PendingFetch): void {
     progress.lastFetchMs = core.nowMs;
     return;
   }
-  // A voter that is catching up counts as progress, so the leader does not resign with
-  // "commit-stalled" meanwhile.
+  // A leader resigns with "commit-stalled" if it cannot commit for too long. That would not help
+  // while a voter is catching up, so catching up counts as progress.
   const isNeeded = progress.endOffset <= Math.max(core.highWatermark, role.epochStartOffset);
   const hasAdvanced = isNeeded && fetch.fetchOffset > progress.endOffset;
   updateProgress(progress, fetch.fetchOffset, core.log.endOffset, core.nowMs);
@@ -205,8 +213,9 @@ function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | nul
   const errorCode = leaderError(core, fetch.epoch);
   if (errorCode !== ErrorCode.NONE || role.kind !== "leader") {
     if (mustDelay(core, fetch)) return null;
-    // The observer has a higher epoch than this leader. A replaced leader usually learns of that
-    // epoch during the delay. If it has not, the quorum may have been set back to an older log.
+    // The observer has seen a higher epoch than this leader. If the leader had simply been
+    // replaced, it would usually have found out during the delay. More likely the quorum was set
+    // back to an older log, so the operator is told that this broker is ahead.
     if (role.kind === "leader" && fetch.isDelayed && fetch.epoch > core.quorumState.epoch)
       core.guard?.report(fetch, core.nowMs);
     return partitionError(core, fetch.version, errorCode);
@@ -243,9 +252,9 @@ function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | nul
 }
 
 /**
- * Brokers retry a fetch without a pause if their epoch is higher or the response contains no
- * leader. Such a response is therefore delayed. Voters get it at once, since they need it for
- * elections.
+ * Whether to hold back an error response for a while. A broker retries immediately if its epoch is
+ * higher or the response does not name a leader, so a quick response would cause a busy loop.
+ * Voters are never delayed, because they need the response for elections.
  */
 function mustDelay(core: Core, fetch: PendingFetch): boolean {
   if (core.voters.has(fetch.replica)) return false;
@@ -258,10 +267,10 @@ function mustDelay(core: Core, fetch: PendingFetch): boolean {
 }
 
 /**
- * A broker that restarts without a log may know the leader's id but not its endpoints, and then
- * fails on a successful response. So the first fetch of an observer with an empty log gets
- * NOT_LEADER_OR_FOLLOWER with the leader and its endpoints. A broker that knows them retries the
- * fetch.
+ * Whether an observer must be told the leader's address before it gets records. A broker that
+ * restarts with an empty log may know the leader's ID but not its address, and then fails on a
+ * successful response. We therefore answer its first fetch with NOT_LEADER_OR_FOLLOWER, which
+ * includes the address. A broker that already knew the address simply retries.
  */
 function needsLeaderEndpoints(core: Core, progress: ReplicaProgress, fetch: PendingFetch): boolean {
   if (progress.hasLeaderEndpoints || fetch.fetchOffset > 0 || core.leader === null) return false;
@@ -269,10 +278,10 @@ function needsLeaderEndpoints(core: Core, progress: ReplicaProgress, fetch: Pend
 }
 
 /**
- * Whether the fetch comes from a voter that must not start an election yet, because this leader has
- * resigned in favour of another one. NOT_LEADER_OR_FOLLOWER would make it start one at once, and it
- * could overtake the successor. With another error it retries, and waits for its turn in the order
- * of EndQuorumEpoch.
+ * Whether this leader has resigned in favour of a successor, and the fetch is from a different
+ * voter. The usual NOT_LEADER_OR_FOLLOWER would make that voter start an election immediately, and
+ * it might beat the successor. Any other error makes it retry, and wait for the turn that the
+ * EndQuorumEpoch request has given it.
  */
 function awaitsSuccessor(
   { quorumState: { role }, voters }: Core,
@@ -283,10 +292,10 @@ function awaitsSuccessor(
 }
 
 /**
- * Checks whether the replica's log is a prefix of this one, and returns null if it is. Otherwise
- * returns the last epoch that both logs may share, and where that epoch ends here. Only one leader
- * writes in an epoch, so the offset and the epoch of the replica's last record identify its whole
- * log.
+ * Returns null if the replica's log is a prefix of the leader's. Otherwise the replica has to
+ * truncate, and the result is the last epoch that the logs may share, with its end in the leader's
+ * log. Comparing the last record's offset and epoch is enough, because each epoch has only one
+ * leader that writes records.
  */
 function divergence(core: Core, { fetchOffset, lastFetchedEpoch }: PendingFetch): EpochEnd | null {
   if (fetchOffset === 0) return null;
@@ -295,8 +304,8 @@ function divergence(core: Core, { fetchOffset, lastFetchedEpoch }: PendingFetch)
 }
 
 /**
- * The latest snapshot, if the replica's log is empty, or ends or diverges before the start of this
- * one (KIP-630).
+ * Returns the latest snapshot if the replica needs it to catch up (KIP-630), and otherwise null. A
+ * replica needs it if its log is empty, or if it ends or diverges before the leader's log starts.
  */
 function requiredSnapshot(
   { log, snapshots }: Core,
@@ -309,24 +318,28 @@ function requiredSnapshot(
   return isAtStart || isInLog ? null : snapshots.latest;
 }
 
-/** Whether the regular response could make a broker delete its data (see `observer-guard.ts`). */
+/** Whether the normal response could make a broker delete its data (see `observer-guard.ts`). */
 function mustWithhold(core: Core, fetch: PendingFetch, progress: ReplicaProgress | null): boolean {
   const { guard } = core;
   if (guard === null || progress === null || core.voters.has(fetch.replica)) return false;
-  if (fetch.fetchOffset > 0) return guard.isAhead(fetch, core.log, core.nowMs);
+  if (fetch.fetchOffset > 0) return guard.checkFetch(fetch, core.log, core.nowMs);
   if (core.snapshots.latest === null && guard.logBytes() <= MAX_BYTES_PER_EVENT) return false;
   return guard.needsNewerSnapshot(progress, core.snapshots.latest?.endOffset ?? 0);
 }
 
-/** Whether this event has read its share of the log. */
+/**
+ * Whether the current event has read as much of the log as one event may. The limit keeps a crowd
+ * of fetches from blocking the thread. Voters are counted separately, so observers cannot starve
+ * them.
+ */
 function hasReadShare(core: Core, isVoter: boolean): boolean {
   return (isVoter ? core.voterFetchedBytes : core.fetchedBytes) >= MAX_BYTES_PER_EVENT;
 }
 
 /**
- * Postpones a fetch to the next event, because this one has read its share of the log. An observer
- * eventually gets an empty response, or each event would have to visit thousands of expired
- * fetches.
+ * Postpones a fetch to the next event, because the current event may not read any more of the log.
+ * An observer that has waited too long gets an empty response instead. Otherwise every event might
+ * have to revisit thousands of expired fetches.
  */
 function awaitShare(
   core: Core,
@@ -340,8 +353,8 @@ function awaitShare(
 }
 
 /**
- * Reads records, and charges the event for the bytes that the log has loaded, which can be more
- * than it returns.
+ * Reads records, and counts them against the event's limit. If the log had to load more bytes than
+ * it returns, the loaded bytes count.
  */
 function readCounted(core: Core, fetch: PendingFetch, endOffset: number, isVoter: boolean) {
   const { loadedBytes = 0 } = core.log;
@@ -355,6 +368,10 @@ function readCounted(core: Core, fetch: PendingFetch, endOffset: number, isVoter
   return records;
 }
 
+/**
+ * Responds with the next records or a newer high watermark. Returns null if the fetch should keep
+ * waiting, either for news or to collect a larger batch (see `fetch-linger.ts`).
+ */
 function recordsResponse(
   core: Core,
   role: Leader,
@@ -362,8 +379,7 @@ function recordsResponse(
   progress: ReplicaProgress | null,
 ): ResponseInit<"fetch"> | null {
   const isVoter = core.voters.has(fetch.replica);
-  // Observers get committed records only, so that one response both delivers the records and
-  // commits them.
+  // Observers get only committed records, so a broker can apply them without another round trip.
   const endOffset = isVoter ? core.log.endOffset : core.highWatermark;
   const highWatermark = exposedHighWatermark(core, role);
   const knownHighWatermark = fetch.highWatermark ?? progress?.highWatermarkSent ?? highWatermark;
@@ -375,16 +391,16 @@ function recordsResponse(
   const records = hasRecords ? readCounted(core, fetch, endOffset, isVoter) : NO_RECORDS;
   const hasNews = records.length > 0 || (!isVoter && highWatermark > knownHighWatermark);
   if (!hasNews && highWatermark > knownHighWatermark) {
-    // Voters do not need a new high watermark at once, and the next records usually arrive first
-    // and carry it.
+    // A voter does not need the new high watermark urgently. Wait a little, because the next
+    // records usually arrive soon, and their response includes it anyway.
     fetch.deadlineMs = Math.min(fetch.deadlineMs, core.nowMs + core.timing.highWatermarkLingerMs);
     awaitTurn(core, role, fetch);
   }
   if (!hasNews && core.nowMs < fetch.deadlineMs) return null;
   if (progress !== null) progress.highWatermarkSent = highWatermark;
   if (progress !== null && isVoter) progress.respondedMs = core.nowMs;
-  // A replica that lacks committed records may get only a part of the log, so it is not expected to
-  // reach the end.
+  // A replica that lacks committed records may have received only some of them, so do not assume
+  // that this response takes it to the end of the log.
   const isAllSent = hasRecords && fetch.fetchOffset >= core.highWatermark;
   if (progress !== null && isAllSent) progress.sentEndOffset = endOffset;
   return leaderResponse(core, role, fetch.version, { records });

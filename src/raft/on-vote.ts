@@ -1,6 +1,10 @@
 /**
- * The voter's side of an election (KIP-595, KIP-853, KIP-996): grants or refuses a vote or a
- * pre-vote. The rules are in `vote-rules.ts`.
+ * Answers another controller that asks for this one's vote (KIP-595, KIP-853).
+ *
+ * An election has two rounds. A controller first asks for pre-votes, to find out whether it could
+ * win without disturbing a working leader (KIP-996). If a majority agrees, it starts a new epoch
+ * and asks for real votes. Both rounds arrive here as Vote requests. The rules that decide who
+ * deserves a vote are in `vote-rules.ts`.
  */
 
 import { ErrorCode } from "../base/error-code.ts";
@@ -18,12 +22,15 @@ import { mayStand, raftAllowsVote, withholdReason } from "./vote-rules.ts";
 
 type VotePartition = VoteRequest["topics"][number]["partitions"][number];
 
+/** Grants or refuses the vote. The response also names the leader, if this voter knows one. */
 export function onVote(core: Core, version: number, request: VoteRequest): ResponseInit<"vote"> {
   if (request.clusterId !== null && request.clusterId !== core.clusterId) {
     return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID };
   }
   const partition = soleMetadataPartition(request.topics);
   if (partition === null) return { errorCode: ErrorCode.INVALID_REQUEST };
+  // Even a refused request shows how far the sender's log reaches. A controller that believes it is
+  // the only voter uses that to notice that its own storage is an old copy.
   if (checkVoterKey(core, request.voterId, partition.voterDirectoryId) === ErrorCode.NONE)
     core.eligibility.onOtherLog(positionOf(partition));
   const errorCode = validate(core, request.voterId, partition);
@@ -42,8 +49,8 @@ export function onVote(core: Core, version: number, request: VoteRequest): Respo
 }
 
 /**
- * Validates the request. Enters its epoch if that is higher, even if the request is meant for
- * another voter.
+ * Returns the error code for the request, or NONE. If the sender's epoch is higher, this voter
+ * moves to that epoch, even if the request was meant for another voter.
  */
 function validate(core: Core, voterId: number, partition: VotePartition): number {
   const { replicaEpoch, replicaId, lastOffset, lastOffsetEpoch, preVote } = partition;
@@ -58,8 +65,9 @@ function validate(core: Core, voterId: number, partition: VotePartition): number
 }
 
 /**
- * INVALID_VOTER_KEY if a request is meant for another replica or another directory id
- * (KAFKA-17426).
+ * Returns INVALID_VOTER_KEY if a request is addressed to another node ID or directory ID. A
+ * controller whose disk was replaced has a new directory ID, and must not vote in place of its
+ * former self (KAFKA-17426).
  */
 export function checkVoterKey(core: Core, voterId: number, directoryId: string): number {
   const isSelf = voterId === -1 || voterId === core.self.id;
@@ -72,8 +80,9 @@ function positionOf({ lastOffsetEpoch, lastOffset }: VotePartition): EpochEnd {
 }
 
 /**
- * `tryGrantVote` for an Apache candidate. Its request also counts as its report for the start wait,
- * because an Apache controller that does not lead reveals the end of its log in no other message.
+ * Like `tryGrantVote`, for a candidate that is an Apache controller. After a restart, a voter waits
+ * to hear where the other voters' logs end, in case it has lost writes. An Apache controller that
+ * does not lead reveals that only in a Vote request, so the request also counts as its report.
  */
 function tryGrantToApache(core: Core, partition: VotePartition): boolean {
   const { replicaId: id, replicaEpoch: epoch, replicaDirectoryId: directoryId } = partition;
@@ -83,15 +92,16 @@ function tryGrantToApache(core: Core, partition: VotePartition): boolean {
     eligibility.onVoterPosition(position, core.nowMs);
   }
   if (tryGrantVote(core, partition)) return true;
-  // Kafka 3.9 has no pre-votes. Its candidate with a short log starts a new epoch about once a
-  // second, and each one resets the election timeout of this voter, which has the better log. So
-  // this voter starts an election now.
+  // Kafka 3.9 has no pre-votes. If its log is too short to win, it starts a new epoch about once a
+  // second, and each new epoch resets this voter's election timeout. This voter has the better log
+  // but would never get its turn, so it starts an election now.
   const isUndecided = quorumState.role.kind === "unattached" && quorumState.votedId === -1;
   if (!partition.preVote && isUndecided && core.isVoter && mayStand(core))
     startElection(core, { atOnce: true, cause: "higher-epoch" });
   return false;
 }
 
+/** Returns whether the vote is granted. A real vote is stored, while a pre-vote is not. */
 function tryGrantVote(core: Core, partition: VotePartition): boolean {
   const { role } = core.quorumState;
   const candidate = { id: partition.replicaId, directoryId: partition.replicaDirectoryId };
@@ -100,8 +110,8 @@ function tryGrantVote(core: Core, partition: VotePartition): boolean {
   const isAllowed = raftAllowsVote(core, candidacy) && withholdReason(core, candidacy) === null;
   if (partition.preVote) {
     if (!isAllowed) return false;
-    // This follower still hears from the leader, so the sender may only have a bad link (KIP-996).
-    // Refuse, but check the leader, so that a later pre-vote succeeds if it has really failed.
+    // This follower still hears from the leader, so the sender may just have a bad link (KIP-996).
+    // Refuse, but check on the leader, so that the next pre-vote succeeds if it has really failed.
     if (role.kind === "follower" && role.hasReachedLeader && !core.eligibility.rejectsLeader) {
       checkLeaderSoon(core, role);
       return false;
@@ -109,8 +119,9 @@ function tryGrantVote(core: Core, partition: VotePartition): boolean {
     if (role.kind === "prospective") deferTo(core, role, { ...candidate, ...position });
     return true;
   }
+  // In any other role, this voter already knows the epoch's leader or has voted for itself.
   if (role.kind !== "unattached" && role.kind !== "prospective") return false;
-  // A candidate repeats its request if the response was lost.
+  // A candidate retries if the response was lost, and must then get the same vote again.
   if (!isAllowed && !core.quorumState.hasVotedFor(candidate)) return false;
   grantVote(core, candidate);
   return true;

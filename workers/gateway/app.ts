@@ -1,4 +1,9 @@
-/** The HTTP API: what every request passes through, in order, and the routes. */
+/**
+ * The gateway: a Hono application that serves the HTTP API. It does not keep the metadata itself. A
+ * request passes through the middleware in `createApp` and reaches a route in `routes/`, which
+ * usually calls the active controller. `quorum/leader-client.ts` finds that controller, and retries
+ * the call if the leader changes.
+ */
 
 import { Hono } from "hono";
 import { HTTPException } from "hono/http-exception";
@@ -29,16 +34,16 @@ import { handlerOf } from "./routing/route-handler.ts";
 
 interface AppOptions<E> {
   readonly timers?: Timers;
-  /** Takes one JSON line for each request. */
+  /** Receives the gateway's log, one line of JSON at a time. Default: `console.log`. */
   readonly writeLine?: (line: string) => void;
   /** The authentication settings of a deployment. Default: an access token is required. */
   readonly accessOf?: (env: E) => Access;
-  /** The result of `limitFailedLogins`, if further routes share it. */
+  /** Pass the result of `limitFailedLogins` to share the limit with routes outside this app. */
   readonly loginLimit?: Middleware;
   readonly routes?: readonly Route[];
   /**
-   * Set where each cluster has bindings of its own, and a base path. Returns its name, if it
-   * exists.
+   * Set this if the deployment holds several clusters, each with its own bindings and base path. It
+   * returns the name of the cluster that the bindings belong to, if that cluster exists.
    */
   readonly clusterOf?: (env: E) => string | undefined;
   /** Returns a sentence to add to the message of an error, or null. */
@@ -54,15 +59,15 @@ const DEFAULT_ACCESS: Access = {
 export type Gateway = Hono<{ Variables: GatewayVariables }>;
 
 /**
- * Creates the gateway. `directoryOf` returns the controllers that the bindings of the Worker make
- * reachable.
+ * Creates the gateway. `directoryOf` receives the Worker's bindings, and returns the object through
+ * which the gateway calls the controllers.
  */
 export function createApp<E extends object>(
   directoryOf: (env: E) => ControllerDirectory,
   options: AppOptions<E> = {},
 ): Gateway {
   const { routes = ROUTES, loginLimit = limitFailedLogins(), clusterOf } = options;
-  // Hono's default first tries RegExpRouter, which refuses paths such as `/configs:alter`.
+  // By default Hono tries RegExpRouter first, which rejects paths such as `/configs:alter`.
   const routing = { router: new TrieRouter<never>(), ...(clusterOf && { getPath: pathInCluster }) };
   const app: Gateway = new Hono<{ Variables: GatewayVariables }>(routing);
   app.use(setVariables(directoryOf, options));
@@ -91,6 +96,10 @@ export function createApp<E extends object>(
   return app;
 }
 
+/**
+ * The checks before a route's handler. `quorate follow` serves a read-only copy, so it refuses most
+ * routes other than GET. Unless a route is public, the caller's token is read next.
+ */
 function middlewareOf(route: Route, loginLimit: Middleware): Middleware[] {
   const { method, worksOnFollower = method === "GET", permission, createsCluster } = route;
   const chain = worksOnFollower ? [] : [refuseOnFollower(route.followerAdvice)];
@@ -98,7 +107,10 @@ function middlewareOf(route: Route, loginLimit: Middleware): Middleware[] {
   return chain;
 }
 
-/** Gives a request its own state, and that of its cluster and of this isolate. */
+/**
+ * The first middleware. It stores what the later steps need in Hono's context: the request's own
+ * state, the client for its cluster, and the limits that all requests in this isolate share.
+ */
 function setVariables<E extends object>(
   directoryOf: (env: E) => ControllerDirectory,
   options: AppOptions<E>,
@@ -132,6 +144,7 @@ function setVariables<E extends object>(
   };
 }
 
+/** Removes the prefix that names a cluster, so that all clusters can use the same routes. */
 function pathInCluster(request: Request): string {
   return getPath(request).slice(basePathOf(clusterNameOf(request.url)).length) || "/";
 }
@@ -163,7 +176,11 @@ function allowedMethods(routes: readonly Route[]): string {
   return routes.flatMap(({ method }) => (method === "GET" ? ["GET", "HEAD"] : [method])).join(", ");
 }
 
-/** Adds the cause of a 503 to the log line of its request. */
+/**
+ * If the error is a 503, finds out why the controllers could not be reached, and records that for
+ * the request's log line. If the cause is a limit of the Cloudflare account, the client is told
+ * too.
+ */
 function explained(error: Error, context: GatewayContext): Error {
   if (!(error instanceof HttpError) || error.status !== 503) return error;
   const request = context.get("request");

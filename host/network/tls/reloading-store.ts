@@ -1,34 +1,42 @@
-// A store that follows its file. The content is compared, because events of the file system miss
-// the swap of a symbolic link to a folder, with which Kubernetes updates a secret.
+// Reloads a TLS key store or trust store when its file changes, so that certificates can be renewed
+// without a restart. `ListenerTls` calls `check` once a second. We compare the file's bytes instead
+// of watching it, because Kubernetes updates a secret by swapping a symbolic link to a folder, and
+// file system events miss that.
 
 import { type StoreContent, storeContent, validityFailure } from "./store-content.ts";
 import type { StoreSource } from "./store-source.ts";
 
-/** What a check has found. A failure is reported once. */
+/** What a check has found. */
 export type StoreChange =
   | { readonly kind: "reloaded" }
   | { readonly kind: "failed"; readonly reason: string };
 
+type Attempt<T> =
+  | { readonly kind: "ok"; readonly value: T }
+  | { readonly kind: "failed"; readonly reason: string };
+
 export class ReloadingStore {
   readonly source: StoreSource;
-  /** What new connections use. */
+  /** The keys or certificates that new connections use. A failed reload leaves them unchanged. */
   content: StoreContent;
-  /** The file at the previous check, or the message of the error that reading it has caused. */
-  #seen: Buffer | string;
-  /** The result of parsing `#seen`; null until two checks in a row have seen it. */
-  #parsed: StoreContent | string | null;
+  /** The result of reading the file at the previous check. */
+  #file: Attempt<Buffer>;
+  /** The result of parsing `#file`. Null until two checks in a row have read the same bytes. */
+  #parsed: Attempt<StoreContent> | null;
+  /** The failure that was reported last, so that it is not logged again every second. */
   #reported: string | null = null;
 
   private constructor(source: StoreSource, bytes: Buffer, content: StoreContent) {
     this.source = source;
-    this.#seen = bytes;
-    this.#parsed = content;
+    this.#file = { kind: "ok", value: bytes };
+    this.#parsed = { kind: "ok", value: content };
     this.content = content;
   }
 
   /**
-   * Rejects with a message that names the property. A certificate that is not valid now is left to
-   * `check`.
+   * Loads the store. If the file cannot be read or parsed, rejects with a message that names the
+   * property. A certificate that has expired or is not valid yet is accepted here, and reported by
+   * the first `check`.
    */
   static async open(source: StoreSource): Promise<ReloadingStore> {
     const bytes = await source.bytes();
@@ -36,33 +44,29 @@ export class ReloadingStore {
   }
 
   /**
-   * Takes over a file that has not changed since the previous check, so not one that is being
-   * written. Never rejects.
+   * Reads the file, and switches to its content if that is new and valid. A changed file is used
+   * only once two checks in a row have read the same bytes, because it may still be half written.
+   * Returns null if there is nothing new to report. Never rejects.
    */
   async check(): Promise<StoreChange | null> {
-    const seen = await this.source.bytes().catch(messageOf);
-    const previous = this.#seen;
-    if (
-      typeof seen === "string" || typeof previous === "string"
-        ? seen !== previous
-        : !seen.equals(previous)
-    ) {
-      this.#seen = seen;
+    const file = await attempt(this.source.bytes());
+    if (!isSameFile(file, this.#file)) {
+      this.#file = file;
       this.#parsed = null;
       return null;
     }
-    this.#parsed ??=
-      typeof seen === "string" ? seen : await parse(this.source, seen).catch(messageOf);
-    const parsed = this.#parsed;
-    if (typeof parsed === "string") return this.#fail(parsed, true);
-    const isNew = parsed !== this.content;
-    const invalid = validityFailure(parsed, Date.now());
+    this.#parsed ??= file.kind === "failed" ? file : await attempt(parse(this.source, file.value));
+    if (this.#parsed.kind === "failed") return this.#fail(this.#parsed.reason, true);
+    const content = this.#parsed.value;
+    const isNew = content !== this.content;
+    const invalid = validityFailure(content, Date.now());
     if (invalid !== null) return this.#fail(this.source.error(invalid).message, isNew);
     this.#reported = null;
-    this.content = parsed;
+    this.content = content;
     return isNew ? { kind: "reloaded" } : null;
   }
 
+  /** `isNew` is false if the problem is with the content in use, such as an expired certificate. */
   #fail(message: string, isNew: boolean): StoreChange | null {
     if (message === this.#reported) return null;
     this.#reported = message;
@@ -78,10 +82,19 @@ async function parse(source: StoreSource, bytes: Buffer): Promise<StoreContent> 
   try {
     return storeContent(source.kind, entries, Date.now());
   } catch (error) {
-    throw source.error(messageOf(error as Error));
+    throw source.error((error as Error).message);
   }
 }
 
-function messageOf({ message }: Error): string {
-  return message;
+function attempt<T>(work: Promise<T>): Promise<Attempt<T>> {
+  return work.then(
+    (value) => ({ kind: "ok", value }),
+    (error: Error) => ({ kind: "failed", reason: error.message }),
+  );
+}
+
+/** Whether two reads have returned the same bytes, or have failed for the same reason. */
+function isSameFile(a: Attempt<Buffer>, b: Attempt<Buffer>): boolean {
+  if (a.kind === "ok") return b.kind === "ok" && a.value.equals(b.value);
+  return b.kind === "failed" && a.reason === b.reason;
 }

@@ -1,13 +1,15 @@
 /**
- * Decides when the leader withholds metadata from a broker, to protect the broker's data. A broker
- * deletes the partitions that its metadata does not mention, and exits when it is told to truncate
- * committed records. There are two dangerous cases:
- * - The broker is ahead (`isAhead`). For example, the quorum was restored from yesterday's backup,
- *   and the broker has a topic from this morning. With the quorum's metadata it would delete that
- *   topic.
- * - The broker has lost its metadata but not its partitions (`needsNewerSnapshot`). It takes the
- *   first response for the present state, so an old snapshot would make it delete the partitions
- *   that were assigned later.
+ * Protects a broker's data from metadata that is out of date. A broker deletes any partition that
+ * its metadata does not mention, and exits if it is told to truncate committed records. The leader
+ * therefore withholds metadata in two cases:
+ * - The broker is ahead of the quorum (`checkFetch`). Suppose that the quorum was restored from
+ *   yesterday's backup, and the broker has a topic from this morning. Given the quorum's metadata,
+ *   it would delete that topic.
+ * - The broker has lost its metadata but kept its partitions (`needsNewerSnapshot`). It treats the
+ *   first response as the current state, so an old snapshot would make it delete the partitions
+ *   that it was assigned later.
+ *
+ * In this file, the "source" is the log from which the cluster was restored or imported.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -23,40 +25,41 @@ export interface BrokerAhead {
   readonly brokerId: number;
   /** End (exclusive) of the broker's metadata log. */
   readonly endOffset: number;
-  /** The highest epoch that the broker reports; -1 for a broker on HTTP. */
+  /** The highest epoch that the broker reports; -1 for an HTTP broker. */
   readonly epoch: number;
 }
 
 interface GuardOptions {
-  /** Whether brokers that are ahead are told to truncate their logs all the same. */
+  /** Whether the operator has allowed brokers that are ahead to lose their extra records. */
   readonly allowsTruncation: boolean;
   /** End (exclusive) of the newest batch that may have assigned a replica to a broker. */
   readonly assignmentEndOffset: () => number;
   /**
-   * The offsets that restores have skipped; null until the snapshot at the start of the log is
-   * loaded.
+   * The ranges of offsets that restores have skipped. Null until the snapshot at the start of the
+   * log has been loaded.
    */
   readonly logGaps: () => readonly LogGap[] | null;
   /**
-   * For a cluster that was imported without a gap: the end of its source, and the epoch in which
-   * the log continues.
+   * Set if the cluster was imported without skipping offsets. `snapshotId` is where the source
+   * ends, and `epoch` is the epoch in which this log continues.
    */
   readonly restore?:
     | { readonly snapshotId: EpochEnd; readonly epoch: number; readonly isComplete?: true }
     | undefined;
   /**
-   * Whether an Apache controller may have led lately. It sends brokers records before they are
-   * committed.
+   * Whether an Apache controller may have led recently. Unlike Quorate, it sends records to brokers
+   * before they are committed.
    */
   readonly hadApacheLeader?: () => boolean;
   /** The size of a log that starts at offset 0. */
   readonly logBytes: () => number;
 }
 
+/** An entry in the list of brokers that are ahead. */
 interface Report {
   readonly broker: BrokerAhead;
   readonly lastFetchMs: number;
-  /** The epoch of its last record. Null for a broker that only has a higher epoch. */
+  /** The epoch of the broker's last record. Null unless a fetch has shown that its log diverges. */
   readonly divergedEpoch: number | null;
 }
 
@@ -69,9 +72,9 @@ export const CONTROLLER_REPLICA_EPOCH = 0n;
 const REPORT_MS = 10_000;
 const MAX_REPORTED = 1000;
 /**
- * The number of records that a broker may have beyond the end of an imported log, and still count
- * as uncommitted. A leader without a majority resigns within seconds, so more records mean that the
- * old quorum has run again.
+ * A broker may have this many records beyond the end of an imported log, and we still assume that
+ * they were never committed. A leader without a majority resigns within seconds, so a longer tail
+ * means that the old quorum has run again.
  */
 const MAX_UNCOMMITTED_TAIL = 100;
 
@@ -80,7 +83,7 @@ export class ObserverGuard {
   readonly #ahead = new SeededMap<number, Report>();
   #expiredAtMs: number | null = null;
   readonly logBytes: () => number;
-  /** A broker waits for a snapshot with at least this end offset. */
+  /** Brokers are waiting for a snapshot that reaches at least this offset. */
   wantedEndOffset = 0;
 
   constructor(options: GuardOptions) {
@@ -88,7 +91,7 @@ export class ObserverGuard {
     this.logBytes = options.logBytes;
   }
 
-  /** The brokers that have fetched lately and are ahead. */
+  /** The brokers that are ahead and have fetched recently, for reporting to the operator. */
   brokersAhead(nowMs: number): BrokerAhead[] {
     this.#expire(nowMs);
     return Array.from(this.#ahead.values(), ({ broker }) => broker);
@@ -107,38 +110,33 @@ export class ObserverGuard {
   }
 
   /**
-   * Whether a broker has committed records that this log lacks. Quorate sends brokers only
-   * committed records, so any extra record counts as committed, unless the broker's high watermark
-   * (KIP-1166) proves otherwise. Also true while the leader cannot tell yet.
+   * Returns true if the leader must withhold its response, because the broker has committed records
+   * that this log lacks, or because the leader cannot tell yet. Also adds the broker to
+   * `brokersAhead`, or removes it once its log fits again.
+   *
+   * Quorate sends brokers only committed records. Any extra record therefore counts as committed,
+   * unless the broker's high watermark (KIP-1166) proves otherwise.
    */
-  isAhead(fetch: PendingFetch, log: RaftLog, nowMs: number): boolean {
+  checkFetch(fetch: PendingFetch, log: RaftLog, nowMs: number): boolean {
     const { fetchOffset, lastFetchedEpoch, highWatermark } = fetch;
     if (this.#options.allowsTruncation || fetchOffset === 0) return false;
     const gaps = fetchOffset < log.startOffset ? this.#options.logGaps() : [];
     if (gaps === null) return true;
+    // If the broker's log dates from before a restore or an import, it has to be compared with the
+    // end of the source. Otherwise `sourceEnd` is null, and it is compared with this log.
     const sourceEnd =
       sourceEndBefore(gaps, { endOffset: fetchOffset, epoch: lastFetchedEpoch }) ??
       this.#sourceEnd(lastFetchedEpoch);
-    // A removed voter can have uncommitted records. It checks itself that it truncates no committed
-    // ones.
+    // A controller that was removed from the voters may well have uncommitted records. It needs no
+    // protection, because it refuses to truncate committed records by itself.
     if (fetch.isController && sourceEnd === null) return false;
-    const hasProof = highWatermark !== null && highWatermark >= 0;
-    if (!hasProof && sourceEnd === null && this.#options.hadApacheLeader?.() === true) return false;
+    // After an Apache leader, extra records may be uncommitted ones. Without the broker's high
+    // watermark we cannot tell, so we let it truncate them, as Apache would.
+    const hasHighWatermark = highWatermark !== null && highWatermark >= 0;
+    if (!hasHighWatermark && sourceEnd === null && this.#options.hadApacheLeader?.() === true)
+      return false;
     const shared = sourceEnd ?? log.endOffsetForEpoch(lastFetchedEpoch);
-    const isPrefix = shared.epoch === lastFetchedEpoch && fetchOffset <= shared.endOffset;
-    const isCleaned = shared.epoch === 0 && fetchOffset <= log.startOffset;
-    const isUncommitted =
-      highWatermark !== null && highWatermark >= 0
-        ? highWatermark <= shared.endOffset
-        : this.#isTailOfSource(fetch);
-    // A broker that was found to be ahead stays so. A quorum that was restored from a file copy
-    // uses its epochs again, so its log can grow past the broker with other records, and would then
-    // look like a continuation.
-    const known = this.#ahead.get(fetch.replica.id);
-    // The epoch must match too: any broker can fetch in the name of another one.
-    const isKnown =
-      known?.divergedEpoch === lastFetchedEpoch && known.broker.endOffset === fetchOffset;
-    if (!isKnown && (isPrefix || isCleaned || isUncommitted)) {
+    if (!this.#wasFoundAhead(fetch) && this.#losesNothing(fetch, shared, log)) {
       this.#ahead.delete(fetch.replica.id);
       return false;
     }
@@ -147,8 +145,38 @@ export class ObserverGuard {
   }
 
   /**
-   * Whether the log of a broker ends with records of Apache's last leaders that the import has
-   * found to be uncommitted.
+   * Whether the broker can follow this log without losing a committed record. `shared` is the
+   * furthest point up to which the two logs can agree.
+   */
+  #losesNothing(fetch: PendingFetch, shared: EpochEnd, log: RaftLog): boolean {
+    const { fetchOffset, lastFetchedEpoch, highWatermark } = fetch;
+    const isPrefix = shared.epoch === lastFetchedEpoch && fetchOffset <= shared.endOffset;
+    // The broker's last epoch is older than anything left in this log, so it is simply far behind.
+    const isCleaned = shared.epoch === 0 && fetchOffset <= log.startOffset;
+    const isUncommitted =
+      highWatermark !== null && highWatermark >= 0
+        ? highWatermark <= shared.endOffset
+        : this.#isTailOfSource(fetch);
+    return isPrefix || isCleaned || isUncommitted;
+  }
+
+  /**
+   * Whether an earlier fetch from the same position showed that the broker is ahead. That verdict
+   * has to stand. A quorum that was restored from a file copy reuses its epochs, so its log can
+   * grow past the broker's with different records, and would then look like a continuation.
+   *
+   * The epoch is compared as well as the offset, because any broker can fetch under another
+   * broker's ID.
+   */
+  #wasFoundAhead({ replica, fetchOffset, lastFetchedEpoch }: PendingFetch): boolean {
+    const known = this.#ahead.get(replica.id);
+    return known?.divergedEpoch === lastFetchedEpoch && known.broker.endOffset === fetchOffset;
+  }
+
+  /**
+   * Whether the broker's extra records are a short tail that Apache's last leaders wrote, but never
+   * committed. We assume that only if, during the import, every broker reported that it had not
+   * applied anything beyond the source (`isComplete`).
    */
   #isTailOfSource({ fetchOffset, lastFetchedEpoch }: PendingFetch): boolean {
     const end = this.#options.restore?.isComplete ? this.#sourceEnd(lastFetchedEpoch) : null;
@@ -156,8 +184,8 @@ export class ObserverGuard {
   }
 
   /**
-   * For an epoch that an import has cut short or skipped, the end of the imported log; null for
-   * other epochs. The log itself forgets these epochs when it is cleaned.
+   * Returns the end of the source if an import cut this epoch short or skipped it, and otherwise
+   * null. We cannot ask the log, which forgets these epochs when its old records are deleted.
    */
   #sourceEnd(epoch: number): EpochEnd | null {
     const { restore } = this.#options;
@@ -165,7 +193,7 @@ export class ObserverGuard {
     return epoch >= restore.snapshotId.epoch && epoch < restore.epoch ? restore.snapshotId : null;
   }
 
-  /** Lists the sender of a fetch as ahead. */
+  /** Adds the sender of a fetch to `brokersAhead`. */
   report(fetch: PendingFetch, nowMs: number, hasDiverged = false): void {
     const { replica, fetchOffset, epoch, lastFetchedEpoch } = fetch;
     const broker = { brokerId: replica.id, endOffset: fetchOffset, epoch };
@@ -174,12 +202,12 @@ export class ObserverGuard {
   }
 
   /**
-   * Lists a broker on HTTP whose watch is from a lost history. Returns false if it is to get the
-   * quorum's metadata all the same.
+   * Called when an HTTP broker asks to continue from records that the quorum has lost. Adds it to
+   * `brokersAhead` and returns true, unless the operator has allowed truncation.
    */
   withholdWatch(brokerId: number, endOffset: number, nowMs: number): boolean {
     if (this.#options.allowsTruncation) return false;
-    // A watch in the name of a stock broker must not erase what its fetches have shown.
+    // A watch under a stock broker's ID must not overwrite what that broker's fetches have shown.
     if ((this.#ahead.get(brokerId)?.divergedEpoch ?? null) !== null) return true;
     const broker = { brokerId, endOffset, epoch: -1 };
     this.#add({ broker, lastFetchMs: nowMs, divergedEpoch: null });
@@ -196,8 +224,9 @@ export class ObserverGuard {
   }
 
   /**
-   * Whether a broker without metadata has to wait for a snapshot that contains all replica
-   * assignments so far.
+   * Whether a broker with an empty metadata log has to wait for a newer snapshot. The snapshot must
+   * contain every replica assignment made before the broker first asked. This method requests such
+   * a snapshot by raising `wantedEndOffset`.
    */
   needsNewerSnapshot(progress: ReplicaProgress, latestEndOffset: number): boolean {
     progress.wantedSnapshotOffset ??= Math.max(this.#options.assignmentEndOffset(), 1);

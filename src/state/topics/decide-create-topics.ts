@@ -1,6 +1,11 @@
 /**
- * CreateTopics (KIP-4): validates the topics of a request, places their replicas and returns their
- * configs.
+ * Decides a CreateTopics request (KIP-4). It validates each topic, chooses brokers for its
+ * replicas, and returns the records to append together with the response.
+ *
+ * Like every decision, it only reads the metadata. The controller appends the records afterwards,
+ * and sends the response once they are committed. The functions are generators so that a large
+ * request does not block the controller: at each `yield`, the work may be paused until a later
+ * event.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
@@ -48,16 +53,17 @@ interface CreateTopicsContext {
   /** num.partitions and default.replication.factor, for requests with -1. */
   readonly defaults: { readonly partitions: number; readonly replicationFactor: number };
   readonly permissions: Pick<TopicPermissions, "mayCreate" | "mayDescribeConfigs">;
-  /** Whether an error message must not name an existing topic. Kafka names all of them. */
+  /** Whether an existing topic's name must be kept out of error messages. Kafka never hides it. */
   readonly isHidden?: (name: string) => boolean;
   readonly isShuttingDown?: ShutdownPredicate;
-  /** Why the cluster has no room for this number of new partitions, or null. */
+  /** Returns a refusal if the cluster has no room for this many new partitions. */
   readonly capacityRefusal?: (partitions: number) => Refusal | null;
-  /** The mutation quota of the caller; unlimited when absent. */
+  /** Limits how fast the caller may create partitions (KIP-599). Default: no limit. */
   readonly quota?: MutationQuota;
   readonly policies?: PolicyGuard | undefined;
 }
 
+/** As a partition count or replication factor, this asks for the cluster's default. */
 const USE_DEFAULT = -1;
 const FIRST_VERSION_WITH_CONFIGS = 5;
 const DUPLICATE_NAME = new Refusal(ErrorCode.INVALID_REQUEST, "Duplicate topic name.");
@@ -68,9 +74,11 @@ const METADATA_TOPIC_PROHIBITED = new Refusal(
 const UNAUTHORIZED = new Refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED, "Authorization failed.");
 
 /**
- * Error codes for one topic: INVALID_REQUEST, INVALID_TOPIC_EXCEPTION, TOPIC_ALREADY_EXISTS,
- * INVALID_CONFIG, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR, INVALID_PARTITIONS,
- * THROTTLING_QUOTA_EXCEEDED, TOPIC_AUTHORIZATION_FAILED. For one or all topics: POLICY_VIOLATION.
+ * Normally each topic succeeds or fails on its own, with one of these error codes: INVALID_REQUEST,
+ * INVALID_TOPIC_EXCEPTION, TOPIC_ALREADY_EXISTS, INVALID_CONFIG, INVALID_REPLICA_ASSIGNMENT,
+ * INVALID_REPLICATION_FACTOR, INVALID_PARTITIONS, THROTTLING_QUOTA_EXCEEDED,
+ * TOPIC_AUTHORIZATION_FAILED or POLICY_VIOLATION. If the request is too large, all of its topics
+ * fail with POLICY_VIOLATION.
  */
 export function* decideCreateTopics(
   request: Request,
@@ -110,7 +118,8 @@ export function* decideCreateTopics(
 }
 
 /**
- * Refuses duplicate names, names that the caller may not create, and the topic of the metadata log.
+ * Refuses duplicate names, names that the caller may not create, and the name of the metadata log.
+ * Kafka reports these in the order of a Java hash table, and `hashOrder` reproduces that order.
  */
 function* checkNames(
   topics: readonly RequestedTopic[],
@@ -172,16 +181,21 @@ function refusedTopic(name: string, refusal: Refusal): Result {
   return { name, ...errorFields(refusal), configs: [] };
 }
 
+/** The inputs of one request, and the results that its topics have produced so far. */
 interface Creation {
   readonly view: MetadataView;
   readonly context: CreateTopicsContext;
   readonly quotaUsage: QuotaUsage;
   readonly records: NewRecord[];
   readonly groups: RecordGroup[];
-  /** The names that this request creates, by collision form. */
+  /**
+   * Kafka treats "a.b" and "a_b" as colliding names, because they are the same in metrics. This
+   * maps the common form to the name, for the topics that this request has already created.
+   */
   readonly forms: Map<string, string>;
 }
 
+/** Checks one topic. If it is valid, adds its records to `creation`. */
 function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
   const { view, context, records, groups, forms } = creation;
   const { name } = topic;
@@ -277,7 +291,10 @@ function configRefusal(view: MetadataView, { configs }: RequestedTopic): Refusal
 
 const NO_OVERRIDES: ReadonlyMap<string, string> = new Map();
 
-/** In the order of Kafka's hash table. Of duplicate names the last value wins. */
+/**
+ * The configs that the request sets for a topic, in the order of Kafka's Java hash table. If a name
+ * appears twice, the last value wins.
+ */
 function overridesOf(configs: RequestedTopic["configs"]): ReadonlyMap<string, string> {
   if (configs.length === 0) return NO_OVERRIDES;
   const values = new HashedMap<string>();
@@ -290,7 +307,7 @@ interface Placed {
   readonly isr: readonly number[];
 }
 
-/** Validates the replica assignments of the request and returns them by partition index. */
+/** Validates the replicas that the client has chosen, and returns them in partition order. */
 function takeAssignments(view: MetadataView, topic: RequestedTopic): Placed[] | Refusal {
   if (topic.replicationFactor !== USE_DEFAULT) {
     return new Refusal(
@@ -329,6 +346,7 @@ function takeAssignments(view: MetadataView, topic: RequestedTopic): Placed[] | 
   return inOrder.map(([, placed]) => placed);
 }
 
+/** Chooses brokers for the replicas of each partition, when the client has not chosen them. */
 function place({ view, context }: Creation, topic: RequestedTopic): Placed[] | Refusal {
   const { prng, defaults, isShuttingDown } = context;
   if (topic.replicationFactor < USE_DEFAULT || topic.replicationFactor === 0) {
@@ -363,7 +381,7 @@ function place({ view, context }: Creation, topic: RequestedTopic): Placed[] | R
   );
 }
 
-/** Adds the records of a topic and of its configs, in the order of Kafka's hash table. */
+/** Adds the topic's own record, followed by the records for its configs. */
 function addTopicRecords(
   { view, records }: Creation,
   { name, configs }: RequestedTopic,

@@ -1,6 +1,12 @@
-// Runs one controller node in its Durable Object: queues events, handles them in batches, and
-// performs the effects. The platform commits the storage writes of a turn as one transaction, and
-// its output gate holds the effects until these writes are on disk.
+// Runs a controller inside its Durable Object. The controller's logic, called the node, has no
+// sockets or timers. It takes events, updates its storage, and returns effects such as the
+// responses to send. This file queues the events, passes them to the node, and carries out the
+// effects.
+//
+// The storage transaction is in `#runTransaction`. Raft must store a vote or a record before it
+// acknowledges it, and two guarantees of the platform take care of that. Writes with no `await`
+// between them are committed atomically, and the output gate holds back each outgoing message until
+// the writes before it are on disk.
 
 import type { ParkedState } from "../../../src/controller/call-data/parked.ts";
 import type {
@@ -23,9 +29,9 @@ interface RuntimeParts {
   readonly node: ControllerNode;
   readonly clock: NodeClock;
   readonly ticks: Ticks;
-  /** Ends the object after an exception, which discards the writes of the turn. */
+  /** Shuts the object down after an exception, which discards its uncommitted writes. */
   abort(error: unknown): never;
-  // The receivers of the effects.
+  // `#perform` passes each effect to one of the following.
   readonly log: Log;
   readonly voters: KnownVoters;
   readonly connections: Connections;
@@ -36,13 +42,13 @@ interface RuntimeParts {
   readonly parking: { findAddedControllers(): Promise<void>; park(state: ParkedState): void };
 }
 
-/** The host of one controller node, and the only writer of its storage. */
+/** Drives one controller node. All writes of the running node happen in its transactions. */
 export class Runtime {
   readonly #parts: RuntimeParts;
   readonly #urgent: NodeEvent[] = [];
   readonly #queue: NodeEvent[] = [];
   readonly #batching = new EventBatching();
-  /** Shared by all callers of `enqueueAndWait` until the next batch; null without any. */
+  /** Resolves when the next batch has been handled. Null if nobody is waiting for that. */
   #nextBatch: PromiseWithResolvers<void> | null = null;
   #isInTransaction = false;
   #isStopped = false;
@@ -52,9 +58,9 @@ export class Runtime {
   }
 
   /**
-   * Queues an event. Messages of peers and ticks are handled at once, because commits wait for
-   * them. Requests of clients wait while more of them are expected, so that they share one
-   * transaction and one round trip to the followers.
+   * Queues an event. Messages from other controllers and timer ticks are handled immediately,
+   * because commits depend on them. A client request may wait briefly if more are expected, so that
+   * several requests share one transaction and one round trip to the followers.
    */
   enqueue(event: NodeEvent, nowMs = this.#parts.clock.nowMs()): void {
     if (this.#isStopped) return;
@@ -75,31 +81,31 @@ export class Runtime {
     return promise;
   }
 
-  /** Handles events of any kind in one transaction, ahead of those that wait for a batch. */
+  /** Handles the events now, in one transaction, ahead of any that are waiting for a batch. */
   enqueueUrgent(events: readonly NodeEvent[], nowMs = this.#parts.clock.nowMs()): void {
     for (const event of events) this.#urgent.push(event);
     this.turn(nowMs);
   }
 
-  /** Whether an event of this connection waits for a batch. */
+  /** Whether an event from this connection is still waiting for its batch. */
   hasQueuedEventOf(connectionId: number): boolean {
     return this.#queue.some((one) => "connectionId" in one && one.connectionId === connectionId);
   }
 
-  /** To be called when the timer fires, for a tick or for a batch. */
+  /** Called when the timer fires, because the node's deadline or a waiting batch is due. */
   onTimer(): void {
     const nowMs = this.#parts.clock.nowMs();
     if (this.#parts.ticks.isDue(nowMs)) this.enqueue({ kind: "tick" }, nowMs);
     else this.turn(nowMs);
   }
 
-  /** Drops the queued events and all later ones. */
+  /** Drops the queued events, and makes `enqueue` ignore new ones. */
   stop(): void {
     this.#isStopped = true;
     this.#queue.length = 0;
   }
 
-  /** Handles everything that is due, and sets the timer for the rest. */
+  /** Handles the events that are due, and sets the timer for those that can still wait. */
   turn(nowMs = this.#parts.clock.nowMs()): void {
     if (this.#isInTransaction || this.#isStopped) return;
     const missedTick = this.#parts.ticks.missedTick(nowMs);
@@ -113,7 +119,7 @@ export class Runtime {
     const { node } = this.#parts;
     const pending = node.pendingCount();
     this.#runTransaction(this.#urgent.splice(0), nowMs);
-    // Clients that have just received a response may send their next request.
+    // Some clients have just received a response. Give their next requests time to join the batch.
     if (node.pendingCount() < pending) this.#batching.restartTimer(nowMs);
   }
 
@@ -138,15 +144,17 @@ export class Runtime {
   }
 
   /**
-   * The platform commits the writes of one turn atomically. An explicit transaction is therefore
-   * not needed, and opening one would cost as much as handling a read.
+   * Lets the node handle the events, and carries out their effects. Nothing here awaits, so the
+   * platform commits all the writes atomically. An explicit transaction would add no safety, and
+   * opening one costs as much as serving a read.
    */
   #runTransaction(events: readonly NodeEvent[], nowMs: number): void {
     const { node, connections, ticks } = this.#parts;
     this.#isInTransaction = true;
     try {
-      // These replies leave before the writes of this turn. The output gate holds them only for
-      // earlier writes.
+      // The callback receives the replies that are safe to send before this transaction's writes,
+      // so that the leader and its followers can write a batch at the same time. The output gate
+      // holds those replies only for earlier writes. See `sendOrder` in src/raft/on-fetch.ts.
       const effects = node.handle(this.#withoutLateBytes(events), nowMs, (replies) => {
         for (const reply of replies) this.#perform(reply, nowMs);
       });
@@ -160,7 +168,7 @@ export class Runtime {
     this.#isInTransaction = false;
   }
 
-  /** Drops the bytes of connections that are closed by now. */
+  /** Drops bytes whose connection was closed while they waited in the queue. */
   #withoutLateBytes(events: readonly NodeEvent[]): readonly NodeEvent[] {
     const isWanted = (event: NodeEvent): boolean =>
       event.kind !== "bytes" || this.#parts.connections.has(event.connectionId);
@@ -189,7 +197,7 @@ export class Runtime {
         parts.peers.call(effect, nowMs);
         break;
       case "relayed-call":
-        // The call is an event of its own.
+        // Serving the call queues another event, so it has to wait until this transaction is over.
         queueMicrotask(() => parts.peerConnections.serve(effect));
         break;
       case "log":
@@ -216,9 +224,10 @@ export class Runtime {
 }
 
 /**
- * Whether an effect precedes the messages of its transaction. A response can leave at once, and a
- * kill after it must not lose the audit line of its change. A response can also name a new voter,
- * of which a bridge should have heard before.
+ * Whether an effect must be carried out before the transaction's messages are sent. Log lines go
+ * first, so that a crash just after a response cannot lose the audit line for that change. Changes
+ * of the voters or the leader go first because a response can name a new voter, and bridges should
+ * already know about that voter when they forward it.
  */
 function comesFirst({ kind }: NodeEffect): boolean {
   return kind === "log" || kind === "voters-changed" || kind === "role-changed";

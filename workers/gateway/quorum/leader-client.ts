@@ -1,4 +1,14 @@
-/** Finds the active controller and calls it, with retries and a time limit. */
+/**
+ * Sends the gateway's calls to the active controller, which is the Raft leader.
+ *
+ * Normally the gateway remembers the leader, and a call needs one attempt. If that controller no
+ * longer leads, it replies with the leader that it knows, and the call goes there next. Otherwise
+ * the call tries the remaining controllers one by one. We call such a pass a round.
+ *
+ * If a round does not find a leader, an election is probably under way, and the call waits. The
+ * waiting calls then take turns to ask again (`search-backoff.ts`), so that they do not flood the
+ * controllers. A call normally gives up after 5 s.
+ */
 
 import { GATEWAY_RETENTION_MS } from "../../../src/controller/call-data/idempotency.ts";
 import { ParkedReplies, parkedReplyOf, WAKE } from "../../../src/controller/call-data/parked.ts";
@@ -17,88 +27,89 @@ import { asRetry } from "./idempotency.ts";
 import { probeForNewLeader } from "./new-leader-probe.ts";
 import { SearchBackoff } from "./search-backoff.ts";
 
-/** What an isolate caches between requests. Stale values cost time, not correctness. */
+/** What the gateway remembers between requests. An outdated leader only costs another attempt. */
 export interface LeaderCache {
   leaderId: number | null;
-  /** The cluster id, which never changes once the cluster exists. */
+  /** The cluster ID, which never changes once the cluster exists. */
   clusterId: string | null;
 }
 
-/** For the whole call, including backoff and retries. */
+/** The time limit for a whole call, including its retries and the pauses between them. */
 const TOTAL_MS = 5000;
 const PER_TRY_MS = 4000;
 
 /**
- * How often a waiting call looks whether it has the turn, or another one has found the leader: at a
- * share of its age, within these bounds.
+ * How long a waiting call sleeps before it checks whether another call has found the leader, or
+ * whether it is its own turn to ask. It sleeps for a share of its age, within these bounds.
  */
 const LOOK = { share: 1 / 16, minMs: 5, maxMs: 100 };
 
 /**
- * How long a change may be retried, even if this process was suspended in between: later, its
- * stored response has expired and the retry would apply the change again.
+ * How long a change may be retried, counting any time for which this process was suspended. After
+ * that, the controller may have forgotten the idempotency key, and would apply the change again.
  */
 const REPEAT_MS = GATEWAY_RETENTION_MS - 5000;
 
 /**
- * Added once to the time of a call that meets a waking cluster. If a voter is down, the others wait
- * 5 s for it before their election. The sum is below the 10 s after which the client repeats a
- * request.
+ * Extra time for a call that finds a parked cluster waking up. If one voter is down, the others
+ * wait 5 s for it before they hold an election. The total stays below the 10 s after which the
+ * client retries its request.
  */
 const WAKE_MS = 4000;
 
-/**
- * A timer that is later shows that the process was suspended, or that its clock was set forward.
- */
+/** If a timer fires later than this, the process was suspended or its clock was set forward. */
 const MAX_LATE_MS = 500;
 
-/** For all calls together, also while a slow leader answers some of them. */
+/**
+ * While a call waits for a slow reply, it probes: it asks the other controllers whether they have a
+ * new leader (`new-leader-probe.ts`). This limit applies to all calls together, even while a slow
+ * leader still answers some of them.
+ */
 export const PROBES_PER_SECOND = 4;
 /** A probe calls several controllers, so it is followed by a longer pause. */
 const PAUSES_PER_PROBE = 2;
 /**
- * A long poll probes once its reply is this late. It must do so before its client gives up, because
- * Cloudflare then cancels the request, and the next one would go to the same hanging controller.
+ * A long poll is expected to wait, so it probes only once its reply is this much overdue. It must
+ * probe before its client gives up. Cloudflare would then cancel the request, and the client's next
+ * request would go to the same unresponsive controller.
  */
 const OVERDUE_MS = 900;
 
 export type LeaderOutcome =
-  /** `isRepeated`: an earlier attempt may have taken effect. */
+  /** `isRepeated` means that an earlier attempt of this call may have taken effect. */
   | { readonly kind: "answered"; readonly reply: ApiReply; readonly isRepeated: boolean }
-  /** No controller is formatted. */
+  /** None of the controllers is formatted, so the cluster has not been created yet. */
   | { readonly kind: "not-formatted" }
   /** No active controller was found in time. Nothing was changed. */
   | { readonly kind: "no-leader" }
   /**
-   * The platform has refused a read because a controller has too many calls, and no other one is
-   * active.
+   * The platform rejected the call because a controller is overloaded, and none of the others
+   * leads.
    */
   | { readonly kind: "overloaded" }
-  /** The write was sent and its reply was lost. */
+  /** The change was sent but its reply was lost, so it may or may not have been applied. */
   | { readonly kind: "unknown" };
 
-/** The state of one call. */
+/** What one call has learned so far in its search for the leader. */
 interface Search {
   readonly startMs: number;
   deadlineMs: number;
   readonly unformatted: Set<number>;
   /** The controllers that were tried in this round. */
   tried: Set<number>;
-  /** The leader that the last controller named, until it is tried. */
+  /** The controller to try next, usually because the previous one named it as the leader. */
   hint: number | null;
-  /** Whether this round asks only one controller, and the leader that it names. */
+  /** A brief round asks only one controller, and then the leader that it names. */
   isBrief: boolean;
   readonly pendingProbes: Map<number, Promise<ApiReply>>;
   /** Whether a write was sent that may have taken effect. */
   isUncertain: boolean;
   hasMetWake: boolean;
-  /**
-   * Retries would add to the overload of a Durable Object, so the current round is the last one.
-   */
+  /** A controller is overloaded. Retries would make that worse, so this round is the last. */
   hasMetOverload: boolean;
-  /** The platform rejects the calls to all controllers. */
+  /** The Cloudflare account has reached a limit, so trying another controller is pointless. */
   hasMetAccountLimit: boolean;
-  /** Null until an attempt has failed. */
+  /** The replies from parked controllers. Null until an attempt has failed. */
   parked: ParkedReplies | null;
 }
 
@@ -117,8 +128,8 @@ export class LeaderClient {
   }
 
   /**
-   * Calls the active controller and retries while the reply is lost and time remains. The request
-   * must be idempotent, by its nature or by an idempotency key.
+   * Calls the active controller, and retries until it gets a reply or runs out of time. The request
+   * must be safe to send twice, either by its nature or because it has an idempotency key.
    */
   async call(first: ApiRequest): Promise<LeaderOutcome> {
     let request = first;
@@ -140,8 +151,8 @@ export class LeaderClient {
       const reply = await this.#try(id, request, timeoutMs, search);
       const elapsedMs = Math.max(this.#timers.nowMs() - sentMs, 0);
       const waitedMs = Math.min(elapsedMs, maxWaitMs);
-      // Neither a wait for a change counts, nor the time for which this process was suspended,
-      // which has delayed its timer.
+      // Two delays do not count against the time limit: the time that a long poll asked to wait,
+      // and the time for which this process was suspended, which shows as a late timeout.
       search.deadlineMs += waitedMs + Math.max(elapsedMs - timeoutMs, 0);
       const final = this.#learn(id, reply, search) ? reply : this.#parkedReply(id, reply, search);
       if (final !== null) {
@@ -157,7 +168,10 @@ export class LeaderClient {
     }
   }
 
-  /** A first attempt needs no turn, because the outage may be over. It delays the next turn. */
+  /**
+   * Starts a call. If other calls are already waiting for a leader, the new call still gets one
+   * immediate attempt, because the outage may be over. The others wait longer to make up for it.
+   */
   #begin(): Search {
     const search = newSearch(this.#timers.nowMs());
     if (this.#cache.leaderId === null && this.#backoff.isSearching) {
@@ -168,8 +182,9 @@ export class LeaderClient {
   }
 
   /**
-   * The reply of a parked cluster, once a majority has given it. Wakes a controller that finds no
-   * such majority.
+   * An idle cluster parks, and then has no leader. Its controllers can still answer some reads, but
+   * one of them alone might be out of date. Returns their reply once a majority agrees, and
+   * otherwise null. If no such majority turns up, wakes the controller.
    */
   #parkedReply(id: number, reply: ApiReply | null, search: Search): ApiReply | null {
     const nowMs = this.#timers.nowMs();
@@ -181,8 +196,8 @@ export class LeaderClient {
   }
 
   /**
-   * The next controller to try: the named leader, then the cached one, then the others of this
-   * round.
+   * Chooses the next controller to try: the hint, then the cached leader, then any controller that
+   * this round has not tried. Returns null when the round is over.
    */
   #next(search: Search): number | null {
     const { hint, tried, unformatted } = search;
@@ -193,13 +208,16 @@ export class LeaderClient {
     return first ?? (search.isBrief ? undefined : ids[0]) ?? null;
   }
 
-  /** Null if another round may find the active controller. */
+  /**
+   * The call's outcome after a round without a leader, or null if another round is worth trying.
+   */
   #outcomeOfRound({ unformatted, hasMetOverload, isUncertain }: Search): LeaderOutcome | null {
     if (this.#directory.ids().every((id) => unformatted.has(id))) return { kind: "not-formatted" };
     if (!hasMetOverload) return null;
     return { kind: isUncertain ? "unknown" : "overloaded" };
   }
 
+  /** Sleeps briefly, and then lets the call try again if a leader is known or it is its turn. */
   async #backOff(search: Search, leftMs: number): Promise<void> {
     const shareMs = Math.ceil(LOOK.share * (this.#timers.nowMs() - search.startMs));
     const delayMs = Math.min(Math.max(shareMs, LOOK.minMs), LOOK.maxMs, leftMs);
@@ -207,7 +225,7 @@ export class LeaderClient {
     await wait(this.#timers, delayMs);
     const lateMs = this.#timers.nowMs() - dueMs;
     if (lateMs > MAX_LATE_MS) search.deadlineMs += lateMs;
-    // A call at the end of its time would not use its turn.
+    // A call that has run out of time must not take a turn that another call could use.
     if (this.#timers.nowMs() >= endMsOf(search)) return;
     const { leaderId } = this.#cache;
     if (leaderId !== null && this.#candidateIds(search).includes(leaderId))
@@ -226,8 +244,8 @@ export class LeaderClient {
   }
 
   /**
-   * Returns null without a reply: it was lost, timed out, or the others have another leader or are
-   * parked.
+   * Makes one attempt. Returns null if the reply is lost or too late, or if a probe shows that the
+   * other controllers have a new leader or are parked.
    */
   #try(
     id: number,
@@ -269,8 +287,8 @@ export class LeaderClient {
   }
 
   /**
-   * Updates the cached leader from a reply or its absence. Returns whether this controller is the
-   * active one.
+   * Updates the cached leader and the search with the result of an attempt. Returns true if the
+   * reply is the active controller's final answer.
    */
   #learn(id: number, reply: ApiReply | null, search: Search): boolean {
     if (reply !== null && reply.kind !== "not-controller" && reply.kind !== "not-formatted") {
@@ -284,7 +302,7 @@ export class LeaderClient {
     search.tried.add(id);
     if (this.#cache.leaderId === id) this.#cache.leaderId = null;
     if (reply?.kind === "not-formatted") search.unformatted.add(id);
-    // These outcomes depend on the replies of the other controllers.
+    // To conclude that the cluster is unformatted, parked or overloaded, we need a full round.
     if (reply?.kind === "not-formatted" || parkedReplyOf(reply) || search.hasMetOverload)
       search.isBrief = false;
     search.hint = reply?.kind === "not-controller" ? reply.leaderId : null;
@@ -313,14 +331,14 @@ function endMsOf({ isUncertain, deadlineMs, startMs }: Search): number {
   return isUncertain ? Math.min(deadlineMs, startMs + REPEAT_MS) : deadlineMs;
 }
 
-/** Whether a call without a final reply may have changed something. */
+/** Whether an attempt that did not get a final answer may still have changed the metadata. */
 function mayHaveWritten(request: ApiRequest, reply: ApiReply | null): boolean {
   return isChange(request) && reply?.kind !== "not-controller" && reply?.kind !== "not-formatted";
 }
 
 /**
- * Whether a refusal leaves the outcome open: leadership or time ran out while the write was
- * pending.
+ * Whether a refusal leaves the outcome unknown. If the controller lost its leadership or timed out
+ * while the change was pending, the change may still be committed.
  */
 function isLost(reply: ApiReply): boolean {
   return (
