@@ -256,303 +256,6 @@ export class LogEndpoints extends Area {
   }
 }
 
-export class BrokersEndpoints extends Area {
-  /**
-   * Count the replicas and leaderships of brokers. Reads every partition, or with broker_id
-   * those of one broker.
-   * @returns The counts.
-   */
-  countReplicas(
-    options: common.ReadOptions & {
-      /** The id of a broker. */
-      readonly brokerId?: number | undefined;
-    } = {},
-  ): Promise<ApiResponse<types.KafkaReplicaCounts>> {
-    return this.calls.call("getReplicaCounts", { query: { broker_id: options.brokerId } }, options);
-  }
-
-  /**
-   * Reserve a broker for a restart, and move its leaderships away. The stop check and the
-   * reservation are one decision. The error code is 40905 while partitions need the broker, or
-   * another holder has it. The broker can be stopped when maintenance.state is drained.
-   * @returns The broker.
-   */
-  enableMaintenance(
-    brokerId: number,
-    body: types.EnableMaintenanceRequest,
-    options: common.WriteOptions = {},
-  ): Promise<ApiResponse<types.KafkaBroker>> {
-    return this.calls.call("enableMaintenance", { params: { broker_id: brokerId }, body }, options);
-  }
-
-  /**
-   * End the maintenance of a broker once it is in sync. The broker stays reserved until it
-   * sends heartbeats and is in its ISRs. Then its leaderships return, and the field
-   * maintenance disappears.
-   * @returns The broker.
-   */
-  disableMaintenance(
-    brokerId: number,
-    options: common.WriteOptions & {
-      /** Change nothing if the maintenance has another holder. */
-      readonly holder?: string | undefined;
-      /** Do not wait until the broker is in sync. Default: false. */
-      readonly force?: boolean | undefined;
-    } = {},
-  ): Promise<ApiResponse<types.KafkaBroker>> {
-    return this.calls.call(
-      "disableMaintenance",
-      { params: { broker_id: brokerId }, query: { holder: options.holder, force: options.force } },
-      options,
-    );
-  }
-
-  /**
-   * List brokers.
-   * @returns The brokers.
-   */
-  list(
-    options: common.ReadOptions & {
-      /**
-       * Include heartbeat_age_ms, is_silent, metadata_offset and can_check_listeners. Not with
-       * at_offset. Default: false.
-       */
-      readonly includeHeartbeatAge?: boolean | undefined;
-    } = {},
-  ): Listing<types.KafkaBrokerList> {
-    return this.calls.list(
-      "listBrokers",
-      { query: { include_heartbeat_age: options.includeHeartbeatAge } },
-      options,
-    );
-  }
-
-  /**
-   * Register a broker. The broker is fenced until its heartbeats report that it has read the
-   * log up to its registration. Registering the same incarnation again returns the same broker
-   * epoch. It must name the same log directories, and changes nothing once one of them has
-   * failed. After a crash, the registration is refused with 40904 until the session of the
-   * previous process has expired.
-   * @returns Registered.
-   */
-  register(
-    body: types.RegisterBrokerRequest,
-    options: common.WriteOptions = {},
-  ): Promise<ApiResponse<types.KafkaBrokerRegistration>> {
-    return this.calls.call("registerBroker", { body }, options);
-  }
-
-  /**
-   * Unregister a broker. Moves no replicas. To retire a broker, decommission and stop it
-   * first.
-   * @returns Unregistered.
-   */
-  unregister(
-    brokerId: number,
-    options: common.WriteOptions = {},
-  ): Promise<ApiResponse<types.KafkaBrokerUnregistration>> {
-    return this.calls.call("unregisterBroker", { params: { broker_id: brokerId } }, options);
-  }
-
-  /**
-   * Describe a broker.
-   * @returns The broker.
-   */
-  get(
-    brokerId: number,
-    options: common.ReadOptions & {
-      /**
-       * Include heartbeat_age_ms, is_silent, metadata_offset and can_check_listeners. Not with
-       * at_offset. Default: false.
-       */
-      readonly includeHeartbeatAge?: boolean | undefined;
-    } = {},
-  ): Promise<ApiResponse<types.KafkaBroker>> {
-    return this.calls.call(
-      "getBroker",
-      {
-        params: { broker_id: brokerId },
-        query: { include_heartbeat_age: options.includeHeartbeatAge },
-      },
-      options,
-    );
-  }
-
-  /**
-   * List the partitions with a replica on a broker.
-   * @returns A page of partitions, ordered by topic id.
-   */
-  listPartitions(
-    brokerId: number,
-    options: common.ReadOptions & common.PageOptions = {},
-  ): Listing<types.KafkaPartitionList> {
-    return this.calls.list("listBrokerPartitions", { params: { broker_id: brokerId } }, options);
-  }
-
-  /**
-   * List the replicas of a broker.
-   * @returns A page of replicas, ordered by topic id.
-   */
-  listReplicas(
-    brokerId: number,
-    options: common.ReadOptions & common.PageOptions = {},
-  ): Listing<types.KafkaReplicaList> {
-    return this.calls.list("listBrokerReplicas", { params: { broker_id: brokerId } }, options);
-  }
-
-  /**
-   * Send a broker heartbeat. Send one every two seconds. A broker without a heartbeat for
-   * broker.session.timeout.ms (default: 9000) is fenced. With updates, the response waits for
-   * the next changes, so send the next heartbeat at once. The heartbeat counts even if that
-   * read is refused.
-   * @returns The state of the broker.
-   */
-  heartbeat(
-    brokerId: number,
-    body: types.SendHeartbeatRequest,
-    options: common.CallOptions = {},
-  ): Promise<ApiResponse<types.KafkaBrokerHeartbeat>> {
-    return this.calls.call("sendHeartbeat", { params: { broker_id: brokerId }, body }, options);
-  }
-
-  /**
-   * Change the ISRs of partitions that the broker leads. A change is made only if both epochs
-   * are current. The errors of a partition are UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION,
-   * NOT_CONTROLLER, FENCED_LEADER_EPOCH, INVALID_UPDATE_VERSION, INVALID_REQUEST,
-   * INELIGIBLE_REPLICA, NEW_LEADER_ELECTED. All but the last leave the ISR unchanged.
-   * @returns The result for each partition, in the order of the request.
-   */
-  changeIsrs(
-    brokerId: number,
-    body: types.ChangeIsrsRequest,
-    options: common.CallOptions = {},
-  ): Promise<ApiResponse<types.KafkaIsrChangeResultList>> {
-    return this.calls.call("changeIsrs", { params: { broker_id: brokerId }, body }, options);
-  }
-
-  /**
-   * Report the log directories of the broker's replicas. Send it for each replica whose entry
-   * in directory_ids is not the directory that holds it, for example after a disk was
-   * replaced. A replica on a directory that is not registered cannot lead. The errors of a
-   * partition are UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION and NOT_LEADER_OR_FOLLOWER.
-   * @returns The result for each partition, in the order of the request.
-   */
-  assignDirectories(
-    brokerId: number,
-    body: types.AssignDirectoriesRequest,
-    options: common.CallOptions = {},
-  ): Promise<ApiResponse<types.KafkaDirectoryAssignmentResultList>> {
-    return this.calls.call("assignDirectories", { params: { broker_id: brokerId }, body }, options);
-  }
-
-  /**
-   * Allocate a block of producer ids. No id is allocated twice, also across brokers and
-   * failovers.
-   * @returns The block.
-   */
-  allocateProducerIds(
-    brokerId: number,
-    brokerEpoch: types.AllocateProducerIdsRequest["broker_epoch"],
-    options: common.CallOptions = {},
-  ): Promise<ApiResponse<types.KafkaProducerIdBlock>> {
-    return this.calls.call(
-      "allocateProducerIds",
-      { params: { broker_id: brokerId }, body: { broker_epoch: brokerEpoch } },
-      options,
-    );
-  }
-
-  /** Let decommissioned brokers get replicas again. Moves nothing. A rebalance fills them. */
-  recommission(
-    brokerIds: types.RecommissionBrokersRequest["broker_ids"],
-    options: common.WriteOptions = {},
-  ): Promise<ApiResponse<null>> {
-    return this.calls.call("recommissionBrokers", { body: { broker_ids: brokerIds } }, options);
-  }
-}
-
-export class PartitionsEndpoints extends Area {
-  /**
-   * List the partitions of all topics that are in a state. under_min_isr, at_min_isr,
-   * under_replicated and non_preferred_leader exclude offline partitions. at_min_isr selects
-   * only under-replicated ones. elr selects those with an ELR or a last known ELR.
-   * @returns A page of partitions, ordered by topic id.
-   */
-  listByState(
-    state:
-      | "offline"
-      | "under_min_isr"
-      | "at_min_isr"
-      | "under_replicated"
-      | "non_preferred_leader"
-      | "reassigning"
-      | "elr",
-    options: common.ReadOptions & common.PageOptions = {},
-  ): Listing<types.KafkaPartitionList> {
-    return this.calls.list("listPartitionsByState", { query: { state } }, options);
-  }
-
-  /**
-   * List the partitions of a topic.
-   * @returns A page of partitions, ordered by partition id.
-   */
-  list(
-    topicName: string,
-    options: common.ReadOptions & common.PageOptions = {},
-  ): Listing<types.KafkaPartitionList> {
-    return this.calls.list("listPartitions", { params: { topic_name: topicName } }, options);
-  }
-
-  /**
-   * Describe a partition.
-   * @returns The partition.
-   */
-  get(
-    topicName: string,
-    partitionId: number,
-    options: common.ReadOptions = {},
-  ): Promise<ApiResponse<types.KafkaPartition>> {
-    return this.calls.call(
-      "getPartition",
-      { params: { topic_name: topicName, partition_id: partitionId } },
-      options,
-    );
-  }
-
-  /**
-   * List the replicas of a partition.
-   * @returns The replicas, the preferred leader first.
-   */
-  listReplicas(
-    topicName: string,
-    partitionId: number,
-    options: common.ReadOptions = {},
-  ): Listing<types.KafkaReplicaList> {
-    return this.calls.list(
-      "listReplicas",
-      { params: { topic_name: topicName, partition_id: partitionId } },
-      options,
-    );
-  }
-
-  /**
-   * Describe a replica.
-   * @returns The replica.
-   */
-  getReplica(
-    topicName: string,
-    partitionId: number,
-    brokerId: number,
-    options: common.ReadOptions = {},
-  ): Promise<ApiResponse<types.KafkaReplica>> {
-    return this.calls.call(
-      "getReplica",
-      { params: { topic_name: topicName, partition_id: partitionId, broker_id: brokerId } },
-      options,
-    );
-  }
-}
-
 export class ClusterConfigsEndpoints extends Area {
   /**
    * List the configs of all brokers. Dynamic configs only. Controllers do not know the static
@@ -666,6 +369,303 @@ export class BrokerConfigsEndpoints extends Area {
     return this.calls.call(
       "alterBrokerConfigs",
       { params: { broker_id: brokerId }, body },
+      options,
+    );
+  }
+}
+
+export class BrokersEndpoints extends Area {
+  /**
+   * Register a broker. The broker is fenced until its heartbeats report that it has read the
+   * log up to its registration. Registering the same incarnation again returns the same broker
+   * epoch. It must name the same log directories, and changes nothing once one of them has
+   * failed. After a crash, the registration is refused with 40904 until the session of the
+   * previous process has expired.
+   * @returns Registered.
+   */
+  register(
+    body: types.RegisterBrokerRequest,
+    options: common.WriteOptions = {},
+  ): Promise<ApiResponse<types.KafkaBrokerRegistration>> {
+    return this.calls.call("registerBroker", { body }, options);
+  }
+
+  /**
+   * List brokers.
+   * @returns The brokers.
+   */
+  list(
+    options: common.ReadOptions & {
+      /**
+       * Include heartbeat_age_ms, is_silent, metadata_offset and can_check_listeners. Not with
+       * at_offset. Default: false.
+       */
+      readonly includeHeartbeatAge?: boolean | undefined;
+    } = {},
+  ): Listing<types.KafkaBrokerList> {
+    return this.calls.list(
+      "listBrokers",
+      { query: { include_heartbeat_age: options.includeHeartbeatAge } },
+      options,
+    );
+  }
+
+  /**
+   * Send a broker heartbeat. Send one every two seconds. A broker without a heartbeat for
+   * broker.session.timeout.ms (default: 9000) is fenced. With updates, the response waits for
+   * the next changes, so send the next heartbeat at once. The heartbeat counts even if that
+   * read is refused.
+   * @returns The state of the broker.
+   */
+  heartbeat(
+    brokerId: number,
+    body: types.SendHeartbeatRequest,
+    options: common.CallOptions = {},
+  ): Promise<ApiResponse<types.KafkaBrokerHeartbeat>> {
+    return this.calls.call("sendHeartbeat", { params: { broker_id: brokerId }, body }, options);
+  }
+
+  /**
+   * Unregister a broker. Moves no replicas. To retire a broker, decommission and stop it
+   * first.
+   * @returns Unregistered.
+   */
+  unregister(
+    brokerId: number,
+    options: common.WriteOptions = {},
+  ): Promise<ApiResponse<types.KafkaBrokerUnregistration>> {
+    return this.calls.call("unregisterBroker", { params: { broker_id: brokerId } }, options);
+  }
+
+  /**
+   * Describe a broker.
+   * @returns The broker.
+   */
+  get(
+    brokerId: number,
+    options: common.ReadOptions & {
+      /**
+       * Include heartbeat_age_ms, is_silent, metadata_offset and can_check_listeners. Not with
+       * at_offset. Default: false.
+       */
+      readonly includeHeartbeatAge?: boolean | undefined;
+    } = {},
+  ): Promise<ApiResponse<types.KafkaBroker>> {
+    return this.calls.call(
+      "getBroker",
+      {
+        params: { broker_id: brokerId },
+        query: { include_heartbeat_age: options.includeHeartbeatAge },
+      },
+      options,
+    );
+  }
+
+  /**
+   * List the partitions with a replica on a broker.
+   * @returns A page of partitions, ordered by topic id.
+   */
+  listPartitions(
+    brokerId: number,
+    options: common.ReadOptions & common.PageOptions = {},
+  ): Listing<types.KafkaPartitionList> {
+    return this.calls.list("listBrokerPartitions", { params: { broker_id: brokerId } }, options);
+  }
+
+  /**
+   * List the replicas of a broker.
+   * @returns A page of replicas, ordered by topic id.
+   */
+  listReplicas(
+    brokerId: number,
+    options: common.ReadOptions & common.PageOptions = {},
+  ): Listing<types.KafkaReplicaList> {
+    return this.calls.list("listBrokerReplicas", { params: { broker_id: brokerId } }, options);
+  }
+
+  /**
+   * Change the ISRs of partitions that the broker leads. A change is made only if both epochs
+   * are current. The errors of a partition are UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION,
+   * NOT_CONTROLLER, FENCED_LEADER_EPOCH, INVALID_UPDATE_VERSION, INVALID_REQUEST,
+   * INELIGIBLE_REPLICA, NEW_LEADER_ELECTED. All but the last leave the ISR unchanged.
+   * @returns The result for each partition, in the order of the request.
+   */
+  changeIsrs(
+    brokerId: number,
+    body: types.ChangeIsrsRequest,
+    options: common.CallOptions = {},
+  ): Promise<ApiResponse<types.KafkaIsrChangeResultList>> {
+    return this.calls.call("changeIsrs", { params: { broker_id: brokerId }, body }, options);
+  }
+
+  /**
+   * Report the log directories of the broker's replicas. Send it for each replica whose entry
+   * in directory_ids is not the directory that holds it, for example after a disk was
+   * replaced. A replica on a directory that is not registered cannot lead. The errors of a
+   * partition are UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION and NOT_LEADER_OR_FOLLOWER.
+   * @returns The result for each partition, in the order of the request.
+   */
+  assignDirectories(
+    brokerId: number,
+    body: types.AssignDirectoriesRequest,
+    options: common.CallOptions = {},
+  ): Promise<ApiResponse<types.KafkaDirectoryAssignmentResultList>> {
+    return this.calls.call("assignDirectories", { params: { broker_id: brokerId }, body }, options);
+  }
+
+  /**
+   * Allocate a block of producer ids. No id is allocated twice, also across brokers and
+   * failovers.
+   * @returns The block.
+   */
+  allocateProducerIds(
+    brokerId: number,
+    brokerEpoch: types.AllocateProducerIdsRequest["broker_epoch"],
+    options: common.CallOptions = {},
+  ): Promise<ApiResponse<types.KafkaProducerIdBlock>> {
+    return this.calls.call(
+      "allocateProducerIds",
+      { params: { broker_id: brokerId }, body: { broker_epoch: brokerEpoch } },
+      options,
+    );
+  }
+
+  /**
+   * Count the replicas and leaderships of brokers. Reads every partition, or with broker_id
+   * those of one broker.
+   * @returns The counts.
+   */
+  countReplicas(
+    options: common.ReadOptions & {
+      /** The id of a broker. */
+      readonly brokerId?: number | undefined;
+    } = {},
+  ): Promise<ApiResponse<types.KafkaReplicaCounts>> {
+    return this.calls.call("getReplicaCounts", { query: { broker_id: options.brokerId } }, options);
+  }
+
+  /**
+   * Reserve a broker for a restart, and move its leaderships away. The stop check and the
+   * reservation are one decision. The error code is 40905 while partitions need the broker, or
+   * another holder has it. The broker can be stopped when maintenance.state is drained.
+   * @returns The broker.
+   */
+  enableMaintenance(
+    brokerId: number,
+    body: types.EnableMaintenanceRequest,
+    options: common.WriteOptions = {},
+  ): Promise<ApiResponse<types.KafkaBroker>> {
+    return this.calls.call("enableMaintenance", { params: { broker_id: brokerId }, body }, options);
+  }
+
+  /**
+   * End the maintenance of a broker once it is in sync. The broker stays reserved until it
+   * sends heartbeats and is in its ISRs. Then its leaderships return, and the field
+   * maintenance disappears.
+   * @returns The broker.
+   */
+  disableMaintenance(
+    brokerId: number,
+    options: common.WriteOptions & {
+      /** Change nothing if the maintenance has another holder. */
+      readonly holder?: string | undefined;
+      /** Do not wait until the broker is in sync. Default: false. */
+      readonly force?: boolean | undefined;
+    } = {},
+  ): Promise<ApiResponse<types.KafkaBroker>> {
+    return this.calls.call(
+      "disableMaintenance",
+      { params: { broker_id: brokerId }, query: { holder: options.holder, force: options.force } },
+      options,
+    );
+  }
+
+  /** Let decommissioned brokers get replicas again. Moves nothing. A rebalance fills them. */
+  recommission(
+    brokerIds: types.RecommissionBrokersRequest["broker_ids"],
+    options: common.WriteOptions = {},
+  ): Promise<ApiResponse<null>> {
+    return this.calls.call("recommissionBrokers", { body: { broker_ids: brokerIds } }, options);
+  }
+}
+
+export class PartitionsEndpoints extends Area {
+  /**
+   * List the partitions of all topics that are in a state. under_min_isr, at_min_isr,
+   * under_replicated and non_preferred_leader exclude offline partitions. at_min_isr selects
+   * only under-replicated ones. elr selects those with an ELR or a last known ELR.
+   * @returns A page of partitions, ordered by topic id.
+   */
+  listByState(
+    state:
+      | "offline"
+      | "under_min_isr"
+      | "at_min_isr"
+      | "under_replicated"
+      | "non_preferred_leader"
+      | "reassigning"
+      | "elr",
+    options: common.ReadOptions & common.PageOptions = {},
+  ): Listing<types.KafkaPartitionList> {
+    return this.calls.list("listPartitionsByState", { query: { state } }, options);
+  }
+
+  /**
+   * List the partitions of a topic.
+   * @returns A page of partitions, ordered by partition id.
+   */
+  list(
+    topicName: string,
+    options: common.ReadOptions & common.PageOptions = {},
+  ): Listing<types.KafkaPartitionList> {
+    return this.calls.list("listPartitions", { params: { topic_name: topicName } }, options);
+  }
+
+  /**
+   * Describe a partition.
+   * @returns The partition.
+   */
+  get(
+    topicName: string,
+    partitionId: number,
+    options: common.ReadOptions = {},
+  ): Promise<ApiResponse<types.KafkaPartition>> {
+    return this.calls.call(
+      "getPartition",
+      { params: { topic_name: topicName, partition_id: partitionId } },
+      options,
+    );
+  }
+
+  /**
+   * List the replicas of a partition.
+   * @returns The replicas, the preferred leader first.
+   */
+  listReplicas(
+    topicName: string,
+    partitionId: number,
+    options: common.ReadOptions = {},
+  ): Listing<types.KafkaReplicaList> {
+    return this.calls.list(
+      "listReplicas",
+      { params: { topic_name: topicName, partition_id: partitionId } },
+      options,
+    );
+  }
+
+  /**
+   * Describe a replica.
+   * @returns The replica.
+   */
+  getReplica(
+    topicName: string,
+    partitionId: number,
+    brokerId: number,
+    options: common.ReadOptions = {},
+  ): Promise<ApiResponse<types.KafkaReplica>> {
+    return this.calls.call(
+      "getReplica",
+      { params: { topic_name: topicName, partition_id: partitionId, broker_id: brokerId } },
       options,
     );
   }
@@ -1490,7 +1490,7 @@ export class GatewayEndpoints extends Area {
 
 export class RegistryEndpoints extends Area {
   /**
-   * List the clusters of the deployment, also the deleted ones.
+   * List clusters, including deleted ones.
    * @returns A page, by name.
    */
   list(options: common.PageOptions = {}): Listing<types.RegisteredClusterList> {
@@ -1589,10 +1589,10 @@ export class GeneratedAreas {
   readonly quorum: QuorumEndpoints;
   readonly controllers: ControllersEndpoints;
   readonly log: LogEndpoints;
-  readonly brokers: BrokersEndpoints;
-  readonly partitions: PartitionsEndpoints;
   readonly clusterConfigs: ClusterConfigsEndpoints;
   readonly brokerConfigs: BrokerConfigsEndpoints;
+  readonly brokers: BrokersEndpoints;
+  readonly partitions: PartitionsEndpoints;
   readonly topicConfigs: TopicConfigsEndpoints;
   readonly groupConfigs: GroupConfigsEndpoints;
   readonly clientMetricsConfigs: ClientMetricsConfigsEndpoints;
@@ -1616,10 +1616,10 @@ export class GeneratedAreas {
     this.quorum = new QuorumEndpoints(calls);
     this.controllers = new ControllersEndpoints(calls);
     this.log = new LogEndpoints(calls);
-    this.brokers = new BrokersEndpoints(calls);
-    this.partitions = new PartitionsEndpoints(calls);
     this.clusterConfigs = new ClusterConfigsEndpoints(calls);
     this.brokerConfigs = new BrokerConfigsEndpoints(calls);
+    this.brokers = new BrokersEndpoints(calls);
+    this.partitions = new PartitionsEndpoints(calls);
     this.topicConfigs = new TopicConfigsEndpoints(calls);
     this.groupConfigs = new GroupConfigsEndpoints(calls);
     this.clientMetricsConfigs = new ClientMetricsConfigsEndpoints(calls);

@@ -33,12 +33,6 @@ export interface Responses {
   getLogTimeline: types.KafkaLogTimeline;
   listHistory: types.KafkaHistory;
   getDiff: types.KafkaMetadataDiff;
-  getCounts: types.KafkaClusterCounts;
-  getReplicaCounts: types.KafkaReplicaCounts;
-  listPartitionsByState: types.KafkaPartitionList;
-  checkStop: types.KafkaStopCheck;
-  enableMaintenance: types.KafkaBroker;
-  disableMaintenance: types.KafkaBroker;
   listClusterConfigs: types.KafkaClusterConfigList;
   getClusterConfig: types.KafkaClusterConfig;
   setClusterConfig: null;
@@ -50,16 +44,22 @@ export interface Responses {
   setBrokerConfig: null;
   resetBrokerConfig: null;
   alterBrokerConfigs: null;
-  listBrokers: types.KafkaBrokerList;
   registerBroker: types.KafkaBrokerRegistration;
+  listBrokers: types.KafkaBrokerList;
+  sendHeartbeat: types.KafkaBrokerHeartbeat;
   unregisterBroker: types.KafkaBrokerUnregistration;
   getBroker: types.KafkaBroker;
   listBrokerPartitions: types.KafkaPartitionList;
   listBrokerReplicas: types.KafkaReplicaList;
-  sendHeartbeat: types.KafkaBrokerHeartbeat;
   changeIsrs: types.KafkaIsrChangeResultList;
   assignDirectories: types.KafkaDirectoryAssignmentResultList;
   allocateProducerIds: types.KafkaProducerIdBlock;
+  getCounts: types.KafkaClusterCounts;
+  getReplicaCounts: types.KafkaReplicaCounts;
+  listPartitionsByState: types.KafkaPartitionList;
+  checkStop: types.KafkaStopCheck;
+  enableMaintenance: types.KafkaBroker;
+  disableMaintenance: types.KafkaBroker;
   listAllTopicConfigs: types.KafkaTopicConfigList;
   alterConfigsOfTopics: null | types.TopicConfigFailures;
   listTopicConfigs: types.KafkaTopicConfigList;
@@ -221,29 +221,6 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     maxPageSize: 100,
   },
   getDiff: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/diff", maxPageSize: 4000 },
-  getCounts: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/counts", takesOffset: true },
-  getReplicaCounts: {
-    method: "GET",
-    path: "/kafka/v3/clusters/{cluster_id}/replica-counts",
-    takesOffset: true,
-  },
-  listPartitionsByState: {
-    method: "GET",
-    path: "/kafka/v3/clusters/{cluster_id}/partitions",
-    takesOffset: true,
-    maxPageSize: 1000,
-  },
-  checkStop: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/stop-check" },
-  enableMaintenance: {
-    method: "PUT",
-    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/maintenance",
-    takesKey: true,
-  },
-  disableMaintenance: {
-    method: "DELETE",
-    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/maintenance",
-    takesKey: true,
-  },
   listClusterConfigs: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/broker-configs",
@@ -300,15 +277,19 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/configs:alter",
     takesKey: true,
   },
+  registerBroker: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers",
+    takesKey: true,
+  },
   listBrokers: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/brokers",
     takesOffset: true,
   },
-  registerBroker: {
+  sendHeartbeat: {
     method: "POST",
-    path: "/kafka/v3/clusters/{cluster_id}/brokers",
-    takesKey: true,
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/heartbeats",
   },
   unregisterBroker: {
     method: "POST",
@@ -332,10 +313,6 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     takesOffset: true,
     maxPageSize: 1000,
   },
-  sendHeartbeat: {
-    method: "POST",
-    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/heartbeats",
-  },
   changeIsrs: {
     method: "POST",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/isr-changes",
@@ -347,6 +324,29 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
   allocateProducerIds: {
     method: "POST",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/producer-id-blocks",
+  },
+  getCounts: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/counts", takesOffset: true },
+  getReplicaCounts: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/replica-counts",
+    takesOffset: true,
+  },
+  listPartitionsByState: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/partitions",
+    takesOffset: true,
+    maxPageSize: 1000,
+  },
+  checkStop: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/stop-check" },
+  enableMaintenance: {
+    method: "PUT",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/maintenance",
+    takesKey: true,
+  },
+  disableMaintenance: {
+    method: "DELETE",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/maintenance",
+    takesKey: true,
   },
   listAllTopicConfigs: {
     method: "GET",

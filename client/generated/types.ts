@@ -2739,24 +2739,6 @@ export interface TransferLeadershipRequest {
   readonly controller_id: number;
 }
 
-/**
- * The request body of enableMaintenance ("Reserve a broker for a restart, and move its
- * leaderships away"). The stop check and the reservation are one decision. The error code is
- * 40905 while partitions need the broker, or another holder has it. The broker can be
- * stopped when maintenance.state is drained.
- */
-export interface EnableMaintenanceRequest {
-  /** A name that no other client uses. */
-  readonly holder: string;
-  /**
-   * Accept the effect on partitions that have too few other replicas, such as those with one
-   * replica. Default: false.
-   */
-  readonly allow_unavoidable?: boolean | undefined;
-  /** Skip the stop check. Default: false. */
-  readonly force?: boolean | undefined;
-}
-
 /** The request body of setClusterConfig ("Set a config of all brokers"). */
 export interface SetClusterConfigRequest {
   /** The value of the config. A number or a boolean is accepted too, as written. */
@@ -2954,6 +2936,24 @@ export interface AssignDirectoriesRequest {
 export interface AllocateProducerIdsRequest {
   /** The broker_epoch from the registration of this process. */
   readonly broker_epoch: number;
+}
+
+/**
+ * The request body of enableMaintenance ("Reserve a broker for a restart, and move its
+ * leaderships away"). The stop check and the reservation are one decision. The error code is
+ * 40905 while partitions need the broker, or another holder has it. The broker can be
+ * stopped when maintenance.state is drained.
+ */
+export interface EnableMaintenanceRequest {
+  /** A name that no other client uses. */
+  readonly holder: string;
+  /**
+   * Accept the effect on partitions that have too few other replicas, such as those with one
+   * replica. Default: false.
+   */
+  readonly allow_unavoidable?: boolean | undefined;
+  /** Skip the stop check. Default: false. */
+  readonly force?: boolean | undefined;
 }
 
 /**

@@ -1,4 +1,7 @@
-/** All routes of the API. When two paths match a request, the earlier one serves it. */
+/**
+ * All routes of the API. When two paths match a request, the earlier one serves it. The API
+ * reference lists the operations of each group in this order too.
+ */
 
 import { backupRoutes } from "./routes/backups.ts";
 import { brokerConfigRoutes } from "./routes/broker-configs.ts";
@@ -47,13 +50,13 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   ...logRoutes,
   ...watchRoutes,
   ...historyRoutes,
-  ...clusterHealthRoutes,
-  ...restartRoutes,
   ...brokerConfigRoutes,
-  ...brokerRoutes,
   ...brokerSessionRoutes,
   ...heartbeatRoutes,
+  ...brokerRoutes,
   ...brokerReplicaRoutes,
+  ...clusterHealthRoutes,
+  ...restartRoutes,
   ...topicConfigRoutes,
   ...groupConfigRoutes,
   ...reassignmentRoutes,

@@ -163,7 +163,7 @@ const list = route({
   path: CLUSTERS,
   operationId: "listRegisteredClusters",
   client: "registry.list",
-  summary: "List the clusters of the deployment, also the deleted ones",
+  summary: "List clusters, including deleted ones",
   query: {
     page_size: v.optional(
       integerText(1, 1000, "The maximum number of items. Default: the complete list."),

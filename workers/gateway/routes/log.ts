@@ -257,8 +257,8 @@ const image = route({
   path: `${CLUSTER}/image`,
   operationId: "getImage",
   client: null,
-  tag: "Log",
-  summary: "Read the metadata image",
+  tag: "Metadata",
+  summary: "Fetch all metadata (the image)",
   description:
     "The complete metadata at one offset as lines of JSON: IMAGE with the offset, one line for each resource, END. A response without END is incomplete. Secrets are left out.",
   query: consistencyQuery,

@@ -78,10 +78,10 @@ const updates = route({
   path: `${CLUSTER}/updates`,
   operationId: "readUpdates",
   client: null,
-  tag: "Log",
-  summary: "Read the next part of the metadata or of its changes",
+  tag: "Metadata",
+  summary: "Fetch metadata updates (long poll)",
   description:
-    "Repeat it with the position of each response. IMAGE begins a new copy, an item is added or replaces the one with its key, and DELETED removes one. Apply the events together at the next COMMIT, which can be in a later response. With topics, it suffices to have DESCRIBE on the cluster, and DESCRIBE and DESCRIBE_CONFIGS on these topics.",
+    "Returns the current metadata first, and then each change. Send the position of each response with the next request. IMAGE begins a new copy, an item is added or replaces the one with its key, and DELETED removes one. Apply the events together at the next COMMIT, which can be in a later response. With topics, it suffices to have DESCRIBE on the cluster, and DESCRIBE and DESCRIBE_CONFIGS on these topics.",
   query: {
     position: v.optional(watchPosition),
     wait_ms: v.optional(
@@ -110,8 +110,8 @@ const watch = route({
   path: `${CLUSTER}/watch`,
   operationId: "watchMetadata",
   client: null,
-  tag: "Log",
-  summary: "Receive the metadata and then its changes, as Server-Sent Events",
+  tag: "Metadata",
+  summary: "Fetch metadata updates as a stream (Server-Sent Events)",
   description:
     "Sends the events of GET updates in one stream, with the same permissions. The stream can end at any time: keep the events so far, and reconnect with Last-Event-ID, as browsers do. A proxy that buffers responses holds the events back.",
   query: filterQuery,

@@ -220,24 +220,25 @@ export function isClusterScoped({ path }: Pick<Route, "path">): boolean {
   return path.startsWith(CLUSTER);
 }
 
-/** In the order of the documentation. */
+/** The groups of the API reference, in the order in which it lists them. */
 export const TAGS = {
-  Cluster: "The cluster, its health and its metrics.",
-  Registry: "The clusters of a deployment on Cloudflare. Takes the token of the deployment.",
+  Brokers: "Register brokers, send their heartbeats and ISR changes, and look up their state.",
+  Metadata: "Fetch the cluster's metadata, and follow it as it changes.",
   Topics: "Topics, their partitions and replicas.",
   Configs: "Configs of topics, brokers, groups and client metrics.",
   Policies: "Deletion protection, and bounds on topics that bind all clients.",
-  Brokers: "Brokers, and the requests that they send: registrations, heartbeats, ISR changes.",
   Partitions: "Partition reassignments and leader elections.",
   Operations:
     "Plans and operations that move many replicas: decommission, rebalance, replication factor.",
   Security: "Access tokens, access control lists and SCRAM users.",
   Quotas: "Client quotas.",
   Features: "Finalized feature levels.",
+  Cluster: "The cluster, its health and its metrics.",
   Quorum: "The controllers.",
-  Log: "The metadata log and the metadata image.",
+  Log: "The records in the metadata log, and the history of changes.",
   Snapshots: "Snapshots of the metadata.",
   Backup: "Backups, and the creation of a cluster from one.",
+  Registry: "The clusters of a deployment on Cloudflare. Takes the bootstrap token.",
   Documentation: "The documentation of this API.",
 } as const;
 

@@ -180,3 +180,13 @@ test("the reference lists each method of the client with a summary", () => {
     [...new Set([...methodsOf(client), ...ofAreas])].sort(),
   );
 });
+
+test("the reference begins with broker registration, and the word fetch finds the metadata", () => {
+  const idsIn = (tag: string) =>
+    operations.filter(({ tags }) => tags[0] === tag).map(({ operationId }) => operationId);
+  expect(document.tags.slice(0, 2).map(({ name }) => name)).toEqual(["Brokers", "Metadata"]);
+  expect(idsIn("Brokers").slice(0, 3)).toEqual(["registerBroker", "listBrokers", "sendHeartbeat"]);
+  expect(idsIn("Metadata")).toEqual(["getImage", "readUpdates", "watchMetadata"]);
+  const found = operations.filter(({ summary }) => /fetch/i.test(summary));
+  expect(found.map(({ operationId }) => operationId)).toEqual(idsIn("Metadata"));
+});
