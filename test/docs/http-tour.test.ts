@@ -11,7 +11,7 @@ import type { QuorateClient } from "../../client/quorate-client.ts";
 import { isLongRun } from "../layers.ts";
 import { testFolder } from "../support/command.ts";
 import { startDev } from "../support/dev-project.ts";
-import { shellIn, stepsOf } from "./guide-shell.ts";
+import { examplesOf, shellIn } from "./guide-shell.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
 
 /**
@@ -31,11 +31,11 @@ async function metadataOf(client: QuorateClient): Promise<object[]> {
 async function takeTour({ cwd, client }: { cwd: string; client: QuorateClient }): Promise<void> {
   const before = await metadataOf(client);
   const shell = await shellIn(cwd);
-  const steps = stepsOf("docs/reference/http-api.md");
-  expect(steps.length).toBeGreaterThan(60);
-  for (const step of steps) {
-    await shell.check(step);
-    if (isLongRun()) await wait(step.command.startsWith("BROKER=") ? LONG_PAUSE_MS : PAUSE_MS);
+  const examples = examplesOf("docs/reference/http-api.md");
+  expect(examples.length).toBeGreaterThan(10);
+  for (const { command, output } of examples) {
+    expect(await shell.run(command), command).toBe(output);
+    if (isLongRun()) await wait(command.includes("HEARTBEATS=") ? LONG_PAUSE_MS : PAUSE_MS);
   }
   expect(await metadataOf(client)).toEqual(before);
 }
