@@ -1,8 +1,8 @@
 /**
  * `npm run generate` writes the generated sources and pages. With the argument `pictures` it writes
  * the pictures of the console instead, with `interface` the names that later releases must keep,
- * with `records` the bytes of new records, and with `cluster <revision>` a backup and a database of
- * that build.
+ * with `records` the bytes of new records, with `cluster <revision>` a backup and a database of
+ * that build, and with `kafka <release>` the fixtures of that release of Apache Kafka.
  */
 
 import { execFileSync } from "node:child_process";
@@ -26,6 +26,9 @@ if (process.argv[2] === "pictures") {
     throw new Error("Name a commit: npm run generate -- cluster <revision>");
   const { recordCluster } = await import("../test/support/formats/recorded-cluster.ts");
   await recordCluster(revision);
+} else if (process.argv[2] === "kafka") {
+  const { recordRelease } = await import("../test/kafka/recording/record-release.ts");
+  await recordRelease(process.argv[3] ?? "");
 } else {
   // Each step reads the result of the previous one, so its module is loaded only then.
   const examples = pathOf("../workers/gateway/docs/examples.json");

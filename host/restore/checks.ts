@@ -88,7 +88,7 @@ function levelProblem(name: string, level: number): string | null {
   }
   const allowed = `Allowed: ${levelName(minVersion)} to ${levelName(maxVersion)}.`;
   if (level > maxVersion)
-    return `Unsupported ${name} of a release after ${levelName(maxVersion)}. ${allowed} Update Quorate.`;
+    return `Unsupported ${name} of a release after ${levelName(maxVersion)}. ${allowed} Update Quorate, or try to lower the level with kafka-features.sh.`;
   return `Unsupported ${name} ${isLevel(level) ? levelName(level) : "before 3.3-IV3"}. ${allowed} ${UPGRADE}`;
 }
 

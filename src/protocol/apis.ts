@@ -1,4 +1,4 @@
-/** The APIs of a controller listener in Apache Kafka 4.4.0, by name and by key. */
+/** The APIs of a controller listener in Apache Kafka, by name and by key. */
 
 import {
   allocateProducerIdsRequest,

@@ -27,7 +27,7 @@ test("the reference has every metric of a controller", () => {
 });
 
 test("the reference has every property of Kafka that has an effect, except those of groups", () => {
-  const ofKafka = parseProperties(textOf("test/fixtures/kafka-property-types.txt"));
+  const ofKafka = parseProperties(textOf("test/fixtures/kafka-newest/property-types.txt"));
   const node = nodeConfig(
     parseProperties(`
       process.roles=controller

@@ -1,5 +1,5 @@
 /**
- * The messages about brokers, as Apache Kafka 4.4.0 defines them: https://kafka.apache.org/protocol
+ * The messages about brokers, as Apache Kafka defines them: https://kafka.apache.org/protocol
  */
 
 import {

@@ -1,5 +1,5 @@
 /**
- * The messages about configs and features, as Apache Kafka 4.4.0 defines them:
+ * The messages about configs and features, as Apache Kafka defines them:
  * https://kafka.apache.org/protocol
  */
 

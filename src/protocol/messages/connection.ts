@@ -1,5 +1,5 @@
 /**
- * The messages about connections, as Apache Kafka 4.4.0 defines them:
+ * The messages about connections, as Apache Kafka defines them:
  * https://kafka.apache.org/protocol
  */
 
@@ -43,7 +43,7 @@ export const apiVersionsResponse = schema("ApiVersionsResponse", "0-5", "3+", {
   zkMigrationReady: bool("3+", { tag: 3, ignorable: true }),
 });
 
-/** DefaultPrincipalData, as Apache Kafka 4.4.0 defines it. */
+/** DefaultPrincipalData, as Apache Kafka defines it. */
 export const defaultPrincipalData = schema("DefaultPrincipalData", "0", "0+", {
   type: string("0+"),
   name: string("0+"),

@@ -1,4 +1,4 @@
-/** The records about brokers. Those with a record type are as Apache Kafka 4.4.0 defines them. */
+/** The records about brokers. Those with a record type are as Apache Kafka defines them. */
 
 import {
   array,

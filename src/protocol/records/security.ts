@@ -1,6 +1,6 @@
 /**
  * The records about ACLs, credentials and quotas. Those with a record type are as Apache Kafka
- * 4.4.0 defines them.
+ * defines them.
  */
 
 import { array, bytes, int8, int32, int64, schema, string, uuid } from "../schema/schema.ts";

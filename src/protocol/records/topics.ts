@@ -1,5 +1,5 @@
 /**
- * The records about topics and partitions. Those with a record type are as Apache Kafka 4.4.0
+ * The records about topics and partitions. Those with a record type are as Apache Kafka
  * defines them.
  */
 

@@ -1,6 +1,6 @@
 /**
  * The records about transactions, and those without content. Those with a record type are as Apache
- * Kafka 4.4.0 defines them.
+ * Kafka defines them.
  */
 
 import { int8, schema, string } from "../schema/schema.ts";

@@ -1,4 +1,4 @@
-/** The configs of brokers and controllers by type, as Apache Kafka 4.4.0 defines them. */
+/** The configs of brokers and controllers by type, as Apache Kafka defines them. */
 
 import type { ConfigType } from "./config-key.ts";
 

@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import type { Host } from "../network/host.ts";
 import { waitUntil } from "./deadline.ts";
 import { startJava } from "./jvm.ts";
-import { toolRelease } from "./releases.ts";
+import { type Release, toolRelease } from "./releases.ts";
 import { toolFlags } from "./tools.ts";
 
 /** A job that runs until the test stops it. */
@@ -67,9 +67,9 @@ export class SessionProcess {
     source: string,
     args: readonly string[],
     timeoutMs: number,
-    { host, jvmFlags = [] }: { host?: Host | undefined; jvmFlags?: readonly string[] } = {},
+    options: { host?: Host | undefined; jvmFlags?: readonly string[]; release?: Release } = {},
   ): Promise<SessionProcess> {
-    const release = await toolRelease();
+    const { host, jvmFlags = [], release = await toolRelease() } = options;
     const session = new SessionProcess(
       startJava({
         classpath: release.classpath,

@@ -83,7 +83,7 @@ export const VALUE_DIFFERENCES: readonly (readonly [pattern: RegExp, subject: st
 export async function sweepValues(java: SessionProcess): Promise<string[]> {
   const base = new Map(Object.entries(BASE));
   const known = parseProperties(
-    readFileSync(join(ROOT, "test/fixtures/kafka-property-types.txt"), "latin1"),
+    readFileSync(join(ROOT, "test/fixtures/kafka-newest/property-types.txt"), "latin1"),
   );
   const cases = [...known.keys()]
     .filter((name) => hasEffect(base, name, nodeConfig(base)))

@@ -1,5 +1,6 @@
 /** Intended differences, each with its reason and its row in the documentation. */
 
+import { newestLevel } from "../../support/kafka-fixtures.ts";
 import { type Difference, errorCodesOf } from "./compare.ts";
 import { partitionKey } from "./lost-disks.ts";
 import type { Json } from "./normalize.ts";
@@ -54,7 +55,7 @@ export const EXPLAINED: readonly Explained[] = [
       deviations.every(({ path, apache, ours }) => {
         const isRange =
           /supportedFeatures.*\.minVersion$/.test(path) && apache === 7 && ours === 21;
-        return isRange || String(ours).endsWith("only supports versions 21-33");
+        return isRange || String(ours).endsWith(`only supports versions 21-${newestLevel().level}`);
       }),
   },
   {

@@ -10,6 +10,7 @@ import { Workspace } from "../../../host/restore/sources/workspace.ts";
 import { decodeRecord, type NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";
+import { newestLevel } from "../../support/kafka-fixtures.ts";
 import { recordedBytes } from "../../unit/state/recorded-log.ts";
 import {
   CHECKPOINT,
@@ -161,13 +162,15 @@ test("the snapshot of a verified import has no former controllers, has the confi
   );
 });
 
+const NEWEST = newestLevel();
+
 test.each([
   [
-    "Unsupported metadata.version of a release after 4.4-IV2. Allowed: 3.9-IV0 to 4.4-IV2. Update Quorate.",
-    record("featureLevel", { name: "metadata.version", featureLevel: 34 }),
+    `Unsupported metadata.version of a release after ${NEWEST.name}. Allowed: 3.9-IV0 to ${NEWEST.name}. Update Quorate, or try to lower the level with kafka-features.sh.`,
+    record("featureLevel", { name: "metadata.version", featureLevel: NEWEST.level + 1 }),
   ],
   [
-    "Unsupported metadata.version 3.6-IV2. Allowed: 3.9-IV0 to 4.4-IV2. Run Kafka 3.9.1 or later on all nodes, and then `kafka-features.sh --bootstrap-server <broker> upgrade --metadata 3.9`",
+    `Unsupported metadata.version 3.6-IV2. Allowed: 3.9-IV0 to ${NEWEST.name}. Run Kafka 3.9.1 or later on all nodes, and then \`kafka-features.sh --bootstrap-server <broker> upgrade --metadata 3.9\``,
     record("featureLevel", { name: "metadata.version", featureLevel: 14 }),
   ],
   [

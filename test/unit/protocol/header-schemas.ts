@@ -1,5 +1,5 @@
 /**
- * RequestHeader and ResponseHeader, as Apache Kafka 4.4.0 defines them. The hand-written codec must
+ * RequestHeader and ResponseHeader, as Apache Kafka defines them. The hand-written codec must
  * agree with them.
  */
 

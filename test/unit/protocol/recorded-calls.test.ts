@@ -81,7 +81,7 @@ test("ApiVersions v5 of a 4.4.0 client decodes, and the 4.3.1 response is a v0 b
   expect(calls).toHaveLength(2);
   for (const { requestHex, responseHex } of calls) {
     const request = readBack(fromHex(requestHex));
-    expect(request).toEqual({
+    expect({ ...request, body: toJson(APIS.apiVersions.request, 5, request.body) }).toEqual({
       name: "apiVersions",
       version: 5,
       body: {

@@ -1,9 +1,14 @@
 /**
  * Recordings of a real Kafka 4.3.1 quorum: its requests, responses and log, as bytes and as Kafka's
- * JSON.
+ * JSON. They are never recorded again, so compare with them only in the recorded version of an API.
  */
 
 import { readFileSync } from "node:fs";
+import { APIS, type ApiName } from "../../../src/protocol/apis.ts";
+import { decode, encode } from "../../../src/protocol/codec.ts";
+import { type Json, toJson } from "../../../src/protocol/json-form.ts";
+import { readRequest, readRequestBody } from "../../../src/protocol/request-frame.ts";
+import type { Schema } from "../../../src/protocol/schema/schema.ts";
 
 export interface RecordedCall {
   readonly api: string;
@@ -50,6 +55,28 @@ export interface Vector {
 
 export function recordedCalls(): RecordedCall[] {
   return jsonLines("kafka-4.3.1/calls.jsonl");
+}
+
+/** The calls of one API, including forwarded ones. Newer request fields have their defaults. */
+export function recordedCallsOf<N extends ApiName>(api: N) {
+  return recordedCalls().flatMap(({ requestHex, response, inner }) => {
+    const outer = readRequest(fromHex(requestHex));
+    const frame = inner ? readRequest(readRequestBody("envelope", outer).requestData) : outer;
+    if (frame.api !== api) return [];
+    const { version, clientId } = frame;
+    const request = readRequestBody(api, frame);
+    return [{ version, clientId, request, response: inner ? inner.response : response }];
+  });
+}
+
+/** A response as a client of this version receives it, in Kafka's JSON form. */
+export function responseJson(api: ApiName, version: number, response: object): Json {
+  const schema: Schema = APIS[api].response;
+  return toJson(
+    schema,
+    version,
+    decode(schema, version, encode(schema, version, response as never)),
+  );
 }
 
 /** The batches of `metadata.log` or of a checkpoint, such as `33.checkpoint`. */

@@ -1,6 +1,5 @@
-/** Compares the fields and versions of every schema with those of Apache Kafka 4.4.0. */
+/** Compares the fields and versions of every schema with those of the newest Kafka release. */
 
-import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
@@ -9,11 +8,8 @@ import {
   responseHeaderVersion,
 } from "../../../src/protocol/request-frame.ts";
 import type { Field, Fields } from "../../../src/protocol/schema/schema.ts";
+import { kafkaFixture } from "../../support/kafka-fixtures.ts";
 import { EVERY_SCHEMA } from "./every-schema.ts";
-
-function facts(name: string) {
-  return JSON.parse(readFileSync(new URL(`../../fixtures/${name}`, import.meta.url), "utf8"));
-}
 
 interface FieldFact {
   path: string;
@@ -58,24 +54,26 @@ function versionsOf(min: number, max: number): string {
   return min === max ? `${min}` : `${min}-${max}`;
 }
 
+/** A line describes either a schema or, if it has a path, one of its fields. */
+const LINES = kafkaFixture<{ schema: string; path?: string }>("schemas");
+
 test("the schemas have the names and versions of Kafka's messages, records and control records", () => {
   const ours = EVERY_SCHEMA.map(({ type, apiKey, schema }) => ({
-    name: schema.name,
+    schema: schema.name,
     type,
     apiKey,
     validVersions: versionsOf(schema.minVersion, schema.maxVersion),
     flexibleVersions: schema.flexible,
   }));
-  const byName = (a: { name: string }, b: { name: string }) => (a.name < b.name ? -1 : 1);
-  expect(ours.sort(byName)).toEqual(facts("kafka-4.4.0-versions.json").sort(byName));
+  ours.sort((a, b) => (a.schema < b.schema ? -1 : 1));
+  expect(ours).toEqual(LINES.filter(({ path }) => path === undefined));
 });
-
-const FIELDS: Record<string, FieldFact[]> = facts("kafka-4.4.0-fields.json");
 
 test.each(EVERY_SCHEMA.map(({ schema }) => [schema.name, schema] as const))(
   "%s has Kafka's fields in Kafka's order",
-  (name, schema) => {
-    expect(flatten(schema.fields)).toEqual(FIELDS[name]);
+  (name, { fields }) => {
+    const ours = flatten(fields).map((fact) => ({ schema: name, ...fact }));
+    expect(ours).toEqual(LINES.filter(({ schema, path }) => schema === name && path !== undefined));
   },
 );
 
@@ -85,15 +83,14 @@ test("the API table has the keys, versions, headers and forwarding of Kafka's co
     name: api.name,
     min: api.request.minVersion,
     max: api.request.maxVersion,
-    flexible: api.request.flexible,
-    respFlexible: api.response.flexible,
     reqHeaderAtMax: requestHeaderVersion(api as never, api.request.maxVersion),
     respHeaderAtMax: responseHeaderVersion(api as never, api.request.maxVersion),
     forwardable: api.forwardable,
   }));
-  expect(ours).toEqual(facts("kafka-4.4.0-controller-apis.json"));
+  expect(ours).toEqual(kafkaFixture("controller-apis"));
 });
 
 test("the error codes equal Kafka's", () => {
-  expect(ErrorCode).toEqual(facts("kafka-4.4.0-errors.json"));
+  const errors = kafkaFixture<{ name: string; code: number }>("errors");
+  expect(ErrorCode).toEqual(Object.fromEntries(errors.map(({ name, code }) => [name, code])));
 });

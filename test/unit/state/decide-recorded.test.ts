@@ -1,11 +1,9 @@
 /** After the recorded log of Kafka 4.3.1, decisions result in the records that Kafka wrote next. */
 
-import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { WorkBudget } from "../../../src/base/work-budget.ts";
-import { APIS, type RequestOf } from "../../../src/protocol/apis.ts";
+import type { ApiName, RequestOf } from "../../../src/protocol/apis.ts";
 import { encodeRecord, type NewRecord } from "../../../src/protocol/metadata-record.ts";
-import { readRequest, readRequestBody } from "../../../src/protocol/request-frame.ts";
 import { BrokerSessions } from "../../../src/state/brokers/broker-sessions.ts";
 import { decideFenceStaleBroker } from "../../../src/state/brokers/decide-broker-departure.ts";
 import { decideBrokerHeartbeat } from "../../../src/state/brokers/decide-broker-heartbeat.ts";
@@ -15,6 +13,7 @@ import { decideAllocateProducerIds } from "../../../src/state/brokers/decide-pro
 import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
 import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
+import { recordedCallsOf } from "../protocol/recordings.ts";
 import { unregisterBroker } from "./brokers/whole-removal.ts";
 import { applyRecordedLog, recordedRecords } from "./recorded-log.ts";
 
@@ -39,15 +38,10 @@ function recorded(baseOffset: number, lastOffset: number) {
 }
 
 /** The first recorded request of an API from a client. */
-function recordedRequest<N extends keyof typeof APIS>(api: N, clientId: string): RequestOf<N> {
-  const path = new URL("../../fixtures/kafka-4.3.1/calls.jsonl", import.meta.url);
-  for (const line of readFileSync(path, "utf8").trim().split("\n")) {
-    const call = JSON.parse(line) as { key: number; clientId: string; requestHex: string };
-    if (call.key !== APIS[api].key || call.clientId !== clientId) continue;
-    const frame = readRequest(Buffer.from(call.requestHex, "hex"));
-    return readRequestBody(api, frame) as RequestOf<N>;
-  }
-  throw new Error(`no ${api} request of ${clientId} was recorded`);
+function recordedRequest<N extends ApiName>(api: N, clientId: string): RequestOf<N> {
+  const call = recordedCallsOf(api).find((each) => each.clientId === clientId);
+  if (call === undefined) throw new Error(`no ${api} request of ${clientId} was recorded`);
+  return call.request;
 }
 
 function heartbeat(

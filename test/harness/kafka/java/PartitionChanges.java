@@ -22,6 +22,7 @@ import org.apache.kafka.server.common.MetadataVersion;
 /**
  * Runs Apache's PartitionChangeBuilder without a controller. Each line of the input has a partition and the changes to try on it
  * (see test/kafka/elections/apache-builder.ts). Each line of the output has their records, with null where there is none.
+ * The trigger "is-cancellation-unclean" returns a boolean instead.
  */
 public class PartitionChanges {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -41,11 +42,16 @@ public class PartitionChanges {
     }
 
     private static JsonNode recordOf(PartitionRegistration partition, JsonNode state, JsonNode change) throws Exception {
+        if (change.get("trigger").asText().equals("is-cancellation-unclean"))
+            return JSON.valueToTree(fieldOf(REVERT.newInstance(partition), "unclean"));
         var builder = new PartitionChangeBuilder(partition, Uuid.ZERO_UUID, 0, listOf(change.get("acceptable"))::contains,
             MetadataVersion.latestProduction(), state.get("minIsr").asInt(), state.get("hasElr").asBoolean());
-        builder.setDefaultDirProvider(id -> DirectoryId.UNASSIGNED);
+        JsonNode directories = state.path("defaultDirectories");
+        builder.setDefaultDirProvider(id -> Uuid.fromString(directories.path(String.valueOf(id)).asText(DirectoryId.UNASSIGNED.toString())));
         builder.setElection(PartitionChangeBuilder.Election.valueOf(change.get("mode").asText().toUpperCase(Locale.ROOT)));
         if (change.has("isr")) builder.setTargetIsr(listOf(change.get("isr")));
+        if (change.has("leaderRecoveryState"))
+            builder.setTargetLeaderRecoveryState(LeaderRecoveryState.of((byte) change.get("leaderRecoveryState").asInt()));
         if (change.has("uncleanShutdown")) builder.setUncleanShutdownReplicas(listOf(change.get("uncleanShutdown")));
         JsonNode assignment = change.get("assignment");
         if (assignment != null)
@@ -60,9 +66,11 @@ public class PartitionChanges {
     /** Like a controller, keeps the adding or removing replicas of a running reassignment if the new one has none. */
     private static void start(PartitionChangeBuilder builder, PartitionRegistration partition, List<Integer> target) throws Exception {
         Object move = START.newInstance(assignmentOf(Arrays.stream(partition.replicas).boxed().toList()), assignmentOf(target));
+        List<Integer> removing = fieldOf(move, "removing");
+        List<Integer> adding = fieldOf(move, "adding");
         builder.setTargetReplicas(fieldOf(move, "replicas"));
-        if (!fieldOf(move, "removing").isEmpty()) builder.setTargetRemoving(fieldOf(move, "removing"));
-        if (!fieldOf(move, "adding").isEmpty()) builder.setTargetAdding(fieldOf(move, "adding"));
+        if (!removing.isEmpty()) builder.setTargetRemoving(removing);
+        if (!adding.isEmpty()) builder.setTargetAdding(adding);
     }
 
     private static void cancel(PartitionChangeBuilder builder, PartitionRegistration partition) throws Exception {
@@ -115,9 +123,9 @@ public class PartitionChanges {
     }
 
     @SuppressWarnings("unchecked")
-    private static List<Integer> fieldOf(Object object, String name) throws ReflectiveOperationException {
+    private static <T> T fieldOf(Object object, String name) throws ReflectiveOperationException {
         Field field = object.getClass().getDeclaredField(name);
         field.setAccessible(true);
-        return (List<Integer>) field.get(object);
+        return (T) field.get(object);
     }
 }

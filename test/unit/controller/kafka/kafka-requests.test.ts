@@ -126,7 +126,7 @@ test("a refused Envelope is logged with its reason, and an equal one only after 
   ]);
 });
 
-test("ApiVersions lists the served APIs with the version ranges of Kafka 4.4.0, and the finalized features", () => {
+test("ApiVersions lists the served APIs with their version ranges, and the finalized features", () => {
   const leader = cluster.leader();
   const stream = cluster.connect(leader);
   const response = stream.call("apiVersions", {

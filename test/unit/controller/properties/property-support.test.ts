@@ -12,7 +12,7 @@ import { parseProperties } from "../../../../src/state/java/java-properties.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
 const KAFKA_TYPES = parseProperties(
-  readFileSync(join(ROOT, "test/fixtures/kafka-property-types.txt"), "latin1"),
+  readFileSync(join(ROOT, "test/fixtures/kafka-newest/property-types.txt"), "latin1"),
 );
 const NODE = `
   process.roles=controller
@@ -35,7 +35,7 @@ function printedFor(text: string, { hasNode = true } = {}): string[] {
   return lines;
 }
 
-test("no property of Kafka 3.9 to 4.4 is unknown", () => {
+test("no property of a supported Kafka release is unknown", () => {
   expect(ignoredProperties(KAFKA_TYPES, null).unknown).toEqual([]);
 });
 

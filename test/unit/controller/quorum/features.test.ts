@@ -1,11 +1,11 @@
 /** UpdateFeatures, SASL and ApiVersions in a cluster. */
 
-import { readFileSync } from "node:fs";
 import { beforeEach, expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import type { ResponseOf } from "../../../../src/protocol/apis.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
+import { kafkaFixture } from "../../../support/kafka-fixtures.ts";
 import { joinBroker } from "../kafka/requests.ts";
 
 let cluster: Cluster;
@@ -92,33 +92,24 @@ test.each([0, 1])("SaslHandshake version %i is refused with ILLEGAL_SASL_STATE",
 
 interface RecordedVersions {
   readonly version: number;
-  readonly answer: ResponseOf<"apiVersions"> & { readonly finalizedFeaturesEpoch: number };
+  readonly answer: Partial<ResponseOf<"apiVersions">>;
 }
 
-const recordedVersions = readFileSync(
-  new URL("../../../fixtures/kafka-4.4.0/api-versions.jsonl", import.meta.url),
-  "utf8",
-)
-  .trim()
-  .split("\n")
-  .map((line) => JSON.parse(line) as RecordedVersions);
-
-test.each(recordedVersions)(
-  "ApiVersions version $version equals that of a Kafka 4.4.0 controller",
+test.each(kafkaFixture<RecordedVersions>("api-versions"))(
+  "ApiVersions version $version equals that of a Kafka controller",
   ({ version, answer }) => {
     const request = { clientSoftwareName: "a", clientSoftwareVersion: "1" };
     const ours = stream.call("apiVersions", request, version);
     const byName = (a: { name: string }, b: { name: string }) => (a.name < b.name ? -1 : 1);
+    const { supportedFeatures = [], finalizedFeatures = [], zkMigrationReady = false } = answer;
     expect(ours.apiKeys).toEqual(answer.apiKeys);
     expect(ours.supportedFeatures.toSorted(byName)).toEqual(
-      answer.supportedFeatures
-        .toSorted(byName)
-        .map((range) => (range.name === "metadata.version" ? { ...range, minVersion: 21 } : range)),
+      supportedFeatures.map((range) =>
+        range.name === "metadata.version" ? { ...range, minVersion: 21 } : range,
+      ),
     );
-    expect(ours.finalizedFeatures.toSorted(byName)).toEqual(
-      answer.finalizedFeatures.toSorted(byName),
-    );
-    const { errorCode, throttleTimeMs, zkMigrationReady } = answer;
+    expect(ours.finalizedFeatures.toSorted(byName)).toEqual(finalizedFeatures);
+    const { errorCode, throttleTimeMs = 0 } = answer;
     expect(ours).toMatchObject({ errorCode, throttleTimeMs, zkMigrationReady });
   },
 );

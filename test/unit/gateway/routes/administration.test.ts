@@ -3,6 +3,7 @@ import { createHmac, pbkdf2Sync } from "node:crypto";
 import { beforeEach, expect, test } from "vitest";
 import { decodeRecord } from "../../../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../../../src/protocol/record-batch.ts";
+import { newestLevel } from "../../../support/kafka-fixtures.ts";
 import { acl, importAcls } from "../../state/acls/acls.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 
@@ -224,7 +225,7 @@ test("features are listed with their supported levels, validated and updated", a
     const found = body.data.find((one: { feature_name: string }) => one.feature_name === name);
     return [found.finalized_level, found.min_supported_level, found.max_supported_level];
   };
-  expect(await level("metadata.version")).toEqual([33, 21, 33]);
+  expect(await level("metadata.version")).toEqual([33, 21, newestLevel().level]);
   expect(await level("group.version")).toEqual([1, 0, 1]);
   const update = (data: object[], more: object = {}) =>
     gateway.ask("POST", "/features:update", { data, ...more });

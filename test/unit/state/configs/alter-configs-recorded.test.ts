@@ -3,30 +3,15 @@
  * records that Kafka wrote.
  */
 
-import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import type { RequestOf } from "../../../../src/protocol/apis.ts";
 import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
 import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
+import { recordedCallsOf, responseJson } from "../../protocol/recordings.ts";
 import { decideIncrementalAlterConfigs } from "../decisions.ts";
 import { applyRecordedLog, recordedRecords } from "../recorded-log.ts";
 
-interface Call {
-  readonly inner?: {
-    readonly api: string;
-    readonly request: RequestOf<"incrementalAlterConfigs">;
-    readonly response: { readonly responses: readonly object[] };
-  };
-}
-
-const path = new URL("../../../fixtures/kafka-4.3.1/calls.jsonl", import.meta.url);
-const calls = readFileSync(path, "utf8")
-  .trim()
-  .split("\n")
-  .flatMap((line) => (JSON.parse(line) as Call).inner ?? [])
-  .filter(({ api }) => api === "INCREMENTAL_ALTER_CONFIGS");
-
+const calls = recordedCallsOf("incrementalAlterConfigs");
 const store = new MemoryVersionedStore();
 applyRecordedLog(store);
 
@@ -39,7 +24,7 @@ it.each([
   ["broker 11", "11", 152, 152],
   ["all brokers", "", 155, 155],
 ])(
-  "AlterConfigs returns and writes what a Kafka 4.4.0 controller does: %s",
+  "AlterConfigs returns and writes what a Kafka 4.3.1 controller did: %s",
   (_, resourceName, baseOffset, lastOffset) => {
     const call = calls.find(({ request }) => request.resources[0]?.resourceName === resourceName);
     if (call === undefined) throw new Error(`${resourceName} was not altered in the recording`);
@@ -51,6 +36,6 @@ it.each([
     const written = recordedRecords(baseOffset, lastOffset + 1) as readonly NewRecord[];
     expect(written).toHaveLength(lastOffset - baseOffset + 1);
     expect(bytesOf(records)).toEqual(bytesOf(written));
-    expect(response.responses).toEqual(call.response.responses);
+    expect(responseJson("incrementalAlterConfigs", call.version, response)).toEqual(call.response);
   },
 );

@@ -1,58 +1,30 @@
-/** A sequence of config changes has the responses and the records of a Kafka 4.4.0 controller. */
+/** Config changes have the responses and the records of a controller of the newest Kafka. */
 
-import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { effectiveTopicConfigs } from "../../../../src/state/configs/effective-config.ts";
-import { ELR_FEATURE } from "../../../../src/state/features/features.ts";
-import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
-import { addTopic, clusterState, uuid } from "../cluster-state.ts";
+import type { MetadataView } from "../../../../src/state/model/metadata-view.ts";
+import type { Alteration, ConfigCluster, Effective } from "../../../kafka/recording/configs.ts";
+import { kafkaScenarios } from "../../../support/kafka-fixtures.ts";
 import { decideAlterConfigs, decideIncrementalAlterConfigs } from "../decisions.ts";
-import { record, type StateUnderTest } from "../records.ts";
+import type { StateUnderTest } from "../records.ts";
+import { recordedCluster } from "./recorded-cluster.ts";
 
-type RecordedConfig = readonly [name: string, operation: number, value: string | null];
+interface Step {
+  readonly request: Alteration | Effective;
+  readonly result: unknown;
+}
 
-interface Alteration {
-  readonly kind: "inc" | "legacy";
+interface ValuesOfConfig {
   readonly type: number;
-  readonly name: string;
-  readonly forwarded: boolean;
-  readonly configs: readonly RecordedConfig[];
+  readonly config: string;
+  readonly results: readonly (readonly [value: string, code: number, message: string | null])[];
 }
 
-/** `configs` contains those that differ from Kafka's defaults, with their sources. */
-interface Effective {
-  readonly kind: "effective";
-}
+const cases = kafkaScenarios<ConfigCluster, Step>("config-alterations");
+const values = kafkaScenarios<ConfigCluster, ValuesOfConfig>("config-values")[0]!;
 
-interface Case {
-  readonly props: Readonly<Record<string, string>>;
-  readonly elr: boolean;
-  readonly mv: number;
-  readonly topics: readonly string[];
-  readonly brokers: readonly number[];
-  readonly ops: readonly (Alteration | Effective)[];
-  readonly results: readonly unknown[];
-}
-
-const path = new URL("../../../fixtures/kafka-4.4.0/config-alterations.jsonl", import.meta.url);
-const cases = readFileSync(path, "utf8")
-  .trim()
-  .split("\n")
-  .map((line) => JSON.parse(line) as Case);
-
-function startOf({ mv, elr, topics, brokers }: Case): StateUnderTest {
-  const state = clusterState(
-    brokers.map((id) => ({ id })),
-    { metadataVersion: mv },
-  );
-  if (elr) state.apply(record("featureLevel", { name: ELR_FEATURE, featureLevel: 1 }));
-  for (const [i, name] of topics.entries()) {
-    addTopic(state, { name, topicId: uuid(200 + i) }, { replicas: [11] });
-  }
-  return state;
-}
-
-function alter(state: StateUnderTest, view: MetadataReader, op: Alteration) {
+/** Without a state, the change is only decided. */
+function alter(view: MetadataView, op: Alteration, state?: StateUnderTest) {
   const configs = op.configs.map(([name, configOperation, value]) => ({
     name,
     configOperation,
@@ -65,13 +37,13 @@ function alter(state: StateUnderTest, view: MetadataReader, op: Alteration) {
     op.kind === "inc"
       ? decideIncrementalAlterConfigs(request, view, context)
       : decideAlterConfigs(request, view, context);
-  if (records.length > 0) state.apply(...records);
+  if (records.length > 0) state?.apply(...records);
   const [answer] = response.responses ?? [];
   return {
     code: answer?.errorCode,
     message: answer?.errorMessage,
     records: records.map((each) => {
-      if (each.type === "clearElr") return ["clearElr", each.data.topicName];
+      if (each.type === "clearElr") return ["ClearElrRecord", each.data.topicName];
       if (each.type !== "config") throw new Error(`unexpected ${each.type}`);
       const { resourceType, resourceName, name, value } = each.data;
       return [resourceType, resourceName, name, value];
@@ -91,21 +63,41 @@ function comparable(result: unknown, op: Alteration | Effective): unknown {
 }
 
 it.each(cases.map((recorded, i) => [i + 1, recorded] as const))(
-  "config changes have the results and records of a Kafka 4.4.0 controller: case %d",
-  (_, recorded) => {
-    const state = startOf(recorded);
-    const node = { nodeId: 1, properties: new Map(Object.entries(recorded.props)) };
-    for (const [i, op] of recorded.ops.entries()) {
-      const view = new MetadataReader(state.store, state.endOffset - 1, null, node);
+  "config changes have the results and records of a Kafka controller: case %d",
+  (_, { begin, steps }) => {
+    const { state, view } = recordedCluster(begin);
+    for (const { request, result: recorded } of steps) {
       const result =
-        op.kind === "effective"
+        request.kind === "effective"
           ? {
-              effective: effectiveTopicConfigs(view, new Map())
+              effective: effectiveTopicConfigs(view(), new Map())
                 .filter(({ configSource }) => configSource !== 5)
                 .map(({ name, value, configSource }) => [name, value, configSource]),
             }
-          : alter(state, view, op);
-      expect([op, comparable(result, op)]).toEqual([op, comparable(recorded.results[i], op)]);
+          : alter(view(), request, state);
+      expect([request, comparable(result, request)]).toEqual([
+        request,
+        comparable(recorded, request),
+      ]);
     }
+  },
+);
+
+it.each(values.steps)(
+  "$config accepts and refuses the same values as in Kafka",
+  ({ type, config, results }) => {
+    const view = recordedCluster(values.begin).view();
+    const ours = results.map(([value]) => {
+      const configs = [[config, 0, value] as const];
+      const { code, message } = alter(view, {
+        kind: "inc",
+        type,
+        name: "t",
+        forwarded: false,
+        configs,
+      });
+      return [value, code, message];
+    });
+    expect(ours).toEqual(results);
   },
 );

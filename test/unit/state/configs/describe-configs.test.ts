@@ -1,22 +1,17 @@
-/** DescribeConfigs. The recorded responses are those of a Kafka 4.4.0 controller. */
+/** DescribeConfigs. The recorded responses are those of a controller of the newest Kafka. */
 
-import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import type { AuthorizedAction } from "../../../../src/state/acls/authorizer.ts";
 import type { ConfigPermissions } from "../../../../src/state/configs/config-resources.ts";
-import type { MetadataView } from "../../../../src/state/model/metadata-view.ts";
 import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
+import type { ConfigCluster } from "../../../kafka/recording/configs.ts";
+import { kafkaScenarios } from "../../../support/kafka-fixtures.ts";
 import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
 import { addTopic, clusterState, uuid } from "../cluster-state.ts";
 import { describeConfigs } from "../decisions.ts";
 import { record } from "../records.ts";
-
-interface Recorded {
-  readonly topic: { readonly name: string; readonly configs: Readonly<Record<string, string>> };
-  readonly settings: readonly (readonly [number, string, string, string])[];
-  readonly properties: Readonly<Record<string, string>>;
-}
+import { recordedCluster } from "./recorded-cluster.ts";
 
 interface RecordedCall {
   readonly request: Asked & { readonly includeSynonyms: boolean };
@@ -33,23 +28,11 @@ interface Asked {
   readonly configurationKeys: string[] | null;
 }
 
-const path = new URL("../../../fixtures/kafka-4.4.0/config-descriptions.jsonl", import.meta.url);
-const [first = "", ...lines] = readFileSync(path, "utf8").trim().split("\n");
-const recorded = JSON.parse(first) as Recorded;
-const calls = lines.map((line) => JSON.parse(line) as RecordedCall);
-
-function recordedView(): MetadataView {
-  const state = clusterState([{ id: 11 }], { metadataVersion: 33 });
-  addTopic(state, { ...recorded.topic, topicId: uuid(7) }, { replicas: [11] });
-  const settings = [[4, "", "min.insync.replicas", "1"] as const, ...recorded.settings];
-  for (const [resourceType, resourceName, name, value] of settings) {
-    state.apply(record("config", { resourceType, resourceName, name, value }));
-  }
-  const node = { nodeId: 1, properties: new Map(Object.entries(recorded.properties)) };
-  return new MetadataReader(state.store, state.endOffset - 1, null, node);
-}
-
-const view = recordedView();
+const { begin, steps: calls } = kafkaScenarios<ConfigCluster, RecordedCall>(
+  "config-descriptions",
+)[0]!;
+const TOPIC = Object.keys(begin.topics)[0]!;
+const view = recordedCluster(begin).view();
 const ANYBODY: ConfigPermissions = { authorize: () => true };
 
 function results(
@@ -153,15 +136,10 @@ describe("DescribeConfigs authorization", () => {
     const permissions = {
       authorize(action: AuthorizedAction) {
         requested.push(action);
-        return action.resourceType === 2 && action.resourceName === recorded.topic.name;
+        return action.resourceType === 2 && action.resourceName === TOPIC;
       },
     };
-    const resources = [
-      ask(2, "secret"),
-      ask(4, ""),
-      ask(32, "g"),
-      ask(2, recorded.topic.name, ["flush.ms"]),
-    ];
+    const resources = [ask(2, "secret"), ask(4, ""), ask(32, "g"), ask(2, TOPIC, ["flush.ms"])];
     const answers = results(resources, { permissions });
     expect(
       answers.map(({ resourceName, errorCode, errorMessage }) => [
@@ -170,7 +148,7 @@ describe("DescribeConfigs authorization", () => {
         errorMessage,
       ]),
     ).toEqual([
-      [recorded.topic.name, 0, ""],
+      [TOPIC, 0, ""],
       ["secret", ErrorCode.TOPIC_AUTHORIZATION_FAILED, "Topic authorization failed."],
       ["", ErrorCode.CLUSTER_AUTHORIZATION_FAILED, "Cluster authorization failed."],
       ["g", ErrorCode.GROUP_AUTHORIZATION_FAILED, "Group authorization failed."],
@@ -184,7 +162,7 @@ describe("DescribeConfigs authorization", () => {
 });
 
 it("DescribeConfigs refuses all resources when one has an unknown type", () => {
-  const answers = results([ask(2, recorded.topic.name), ask(64, "x")]);
+  const answers = results([ask(2, TOPIC), ask(64, "x")]);
   expect(answers.map(({ errorCode, configs }) => [errorCode, configs])).toEqual([
     [ErrorCode.INVALID_REQUEST, []],
     [ErrorCode.INVALID_REQUEST, []],

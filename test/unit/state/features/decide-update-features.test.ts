@@ -1,10 +1,11 @@
 /**
- * The rules of UpdateFeatures. The responses of a 4.4.0 controller to many requests are in
+ * The rules of UpdateFeatures. The responses of a Kafka controller to many requests are in
  * features-recorded.test.ts.
  */
 
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { newestLevel } from "../../../support/kafka-fixtures.ts";
 import { clusterState } from "../cluster-state.ts";
 import { decideUpdateFeatures } from "../decisions.ts";
 import type { StateUnderTest } from "../records.ts";
@@ -99,7 +100,7 @@ describe("UpdateFeatures refusals", () => {
   it("UpdateFeatures is refused below the lowest supported level", () => {
     const state = clusterState([], { metadataVersion: 22 });
     expect(refused(state, ["metadata.version", 20, SAFE_DOWNGRADE])).toBe(
-      "Invalid update version 20 for feature metadata.version. Local controller 1 only supports versions 21-33",
+      `Invalid update version 20 for feature metadata.version. Local controller 1 only supports versions 21-${newestLevel().level}`,
     );
   });
 

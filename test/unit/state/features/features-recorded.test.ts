@@ -1,9 +1,5 @@
-/**
- * The responses and records of a 4.4.0 controller for changes of feature levels and removals of
- * nodes.
- */
+/** The responses and records of the newest Kafka for changes of feature levels and nodes. */
 
-import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { APIS, type ApiName } from "../../../../src/protocol/apis.ts";
 import { decode, encode } from "../../../../src/protocol/codec.ts";
@@ -15,20 +11,20 @@ import {
 import { decideControllerRegistration } from "../../../../src/state/brokers/decide-controller-registration.ts";
 import { decideUnregisterController } from "../../../../src/state/brokers/decide-unregister-controller.ts";
 import { bootstrapRecords } from "../../../../src/state/features/format-levels.ts";
+import { MetadataVersion } from "../../../../src/state/features/metadata-version.ts";
 import type { Decision } from "../../../../src/state/model/decision.ts";
 import type { MetadataView } from "../../../../src/state/model/metadata-view.ts";
+import { kafkaScenarios } from "../../../support/kafka-fixtures.ts";
+import { responseJson } from "../../protocol/recordings.ts";
 import { unregisterBroker } from "../brokers/whole-removal.ts";
 import { decideUpdateFeatures } from "../decisions.ts";
 import { StateUnderTest } from "../records.ts";
 
-/**
- * The recorded controller was the first of its cluster and had min.insync.replicas=2 in its
- * properties.
- */
+/** The recorded controller was the only one, and had min.insync.replicas=2 in its properties. */
 const CONTROLLER_ID = 1;
 
 interface Begin {
-  readonly begin: { readonly metadataVersion: number; readonly features: Record<string, number> };
+  readonly levels: Readonly<Record<string, number>>;
 }
 
 /** A request for one of the decisions; `records` in hex. */
@@ -36,7 +32,7 @@ interface Step {
   readonly api: keyof typeof DECIDERS;
   readonly version: number;
   readonly body: object;
-  readonly answer: { readonly errorMessage: string | null };
+  readonly answer: object | null;
   readonly records: readonly string[];
 }
 
@@ -69,11 +65,7 @@ const DECIDERS = {
   (request: never, view: MetadataView, version: number) => Decision<object>
 >;
 
-const path = new URL("../../../fixtures/kafka-4.4.0/features.jsonl", import.meta.url);
-const steps = readFileSync(path, "utf8")
-  .trim()
-  .split("\n")
-  .map((line) => JSON.parse(line) as Begin | Step | Change);
+const scenarios = kafkaScenarios<Begin, Step | Change>("features");
 
 function hex(record: NewRecord): string {
   return Buffer.from(encodeRecord(record)).toString("hex");
@@ -89,41 +81,38 @@ function received(api: ApiName, version: number, body: object): never {
   ) as never;
 }
 
-/** The response as its receiver decodes it. */
-function sent(api: ApiName, version: number, body: object): unknown {
-  const { response } = APIS[api];
-  return decode(response as never, version, encode(response as never, version, body as never));
-}
-
 /**
  * Replays all recorded steps, and returns the result and the recorded one for each request of one
  * API.
  */
 function* replayed(api: Step["api"]) {
-  let state = new StateUnderTest();
-  for (const step of steps) {
-    if ("begin" in step) {
-      state = new StateUnderTest();
-      const { metadataVersion, features } = step.begin;
-      const levels = { metadataVersion, features: new Map(Object.entries(features)) };
-      state.apply(...bootstrapRecords(levels));
-      continue;
+  for (const { begin, steps } of scenarios) {
+    const state = new StateUnderTest();
+    const { "metadata.version": metadataVersion = 0, ...features } = begin.levels;
+    state.apply(
+      ...bootstrapRecords({ metadataVersion, features: new Map(Object.entries(features)) }),
+    );
+    for (const step of steps) {
+      if (step.api === api) {
+        const request = received(api, step.version, step.body);
+        const { response, records } = DECIDERS[api](request, state.view(), step.version);
+        // The only intended difference: the lowest supported metadata.version.
+        const answer = JSON.stringify(step.answer).replace(
+          /(Local controller 1 only supports versions) 7-/,
+          `$1 ${MetadataVersion.MIN_SUPPORTED}-`,
+        );
+        yield {
+          request: JSON.stringify(step.body),
+          actual: {
+            response: responseJson(api, step.version, response),
+            records: records.map(hex),
+          },
+          expected: { response: JSON.parse(answer), records: step.records },
+        };
+      }
+      const recorded = step.records.map((text) => decodeRecord(Buffer.from(text, "hex")));
+      if (recorded.length > 0) state.apply(...(recorded as readonly NewRecord[]));
     }
-    if ("answer" in step && step.api === api) {
-      const request = received(api, step.version, step.body);
-      const { response, records } = DECIDERS[api](request, state.view(), step.version);
-      // The only intended difference: the lowest supported metadata.version.
-      const errorMessage =
-        step.answer.errorMessage?.replace("supports versions 7-33", "supports versions 21-33") ??
-        null;
-      yield {
-        request: JSON.stringify(step.body),
-        actual: { response: sent(api, step.version, response), records: records.map(hex) },
-        expected: { response: { ...step.answer, errorMessage }, records: step.records },
-      };
-    }
-    const recorded = step.records.map((text) => decodeRecord(Buffer.from(text, "hex")));
-    if (recorded.length > 0) state.apply(...(recorded as readonly NewRecord[]));
   }
 }
 
@@ -132,7 +121,7 @@ it.each<[Step["api"], number]>([
   ["controllerRegistration", 9],
   ["unregisterController", 6],
   ["unregisterBroker", 14],
-])("%s returns and writes what a Kafka 4.4.0 controller did, for %i requests", (api, count) => {
+])("%s returns and writes what a Kafka controller did, for %i requests", (api, count) => {
   const cases = [...replayed(api)];
   expect(cases).toHaveLength(count);
   for (const { request, actual, expected } of cases) expect(actual, request).toEqual(expected);

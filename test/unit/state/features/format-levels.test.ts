@@ -1,12 +1,12 @@
 /** The feature levels of a new cluster by release, and its bootstrap records. */
 
-import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { Refusal } from "../../../../src/base/refusal.ts";
 import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { bootstrapRecords, resolveFormat } from "../../../../src/state/features/format-levels.ts";
-import { levelOf } from "../../../../src/state/features/metadata-version.ts";
+import { levelOf, MetadataVersion } from "../../../../src/state/features/metadata-version.ts";
+import { kafkaFixture, newestLevel } from "../../../support/kafka-fixtures.ts";
 import { recordedBatches } from "../recorded-log.ts";
 
 it("bootstrap records equal those of Kafka", () => {
@@ -100,11 +100,13 @@ it("formatting with explicit feature levels replaces those of the release", () =
   });
 });
 
+const SUPPORTED = `3.9-IV0 (21) to ${newestLevel().name} (${newestLevel().level}) are supported`;
+
 it.each([
-  ["3.8", {}, "3.9-IV0 (21) to 4.4-IV2 (33) are supported"],
-  ["4.9", {}, "3.9-IV0 (21) to 4.4-IV2 (33) are supported"],
-  ["", {}, "3.9-IV0 (21) to 4.4-IV2 (33) are supported"],
-  [null, { "metadata.version": 21.5 }, "3.9-IV0 (21) to 4.4-IV2 (33) are supported"],
+  ["3.8", {}, SUPPORTED],
+  ["4.9", {}, SUPPORTED],
+  ["", {}, SUPPORTED],
+  [null, { "metadata.version": 21.5 }, SUPPORTED],
   ["4.0", { "metadata.version": 25 }, "either a release or a level"],
   ["4.0", { "transaction.version": 3 }, "0 to 2 are supported"],
   ["4.0", { "group.version": -1 }, "0 to 1 are supported"],
@@ -130,22 +132,17 @@ interface Recorded {
   readonly records: readonly NewRecord[];
 }
 
-const firstRecords = readFileSync(
-  new URL("../../../fixtures/kafka-4.4.0/first-records.jsonl", import.meta.url),
-  "utf8",
-)
-  .trim()
-  .split("\n")
-  .map((line) => JSON.parse(line) as Recorded);
+const firstRecords = kafkaFixture<Recorded>("first-records");
 
 it("the recorded bootstrap records cover every supported metadata.version", () => {
-  expect(firstRecords.map(({ level }) => levelOf(level))).toEqual([
-    21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33,
-  ]);
+  const { MIN_SUPPORTED, MAX_SUPPORTED } = MetadataVersion;
+  expect(firstRecords.map(({ level }) => levelOf(level))).toEqual(
+    Array.from({ length: MAX_SUPPORTED - MIN_SUPPORTED + 1 }, (_, i) => MIN_SUPPORTED + i),
+  );
 });
 
 it.each(firstRecords)(
-  "bootstrap records of $level equal those of a Kafka 4.4.0 controller",
+  "bootstrap records of $level equal those of a Kafka controller",
   (recorded) => {
     const { level, records } = recorded;
     const resolved = resolveFormat({ release: level });

@@ -1,39 +1,38 @@
 /** Levels of metadata.version: names, downgrades that lose metadata, and record versions. */
 
-import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { RECORDS, type RecordName } from "../../../../src/protocol/metadata-record.ts";
+import { FEATURES, KRAFT_FEATURE } from "../../../../src/state/features/features.ts";
 import {
   isLevel,
   levelName,
   levelOf,
   losesMetadata,
+  MetadataVersion,
   partitionChangeRecordVersion,
   partitionRecordVersion,
   recordVersion,
   registerBrokerRecordVersion,
 } from "../../../../src/state/features/metadata-version.ts";
+import { kafkaFixture, newestLevel } from "../../../support/kafka-fixtures.ts";
 import { recordedBatches } from "../recorded-log.ts";
 
 interface Level {
   readonly level: number;
   readonly name: string;
   readonly metadataChanged: boolean;
-  readonly registerBrokerRecord: number;
-  readonly partitionRecord: number;
-  readonly partitionChangeRecord: number;
+  /** The getters of Kafka's class MetadataVersion whose result changes at this level. */
+  readonly changes: Readonly<Record<string, number | boolean>>;
 }
 
-/** As defined by the classes of 4.4.0. */
-const LEVELS = JSON.parse(
-  readFileSync(new URL("../../../fixtures/kafka-4.4.0/levels.json", import.meta.url), "utf8"),
-) as readonly Level[];
+const LEVELS = kafkaFixture<Level>("levels");
+const NEWEST = newestLevel().level;
 
 const NAMES = Object.keys(RECORDS) as (keyof typeof RECORDS)[];
 
-it("metadata.version levels have the names of Kafka 4.4.0", () => {
+it("metadata.version levels have the names that Kafka gives them", () => {
   expect(LEVELS.map(({ level }) => levelName(level))).toEqual(LEVELS.map(({ name }) => name));
-  expect([6, 7, 33, 34].map(isLevel)).toEqual([false, true, true, false]);
+  expect([6, 7, NEWEST, NEWEST + 1].map(isLevel)).toEqual([false, true, true, false]);
 });
 
 it("metadata.version downgrades that would lose metadata are recognized", () => {
@@ -47,18 +46,50 @@ it("metadata.version downgrades that would lose metadata are recognized", () => 
   expect(LEVELS.filter(({ level }) => losesMetadata(33, level)).length).toBe(26);
 });
 
-it("metadata.version determines the record versions as in Kafka 4.4.0", () => {
-  for (const { level, ...versions } of LEVELS) {
-    expect(registerBrokerRecordVersion(level)).toBe(versions.registerBrokerRecord);
-    expect(partitionRecordVersion(level)).toBe(versions.partitionRecord);
-    expect(partitionChangeRecordVersion(level)).toBe(versions.partitionChangeRecord);
+it("metadata.version determines the record versions as in Kafka", () => {
+  const getters: Record<string, unknown> = {};
+  for (const { level, changes } of LEVELS) {
+    Object.assign(getters, changes);
+    expect(registerBrokerRecordVersion(level)).toBe(getters.registerBrokerRecordVersion);
+    expect(partitionRecordVersion(level)).toBe(getters.partitionRecordVersion);
+    expect(partitionChangeRecordVersion(level)).toBe(getters.partitionChangeRecordVersion);
+    expect(recordVersion("registerController", level)).toBe(
+      getters.registerControllerRecordVersion ?? null,
+    );
   }
+});
+
+it("every ability that Kafka ties to a supported metadata.version begins at the same level", () => {
+  const abilities = LEVELS.filter(({ level }) => level > MetadataVersion.MIN_SUPPORTED).flatMap(
+    ({ level, changes }) =>
+      Object.keys(changes).flatMap((name) => (name.startsWith("is") ? [[name, level]] : [])),
+  );
+  expect(Object.fromEntries(abilities)).toEqual({
+    isElrSupported: MetadataVersion.ELIGIBLE_LEADER_REPLICAS,
+    isCordonedLogDirsSupported: MetadataVersion.CORDONED_LOG_DIRS,
+    isCidrAclSupported: MetadataVersion.CIDR_ACLS,
+    isControllerUnregistrationSupported: MetadataVersion.CONTROLLER_UNREGISTRATION,
+  });
+});
+
+it("each level of a feature requires the metadata.version that it requires in Kafka", () => {
+  const ours = FEATURES.flatMap(({ name, maxVersion, needsMetadataVersion }) =>
+    Array.from({ length: maxVersion }, (_, i) => ({
+      name,
+      level: i + 1,
+      dependencies: needsMetadataVersion > 0 ? { "metadata.version": needsMetadataVersion } : {},
+    })),
+  );
+  const levels = kafkaFixture<{ name: string; level: number }>("feature-levels")
+    .filter(({ name, level }) => name !== KRAFT_FEATURE && level > 0)
+    .sort((a, b) => a.name.localeCompare(b.name));
+  expect(ours).toEqual(levels);
 });
 
 it("the newest metadata.version writes the newest version of all records but three obsolete ones", () => {
   const newest = NAMES.map((name) => [name, RECORDS[name].schema.maxVersion] as const);
   const past = ["fenceBroker", "unfenceBroker", "zkMigrationState"];
-  expect(NAMES.map((name) => [name, recordVersion(name, 33)])).toEqual(
+  expect(NAMES.map((name) => [name, recordVersion(name, NEWEST)])).toEqual(
     newest.map(([name, version]) => [name, past.includes(name) ? null : version]),
   );
 });
@@ -99,7 +130,7 @@ it("metadata.version 25 writes the record versions of a recorded controller", ()
 });
 
 it("metadata.version levels are found by name, by number, and by release", () => {
-  for (let level = 7; level <= 33; level++) {
+  for (let level = 7; level <= NEWEST; level++) {
     expect(levelOf(levelName(level))).toBe(level);
     expect(levelOf(String(level))).toBe(level);
   }
@@ -119,5 +150,5 @@ it("metadata.version levels are found by name, by number, and by release", () =>
   ];
   expect(releases.map(levelOf)).toEqual([7, 8, 11, 14, 19, 20, 21, 25, 27, 29, 30, 33]);
   expect(["3.9.2", "4.0.1-rc1"].map(levelOf)).toEqual([21, 25]);
-  expect([levelOf("4"), levelOf("34"), levelOf("4.0-")]).toEqual([null, null, null]);
+  expect([levelOf("4"), levelOf(String(NEWEST + 1)), levelOf("4.0-")]).toEqual([null, null, null]);
 });

@@ -3,15 +3,14 @@
  * requests.
  */
 
-import { readFileSync } from "node:fs";
 import { beforeEach, describe, expect, it } from "vitest";
 import { ErrorCode, type ErrorName } from "../../../../src/base/error-code.ts";
 import type { RequestOf } from "../../../../src/protocol/apis.ts";
 import { decodeRecord, encodeRecord } from "../../../../src/protocol/metadata-record.ts";
-import { readRequest, readRequestBody } from "../../../../src/protocol/request-frame.ts";
 import { decideAlterPartition } from "../../../../src/state/partitions/decide-alter-partition.ts";
 import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
 import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
+import { recordedCallsOf, responseJson } from "../../protocol/recordings.ts";
 import { addTopic, clusterState, dirOf, epochOf, uuid } from "../cluster-state.ts";
 import { applyRecordedLog, recordedRecords } from "../recorded-log.ts";
 import type { StateUnderTest } from "../records.ts";
@@ -207,24 +206,17 @@ describe("AlterPartition changes the ISR", () => {
 describe("AlterPartition as recorded", () => {
   const store = new MemoryVersionedStore();
   applyRecordedLog(store);
-  const path = new URL("../../../fixtures/kafka-4.3.1/calls.jsonl", import.meta.url);
-  const calls = readFileSync(path, "utf8")
-    .trim()
-    .split("\n")
-    .map((line) => JSON.parse(line) as { api: string; requestHex: string; response: object })
-    .filter(({ api }) => api === "ALTER_PARTITION");
+  const calls = recordedCallsOf("alterPartition");
 
   /** Before each request, because Kafka wrote the changes of several brokers in one batch. */
   const offsets = [446, 448, 448, 590, 590];
 
   it.each(calls.map((call, i) => [offsets[i] ?? -1, call] as const))(
     "AlterPartition at offset %i writes and returns what Kafka did",
-    (offset, call) => {
-      const frame = readRequest(Buffer.from(call.requestHex, "hex"));
-      const request = readRequestBody("alterPartition", frame);
+    (offset, { request, version, response: recorded }) => {
       const view = new MetadataReader(store, offset - 1);
-      const { records, response } = decideAlterPartition(request, view, { version: 3 });
-      expect({ throttleTimeMs: 0, errorCode: 0, ...response }).toEqual(call.response);
+      const { records, response } = decideAlterPartition(request, view, { version });
+      expect(responseJson("alterPartition", version, response)).toEqual(recorded);
       const written = recordedRecords(offset, offset + 10);
       const ours = records.map((each) => decodeRecord(encodeRecord(each)));
       expect(ours.length).toBeGreaterThan(0);

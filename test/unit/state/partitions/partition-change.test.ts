@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Uuid, uuidFromBytes } from "../../../../src/base/uuid.ts";
+import type { Uuid } from "../../../../src/base/uuid.ts";
 import {
   decodeRecord,
   encodeRecord,
@@ -23,6 +23,15 @@ import {
   reassignmentRevert,
   reassignmentTo,
 } from "../../../../src/state/partitions/partition-reassignment.ts";
+import {
+  defaultDirectory,
+  directory,
+  modeOf,
+  partitionOf,
+  type Row,
+  SHORT_NAMES,
+} from "../../../kafka/recording/partition-changes.ts";
+import { kafkaFixture } from "../../../support/kafka-fixtures.ts";
 
 const AT = { topicId: "AAAAAAAAAAEAAAAAAAAAAg", partitionIndex: 3 };
 const DIR = (broker: number) => `AAAAAAAAAAcAAAAAAAAA${"ABCDEFGH"[broker]}A`;
@@ -80,34 +89,6 @@ it("PartitionChangeRecords equal those that Kafka 4.3.1 wrote for the same parti
   }
 });
 
-/** A row of the fixture of 4.4.0, with partitions, targets and records in short form. */
-type Row = readonly [
-  replicas: readonly number[],
-  places: readonly number[],
-  isr: readonly number[],
-  elr: readonly number[],
-  lastKnownElr: readonly number[],
-  removing: readonly number[],
-  adding: readonly number[],
-  leader: number,
-  leaderRecoveryState: number,
-  mode: number,
-  elrEnabled: number,
-  minInsyncReplicas: number,
-  acceptable: readonly number[],
-  target: readonly [kind: string, what?: unknown, where?: number],
-  written: Readonly<Record<string, unknown>> | 0,
-];
-
-/** Reserved ids are below 1000; any other directory is named by its number. */
-function place(n: number): Uuid {
-  const bytes = new Uint8Array(16);
-  const view = new DataView(bytes.buffer);
-  if (n >= 1000) view.setBigInt64(0, 7n);
-  view.setBigInt64(8, BigInt(n % 1000));
-  return uuidFromBytes(bytes);
-}
-
 function targetOf(state: PartitionState, [kind, what, where]: Row[13]): Case["target"] {
   const without = state.isr.filter((id) => id !== what);
   switch (kind) {
@@ -120,7 +101,8 @@ function targetOf(state: PartitionState, [kind, what, where]: Row[13]): Case["ta
     case "isr":
       return { isr: what as number[], leaderRecoveryState: 0 };
     case "dir": {
-      const moved = (id: number | undefined, dir: Uuid) => (id === what ? place(where ?? 0) : dir);
+      const moved = (id: number | undefined, dir: Uuid) =>
+        id === what ? directory(where ?? 0) : dir;
       return { directories: state.directories.map((dir, i) => moved(state.replicas[i], dir)) };
     }
     case "reassign":
@@ -133,55 +115,25 @@ function targetOf(state: PartitionState, [kind, what, where]: Row[13]): Case["ta
   }
 }
 
-const SHORT_NAMES: Readonly<Record<string, string>> = {
-  removing: "removingReplicas",
-  adding: "addingReplicas",
-  recovery: "leaderRecoveryState",
-  dirs: "directories",
-  elr: "eligibleLeaderReplicas",
-  last: "lastKnownElr",
-};
-
 function written(record: Row[14]): object | null {
   if (record === 0) return null;
   const fields = Object.entries(record).map(([name, value]) => [
     SHORT_NAMES[name] ?? name,
-    name === "dirs" ? (value as number[]).map(place) : value,
+    name === "dirs" ? (value as number[]).map(directory) : value,
   ]);
   return { ...AT_RECORD, ...Object.fromEntries(fields) };
 }
 
-/** Kafka's default directory in the fixture, by broker. */
-function directoryOf(replica: number): Uuid {
-  return replica % 2 === 0 ? place(1) : place(1100 + replica);
-}
-
-it("PartitionChangeRecords with reassignments, ELRs and directories equal those of Kafka 4.4.0", () => {
-  const path = new URL("../../../fixtures/kafka-4.4.0/partition-changes.jsonl", import.meta.url);
-  const rows = readFileSync(path, "utf8")
-    .trim()
-    .split("\n")
-    .map((line) => JSON.parse(line) as Row);
+it("PartitionChangeRecords with reassignments, ELRs and directories equal those of the newest Kafka", () => {
+  const rows = kafkaFixture<Row>("partition-changes");
   expect(rows).toHaveLength(3000);
   for (const row of rows) {
-    const state: PartitionState = {
-      replicas: row[0],
-      directories: row[1].map(place),
-      isr: row[2],
-      elr: row[3],
-      lastKnownElr: row[4],
-      removingReplicas: row[5],
-      addingReplicas: row[6],
-      leader: row[7],
-      leaderRecoveryState: row[8],
-      leaderEpoch: 5,
-      partitionEpoch: 9,
-    };
+    const state = partitionOf(row);
     const made = partitionChange(
       state,
-      { ...AT, ...targetOf(state, row[13]), directoryOf },
+      { ...AT, ...targetOf(state, row[13]), directoryOf: defaultDirectory },
       {
-        mode: (["preferred", "online", "unclean"] as const)[row[9]] ?? "online",
+        mode: modeOf(row),
         elrEnabled: row[10] === 1,
         minInsyncReplicas: row[11],
         recordVersion: 2,

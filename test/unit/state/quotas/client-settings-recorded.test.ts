@@ -1,9 +1,8 @@
 /**
- * The responses and records of Kafka 4.4.0 for a sequence of quota and SCRAM changes, byte for byte
- * and in the same order, and those of 4.3.1 for the changes of its own tools.
+ * The responses and records of the newest Kafka for a sequence of quota and SCRAM changes, byte for
+ * byte and in the same order, and those of 4.3.1 for the changes of its own tools.
  */
 
-import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { APIS, type Api, type RequestOf } from "../../../../src/protocol/apis.ts";
 import {
@@ -13,14 +12,15 @@ import {
 } from "../../../../src/protocol/metadata-record.ts";
 import {
   encodeResponse,
-  type RequestFrame,
   readRequest,
   readRequestBody,
 } from "../../../../src/protocol/request-frame.ts";
 import type { Decision } from "../../../../src/state/model/decision.ts";
 import type { MetadataView } from "../../../../src/state/model/metadata-view.ts";
 import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
+import { kafkaFixture } from "../../../support/kafka-fixtures.ts";
 import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
+import { recordedCallsOf } from "../../protocol/recordings.ts";
 import { clusterState } from "../cluster-state.ts";
 import { decideAlterClientQuotas, decideAlterUserScramCredentials } from "../decisions.ts";
 import { applyRecordedLog, recordedRecords } from "../recorded-log.ts";
@@ -34,20 +34,11 @@ interface Step {
   readonly records: readonly string[];
 }
 
-function linesOf<T>(name: string): T[] {
-  const text = readFileSync(new URL(`../../../fixtures/${name}`, import.meta.url), "utf8");
-  return text
-    .trim()
-    .split("\n")
-    .map((line) => JSON.parse(line) as T);
-}
-
 function hexOf(records: readonly NewRecord[]): string[] {
   return records.map((each) => Buffer.from(encodeRecord(each)).toString("hex"));
 }
 
-function decide(api: Altering, frame: RequestFrame, view: MetadataView): Decision<object> {
-  const body = readRequestBody(api, frame);
+function decide(api: Altering, body: object, view: MetadataView): Decision<object> {
   return api === "alterClientQuotas"
     ? decideAlterClientQuotas(body as RequestOf<"alterClientQuotas">, view)
     : decideAlterUserScramCredentials(body as RequestOf<"alterUserScramCredentials">, view);
@@ -56,15 +47,13 @@ function decide(api: Altering, frame: RequestFrame, view: MetadataView): Decisio
 it.each<[Altering, number]>([
   ["alterClientQuotas", 43],
   ["alterUserScramCredentials", 14],
-])("%s returns and writes what a Kafka 4.4.0 controller did, for %i requests", (api, count) => {
+])("%s returns and writes what a Kafka controller did, for %i requests", (api, count) => {
   const state = clusterState([]);
-  const steps = linesOf<Step>("kafka-4.4.0/client-settings.jsonl").filter(
-    (step) => step.api === api,
-  );
+  const steps = kafkaFixture<Step>("client-settings").filter((step) => step.api === api);
   expect(steps).toHaveLength(count);
   for (const [index, { requestHex, responseHex, records }] of steps.entries()) {
     const frame = readRequest(Buffer.from(requestHex, "hex"));
-    const decision = decide(api, frame, state.view());
+    const decision = decide(api, readRequestBody(api, frame), state.view());
     const { version, correlationId } = frame;
     const answer = encodeResponse(
       APIS[api] as Api,
@@ -86,15 +75,8 @@ it.each<[Altering, number, number]>([
 ])("%s writes the records that Kafka 4.3.1 wrote at offset %i", (api, baseOffset, lastOffset) => {
   const store = new MemoryVersionedStore();
   applyRecordedLog(store);
-  const calls = linesOf<{ key: number; requestHex: string }>("kafka-4.3.1/calls.jsonl");
-  const frame = calls
-    .filter(({ key }) => key === APIS.envelope.key)
-    .map(({ requestHex }) => readRequest(Buffer.from(requestHex, "hex")))
-    .map((each) => readRequestBody("envelope", each) as RequestOf<"envelope">)
-    .map(({ requestData }) => readRequest(requestData))
-    .find((each) => each.api === api);
-  if (frame === undefined) throw new Error(`no ${api} was recorded`);
-  const { records } = decide(api, frame, new MetadataReader(store, baseOffset - 1));
+  const [call] = recordedCallsOf(api);
+  const { records } = decide(api, call!.request, new MetadataReader(store, baseOffset - 1));
   // Kafka's batches can contain a NoOpRecord that no request has caused.
   const written = recordedRecords(baseOffset, lastOffset + 2).filter(({ type }) => type !== "noOp");
   expect(hexOf(records)).toEqual(hexOf(written));
