@@ -1,6 +1,6 @@
 /**
  * The life of one broker process: registration, heartbeats, roles, ISR changes and shutdown
- * (docs/getting-started/write-a-broker.md).
+ * (docs/reference/broker-protocol.md).
  */
 
 import type { BrokersArea } from "../areas/brokers.ts";

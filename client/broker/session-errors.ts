@@ -21,7 +21,7 @@ export function isFinal(error: unknown): boolean {
 /** Adds to the refusal of a broker's watch what its operator has to know. */
 export function aheadError(error: QuorateError): QuorateError {
   return new QuorateError(
-    `${error.message} This broker keeps serving, but gets no further metadata. Before you restart it, read docs/getting-started/write-a-broker.md#after-a-restore.`,
+    `${error.message} This broker keeps serving, but gets no further metadata. Before you restart it, read docs/reference/broker-protocol.md#after-a-restore.`,
     error,
   );
 }

@@ -159,7 +159,10 @@ export interface KafkaBroker {
   readonly rack: string | null;
   /** The epoch of the broker's registration, which is the offset of its record. */
   readonly broker_epoch: number;
-  /** A Kafka UUID that is new for each start of the process. */
+  /**
+   * A UUID that is new for each start of the process, in the usual form or in Kafka's
+   * base64url.
+   */
   readonly incarnation_id: string;
   /** Whether the broker is fenced. A fenced broker leads no partition and cannot join an ISR. */
   readonly is_fenced: boolean;
@@ -254,7 +257,10 @@ export interface KafkaController {
   readonly cluster_id: string;
   /** The node id of the controller. */
   readonly controller_id: number;
-  /** A Kafka UUID that is new for each start of the process. */
+  /**
+   * A UUID that is new for each start of the process, in the usual form or in Kafka's
+   * base64url.
+   */
   readonly incarnation_id: string;
   /** The addresses at which the node accepts connections. */
   readonly listeners: readonly {
@@ -2345,7 +2351,10 @@ export interface MetadataItemController {
   readonly type: "CONTROLLER";
   /** The node id of the controller. */
   readonly controller_id: number;
-  /** A Kafka UUID that is new for each start of the process. */
+  /**
+   * A UUID that is new for each start of the process, in the usual form or in Kafka's
+   * base64url.
+   */
   readonly incarnation_id: string;
   /** The addresses at which the node accepts connections. */
   readonly listeners: readonly {
@@ -2382,7 +2391,10 @@ export interface MetadataItemBroker {
   readonly rack: string | null;
   /** The epoch of the broker's registration, which is the offset of its record. */
   readonly broker_epoch: number;
-  /** A Kafka UUID that is new for each start of the process. */
+  /**
+   * A UUID that is new for each start of the process, in the usual form or in Kafka's
+   * base64url.
+   */
   readonly incarnation_id: string;
   /** Whether the broker is fenced. A fenced broker leads no partition and cannot join an ISR. */
   readonly is_fenced: boolean;
@@ -2785,7 +2797,10 @@ export type AlterBrokerConfigsRequest = AlterClusterConfigsRequest;
 export interface RegisterBrokerRequest {
   /** The node id of the broker. No controller may have it. */
   readonly broker_id: number;
-  /** A Kafka UUID that is new for each start of the process. */
+  /**
+   * A UUID that is new for each start of the process, in the usual form or in Kafka's
+   * base64url.
+   */
   readonly incarnation_id?: string | undefined;
   /** The addresses at which clients and other brokers reach this broker. */
   readonly listeners: readonly {

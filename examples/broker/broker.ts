@@ -1,5 +1,5 @@
 // A broker that replicates messages. README.md says how to run it, and
-// docs/getting-started/write-a-broker.md explains it.
+// docs/reference/broker-protocol.md explains its rules.
 
 import { once } from "node:events";
 import * as fs from "node:fs";

@@ -1,13 +1,12 @@
-/** One Worker under Wrangler: "Write a broker", and the bridge of the Cloudflare guide. */
+/** One Worker under Wrangler: its public routes, and the bridge of the Cloudflare guide. */
 
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { buildBridge } from "../../tools/build/package.ts";
 import { ROUTES } from "../../workers/gateway/route-table.ts";
 import { runUntil, testFolder } from "../support/command.ts";
 import { project } from "../support/dev-project.ts";
-import { examplesOf, GuideShell, replaced } from "./guide-shell.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
 import { serve } from "./wrangler-project.ts";
 
@@ -43,25 +42,6 @@ async function scan(url: string): Promise<string[]> {
   return [...served].sort();
 }
 
-/** Replaces what differs between runs: offsets, epochs, and the id of the active controller. */
-function masked(output: string): string {
-  return output.replaceAll(/(?<=(?:offset|epoch)":)\d+|(?<="leader_id":)300[0-2]\b/g, "N");
-}
-
-async function followBrokerGuide(cwd: string, port: string): Promise<void> {
-  const shell = new GuideShell(onTestFinished);
-  await shell.run(`cd ${cwd}`);
-  const examples = examplesOf("docs/getting-started/write-a-broker.md");
-  expect(examples.length).toBeGreaterThan(9);
-  for (const { command, output } of examples) {
-    const run = async () => masked(await shell.run(replaced(command, { 8787: port })));
-    // These commands have time limits of their own, which a busy machine can exceed.
-    if (/--max-time|quorum\/leader/.test(command))
-      await expect.poll(run, { message: command }).toBe(masked(output));
-    else expect(await run(), command).toBe(masked(output));
-  }
-}
-
 async function joinStockBroker(url: string, tokenFile: string): Promise<void> {
   const cwd = testFolder();
   await buildBridge(join(cwd, "bridge.cjs"));
@@ -73,7 +53,7 @@ async function joinStockBroker(url: string, tokenFile: string): Promise<void> {
   });
 }
 
-test("anonymous requests create no controller; then the documented requests get their responses, and one controller serves a stock broker through the bridge as one file", async () => {
+test("anonymous requests create no controller; then one controller serves a stock broker through the bridge as one file", async () => {
   const cwd = project(3);
   const deployment = await serve(cwd);
   expect(await scan(deployment.url)).toEqual([
@@ -93,6 +73,5 @@ test("anonymous requests create no controller; then the documented requests get 
   deployment.createCluster("stock", "--size", "1", "--bridge-token-file", tokenFile);
   expect(deployment.countObjects()).toBe(1);
 
-  const { port } = new URL(deployment.url);
-  await Promise.all([followBrokerGuide(cwd, port), joinStockBroker(deployment.url, tokenFile)]);
+  await joinStockBroker(deployment.url, tokenFile);
 });

@@ -8,7 +8,7 @@ import { toolRelease } from "../harness/kafka/releases.ts";
 import { MAIN_CLASSES, toolFlags } from "../harness/kafka/tools.ts";
 import { testFolder } from "../support/command.ts";
 import { startDev } from "../support/dev-project.ts";
-import { shellIn, stepsOf } from "./guide-shell.ts";
+import { examplesOf, shellIn } from "./guide-shell.ts";
 import { pasteReadmeIntoZsh, sendReadmeRequests } from "./readme-requests.ts";
 
 const SCRIPTS = {
@@ -50,9 +50,9 @@ test("after the requests of the README, a stock broker passes messages before an
   writeFileSync(file, readFileSync(file, "utf8").replace(":9092", `:${port}`));
   await shell.run(`PATH=${await writeKafkaScripts()}:$PATH`);
   const before = (await client.quorum.get()).value;
-  const steps = stepsOf("docs/getting-started/first-cluster.md", { 9092: port });
-  expect(steps).toHaveLength(16);
-  for (const step of steps) await shell.check(step);
+  const examples = examplesOf("docs/getting-started/first-cluster.md", { 9092: port });
+  expect(examples).toHaveLength(7);
+  for (const example of examples) await shell.checkLines(example);
   expect((await client.quorum.get()).value.leader_epoch).toBeGreaterThan(before.leader_epoch);
   expect(output()).toContain(`controller ${await shell.run("echo $LEADER")} is deleted`);
   await expect.poll(output).toContain("broker 11 shut down");

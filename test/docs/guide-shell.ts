@@ -21,6 +21,12 @@ export interface Step {
   readonly further?: readonly string[];
 }
 
+export interface Example {
+  readonly command: string;
+  /** Empty if the page shows none. */
+  readonly output: string;
+}
+
 const END = "end of the command, status ";
 
 /** Replaces the ports and paths of a document with those of a test, in one pass. */
@@ -33,14 +39,17 @@ export function replaced(
   );
 }
 
+function textOf(document: string, replacements?: Parameters<typeof replaced>[1]): string {
+  const original = readFileSync(join(ROOT, document), "utf8");
+  return replacements === undefined ? original : replaced(original, replacements);
+}
+
 /** A command continues on indented lines and on `fi`. */
 export function stepsOf(
   document: string,
   replacements?: Readonly<Record<string, string | number>>,
 ): Step[] {
-  const original = readFileSync(join(ROOT, document), "utf8");
-  const text = replacements === undefined ? original : replaced(original, replacements);
-  return text.split(/^## /m).flatMap((part) => {
+  return textOf(document, replacements).split(/^## /m).flatMap((part) => {
     const section = part.slice(0, part.indexOf("\n"));
     const blocks = [...part.matchAll(/^```sh\n(.*?)\n```$/gms)];
     return blocks
@@ -58,11 +67,30 @@ export function stepsOf(
  */
 export function examplesOf(
   document: string,
-): { readonly command: string; readonly output: string }[] {
-  const blocks = readFileSync(join(ROOT, document), "utf8").matchAll(
+  replacements?: Readonly<Record<string, string | number>>,
+): Example[] {
+  const blocks = textOf(document, replacements).matchAll(
     /^```sh\n(.*?)\n```$(?:\n\n```(?:text|json)\n(.*?)\n```$)?/gms,
   );
   return [...blocks].map(([, command = "", output = ""]) => ({ command, output }));
+}
+
+/** Commands that only read, so that they can be retried until a change has taken effect. */
+const READS = /^(cat|quorate (status|broker list|topic describe))\b[^\n]*$/;
+
+/**
+ * The lines of an output without what differs between runs: IDs, numbers, the width of columns, and
+ * the cause of an election.
+ */
+function shapes(output: string): string[] {
+  return output.split("\n").map((line) =>
+    line
+      .replaceAll(/"[\w-]{22}"/g, "<id>")
+      .replaceAll(/\d+/g, "0")
+      .replaceAll(/ +/g, " ")
+      .replace(/(?<=in epoch 0): .*/, "")
+      .trim(),
+  );
 }
 
 export class GuideShell {
@@ -97,6 +125,15 @@ export class GuideShell {
       if (line.startsWith(END)) throw new Error(`${command}\n${output}${line}`);
       output += `${line}\n`;
     }
+  }
+
+  /** Runs an example, and expects each line that the page shows, apart from its numbers. */
+  async checkLines({ command, output }: Example, canRetry = READS.test(command)): Promise<void> {
+    const printed = async () => shapes(await this.run(command));
+    const shown = expect.arrayContaining(output === "" ? [] : shapes(output));
+    const patience = { message: command, interval: 500, timeout: 300_000 };
+    if (canRetry) await expect.poll(printed, patience).toEqual(shown);
+    else expect(await printed(), command).toEqual(shown);
   }
 
   async check({ command, expected, further = [] }: Step): Promise<void> {

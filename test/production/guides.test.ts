@@ -30,7 +30,10 @@ test("the documented commands deploy, create a cluster and join a stock broker, 
   await shell.run(`cd ${cwd}; quorate() { ${process.execPath} ${MAIN} "$@"; }`);
 
   const [writeSecret = "", ...deployment] = commandsOf("README.md", "Deploy to Cloudflare");
-  const creation = commandsOf(GUIDE, "Creating the cluster");
+  const creation = [
+    ...commandsOf(GUIDE, "Create a cluster"),
+    ...commandsOf("docs/operating/cloudflare-production.md", "Secure the tokens"),
+  ];
   const request = deployment.pop()!;
   expect(deployment).toEqual([
     "npx wrangler deploy --secrets-file deployment.env",
@@ -49,7 +52,7 @@ test("the documented commands deploy, create a cluster and join a stock broker, 
   const replacements = {
     "https://<your worker>": url,
     "cluster create": `cluster create --kafka-port ${await freeTriple()}`,
-    "<id of the first token>": '--yes "$(echo $FIRST_TOKEN | cut -c 4-15)"',
+    "<ID of the first token>": '--yes "$(echo $FIRST_TOKEN | cut -c 4-15)"',
   };
   expect(creation).toHaveLength(7);
   for (const command of creation) {
@@ -68,7 +71,7 @@ test("the documented commands deploy, create a cluster and join a stock broker, 
   await sendReadmeRequests(cwd);
   await setSessionMs(9000);
 
-  const [bridgeCommand = ""] = commandsOf(GUIDE, "The bridge");
+  const [bridgeCommand = ""] = commandsOf(GUIDE, "Connect a broker");
   const env = { QUORATE_URL: url };
   const bridge = await runUntil([MAIN, ...bridgeCommand.split(" ").slice(1)], "Press Ctrl-C", {
     cwd,

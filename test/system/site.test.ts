@@ -39,7 +39,7 @@ test("the navigation has every page of docs/", () => {
   const links = navigation(ROOT)
     .flatMap(pagesOf)
     .map(({ link }) => link);
-  const pages = globSync("docs/*/*.md", { cwd: ROOT });
+  const pages = globSync("docs/*/!(README).md", { cwd: ROOT });
   expect(pages.filter((page) => !links.includes(`/${page}`))).toEqual([]);
 });
 

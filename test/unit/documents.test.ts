@@ -69,14 +69,21 @@ test.each(DOCUMENTS)("every npm script named in %s exists", (document) => {
   expect(named.map(([, name = ""]) => name).filter((name) => !(name in scripts))).toEqual([]);
 });
 
-test("the README has at most 800 words, including its commands", () => {
-  expect(textOf("README.md").trim().split(/\s+/).length).toBeLessThanOrEqual(800);
+test.each([
+  ["docs", "{getting-started,operating,reference}/*.md"],
+  ["docs/internals", "!(README).md"],
+])("the index in %s links to each of its pages", (folder, pattern) => {
+  const index = textOf(`${folder}/README.md`);
+  const pages = globSync(pattern, { cwd: join(ROOT, folder) });
+  expect(pages).not.toEqual([]);
+  expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual([]);
 });
 
-test("docs/README.md links to every page", () => {
-  const index = textOf("docs/README.md");
-  const pages = globSync("*/*.md", { cwd: join(ROOT, "docs") });
-  expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual([]);
+test('the code in "Write a broker" is that of the Python example', () => {
+  const page = textOf("docs/getting-started/write-a-broker.md");
+  const excerpts = page.match(/(?<=^```python\n).*?(?=^```)/gms) ?? [];
+  expect(excerpts).toHaveLength(3);
+  for (const excerpt of excerpts) expect(textOf("examples/python/broker.py")).toContain(excerpt);
 });
 
 test("the page about faults has a section for each fault, and the alerts link to it", () => {

@@ -2,7 +2,7 @@
 
 import { table } from "./markdown.ts";
 
-const HEADINGS = ["Measurement", "Quorate", "Apache", "Condition"];
+const HEADINGS = ["Measurement", "Quorate", "Apache"];
 
 /** Throws if `readme` lacks the table, or `performancePage` one of the rows. */
 export function withMeasuredResults(readme: string, performancePage: string): string {
@@ -13,27 +13,21 @@ export function withMeasuredResults(readme: string, performancePage: string): st
 }
 
 function rowsOf(page: string): string[][] {
-  const [, miniflare, apache, shortSession] = cellsOf(page, "A broker crashes").map(
-    ([producer]) => `${producer} s`,
-  );
-  const atShortestRoundTrip = (label: string, unit: string): string[] =>
-    (cellsOf(page, label)[0] ?? []).slice(0, 2).map((value) => `${value}${unit}`);
+  const [selfHosted, , apache] = cellsOf(page, "A broker crashes").map(([wait]) => `${wait} s`);
+  const [atShortestRoundTrip = []] = cellsOf(page, "Throughput, 384 clients");
   return [
+    ["How long a producer waits after a broker crash", `${selfHosted}`, `${apache}`],
     [
-      "Producer's wait after a broker crash",
-      `${miniflare}`,
-      `${apache}`,
-      `Under Miniflare. Apache takes ${shortSession} with sessions of 2 s. No gain for frozen brokers`,
+      "Time to restart all controllers, with two million partitions (one run)",
+      ...cellsOf(page, "Restart of all controllers").flat(),
     ],
     [
-      "Failover after losing the leader's machine",
-      ...atShortestRoundTrip("Failover time after the leader's machine fails", " ms"),
-      "On machines. Brokers with default timeouts wait 30 s with both",
+      "Memory of the leader, with two million partitions",
+      ...cellsOf(page, "Memory of the leader |").flat(),
     ],
     [
-      "Writes of 384 clients",
-      ...atShortestRoundTrip("Throughput, 384 clients", "/s"),
-      "On machines, 1 ms apart. Apache is faster",
+      "Topics created per second by 384 concurrent clients (Apache wins)",
+      ...atShortestRoundTrip.slice(0, 2),
     ],
   ];
 }

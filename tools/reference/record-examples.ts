@@ -89,7 +89,7 @@ async function recordCluster(gateway: LiveGateway): Promise<void> {
   await send("transferLeadership", { body: { controller_id: followerId } });
   const registrations = [];
   for (const broker_id of [101, 102]) {
-    const listeners = [{ name: "PLAINTEXT", host: `broker-${broker_id}.example.com`, port: 9092 }];
+    const listeners = [{ name: "HTTP", host: `broker-${broker_id}.example.com`, port: 9100 }];
     const { broker_epoch, log_dirs } = await send("registerBroker", {
       body: { broker_id, listeners },
     });

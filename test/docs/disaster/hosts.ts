@@ -71,7 +71,7 @@ export async function underMiniflare({
     loseControllers,
     async recover() {
       const { url } = await newDeployment();
-      await runSection("docs/operating/cloudflare.md", "Recover into a new deployment");
+      await runSection("docs/operating/cloudflare-production.md", "Recover into a new deployment");
       await startBridge(url);
     },
   };

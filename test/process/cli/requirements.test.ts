@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ROOT, testFolder } from "../../support/command.ts";
 
-test.each(["start", "pack"])("npm %s without dependencies asks for npm ci", (command) => {
+test.each(["start", "test", "pack"])("npm %s without dependencies asks for npm ci", (command) => {
   const cwd = testFolder();
-  for (const name of ["cli", "tools", "package.json"])
+  for (const name of ["cli", "tools", "test/main.ts", "package.json"])
     cpSync(join(ROOT, name), join(cwd, name), { recursive: true });
   expect(spawnSync("npm", [command, "-s"], { cwd, encoding: "utf8" })).toMatchObject({
     status: 1,

@@ -117,7 +117,7 @@ test("an export has no steps for Quorate's controllers, and advises revoking the
   );
 });
 
-test.each(["operating/backup.md", "getting-started/write-a-broker.md"])(
+test.each(["operating/backup.md", "reference/broker-protocol.md"])(
   "%s has the steps of the plan",
   (page) => {
     const steps = RESTORED_ISR_STEPS.map((step, index) => `${index + 1}. ${step}`).join("\n");

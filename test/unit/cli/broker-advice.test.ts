@@ -27,6 +27,6 @@ test("the systemd unit starts the bridge with the files that the guide installs,
     .action(() => {});
   const { tokenFile } = command.parse(args, { from: "user" }).opts();
   for (const path of [program, tokenFile, setting("EnvironmentFile")])
-    expect(read("docs/operating/cloudflare.md")).toContain(`${path}\n`);
+    expect(read("docs/operating/cloudflare-production.md")).toContain(`${path}\n`);
   expect(setting("RestartPreventExitStatus")).toBe(`${ExitStatus.USAGE} ${ExitStatus.DENIED}`);
 });

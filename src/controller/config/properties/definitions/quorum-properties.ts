@@ -51,6 +51,6 @@ export const CLOUDFLARE_PROPERTIES = {
   "quorate.park.idle.ms": {
     byDefault: 60_000,
     min: 0,
-    doc: "Time without brokers and requests after which the controllers of [an idle cluster stop](../operating/cloudflare.md#idle-clusters) until the next request. `0` keeps them running.",
+    doc: "Time without brokers and requests after which the controllers of [an idle cluster stop](../operating/cloudflare-pricing.md#idle-clusters) until the next request. `0` keeps them running.",
   },
 } as const satisfies Definitions;

@@ -1,0 +1,123 @@
+"""A small broker for Quorate's HTTP API. It takes part in a cluster, but stores no messages.
+
+Set CLUSTER_URL and QUORATE_TOKEN, and run: python3 broker.py <broker ID>
+docs/getting-started/write-a-broker.md walks through the code.
+"""
+import http.client, json, os, signal, sys, time, urllib.request, uuid
+
+BROKER_ID = int(sys.argv[1])
+CLUSTER_URL = os.environ["CLUSTER_URL"]
+HEADERS = {"Authorization": "Bearer " + os.environ["QUORATE_TOKEN"],
+           "Content-Type": "application/json", "User-Agent": "quorate"}
+# An invalid request, a wrong URL, or another process has taken over this broker ID.
+FATAL_ERRORS = (400, 40002, 404, 40903)
+KEY_FIELDS = {"BROKER": ["broker_id"], "PARTITION": ["topic_name", "partition_id"]}
+
+metadata = {"BROKER": {}, "PARTITION": {}}
+pending_events, leader_epochs = [], {}
+is_stopping = False
+
+
+def call(path, make_body=None):
+    """Retries a request until it succeeds. Returns the JSON body and the headers."""
+    while True:
+        data = json.dumps(make_body()).encode() if make_body else None
+        request = urllib.request.Request(f"{CLUSTER_URL}/{path}", data, HEADERS)
+        try:
+            with urllib.request.urlopen(request, timeout=5) as response:
+                return json.load(response), response.headers
+        except urllib.error.HTTPError as error:
+            problem = error.read().decode()
+            if problem.startswith("{") and json.loads(problem).get("error_code") in FATAL_ERRORS:
+                sys.exit(problem)
+        except (OSError, ValueError, http.client.HTTPException) as error:
+            problem = error
+        print("retrying:", problem)
+        time.sleep(0.5)
+
+
+def register():
+    incarnation_id = str(uuid.uuid4())
+    registration, _ = call("brokers", lambda: {
+        "broker_id": BROKER_ID,
+        "listeners": [{"name": "HTTP", "host": "127.0.0.1", "port": 9100}],
+        "incarnation_id": incarnation_id,
+        "observed_offset": int(call("caller")[1]["Quorate-Offset"])})
+    return registration["broker_epoch"]
+
+
+def apply(events):
+    for event in events:
+        item = event["item"] if event["type"] == "DELETED" else event
+        if event["type"] == "IMAGE":
+            for items in metadata.values():
+                items.clear()
+        elif item["type"] in KEY_FIELDS:
+            key = "/".join(str(item[field]) for field in KEY_FIELDS[item["type"]])
+            if event["type"] == "DELETED":
+                metadata[item["type"]].pop(key, None)
+            else:
+                metadata[item["type"]][key] = item
+
+
+def take_roles():
+    for name in leader_epochs.keys() - metadata["PARTITION"].keys():
+        del leader_epochs[name]
+        print(f"{name}: no longer on this broker")
+    for name, partition in metadata["PARTITION"].items():
+        if leader_epochs.get(name) != partition["leader_epoch"]:
+            leader_epochs[name] = partition["leader_epoch"]
+            role = "leader" if partition["leader_id"] == BROKER_ID else "follower"
+            print(f"{name}: {role} in leader epoch {partition['leader_epoch']}")
+
+
+def expand_isrs():
+    """Without messages to copy, a follower has caught up as soon as it is active."""
+    active = [broker for broker in metadata["BROKER"].values()
+              if not broker["is_fenced"] and not broker["is_in_controlled_shutdown"]]
+    changes = []
+    for partition in metadata["PARTITION"].values():
+        missing = set(partition["replica_ids"]) - set(partition["isr"])
+        joining = [{"broker_id": broker["broker_id"], "broker_epoch": broker["broker_epoch"]}
+                   for broker in active if broker["broker_id"] in missing]
+        if partition["leader_id"] == BROKER_ID and joining:
+            isr = [{"broker_id": member} for member in partition["isr"]] + joining
+            fields = ("topic_id", "partition_id", "leader_epoch", "partition_epoch")
+            changes.append({field: partition[field] for field in fields} | {"isr": isr})
+    if changes:  # A request takes up to 250 partitions. The others follow in the next round.
+        call(f"brokers/{BROKER_ID}/isr-changes",
+             lambda: {"broker_epoch": broker_epoch, "partitions": changes[:250]})
+
+
+def request_stop(signal_number, _frame):
+    global is_stopping
+    is_stopping = True
+    signal.signal(signal_number, signal.SIG_DFL)  # A second Ctrl-C exits without waiting.
+
+
+sys.stdout.reconfigure(line_buffering=True)
+broker_epoch = register()
+print("registered with broker epoch", broker_epoch)
+signal.signal(signal.SIGINT, request_stop)
+signal.signal(signal.SIGTERM, request_stop)
+
+position, offset = None, -1
+while True:
+    heartbeat, _ = call(f"brokers/{BROKER_ID}/heartbeats", lambda: {
+        "broker_epoch": broker_epoch,
+        "current_metadata_offset": offset,
+        "want_shut_down": is_stopping,
+        "updates": {"position": position}})
+    if heartbeat["should_shut_down"]:
+        break
+    position = heartbeat["updates"]["position"]
+    for event in heartbeat["updates"]["events"]:
+        pending_events.append(event)
+        if event["type"] == "COMMIT":
+            apply(pending_events)
+            pending_events, offset = [], event["offset"]
+    # Metadata from before our own registration still describes the previous process.
+    if metadata["BROKER"].get(str(BROKER_ID), {}).get("broker_epoch") == broker_epoch:
+        take_roles()
+        expand_isrs()
+print("shut down")

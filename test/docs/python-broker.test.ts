@@ -1,0 +1,53 @@
+/** "Write a broker", which runs examples/python/broker.py against `npm start`. */
+
+import { symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { ROOT } from "../support/command.ts";
+import { startDev } from "../support/dev-project.ts";
+import { examplesOf, shellIn } from "./guide-shell.ts";
+
+/** The guide fences no broker by a timeout, and a busy machine must not either. */
+const LONG_SESSIONS = "--property=broker.session.timeout.ms=600000";
+
+async function stateOf(client: QuorateClient) {
+  const brokers = await client.brokers.list().all();
+  const partitions = await client.partitions.list("orders").all();
+  return {
+    brokers: brokers.map(({ broker_epoch, is_fenced }) => ({ broker_epoch, is_fenced })),
+    partitions: partitions.map(({ leader_id, isr }) => ({ leader_id, isr })),
+  };
+}
+
+test("the Python brokers hand over their partitions, rejoin the ISR, and carry on after a restart of the controllers", async () => {
+  const { cwd, client, httpPort, stop } = await startDev([
+    LONG_SESSIONS,
+    "--property=auto.leader.rebalance.enable=false",
+  ]);
+  symlinkSync(join(ROOT, "examples"), join(cwd, "examples"));
+  const shell = await shellIn(cwd);
+  const examples = examplesOf("docs/getting-started/write-a-broker.md");
+  const cleanUp = examples.pop()!;
+  for (const example of examples) {
+    await shell.checkLines(example);
+    // The lines of the two brokers differ only in their numbers.
+    if (example.command === "quorate broker list")
+      await expect.poll(() => shell.run(`${example.command} | grep -c active`)).toBe("2");
+  }
+  const rejoined = { leader_id: 102, isr: [102, 101] };
+  await expect.poll(() => stateOf(client)).toMatchObject({ partitions: [rejoined, rejoined] });
+  const before = await stateOf(client);
+
+  await stop();
+  await expect.poll(() => shell.run("cat 102.log")).toContain("retrying: ");
+  await startDev([`--http-port=${httpPort}`], cwd);
+  await client.topics.create({ topic_name: "later", replicas_assignments: { 0: [101, 102] } });
+  await expect.poll(() => shell.run("cat 101.log")).toContain("later/0: leader in leader epoch 0");
+  await expect.poll(() => shell.run("cat 102.log")).toContain("later/0: follower in");
+  expect(await stateOf(client)).toEqual(before);
+
+  await shell.checkLines(cleanUp);
+  expect(await shell.run("tail -qn 1 101.log 102.log")).toBe("shut down\nshut down");
+  expect(await client.brokers.list().all()).toEqual([]);
+});
