@@ -113,7 +113,7 @@ function clientOf({ url }: Options): QuorateClient {
 }
 
 /**
- * The token of the deployment at `url`. Throws if neither the environment nor this folder has one.
+ * The bootstrap token at `url`. Throws if neither the environment nor this folder has one.
  */
 export function requireBootstrapToken(url: string): string {
   const token = deploymentTokenFor(url);

@@ -18,7 +18,7 @@ export const TASKS: Readonly<Record<string, readonly string[]>> = {
   ],
   "Control access": ["token", "acl"],
   "Maintain the quorum": ["voter", "snapshot", "backup", "restore", "recover"],
-  "Run on your own machines": ["controller", "format", "random-uuid", "container", "start"],
+  "Self-host the controllers": ["controller", "format", "random-uuid", "container", "start"],
   "Migrate from and to Apache Kafka": ["follow", "migrate"],
   "Other commands": ["demo", "completion"],
 };

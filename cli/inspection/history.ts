@@ -25,7 +25,7 @@ export interface WhyOptions {
 }
 
 const OLDER_CHANGES = "There are older changes. Use --limit to show more.";
-const NO_CAUSES = "Apache Kafka records no causes, so each reason is concluded from the changes.";
+const NO_CAUSES = "Apache Kafka records no causes, so each reason is inferred from the changes.";
 
 /** The state of a partition, the reason for its leader, and its changes, newest first. */
 export async function explainPartition(
@@ -96,7 +96,7 @@ export async function explainVoters(
     .slice(0, limit)
     .flatMap(({ offset, timestamp_ms, voter_ids, change, cause }) => {
       const text = requestReason(cause);
-      const reasons = text === null ? [] : [{ text, basis: "written" as const }];
+      const reasons = text === null ? [] : [{ text, basis: "recorded" as const }];
       return stepRows({
         offset,
         timestampMs: timestamp_ms,

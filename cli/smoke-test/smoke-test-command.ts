@@ -30,7 +30,7 @@ const CREATION: Step = {
   run: (trial) => trial.createCluster(),
   advice:
     "Check that --url is the address that `wrangler deploy` or `npm start` has printed, without a path, and that the token is its BOOTSTRAP_TOKEN. " +
-    "The test needs such a deployment: for `quorate start` and controllers on machines, run `quorate doctor`.",
+    "The test needs such a deployment: for `quorate start` and self-hosted controllers, run `quorate doctor`.",
 };
 
 const SOCKET: Step = {

@@ -18,7 +18,7 @@ import { freePorts } from "../../host/ports.ts";
 
 export interface TrialOptions {
   readonly url: string;
-  /** The token of the deployment. */
+  /** The bootstrap token. */
   readonly token: string;
   readonly size: CreateClusterRequest["size"];
 }

@@ -9,9 +9,9 @@ import { Area } from "./area.ts";
 
 export class ClusterEndpoints extends Area {
   /**
-   * Create a cluster. Takes the token of the deployment. The response has the base URL of the
-   * cluster and its first access token. Repeat an interrupted request to finish it. If the
-   * response was lost, the same request returns the same token, as long as that is valid.
+   * Create a cluster. Takes the bootstrap token. The response has the base URL of the cluster
+   * and its first access token. Repeat an interrupted request to finish it. If the response
+   * was lost, the same request returns the same token, as long as that is valid.
    * @returns Created.
    */
   create(
@@ -1469,8 +1469,8 @@ export class GatewayEndpoints extends Area {
   /**
    * Get the metrics of the controllers. In Prometheus format. Metrics that Apache Kafka's
    * KRaft controllers have, have the same names. A controller that does not respond within 2 s
-   * has quorate_controller_up 0. A controller on its own machine returns its own values, and
-   * of the others only whether they are up, their uptime and their faults.
+   * has quorate_controller_up 0. A self-hosted controller returns its own values, and of the
+   * others only whether they are up, their uptime and their faults.
    * @returns The metrics, in the text exposition format 0.0.4.
    */
   metrics(options: common.CallOptions = {}): Promise<ApiResponse<string>> {

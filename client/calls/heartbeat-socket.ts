@@ -14,7 +14,7 @@ import { RESPONSE_MS } from "./watch.ts";
 export type HeartbeatState = Omit<KafkaBrokerHeartbeat, "kind" | "metadata" | "cluster_id">;
 
 const HANDSHAKE_MS = 10_000;
-/** Controllers on machines refuse every attempt, and log it. */
+/** Self-hosted controllers refuse every attempt, and log it. */
 const BACKOFF = { firstMs: 1000, maxMs: 600_000 };
 /**
  * A socket that fails earlier, as behind a proxy that cuts each one, does not reset the backoff.

@@ -2165,8 +2165,8 @@ export interface KafkaSnapshotList {
   /** Reads with a lower at_offset are refused. */
   readonly oldest_readable_offset: number;
   /**
-   * Brokers with metadata that the quorum lacks. They get no further metadata. The epoch of a
-   * broker on HTTP is -1.
+   * Brokers with metadata that the quorum lacks. They get no further metadata. The epoch of an
+   * HTTP broker is -1.
    */
   readonly brokers_ahead: readonly {
     /** The id of the broker. */
@@ -2634,10 +2634,10 @@ export type NullableMetadataItem =
   | null;
 
 /**
- * The request body of createCluster ("Create a cluster"). Takes the token of the deployment.
- * The response has the base URL of the cluster and its first access token. Repeat an
- * interrupted request to finish it. If the response was lost, the same request returns the
- * same token, as long as that is valid.
+ * The request body of createCluster ("Create a cluster"). Takes the bootstrap token. The
+ * response has the base URL of the cluster and its first access token. Repeat an interrupted
+ * request to finish it. If the response was lost, the same request returns the same token,
+ * as long as that is valid.
  */
 export interface CreateClusterRequest {
   /** Default: that in the URL, or `default`. */

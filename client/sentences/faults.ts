@@ -83,7 +83,7 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
   "broker-ahead": {
     cause: "Brokers have newer metadata than the quorum, so they get no further changes.",
     remedy:
-      "To keep their metadata, stop the controllers and run `quorate recover` with the directory of such a broker as `--use`. Deleting their `__cluster_metadata-0` can lose messages, and so can the restart of a broker on HTTP. Read docs/operating/backup.md#brokers-with-newer-metadata first.",
+      "To keep their metadata, stop the controllers and run `quorate recover` with the directory of such a broker as `--use`. Deleting their `__cluster_metadata-0` can lose messages, and so can the restart of an HTTP broker. Read docs/operating/backup.md#brokers-with-newer-metadata first.",
   },
   "broker-stuck": {
     cause:

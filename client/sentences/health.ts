@@ -105,7 +105,7 @@ const PARTITION_RULES = [
     state: "at_min_isr",
     severity: "warning",
     text: "at min ISR",
-    remedy: "Stop no further broker",
+    remedy: "Do not stop another broker",
   },
   {
     state: "under_replicated",

@@ -24,8 +24,8 @@ type Partition = Extract<MetadataItem, { type: "PARTITION" }>;
 export interface Reason {
   /** Continues "because". */
   readonly text: string;
-  /** `written`: the log states it. `concluded`: it follows from the change and Kafka's rules. */
-  readonly basis: "written" | "concluded";
+  /** `recorded`: the log states it. `inferred`: it follows from the change and Kafka's rules. */
+  readonly basis: "recorded" | "inferred";
 }
 
 export interface HistoryStep {
@@ -152,7 +152,7 @@ function stepOf(entry: HistoryEntry): HistoryStep {
   const [before, after] = partitionsOf(entry);
   const reasons = writtenReasons(entry, broker).slice(isOfBroker ? 1 : 0);
   // Without the batch, a fencing cannot be told from a slow replica.
-  const concluded =
+  const inferred =
     batch && before && after && reasons.length === 0 ? conclusionOf(before, after) : null;
   return {
     offset,
@@ -160,7 +160,7 @@ function stepOf(entry: HistoryEntry): HistoryStep {
     timestampMs: batch?.timestamp_ms ?? null,
     text: isOfBroker ? broker.text : (deletion ? [deletion] : changes).map(changeText).join("; "),
     severity: severityOf(before, after) ?? broker?.severity ?? "info",
-    reasons: concluded === null ? reasons : [{ text: concluded, basis: "concluded" }],
+    reasons: inferred === null ? reasons : [{ text: inferred, basis: "inferred" }],
     brokerId: broker?.brokerId ?? null,
     otherPartitions: Math.max(0, (batch?.partition_changes ?? 0) - (before === null ? 0 : 1)),
   };
@@ -205,7 +205,7 @@ function writtenReasons(entry: HistoryEntry, broker: BrokerEvent | null): Reason
   const cause = entry.batch?.cause;
   const [before, after] = partitionsOf(entry);
   const isUnclean = before?.leader_recovery_state === 0 && after?.leader_recovery_state === 1;
-  const basis = isUnrecorded(cause) ? "concluded" : "written";
+  const basis = isUnrecorded(cause) ? "inferred" : "recorded";
   return [
     isUnclean ? uncleanReason(before, after) : null,
     !isUnclean && electsEmptied(before, after) ? EMPTIED_LEADER : null,

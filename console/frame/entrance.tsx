@@ -61,7 +61,7 @@ function SignIn() {
         title="Sign in"
         about={
           isList
-            ? "The list of clusters requires the token of the deployment, the secret BOOTSTRAP_TOKEN. The console only reads."
+            ? "The list of clusters requires the bootstrap token, the secret BOOTSTRAP_TOKEN. The console only reads."
             : `${clusterName === undefined ? "This cluster" : `Cluster ${clusterName}`} requires an access token. The console only reads.`
         }
       />
@@ -107,7 +107,7 @@ function SignIn() {
             text={quorate("token create --principal User:viewer")}
           />
           <Command
-            label="Only with an authorizer: allow it to read. Without one, it has all permissions"
+            label="If the cluster has an authorizer, grant read access. Otherwise the token can do everything"
             text={quorate("acl allow User:viewer --read-only")}
           />
           <ListLink />

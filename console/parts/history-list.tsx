@@ -14,8 +14,8 @@ type History = Rows<HistoryEntry> & { readonly oldestOffset: number };
 
 const PAGE_STEPS = 20;
 const BASES = {
-  written: "The metadata log states this cause.",
-  concluded: "The log states no cause. This one follows from the change and Kafka's rules.",
+  recorded: "The metadata log states this cause.",
+  inferred: "The log states no cause. This one follows from the change and Kafka's rules.",
 };
 
 /** Loads the newest changes, as many as the URL asks for. */
@@ -48,12 +48,6 @@ export function HistorySection({ query }: { query: Query<History> }) {
             ?.changes.some(({ change, after }) => change === "ADDED" && after?.type !== "CONFIG");
           return (
             <>
-              {steps.some(({ reasons }) => reasons.length > 0) && (
-                <p class="note legend">
-                  A <b>written</b> cause is stated in the log. A <b>concluded</b> one follows from
-                  the change and Kafka's rules.
-                </p>
-              )}
               {steps.length > 0 && <EventColumns title="Change and cause" />}
               <ol class="events history">
                 {steps.map((step) => (

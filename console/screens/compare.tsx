@@ -267,7 +267,7 @@ function Range({ from, to }: Pick<Comparison, "from" | "to">) {
       {from.at_offset === historyStart(from) && (
         <p class="note">
           {from.log_start_offset === 0
-            ? "The cluster is no older than this range. Its first state is at"
+            ? "The cluster was created after the start of this range. Its first state is at"
             : "The kept history begins at"}{" "}
           offset {from.at_offset}, so the comparison starts there.
         </p>

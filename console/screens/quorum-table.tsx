@@ -64,7 +64,7 @@ export function brokerNodes(
   });
 }
 
-/** A broker on HTTP does not fetch from the leader, and reports its offset in heartbeats. */
+/** An HTTP broker does not fetch from the leader, and reports its offset in heartbeats. */
 function fromHeartbeat(broker: KafkaBroker, live: KafkaQuorum): Progress {
   const { metadata_offset: offset = null, heartbeat_age_ms: fetchAgeMs = null } = broker;
   const lag = offset === null ? null : Math.max(live.high_watermark - 1 - offset, 0);

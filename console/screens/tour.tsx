@@ -193,7 +193,11 @@ export function TourScreen() {
     <div class="prose">
       <Heading
         title="A tour of KRaft"
-        about="Run each command in a terminal; under npm start, first run “. .wrangler/quorate/env”. A step is ticked when its records reach the log."
+        about="Run each command in a terminal. A step is ticked when its records reach the log."
+      />
+      <Command
+        label="Under npm start, first load the address and the token"
+        text=". .wrangler/quorate/env"
       />
       <Loaded query={counts}>
         {({ topics }) =>

@@ -119,7 +119,7 @@ async function monitoredFetch(url: string, init: RequestInit): Promise<Response>
   const isRefused = response.status === 401 && isDenial(await errorOf(response.clone(), false));
   if (isRefused && sent === token && phase.peek() !== "sign-in") {
     const problem = isList
-      ? "This is not the token of the deployment."
+      ? "This is not the bootstrap token."
       : "The access token is invalid, expired or revoked.";
     signOut(sent === "" ? null : problem);
   }

@@ -63,7 +63,7 @@ function adviceFor(error: QuorateError, principal: string): string | null {
         : null;
     case 401:
       if (reason === "not-an-access-token")
-        return "The token of the deployment (BOOTSTRAP_TOKEN) is not valid inside a cluster. Pass an access token, such as the one from `quorate cluster create` or `quorate token first`, with --token-file or QUORATE_TOKEN.";
+        return "The bootstrap token (BOOTSTRAP_TOKEN) is not valid inside a cluster. Pass an access token, such as the one from `quorate cluster create` or `quorate token first`, with --token-file or QUORATE_TOKEN.";
       if (reason === "bootstrap-token-required")
         return "Check the variable BOOTSTRAP_TOKEN. If it is not set, the command reads the token from deployment.env or .dev.vars in this folder.";
       return "Pass a valid access token with --token-file or QUORATE_TOKEN. Each cluster has its own.";

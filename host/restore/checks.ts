@@ -243,7 +243,7 @@ function unverified(
     return `${start} the directories of brokers ${listed(unread)} have no complete metadata log. Add their metadata.log.dir if it still exists.`;
   const brokers =
     absent.length === 0 ? "no broker is registered" : `brokers ${listed(absent)} were not compared`;
-  return `${start} ${brokers}. Add their directories${advice}. Brokers on HTTP have none.`;
+  return `${start} ${brokers}. Add their directories${advice}. HTTP brokers have none.`;
 }
 
 function brokersAhead({ id, view }: ReplayedCopy, copies: Copies): string | null {

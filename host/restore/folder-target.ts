@@ -49,7 +49,7 @@ export function folderTarget(source: Source, options: FolderOptions, workspace: 
   const { clusterId, snapshot } = source;
   if (existsSync(join(data, META_PROPERTIES))) {
     throw new Error(
-      `${data} is the directory of one node, not a data folder of \`quorate start\`. For a controller on its own machine, use quorate recover --config <its properties>.`,
+      `${data} is the directory of one node, not a data folder of \`quorate start\`. For a self-hosted controller, use quorate recover --config <its properties>.`,
     );
   }
   requireStopped(data);

@@ -171,7 +171,7 @@ export const SIZE = {
 
   /** The URL of an HTTP request. A longer one gets 414. */
   httpUrlBytes: 8 * 1024,
-  /** The headers of an HTTP request to a controller on a machine. More get 431. */
+  /** The headers of an HTTP request to a self-hosted controller. More get 431. */
   httpHeaders: 100,
   /** The body of an HTTP request. A larger one gets 413. */
   httpBodyBytes: 1024 * 1024,

@@ -28,7 +28,7 @@ async function signIn(page: Page, token: string): Promise<void> {
 const heading = (page: Page, name: string) =>
   page.getByRole("heading", { name, exact: true }).waitFor();
 
-test("the list needs the token of the deployment, and calls no controller", async () => {
+test("the list needs the bootstrap token, and calls no controller", async () => {
   const deployment = await deployed({ "quorate.park.idle.ms": "1000" });
   const { url, create, owner, bootstrapToken } = deployment;
   const token = await create("production", { regions: ["weur", "eeur", "enam"] });
@@ -42,7 +42,7 @@ test("the list needs the token of the deployment, and calls no controller", asyn
   await deployment.takeUsage();
   await page.getByRole("link", { name: "All clusters" }).click();
   await signIn(page, token);
-  await page.getByText("This is not the token of the deployment.").waitFor();
+  await page.getByText("This is not the bootstrap token.").waitFor();
   await expectAccessible(page, "clusters-sign-in");
   await signIn(page, bootstrapToken);
   await page.getByText("3 clusters in this deployment").waitFor();

@@ -1,4 +1,4 @@
-/** The console and a restore, while brokers on HTTP have lost and failed disks. */
+/** The console and a restore, while HTTP brokers have lost and failed disks. */
 
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";

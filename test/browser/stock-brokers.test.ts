@@ -67,11 +67,11 @@ test("one link leads from that event to the cause of a new leader, with the basi
     "Broker 11 took over from broker 12, because broker 12 went silent and was fenced.",
   ]);
   expect(await texts(page, ".reason")).toEqual([
-    "because broker 12 went silent and was fenced written",
+    "because broker 12 went silent and was fenced recorded",
     expect.stringMatching(
       /^because the controller received no heartbeat from it for \d+ s written$/,
     ),
-    "because User:ANONYMOUS sent CreateTopics over HTTP written",
+    "because User:ANONYMOUS sent CreateTopics over HTTP recorded",
   ]);
   expect(await overflowing(page)).toEqual([]);
 });

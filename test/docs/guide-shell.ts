@@ -49,16 +49,18 @@ export function stepsOf(
   document: string,
   replacements?: Readonly<Record<string, string | number>>,
 ): Step[] {
-  return textOf(document, replacements).split(/^## /m).flatMap((part) => {
-    const section = part.slice(0, part.indexOf("\n"));
-    const blocks = [...part.matchAll(/^```sh\n(.*?)\n```$/gms)];
-    return blocks
-      .flatMap(([, block = ""]) => block.split(/\n(?! |# |fi$)/m))
-      .map((lines) => {
-        const [command = "", expected, ...further] = lines.split("\n# ");
-        return { section, command, expected, further };
-      });
-  });
+  return textOf(document, replacements)
+    .split(/^## /m)
+    .flatMap((part) => {
+      const section = part.slice(0, part.indexOf("\n"));
+      const blocks = [...part.matchAll(/^```sh\n(.*?)\n```$/gms)];
+      return blocks
+        .flatMap(([, block = ""]) => block.split(/\n(?! |# |fi$)/m))
+        .map((lines) => {
+          const [command = "", expected, ...further] = lines.split("\n# ");
+          return { section, command, expected, further };
+        });
+    });
 }
 
 /**

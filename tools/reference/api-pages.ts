@@ -112,7 +112,7 @@ function operationBlocks(operation: Operation, callers: readonly string[]): stri
 }
 
 function permissionText({ permission, secondPermission, createsCluster }: Route): string {
-  if (createsCluster) return "the token of the deployment";
+  if (createsCluster) return "the bootstrap token";
   if (permission === null) return "none";
   if (permission === "token") return "any valid access token";
   return [permission, ...(secondPermission ? [secondPermission] : [])]

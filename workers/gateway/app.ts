@@ -159,7 +159,7 @@ function setCluster(context: GatewayContext, bound: BoundCluster): void {
 function unknownPath(context: GatewayContext): HttpError {
   const base = rootPathOf(context.env) + context.get("request").basePath;
   const isInCluster = new RegExp(`${CLUSTERS}/[^/]+/`).test(context.req.path);
-  const hint = isInCluster ? "" : ` Topics and brokers are below ${base}${CLUSTERS}/<cluster id>.`;
+  const hint = isInCluster ? "" : ` Topics and brokers are under ${base}${CLUSTERS}/<cluster id>.`;
   return notFound(
     `The API has no such path.${hint} Open ${base}/docs in a browser for the list of paths.`,
   );

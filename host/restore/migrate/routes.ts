@@ -63,7 +63,7 @@ export function combinedIdsOf({ controllers, brokerIds }: Layout): number[] {
   return controllers.map(({ id }) => id).filter((id) => brokerIds.includes(id));
 }
 
-/** The route to controllers on machines that interrupts the least. */
+/** The route to self-hosted controllers that interrupts the least. */
 export function routeToMachines(layout: Layout): Route {
   if (combinedIdsOf(layout).length === 0) return replacement(layout);
   if (layout.controllers.every(({ directoryId }) => directoryId)) return newVoters(layout);

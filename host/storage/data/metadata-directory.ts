@@ -1,4 +1,4 @@
-// The metadata.log.dir of a controller on its own machine. docs/internals/hosts.md describes its
+// The metadata.log.dir of a self-hosted controller. docs/internals/hosts.md describes its
 // files.
 
 import { createHash } from "node:crypto";

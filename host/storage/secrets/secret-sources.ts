@@ -12,7 +12,7 @@ import { writePrivateFile } from "./private-files.ts";
 /** The file from which `wrangler dev` reads the secrets of the Worker. */
 export const DEV_VARS = ".dev.vars";
 /**
- * The file for `wrangler deploy --secrets-file`, with the token of the deployment. It has the
+ * The file for `wrangler deploy --secrets-file`, with the bootstrap token. It has the
  * format of `.dev.vars`.
  */
 export const DEPLOYMENT_SECRETS = "deployment.env";

@@ -64,7 +64,7 @@ export interface RestoreOrigin {
   /** With `excludesFormerVoters`: the end of the source. If absent, `snapshotId`. */
   readonly sourceEnd?: EpochEnd;
   /**
-   * Set for controllers on their own machines, which the former ones can reach (`generation.ts`).
+   * Set for self-hosted controllers, which the former ones can reach (`generation.ts`).
    */
   readonly excludesFormerVoters?: true;
 }

@@ -1,5 +1,5 @@
 /**
- * The heartbeat of a broker on HTTP. Kafka's rules assume one ordered connection, but here an
+ * The heartbeat of an HTTP broker. Kafka's rules assume one ordered connection, but here an
  * earlier heartbeat can arrive after the last one, and would unfence a broker that has shut down.
  * A shutdown is therefore final for its broker epoch. The registration records it, so that later
  * leaders know it too.

@@ -26,7 +26,7 @@ const VALIDATED_BY_CONTROLLER: ReadonlySet<string> = new Set([
   "cordoned.log.dirs",
 ]);
 
-/** False for a name that Kafka does not define: it belongs to a plugin, or to a broker on HTTP. */
+/** False for a name that Kafka does not define: it belongs to a plugin, or to an HTTP broker. */
 export function needsBrokerValidation(name: string): boolean {
   if (listenerConfig(name) !== null || OF_BUNDLED_PLUGIN.test(name)) return true;
   if (!isDynamicBrokerConfig(name) || brokerConfigType(name) === "BOOLEAN") return false;

@@ -9,7 +9,7 @@ import { METADATA_FEATURE, MetadataVersion } from "./metadata-version.ts";
 export const ELR_FEATURE = "eligible.leader.replicas.version";
 export const KRAFT_FEATURE = "kraft.version";
 /**
- * In a registration, the name of the range for all features that it does not list. Brokers on HTTP
+ * In a registration, the name of the range for all features that it does not list. HTTP brokers
  * use it; Kafka ignores it.
  */
 export const ANY_FEATURE = "*";

@@ -24,7 +24,7 @@ type Measure = "producer, ms" | "consumer, ms" | "wrong fencings";
 export type ApplicationRun = Pick<Run, "startedAt" | "build" | "machine" | "samples">;
 
 const COLUMNS: readonly (readonly [SideName, string])[] = [
-  ["quorate", "Quorate on machines"],
+  ["quorate", "Self-hosted Quorate"],
   [WITH_BRIDGES, "Quorate under Miniflare, behind bridges"],
   ["apache", `Apache Kafka ${NEWEST_VERSION}`],
   [SHORT_SESSION, "Apache, session of 2 s"],

@@ -86,7 +86,7 @@ const etcd = await startEtcd();
 try {
   const ours = await quorateTarget(servers);
   const targets = [ours, await etcdTarget(await etcd.leaderPort(), ours)];
-  console.log("| median of the rounds | Quorate on machines | etcd |\n|---|---|---|");
+  console.log("| median of the rounds | Self-hosted Quorate | etcd |\n|---|---|---|");
   for (const [name, measure] of rows) {
     const results = targets.map((): number[] => []);
     for (let round = 0; round < Number(values.rounds); round++)

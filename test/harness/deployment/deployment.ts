@@ -72,7 +72,7 @@ export function accessTo(
     /** The parsed log lines, oldest first. */
     lines,
     clientOf,
-    /** The token of the deployment, and a client with it. */
+    /** The bootstrap token, and a client with it. */
     bootstrapToken,
     owner: clientOf(bootstrapToken),
     /** Returns the token of the administrator. The Kafka ports are those of a bridge. */

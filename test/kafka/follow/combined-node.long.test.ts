@@ -274,7 +274,7 @@ test("why concludes the reason for a leader, and says that the log has no causes
       "orders/0: leader 1; replicas 1; ISR 1; leader epoch 0",
       "Broker 1 has led this partition since it was created.",
       "Broker 1 was chosen as the only replica.",
-      "Apache Kafka records no causes, so each reason is concluded from the changes.",
+      "Apache Kafka records no causes, so each reason is inferred from the changes.",
       "",
       "OFFSET  TIME                      CHANGE",
       "orders/0 was created: leader 1; replicas 1; ISR 1",

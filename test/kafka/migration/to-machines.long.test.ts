@@ -1,5 +1,5 @@
 /**
- * The routes to controllers on machines, with the commands and properties that
+ * The routes to self-hosted controllers, with the commands and properties that
  * `quorate migrate check` prints.
  */
 

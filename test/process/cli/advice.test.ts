@@ -41,11 +41,11 @@ test("a command that is denied to a bridge token asks for the token of an admini
   ]);
 });
 
-test("a command with the token of a deployment says where access tokens come from", async () => {
+test("a command with the bootstrap token says where access tokens come from", async () => {
   expect(await run("status", "ab".repeat(32))).toEqual([
     77,
     "",
-    "The bearer token is not an access token. Expected: Authorization: Bearer kr_<id>_<secret>. The token of the deployment (BOOTSTRAP_TOKEN) is not valid inside a cluster. Pass an access token, such as the one from `quorate cluster create` or `quorate token first`, with --token-file or QUORATE_TOKEN.",
+    "The bearer token is not an access token. Expected: Authorization: Bearer kr_<id>_<secret>. The bootstrap token (BOOTSTRAP_TOKEN) is not valid inside a cluster. Pass an access token, such as the one from `quorate cluster create` or `quorate token first`, with --token-file or QUORATE_TOKEN.",
   ]);
 });
 

@@ -1,5 +1,5 @@
 /**
- * Changes that an operator makes while brokers on HTTP are registered, under Miniflare and on
+ * Changes that an operator makes while HTTP brokers are registered, under Miniflare and on
  * machines.
  */
 

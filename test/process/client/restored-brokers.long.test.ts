@@ -1,4 +1,4 @@
-/** Brokers on HTTP whose cluster is restored. */
+/** HTTP brokers whose cluster is restored. */
 
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";

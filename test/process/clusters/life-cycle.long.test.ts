@@ -37,7 +37,7 @@ function usedObjects(folder: string): number {
   }).length;
 }
 
-test("an import and a restore each create a further cluster, and never replace one", async () => {
+test("an import and a restore each create another cluster, and never replace one", async () => {
   const { url, owner, create } = await deploy();
   const running = await create("default", { size: 1 });
   const transfer = (command: string, source: string, name: string, ...more: string[]) =>

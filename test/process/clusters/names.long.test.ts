@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
 
-const OTHERS = "Other clusters are below /clusters/<name>/kafka/v3/clusters/<cluster id>.";
+const OTHERS = "Other clusters are under /clusters/<name>/kafka/v3/clusters/<cluster id>.";
 
 test("each error gives the right path or field", async () => {
   const { url, owner, create } = await deploy({ vars: { CONTROLLER_COUNT: "1" } });
@@ -20,7 +20,7 @@ test("each error gives the right path or field", async () => {
     `404 Cluster fleet cannot be found. The cluster named fleet is at /clusters/fleet/kafka/v3/clusters/abc. ${OTHERS}`,
   );
   expect(await ask("/clusters/fleet/topics", token)).toBe(
-    "404 The API has no such path. Topics and brokers are below /clusters/fleet/kafka/v3/clusters/<cluster id>. Open /clusters/fleet/docs in a browser for the list of paths.",
+    "404 The API has no such path. Topics and brokers are under /clusters/fleet/kafka/v3/clusters/<cluster id>. Open /clusters/fleet/docs in a browser for the list of paths.",
   );
   const browser = { Authorization: "Basic cHJveHk6cGFzc3dvcmQ=", Accept: "text/html,*/*" };
   expect((await fetch(`${url}/clusters/fleet/topics`, { headers: browser })).status).toBe(200);
@@ -29,7 +29,7 @@ test("each error gives the right path or field", async () => {
   await expect(owner.cluster.create({ cluster_id: "two" })).rejects.toMatchObject({
     status: 409,
     message:
-      'A cluster already exists: one. Nothing was changed. A further cluster needs its own "name", not only another "cluster_id".',
+      'A cluster already exists: one. Nothing was changed. Another cluster needs its own "name", not only another "cluster_id".',
   });
   for (const method of ["GET", "DELETE"]) {
     expect(await ask("/registry/clusters/one", DEPLOYMENT_TOKEN, method)).toBe(

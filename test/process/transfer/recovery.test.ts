@@ -125,7 +125,7 @@ test("a gateway gives the log of its survivor with the uncommitted change, but n
 test("the directory of one node is refused as a data folder", async () => {
   const data = kafkaDirectory(1);
   expect((await recover([], { data, execute: true })).error).toBe(
-    `${data} is the directory of one node, not a data folder of \`quorate start\`. For a controller on its own machine, use quorate recover --config <its properties>.`,
+    `${data} is the directory of one node, not a data folder of \`quorate start\`. For a self-hosted controller, use quorate recover --config <its properties>.`,
   );
 });
 

@@ -385,7 +385,7 @@ test("the commands for clusters and for single machines print JSON", async () =>
   expect(await session({}, ROOT).json("deploy check")).toEqual([{ is_valid: true }]);
 });
 
-test("quorate cluster create needs the token of the deployment, and prints that of the cluster", async () => {
+test("quorate cluster create needs the bootstrap token, and prints that of the cluster", async () => {
   const { url } = await deploy();
   const create = (BOOTSTRAP_TOKEN: string) =>
     session({ QUORATE_URL: url, BOOTSTRAP_TOKEN }).run("cluster create --cluster-id id");

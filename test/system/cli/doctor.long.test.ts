@@ -70,7 +70,7 @@ async function startMachines() {
   return { folder, controllers: quorum.controllers, urls, env };
 }
 
-test("quorate doctor finds the mistakes of controllers on machines, and exits with 0 to 4", async () => {
+test("quorate doctor finds the mistakes of self-hosted controllers, and exits with 0 to 4", async () => {
   const { folder, controllers, urls, env } = await startMachines();
   const doctor = (skipped: readonly string[], ...args: string[]) => {
     const skip = ["--skip", [...TIMED, ...skipped].join()];

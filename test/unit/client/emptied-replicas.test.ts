@@ -1,5 +1,5 @@
 /**
- * Brokers on HTTP whose replicas change their disks: which leaders the controller elects without an
+ * HTTP brokers whose replicas change their disks: which leaders the controller elects without an
  * operator.
  */
 

@@ -58,10 +58,10 @@ test("quorate why names the failed broker as the cause of the new leader", async
 
     OFFSET  TIME                      CHANGE
     34      <time>  leader 101 → 102; ISR 101, 102 → 102
-                                        because broker 101 went silent and was fenced (written)
-                                        because the controller received no heartbeat from it for 10 s (written)
+                                        because broker 101 went silent and was fenced (recorded)
+                                        because the controller received no heartbeat from it for 10 s (recorded)
     25      <time>  orders/0 was created: leader 101; replicas 101, 102; ISR 101, 102
-                                        because User:admin sent CreateTopics over HTTP (written)"
+                                        because User:admin sent CreateTopics over HTTP (recorded)"
   `);
   const limited = (await explainPartition(client, "orders", 1, { limit: 1 })).lines;
   expect([limited[1], limited.at(-1)]).toEqual([

@@ -1,5 +1,5 @@
 /**
- * Brokers on HTTP that lose disks: the elections, what the commands say, and the remedies that they
+ * HTTP brokers that lose disks: the elections, what the commands say, and the remedies that they
  * print.
  */
 

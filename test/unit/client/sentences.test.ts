@@ -56,11 +56,11 @@ test("a change whose batch was cleaned from the log gets no cause", async () => 
   ]);
 });
 
-test("a smaller ISR without a recorded cause is concluded to be a slow replica", async () => {
+test("a smaller ISR without a recorded cause is inferred to be a slow replica", async () => {
   const [entry] = await live.client.history.ofPartition("orders", 1).all();
   const batch = { ...entry!.batch!, cause: undefined, broker_records: [] };
   expect(explainHistory([{ ...entry!, batch }])[0]?.reasons).toEqual([
-    { text: "broker 101 fell behind the leader", basis: "concluded" },
+    { text: "broker 101 fell behind the leader", basis: "inferred" },
   ]);
 });
 
@@ -151,14 +151,14 @@ test.each([
   [[7, 101], "broker 101 was fenced"],
   [[7], "broker 101 fell behind the leader"],
 ])(
-  "a smaller ISR in a batch that fences the brokers %j is concluded from the involved one",
+  "a smaller ISR in a batch that fences the brokers %j is inferred from the involved one",
   async (ids, text) => {
     const [entry] = await live.client.history.ofPartition("orders", 1).all();
     const records = apacheBatch(...ids.map(fencing));
     const broker_records = records as LogRecord[];
     const batch = { ...entry!.batch!, cause: { reason: "not-recorded" }, broker_records };
     expect(explainHistory([{ ...entry!, batch }])[0]?.reasons).toEqual([
-      { text, basis: "concluded" },
+      { text, basis: "inferred" },
     ]);
   },
 );

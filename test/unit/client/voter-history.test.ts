@@ -61,11 +61,11 @@ test("quorate why voters lists the changes with their requests, and the controll
 
     OFFSET  TIME                      CHANGE
     22      <time>  controller 1 was removed from the voters: the voters are now 2, 3
-                                        because User:admin sent RemoveRaftVoter over HTTP (written)
+                                        because User:admin sent RemoveRaftVoter over HTTP (recorded)
     18      <time>  controller 2 got a new address
-                                        because User:ANONYMOUS sent UpdateRaftVoter over the Kafka protocol (written)
+                                        because User:ANONYMOUS sent UpdateRaftVoter over the Kafka protocol (recorded)
     11      <time>  controller 3 became a voter: the voters are now 1, 2, 3
-                                        because User:ANONYMOUS sent AddRaftVoter over HTTP (written)
+                                        because User:ANONYMOUS sent AddRaftVoter over HTTP (recorded)
     2       <time>  the voters 1, 2 were written to the log"
   `);
   expect(await why(client, 1, addedOffset)).toMatchInlineSnapshot(`
@@ -73,7 +73,7 @@ test("quorate why voters lists the changes with their requests, and the controll
 
     OFFSET  TIME                      CHANGE
     11      <time>  controller 3 became a voter: the voters are now 1, 2, 3
-                                        because User:ANONYMOUS sent AddRaftVoter over HTTP (written)
+                                        because User:ANONYMOUS sent AddRaftVoter over HTTP (recorded)
     There are older changes. Use --limit to show more."
   `);
 });

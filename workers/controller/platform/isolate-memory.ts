@@ -11,7 +11,7 @@ import type { IsolateMemory, ShareName } from "../../../src/limits/memory-budget
 const ISOLATE_BYTES = 128_000_000;
 const CODE_AND_GARBAGE_BYTES = 16 * 1024 * 1024;
 
-/** Only controllers on machines relay calls. */
+/** Only self-hosted controllers relay calls. */
 const SHARES = Object.values({ ...MEMORY, relayedCallBytes: 0 });
 
 assert(

@@ -140,7 +140,8 @@ const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, str
     MetadataId: "The id of the cluster.",
     controllers: "The node id of the controller.",
   },
-  incarnation_id: "A UUID that is new for each start of the process, in the usual form or in Kafka's base64url.",
+  incarnation_id:
+    "A UUID that is new for each start of the process, in the usual form or in Kafka's base64url.",
   ip: "The IP address; null for the default of all addresses.",
   is_authentication_required: "Whether requests need an access token.",
   is_caught_up: "Whether the broker has read the log up to its own registration.",

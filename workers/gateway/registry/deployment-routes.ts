@@ -47,7 +47,7 @@ function creatingAnyCluster(single: Route): Route {
     ...single,
     summary: "Create a cluster",
     description:
-      "Takes the token of the deployment. The response has the base URL of the cluster and its first access token. Repeat an interrupted request to finish it. If the response was lost, the same request returns the same token, as long as that is valid.",
+      "Takes the bootstrap token. The response has the base URL of the cluster and its first access token. Repeat an interrupted request to finish it. If the response was lost, the same request returns the same token, as long as that is valid.",
     body: creation,
     async handle(call) {
       const { context, quorumClient } = call;

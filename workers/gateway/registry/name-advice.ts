@@ -21,14 +21,14 @@ export function nameAdvice(error: HttpError, context: GatewayContext): string | 
   const given = clusterNameOf(context.req.url);
   const name = given ?? DEFAULT_CLUSTER;
   const root = rootPathOf(context.env);
-  const others = `Other clusters are below ${root}/clusters/<name>${CLUSTERS}/<cluster id>.`;
+  const others = `Other clusters are under ${root}/clusters/<name>${CLUSTERS}/<cluster id>.`;
   if (error instanceof UnknownClusterError) {
     if (error.clusterId === null) return `No cluster has the name ${name}. ${others}`;
     const path = `${root}${basePathOf(given)}${CLUSTERS}/${encodeURIComponent(clusterParameter(error.clusterId))}`;
     return `The cluster named ${name} is at ${path}. ${others}`;
   }
   if (error instanceof ClusterExistsError)
-    return 'A further cluster needs its own "name", not only another "cluster_id".';
+    return 'Another cluster needs its own "name", not only another "cluster_id".';
   if (error.status !== 401) return null;
   if (hasReason(error, "not-an-access-token"))
     return request.route === CLUSTERS

@@ -82,11 +82,11 @@ export function canManage({ request, access }: QuorumClient): boolean {
   return request.hasBootstrapToken || !access.isRequired;
 }
 
-/** Throws 401 without the token of the deployment. */
+/** Throws 401 without the bootstrap token. */
 export async function requireDeploymentToken(quorumClient: QuorumClient): Promise<void> {
   if (canManage(quorumClient)) return;
   throw unauthenticated(
-    "Managing clusters needs the token of the deployment. Expected: Authorization: Bearer <the secret BOOTSTRAP_TOKEN>.",
+    "Managing clusters needs the bootstrap token. Expected: Authorization: Bearer <the secret BOOTSTRAP_TOKEN>.",
     "bootstrap-token-required",
   );
 }

@@ -1,5 +1,5 @@
 /**
- * The other requests of a broker on HTTP: AlterPartition (KIP-497, KIP-903), AssignReplicasToDirs
+ * The other requests of an HTTP broker: AlterPartition (KIP-497, KIP-903), AssignReplicasToDirs
  * (KIP-858) and AllocateProducerIds (KIP-730). None stores its response, because the limit on
  * stored responses must not delay a broker.
  */

@@ -1,5 +1,5 @@
 /**
- * The route with which a broker on HTTP registers (BrokerRegistration, KIP-631), and the check of
+ * The route with which an HTTP broker registers (BrokerRegistration, KIP-631), and the check of
  * its epoch in later requests.
  */
 

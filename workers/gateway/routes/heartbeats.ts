@@ -1,5 +1,5 @@
 /**
- * The route with which a broker on HTTP keeps its session (BrokerHeartbeat, KIP-631), and gets its
+ * The route with which an HTTP broker keeps its session (BrokerHeartbeat, KIP-631), and gets its
  * metadata.
  */
 

@@ -28,7 +28,7 @@ export const SNAPSHOT_SCHEMAS = {
     brokers_ahead: v.pipe(
       v.array(v.strictObject({ broker_id: int, end_offset: count, epoch: int })),
       v.description(
-        "Brokers with metadata that the quorum lacks. They get no further metadata. The epoch of a broker on HTTP is -1.",
+        "Brokers with metadata that the quorum lacks. They get no further metadata. The epoch of an HTTP broker is -1.",
       ),
     ),
   }),

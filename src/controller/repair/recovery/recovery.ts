@@ -205,7 +205,7 @@ function remedy(ownId: number, document: FormatDocument | null, round: Round): s
     return `${start} remove the lost voters with \`quorate voter remove <id>\``;
   const recover = `the recovering controllers and run ${recoverCommand(document, round.reports)}`;
   if (round.voters.length === 0)
-    return `Start the other voters, and on machines name them in controller.quorum.bootstrap.servers. If none is intact or they elect no leader, stop ${recover}`;
+    return `Start the other voters, and if they are self-hosted, name them in controller.quorum.bootstrap.servers. If none is intact or they elect no leader, stop ${recover}`;
   return silent.length > 0 ? `${start} stop ${recover}` : `Stop ${recover}`;
 }
 

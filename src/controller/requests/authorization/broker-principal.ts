@@ -1,5 +1,5 @@
 /**
- * Access tokens of the principals `Broker:<name>` are for bridges and brokers on HTTP. They have
+ * Access tokens of the principals `Broker:<name>` are for bridges and HTTP brokers. They have
  * the permissions that a broker needs and no others, with or without an authorizer. ACLs and
  * super.users do not apply to them.
  */

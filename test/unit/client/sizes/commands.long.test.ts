@@ -1,4 +1,4 @@
-/** The commands that move replicas, with brokers on HTTP whose sizes come from a file. */
+/** The commands that move replicas, with HTTP brokers whose sizes come from a file. */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

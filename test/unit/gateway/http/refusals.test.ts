@@ -22,7 +22,7 @@ beforeEach(() => {
 /** Within the limit of characters, but over the limit of bytes of a Kafka string. */
 const LONG_CONFIG = { name: "retention.ms", value: "€".repeat(11_000) };
 const UNKNOWN_PATH =
-  "The API has no such path. Topics and brokers are below /kafka/v3/clusters/<cluster id>. Open /docs in a browser for the list of paths.";
+  "The API has no such path. Topics and brokers are under /kafka/v3/clusters/<cluster id>. Open /docs in a browser for the list of paths.";
 const JSON_TYPE = { "Content-Type": "application/json" };
 
 test.each([

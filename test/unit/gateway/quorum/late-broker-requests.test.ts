@@ -1,4 +1,4 @@
-/** The requests of brokers on HTTP, when they arrive twice or after later ones. */
+/** The requests of HTTP brokers, when they arrive twice or after later ones. */
 
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { BrokerSession, type QuorateClientOptions } from "../../../../client/quorate-client.ts";

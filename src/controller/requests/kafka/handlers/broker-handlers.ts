@@ -49,7 +49,7 @@ export const BROKER_HANDLERS = {
     const { broker, metadataOffset } = accepted;
     const { sessions, metadata } = scope;
     sessions.stalls.onHeartbeat(broker, metadataOffset, metadata.committedEndOffset, nowMs);
-    // A broker on HTTP has no connection whose end would show that its process is gone.
+    // An HTTP broker has no connection whose end would show that its process is gone.
     if (decision.response.shouldShutDown && responder.transport === "http") sessions.onGone(broker);
     return decision;
   }),

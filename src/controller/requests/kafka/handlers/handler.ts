@@ -129,7 +129,7 @@ export function mutation<N extends ApiName>(
 }
 
 /**
- * A gateway can return to a replaced leader, and a broker on HTTP acts on each response, for
+ * A gateway can return to a replaced leader, and an HTTP broker acts on each response, for
  * example by exiting. Only an accepted heartbeat may be outdated, because the next one corrects it.
  */
 function isFinalOverHttp(decision: ReturnType<Decide<ApiName>>, context: RequestContext): boolean {
