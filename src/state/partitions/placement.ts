@@ -146,10 +146,19 @@ class BrokerCycle {
     this.#start = ids.length > 1 ? prng.below(ids.length) : 0;
   }
 
-  advance(): void {
+  /**
+   * Moves on to the next partition. The racks take turns to provide the leader. When their cycle
+   * and this one start over together, the same brokers would lead again (KAFKA-15354), so this cycle
+   * skips a broker.
+   */
+  advance(rackCount: number): void {
+    const { length } = this.#ids;
+    if (length === 0) return;
+    const placed = this.#sinceShuffle;
+    const isRepeating = placed > 0 && placed % length === 0 && placed % rackCount === 0;
     this.#taken = 0;
     this.#sinceShuffle += 1;
-    this.#start = this.#ids.length > 0 ? (this.#start + 1) % this.#ids.length : 0;
+    this.#start = (this.#start + (isRepeating ? 2 : 1)) % length;
   }
 
   take(): number | null {
@@ -213,9 +222,9 @@ class Racks {
   place(replicationFactor: number): number[] {
     this.#shuffleAfterARound();
     for (const { unfenced, reserved, fenced } of this.#racks) {
-      unfenced.advance();
-      reserved.advance();
-      fenced.advance();
+      unfenced.advance(this.#racks.length);
+      reserved.advance(this.#racks.length);
+      fenced.advance(this.#racks.length);
     }
     const first = this.#placeLeader("unfenced") ?? this.#placeLeader("reserved");
     if (first === null) throw new AssertionError("Cannot place a leader: every broker is fenced");

@@ -97,15 +97,34 @@ it("replica placement spreads the replicas of a partition evenly over racks", ()
   );
 });
 
-it("replica placement spreads leaders and replicas evenly over brokers", () => {
-  const brokers = [0, 1, 2, 3, 4, 5].map((id) => ({ id, rack: `rack-${id % 3}` }));
-  for (let seed = 0; seed < 20; seed++) {
-    const partitions = placed(brokers, { partitions: 60, replicationFactor: 3, seed });
-    expect(counts(partitions.map(([leader]) => leader))).toEqual([10, 10, 10, 10, 10, 10]);
-    const all = counts(partitions.flat());
-    expect(all).toHaveLength(6);
-    expect(Math.max(...all) - Math.min(...all)).toBeLessThanOrEqual(12);
-  }
+it("with equally sized racks, the numbers of partitions that brokers lead differ by at most one", () => {
+  const shapes = fc.record({
+    racks: fc.integer({ min: 1, max: 6 }),
+    perRack: fc.integer({ min: 1, max: 8 }),
+    partitions: fc.integer({ min: 1, max: 120 }),
+    replicationFactor: fc.integer({ min: 1, max: 5 }),
+    seed: fc.nat(),
+  });
+  const nineInThreeRacks = { racks: 3, perRack: 3, partitions: 9, replicationFactor: 3, seed: 1 };
+  fc.assert(
+    fc.property(shapes, ({ racks, perRack, ...request }) => {
+      const brokers = Array.from({ length: racks * perRack }, (_, id) => ({
+        id,
+        rack: `rack-${id % racks}`,
+      }));
+      fc.pre(request.replicationFactor <= brokers.length);
+      const spreadOf = (ids: readonly (number | undefined)[]): number => {
+        const perBroker = brokers.map(({ id }) => ids.filter((one) => one === id).length);
+        return Math.max(...perBroker) - Math.min(...perBroker);
+      };
+      const partitions = placed(brokers, request);
+      expect(spreadOf(partitions.map(([leader]) => leader))).toBeLessThanOrEqual(1);
+      // Each position in the lists of replicas is as even as the first one.
+      const maxSpread = request.partitions % brokers.length === 0 ? 0 : request.replicationFactor;
+      expect(spreadOf(partitions.flat())).toBeLessThanOrEqual(maxSpread);
+    }),
+    { numRuns: 300, examples: [[nineInThreeRacks]] },
+  );
 });
 
 it("replica placement depends on the seed", () => {
