@@ -4,19 +4,19 @@ import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
 import { ELR_FEATURE } from "../features/features.ts";
-import { METADATA_FEATURE, MetadataVersion } from "../features/metadata-version.ts";
+import { MetadataVersion } from "../features/metadata-version.ts";
 import { parseInteger, splitAtCommas, trimJava } from "../java/java-text.ts";
 import { MAX_RECORDS_PER_USER_OP } from "../model/decision.ts";
 import { isLongName, NAME_TOO_LONG } from "../model/long-names.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { topicNameRefusal } from "../model/topic-name.ts";
 import { CLIENT_METRICS_CONFIGS, clientMetricsRefusal } from "./client-metrics-config.ts";
-import { invalidConfig } from "./config-key.ts";
+import { type ConfigKey, invalidConfig } from "./config-key.ts";
 import type { ConfigResourceName } from "./config-records.ts";
 import { isTooLong, sizeRefusal, topicConfigRefusal, VALUE_TOO_LONG } from "./config-validation.ts";
 import { controllerConfigProblem } from "./controller-configs.ts";
-import { groupConfigRefusal, groupConfigsAt } from "./group-config.ts";
-import { topicConfigsAt } from "./topic-config.ts";
+import { GROUP_CONFIGS, groupConfigRefusal } from "./group-config.ts";
+import { TOPIC_CONFIGS } from "./topic-config.ts";
 
 export interface ConfigChange {
   readonly name: string;
@@ -36,6 +36,15 @@ interface AlterationContext {
   readonly forwarded: boolean;
 }
 
+const namesOf = (keys: readonly ConfigKey[]) => new Set(keys.map(({ name }) => name));
+
+/** By resource type. A broker accepts configs of any name. */
+const KNOWN_NAMES = new Map<number, ReadonlySet<string>>([
+  [ConfigResource.TOPIC, namesOf(TOPIC_CONFIGS)],
+  [ConfigResource.GROUP, namesOf(GROUP_CONFIGS)],
+  [ConfigResource.CLIENT_METRICS, namesOf(CLIENT_METRICS_CONFIGS)],
+]);
+
 /**
  * The configs that are set on a resource, without those that Kafka does not define for topics,
  * client metrics and groups.
@@ -46,22 +55,9 @@ export function knownConfigs(
 ): ReadonlyMap<string, string> {
   const configs = view.configs(resourceType, resourceName);
   if (configs.size === 0) return configs;
-  const known = knownNames(view, resourceType);
-  if (known === null || [...configs.keys()].every((name) => known.has(name))) return configs;
+  const known = KNOWN_NAMES.get(resourceType);
+  if (known === undefined || [...configs.keys()].every((name) => known.has(name))) return configs;
   return new Map([...configs].filter(([name]) => known.has(name)));
-}
-
-function knownNames(view: MetadataView, type: number): ReadonlySet<string> | null {
-  switch (type) {
-    case ConfigResource.TOPIC:
-      return new Set(topicConfigsAt(view.metadataVersion()).map(({ name }) => name));
-    case ConfigResource.GROUP:
-      return new Set(groupConfigsAt(view.featureLevel(METADATA_FEATURE)).map(({ name }) => name));
-    case ConfigResource.CLIENT_METRICS:
-      return new Set(CLIENT_METRICS_CONFIGS.map(({ name }) => name));
-    default:
-      return null;
-  }
 }
 
 /**

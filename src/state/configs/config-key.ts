@@ -8,9 +8,6 @@ import { SeededSet } from "../../base/seeded-keys.ts";
 import { hashOrder, stringHashCode } from "../java/hash-order.ts";
 import { doubleText, listItems, parseDouble, parseInteger, trimJava } from "../java/java-text.ts";
 
-/** The first metadata.version of Kafka 4.4. */
-export const KAFKA_4_4 = 31;
-
 export type ConfigType = "BOOLEAN" | "STRING" | "INT" | "LONG" | "DOUBLE" | "LIST";
 
 export interface ConfigKey {
@@ -29,11 +26,6 @@ export interface ConfigKey {
    * True for configs that Kafka defines for its own tests. They are shown only where they are set.
    */
   readonly internal?: boolean;
-  /**
-   * The metadata.version of the release that added the config; absent when all supported releases
-   * have it.
-   */
-  readonly since?: number;
 }
 
 export type ConfigValue = boolean | string | bigint | number | readonly string[];
@@ -89,11 +81,6 @@ export function parseConfigs(
 export function unknownName(keys: readonly ConfigKey[], names: Iterable<string>): string | null {
   const known = new Set(keys.map(({ name }) => name));
   return hashOrder(names, stringHashCode).find((name) => !known.has(name)) ?? null;
-}
-
-/** The configs that exist at a metadata.version. */
-export function keysAt<K extends ConfigKey>(keys: readonly K[], metadataVersion: number): K[] {
-  return keys.filter(({ since = 0 }) => since <= metadataVersion);
 }
 
 function parseType(key: ConfigKey, text: string): ConfigValue | Refusal {

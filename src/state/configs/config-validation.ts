@@ -15,7 +15,7 @@ import {
   unknownName,
 } from "./config-key.ts";
 import { staticTopicDefaults } from "./effective-config.ts";
-import { type TopicConfig, topicConfigsAt } from "./topic-config.ts";
+import { TOPIC_CONFIGS } from "./topic-config.ts";
 
 const MAX_BYTES_PER_CHARACTER = 3;
 export const VALUE_TOO_LONG = `The configuration value cannot be added because it exceeds the maximum value size of ${MAX_STRING_BYTES} bytes.`;
@@ -112,16 +112,16 @@ export function topicConfigRefusal(
 }
 
 function validate(
-  { keys, defaults }: ValidationBasis,
+  { defaults }: ValidationBasis,
   view: MetadataView,
   configs: Texts,
   before: Texts,
 ): Refusal | null {
-  const unknown = unknownName(keys, configs.keys());
+  const unknown = unknownName(TOPIC_CONFIGS, configs.keys());
   if (unknown !== null) return invalidConfig(`Unknown topic config name: ${unknown}`);
   if (defaults instanceof Refusal) return defaults;
   const values = new Map(defaults);
-  for (const key of keys) {
+  for (const key of TOPIC_CONFIGS) {
     const text = configs.get(key.name);
     if (text === undefined) continue;
     const value = parseConfig(key, text);
@@ -132,10 +132,8 @@ function validate(
   return problem === null ? null : invalidConfig(problem);
 }
 
-/** The inputs of the validation that all topics of a metadata.version share. */
+/** The inputs of the validation that all topics share. */
 interface ValidationBasis {
-  readonly level: number;
-  readonly keys: readonly TopicConfig[];
   readonly defaults: ReturnType<typeof parseConfigs>;
   /** The result for a topic that has no configs and had none; undefined until it is needed. */
   refusalWithoutConfigs: Refusal | null | undefined;
@@ -146,12 +144,10 @@ const BASES = new WeakMap<Texts, ValidationBasis>();
 
 function validationBasis(view: MetadataView): ValidationBasis {
   const { properties } = view.node;
-  const level = view.metadataVersion();
   let basis = BASES.get(properties);
-  if (basis?.level !== level) {
-    const keys = topicConfigsAt(level);
-    const defaults = parseConfigs(keys, staticTopicDefaults(properties));
-    basis = { level, keys, defaults, refusalWithoutConfigs: undefined };
+  if (basis === undefined) {
+    const defaults = parseConfigs(TOPIC_CONFIGS, staticTopicDefaults(properties));
+    basis = { defaults, refusalWithoutConfigs: undefined };
     BASES.set(properties, basis);
   }
   return basis;
@@ -203,10 +199,10 @@ function localRetentionProblem(values: Values, unit: "bytes" | "ms"): string | n
 }
 
 function copyLagProblem(values: Values, unit: "bytes" | "ms"): string | null {
-  const lag = values.get(`remote.copy.lag.${unit}`);
+  const lag = long(values, `remote.copy.lag.${unit}`);
   const local = long(values, `local.retention.${unit}`);
   const kept = local === AS_RETENTION ? long(values, `retention.${unit}`) : local;
-  if (typeof lag !== "bigint" || lag <= 0n || kept < 0n || lag <= kept) return null;
+  if (lag <= 0n || kept < 0n || lag <= kept) return null;
   const reason = `Value must not exceed local.retention.${unit} (effective value: ${kept})`;
   return invalidValue(`remote.copy.lag.${unit}`, String(lag), reason);
 }

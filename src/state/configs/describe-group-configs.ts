@@ -1,6 +1,5 @@
 /** Describes the configs of a group. */
 
-import { METADATA_FEATURE } from "../features/metadata-version.ts";
 import { hashOrder, stringHashCode } from "../java/hash-order.ts";
 import { listItems } from "../java/java-text.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
@@ -15,18 +14,17 @@ import {
   type Synonym,
 } from "./described-config.ts";
 import { ConfigSource } from "./effective-config.ts";
-import { type GroupConfig, groupConfigsAt } from "./group-config.ts";
+import { GROUP_CONFIGS, type GroupConfig } from "./group-config.ts";
 
 /** In the order of Kafka's hash table. */
 export function describeGroupConfigs(view: MetadataView, resourceName: string): DescribedConfig[] {
   const own = knownConfigs(view, { resourceType: ConfigResource.GROUP, resourceName });
   const layers = nodeLayers(view);
-  const configs = groupConfigsAt(view.featureLevel(METADATA_FEATURE));
-  const setInternal = configs.filter(({ name, internal, synonym }) => {
+  const setInternal = GROUP_CONFIGS.filter(({ name, internal, synonym }) => {
     const isSet = own.has(name) || (synonym !== null && layers.properties.has(synonym));
     return internal && isSet;
   });
-  const others = configs.filter(({ internal }) => !internal);
+  const others = GROUP_CONFIGS.filter(({ internal }) => !internal);
   return [setInternal, others]
     .flatMap((some) => hashOrder(some, ({ name }) => stringHashCode(name)))
     .map((config) => describeOne(config, own, layers));

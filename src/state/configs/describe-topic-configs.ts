@@ -12,16 +12,15 @@ import {
   nodeSynonyms,
 } from "./described-config.ts";
 import { ConfigSource } from "./effective-config.ts";
-import { inMilliseconds, type TopicConfig, topicConfigsAt } from "./topic-config.ts";
+import { inMilliseconds, TOPIC_CONFIGS, type TopicConfig } from "./topic-config.ts";
 
 /** In the order of Kafka's hash table. */
 export function describeTopicConfigs(view: MetadataView, resourceName: string): DescribedConfig[] {
   const own = knownConfigs(view, { resourceType: ConfigResource.TOPIC, resourceName });
   const layers = nodeLayers(view);
-  const configs = topicConfigsAt(view.metadataVersion());
-  const setInternal = configs.filter(({ name, internal }) => internal && own.has(name));
+  const setInternal = TOPIC_CONFIGS.filter(({ name, internal }) => internal && own.has(name));
   const others = hashOrder(
-    configs.filter(({ internal }) => !internal),
+    TOPIC_CONFIGS.filter(({ internal }) => !internal),
     ({ name }) => stringHashCode(name),
   );
   return [...setInternal, ...others].map((config) => describeOne(config, own, layers));

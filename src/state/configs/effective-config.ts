@@ -6,7 +6,7 @@
 import { present } from "../../base/assert.ts";
 import { cacheEncoded } from "../../protocol/codec.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
-import { inMilliseconds, TOPIC_CONFIGS, type TopicConfig, topicConfigsAt } from "./topic-config.ts";
+import { inMilliseconds, TOPIC_CONFIGS, type TopicConfig } from "./topic-config.ts";
 
 /** The source of a value, as in DescribeConfigs and CreateTopics. */
 export const ConfigSource = {
@@ -43,11 +43,10 @@ export function effectiveTopicConfigs(
   overrides: ReadonlyMap<string, string>,
 ): readonly EffectiveConfig[] {
   const layers = brokerLayers(view);
-  return overrides.size === 0 ? defaultsOf(view, layers) : resolveAll(view, overrides, layers);
+  return overrides.size === 0 ? defaultsOf(view, layers) : resolveAll(overrides, layers);
 }
 
 interface Defaults {
-  readonly level: number;
   readonly layers: readonly Layer[];
   readonly configs: readonly EffectiveConfig[];
 }
@@ -60,22 +59,18 @@ const DEFAULTS = new WeakMap<ReadonlyMap<string, string>, Defaults>();
 
 function defaultsOf(view: MetadataView, layers: readonly Layer[]): readonly EffectiveConfig[] {
   const { properties } = view.node;
-  const level = view.metadataVersion();
   const known = DEFAULTS.get(properties);
-  const isCurrent =
-    known?.level === level && known.layers.every(({ values }, i) => values === layers[i]?.values);
-  if (known !== undefined && isCurrent) return known.configs;
-  const configs = cacheEncoded(resolveAll(view, new Map(), layers));
-  DEFAULTS.set(properties, { level, layers, configs });
+  if (known?.layers.every(({ values }, i) => values === layers[i]?.values)) return known.configs;
+  const configs = cacheEncoded(resolveAll(new Map(), layers));
+  DEFAULTS.set(properties, { layers, configs });
   return configs;
 }
 
 function resolveAll(
-  view: MetadataView,
   overrides: ReadonlyMap<string, string>,
   layers: readonly Layer[],
 ): EffectiveConfig[] {
-  return topicConfigsAt(view.metadataVersion())
+  return TOPIC_CONFIGS
     .filter(({ name, internal = false }) => !internal || overrides.has(name))
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .map((config) => ({

@@ -13,8 +13,6 @@ import {
   invalidConfig,
   invalidValue,
   javaList,
-  KAFKA_4_4,
-  keysAt,
   parseConfigs,
   unknownName,
 } from "./config-key.ts";
@@ -57,7 +55,6 @@ export const GROUP_CONFIGS: readonly GroupConfig[] = [
     default: "",
     distinct: true,
     synonym: "group.streams.rack.aware.assignment.tags",
-    since: KAFKA_4_4,
   },
   internal({ ...integer("streams.acceptable.recovery.lag", 10_000, 0n), type: "LONG" }),
   {
@@ -65,10 +62,9 @@ export const GROUP_CONFIGS: readonly GroupConfig[] = [
     type: "STRING",
     default: null,
     synonym: "group.streams.assignors",
-    since: KAFKA_4_4,
   },
-  { ...text("errors.deadletterqueue.topic.name", ""), since: KAFKA_4_4 },
-  { ...flag("errors.deadletterqueue.copy.record.enable", "false", false), since: KAFKA_4_4 },
+  text("errors.deadletterqueue.topic.name", ""),
+  flag("errors.deadletterqueue.copy.record.enable", "false", false),
 ];
 
 /** The default of group.streams.assignors. */
@@ -112,21 +108,15 @@ export const GROUP_LIMITS: readonly GroupLimit[] = [
 type Texts = ReadonlyMap<string, string>;
 type Values = ReadonlyMap<string, ConfigValue>;
 
-/** The group configs that exist at a metadata.version. */
-export function groupConfigsAt(metadataVersion: number): readonly GroupConfig[] {
-  return keysAt(GROUP_CONFIGS, metadataVersion);
-}
-
 /** Validates the configs of a group. Error code: INVALID_CONFIG. */
 export function groupConfigRefusal(view: MetadataView, configs: Texts): Refusal | null {
-  const keys = groupConfigsAt(view.metadataVersion());
-  const unknown = unknownName(keys, configs.keys());
+  const unknown = unknownName(GROUP_CONFIGS, configs.keys());
   if (unknown !== null) return invalidConfig(`Unknown group config name: ${unknown}`);
   const tags = listItems(configs.get("streams.rack.aware.assignment.tags") ?? "");
   if (new SeededSet(tags).size !== tags.length) {
     return invalidConfig("streams.rack.aware.assignment.tags must not contain duplicate tag keys.");
   }
-  const values = parseConfigs(keys, configs);
+  const values = parseConfigs(GROUP_CONFIGS, configs);
   if (values instanceof Refusal) return values;
   const given = new Map([...values].filter(([name]) => configs.has(name)));
   const { properties } = view.node;
@@ -199,7 +189,7 @@ function text(name: string, byDefault: string): GroupConfig {
 }
 
 function internal(config: GroupConfig): GroupConfig {
-  return { ...config, internal: true, since: KAFKA_4_4 };
+  return { ...config, internal: true };
 }
 
 function range(kind: string, name: string, min: bigint, max: bigint): GroupLimit {

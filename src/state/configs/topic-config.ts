@@ -9,8 +9,6 @@ import {
   type ConfigValue,
   invalidValue,
   javaList,
-  KAFKA_4_4,
-  keysAt,
 } from "./config-key.ts";
 
 /** A broker config that sets the default of a topic config. */
@@ -61,14 +59,11 @@ export const TOPIC_CONFIGS: readonly TopicConfig[] = [
     synonym("log.retention.hours", "INT", "168", HOUR_MS),
   ]),
   number("max.message.bytes", "INT", "1048588", { min: 0n, synonym: "message.max.bytes" }),
-  {
-    ...number("max.decompressed.message.bytes", "INT", "2147483639", {
+  number("max.decompressed.message.bytes", "INT", "2147483639", {
       min: 1n,
       max: 2_147_483_639n,
       synonym: "max.decompressed.message.bytes",
     }),
-    since: KAFKA_4_4,
-  },
   number("index.interval.bytes", "INT", "4096", { min: 0n, synonym: "log.index.interval.bytes" }),
   cleaning("delete.retention.ms", "86400000", 0n),
   cleaning("min.compaction.lag.ms", "0", 0n),
@@ -125,19 +120,13 @@ export const TOPIC_CONFIGS: readonly TopicConfig[] = [
   number("local.retention.ms", "LONG", "-2", { min: -2n, synonym: "log.local.retention.ms" }),
   number("local.retention.bytes", "LONG", "-2", { min: -2n, synonym: "log.local.retention.bytes" }),
   flag("remote.log.copy.disable", null),
-  {
-    ...number("remote.copy.lag.ms", "LONG", "0", { min: -1n, synonym: "log.remote.copy.lag.ms" }),
-    since: KAFKA_4_4,
-  },
-  {
-    ...number("remote.copy.lag.bytes", "LONG", "-1", {
+  number("remote.copy.lag.ms", "LONG", "0", { min: -1n, synonym: "log.remote.copy.lag.ms" }),
+  number("remote.copy.lag.bytes", "LONG", "-1", {
       min: -1n,
       synonym: "log.remote.copy.lag.bytes",
     }),
-    since: KAFKA_4_4,
-  },
   flag("remote.log.delete.on.disable", null),
-  { ...flag("errors.deadletterqueue.group.enable", null), since: KAFKA_4_4 },
+  flag("errors.deadletterqueue.group.enable", null),
   {
     name: "internal.segment.bytes",
     type: "INT",
@@ -146,11 +135,6 @@ export const TOPIC_CONFIGS: readonly TopicConfig[] = [
     internal: true,
   },
 ];
-
-/** The topic configs that exist at a metadata.version. */
-export function topicConfigsAt(metadataVersion: number): readonly TopicConfig[] {
-  return keysAt(TOPIC_CONFIGS, metadataVersion);
-}
 
 /** Converts a broker's value to the unit of the topic config. An invalid number counts as 0. */
 export function inMilliseconds({ unitMs }: ConfigSynonym, text: string): string {

@@ -28,8 +28,6 @@ export const SHUTDOWNS: ReadonlySet<string> = new Set([
   "unregisterBroker",
 ]);
 const ELECTION_FIELDS = /\.(leader|isr|eligibleLeaderReplicas|lastKnownElr)(\[\d+\])?$/;
-const NEWER_CONFIG =
-  /\.configs\.\[(errors\.deadletterqueue\..*|max\.decompressed\.message\.bytes|remote\.copy\.lag\.(bytes|ms)|streams\.assignor\.name|streams\.rack\.aware\.assignment\.tags)\]$/;
 
 export const EXPLAINED: readonly Explained[] = [
   {
@@ -110,13 +108,6 @@ export const EXPLAINED: readonly Explained[] = [
       deviations.every(({ path }) => ELECTION_FIELDS.test(path)),
   },
   {
-    name: "configs that 4.4 brought, below its metadata.version",
-    row: "configs of a newer release",
-    reason: "The metadata.version decides, not the build.",
-    matches: ({ deviations }) =>
-      deviations.every(({ path, ours }) => NEWER_CONFIG.test(path) && ours === undefined),
-  },
-  {
     name: "configs that a controller does not apply",
     isRare: true,
     row: "dynamic configs of a controller",
@@ -130,10 +121,7 @@ export const EXPLAINED: readonly Explained[] = [
     reason: "Quorate does not include the documentation of Kafka's configs.",
     matches: ({ api, deviations }) =>
       api === "describeConfigs" &&
-      deviations.every(({ path, apache, ours }) => {
-        const isText = path.endsWith(".documentation") && apache !== null && ours === null;
-        return isText || (NEWER_CONFIG.test(path) && ours === undefined);
-      }),
+      deviations.every(({ path, apache, ours }) => path.endsWith(".documentation") && apache !== null && ours === null),
   },
   {
     name: "segment.bytes below 1 MiB",

@@ -5,7 +5,7 @@
  */
 
 import { expect, test } from "vitest";
-import { topicConfigsAt } from "../../../src/state/configs/topic-config.ts";
+import { TOPIC_CONFIGS } from "../../../src/state/configs/topic-config.ts";
 import { ConfigResource } from "../../../src/state/model/metadata-view.ts";
 import {
   altering,
@@ -64,7 +64,7 @@ test("one request sets a config of 1,100 topics and resets all their other confi
   const tenant = new TenantCluster();
   const names = topicNames(1100);
   tenant.forward("createTopics", creating(names));
-  const configs = topicConfigsAt(tenant.view().metadataVersion()).map(({ name }) =>
+  const configs = TOPIC_CONFIGS.map(({ name }) =>
     name === RETENTION.name ? RETENTION : { name, value: null, configOperation: DELETE },
   );
   expect(errorCounts(tenant.forward("incrementalAlterConfigs", altering(names, configs)))).toEqual({

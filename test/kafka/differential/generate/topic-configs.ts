@@ -52,21 +52,11 @@ const GOOD: Readonly<Record<string, readonly string[]>> = {
   "local.retention.bytes": ["-2", "1000"],
   "remote.log.copy.disable": ["false"],
   "remote.log.delete.on.disable": ["false"],
-};
-
-/** Configs of release 4.4. Quorate accepts them from the metadata.version of that release on. */
-const GOOD_SINCE_4_4: Readonly<Record<string, readonly string[]>> = {
   "errors.deadletterqueue.group.enable": ["true", "false"],
   "max.decompressed.message.bytes": ["1", "2147483639"],
   "remote.copy.lag.bytes": ["-1", "1"],
   "remote.copy.lag.ms": ["-1", "0", "1"],
 };
-const LEVEL_4_4 = 33;
-
-function valuesAt({ model }: Context): Readonly<Record<string, readonly string[]>> {
-  const level = model.features.get("metadata.version") ?? 0;
-  return level >= LEVEL_4_4 ? { ...GOOD, ...GOOD_SINCE_4_4 } : GOOD;
-}
 
 const BAD_VALUES = [
   "",
@@ -98,19 +88,19 @@ const BAD_VALUES = [
 export function someConfigName(context: Context): string {
   const { random } = context;
   return random.chance(0.93)
-    ? random.pick(Object.keys(valuesAt(context)))
+    ? random.pick(Object.keys(GOOD))
     : random.pick(WRONG_NAMES);
 }
 
 function goodConfig(context: Context): NamedValue {
-  const [name, values] = context.random.pick(Object.entries(valuesAt(context)));
+  const [name, values] = context.random.pick(Object.entries(GOOD));
   return { name, value: context.random.pick(values) };
 }
 
 export function someValueOf(context: Context, name: string): string | null {
   const { random } = context;
   return random.oneOf<string | null>([
-    [75, () => random.pick(valuesAt(context)[name] ?? ["1"])],
+    [75, () => random.pick(GOOD[name] ?? ["1"])],
     [22, () => random.pick(BAD_VALUES)],
     [3, () => null],
   ]);

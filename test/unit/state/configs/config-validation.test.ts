@@ -75,12 +75,8 @@ describe("invalid topic configs", () => {
     );
   });
 
-  it("topic configs of a later metadata.version are unknown", () => {
-    const later = { "errors.deadletterqueue.group.enable": "true" };
-    expect(problem(later, viewAt(31))).toBeNull();
-    expect(problem(later, viewAt(30))).toBe(
-      "Unknown topic config name: errors.deadletterqueue.group.enable",
-    );
+  it("a topic config of Kafka 4.4 is accepted at the metadata.version of 4.0", () => {
+    expect(problem({ "errors.deadletterqueue.group.enable": "true" }, viewAt(25))).toBeNull();
   });
 
   it("topic configs are validated in Kafka's order, not in that of the request", () => {

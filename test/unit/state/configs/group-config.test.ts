@@ -64,10 +64,8 @@ describe("group configs", () => {
     );
   });
 
-  it("group configs of a later metadata.version are unknown", () => {
-    expect(problem({ "streams.assignor.name": "sticky" }, {}, 30)).toBe(
-      "Unknown group config name: streams.assignor.name",
-    );
+  it("a group config of Kafka 4.4 is accepted at the metadata.version of 4.0", () => {
+    expect(problem({ "streams.assignor.name": "sticky" }, {}, 25)).toBeNull();
   });
 
   it.each([
