@@ -50,6 +50,8 @@ interface CreateTopicsContext {
   readonly prng: Prng;
   /** Version of the request. Since version 5 the response contains the configs of the topics. */
   readonly version: number;
+  /** Leaves the configs out of the response in every version. */
+  readonly omitsConfigs?: boolean;
   /** num.partitions and default.replication.factor, for requests with -1. */
   readonly defaults: { readonly partitions: number; readonly replicationFactor: number };
   readonly permissions: Pick<TopicPermissions, "mayCreate" | "mayDescribeConfigs">;
@@ -250,7 +252,7 @@ function createdTopic(
       topicConfigErrorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
       configs: [],
     };
-  const hasConfigs = context.version >= FIRST_VERSION_WITH_CONFIGS;
+  const hasConfigs = context.version >= FIRST_VERSION_WITH_CONFIGS && !context.omitsConfigs;
   const configs = hasConfigs ? effectiveTopicConfigs(view, overridesOf(requested)) : [];
   const replicationFactor = placed[0]?.replicas.length ?? USE_DEFAULT;
   return {

@@ -100,7 +100,7 @@ describe("the limit on the number of stored responses", () => {
 
 describe("the limit on the size of stored responses", () => {
   /** The size of the response to the creation of one topic. */
-  const BYTES = 1264;
+  const BYTES = 41;
   const NAMES = ["a", "b", "c", "d", "e"];
   const FULL = `The limit on stored responses is reached: ${4 * BYTES} bytes. Retry when some have expired.`;
   const USED_UP = `The limit on responses stored for User:a is reached: ${BYTES} bytes. Retry when some have expired.`;
@@ -108,7 +108,7 @@ describe("the limit on the size of stored responses", () => {
 
   beforeEach(() => {
     ({ cluster, admin } = clusterForKeys({
-      "quorate.idempotency.max.bytes": "5000",
+      "quorate.idempotency.max.bytes": String(4 * BYTES),
       "super.users": ["User:admin", ...NAMES.map((name) => `User:${name}`)].join(";"),
     }));
     clients = NAMES.map((name) => admin.newClient(`User:${name}`));
@@ -179,6 +179,13 @@ describe("the limit for one principal", () => {
   });
 });
 
+test("The stored response to the creation of a topic does not contain the topic's configs", () => {
+  admin.ask(create("orders", keyed("k")));
+  const replayed = admin.ask(create("orders", keyed("k")));
+  expect(written(replayed).replayed).toBe(true);
+  expect(topicOf(replayed)).toMatchObject({ numPartitions: 1, replicationFactor: 1, configs: [] });
+});
+
 test("A periodic task removes expired responses with one batch", () => {
   for (const name of ["a", "b"]) admin.ask(create(name, keyed(name, { retentionMs: 2000 })));
   admin.ask(create("c", keyed("c")));
@@ -203,9 +210,14 @@ describe("one batch for a change and its response", () => {
   it("A change that is too large for one batch with its response is refused", () => {
     const value = Array.from({ length: 3000 }, (_, i) => `${i}:${i}`).join(",");
     const configs = [{ name: "follower.replication.throttled.replicas", value }];
-    const topics = Array.from({ length: 40 }, (_, i) => {
+    const accepted = Array.from({ length: 40 }, (_, i) => {
       return { name: `t${i}`, numPartitions: 1, replicationFactor: 1, configs };
     });
+    // The cluster has one broker, so each of these adds an error message to the response.
+    const refused = Array.from({ length: 3500 }, (_, i) => {
+      return { name: `r${i}`, numPartitions: 1, replicationFactor: 2 };
+    });
+    const topics = [...accepted, ...refused];
     const before = cluster.status(admin.target).logEndOffset;
     const message =
       "The operation and its response are too large for one batch: send it without an idempotency key or in parts.";

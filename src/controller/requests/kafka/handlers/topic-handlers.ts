@@ -77,6 +77,9 @@ export const TOPIC_HANDLERS = {
         decideCreateTopics(request, view, {
           prng: scope.prng,
           version: context.version,
+          // The gateway does not use them, and its responses are stored in the log, where the
+          // configs would take five times as much space as the topic.
+          omitsConfigs: context.responder.transport === "http",
           defaults: {
             partitions: scope.settings.config.numPartitions,
             replicationFactor: scope.settings.config.defaultReplicationFactor,
