@@ -173,14 +173,18 @@ export function whyIgnored(
   return invalidValue(name, value, `Expected a value of type ${type}`);
 }
 
-/** log.retention.hours, for example, has the dynamic synonym log.retention.ms. */
 function staticAdvice(name: string): string {
+  const dynamic = dynamicSynonymOf(name);
+  return dynamic === null
+    ? "Set it in the properties file of the broker, and restart the broker."
+    : `Set ${dynamic} instead.`;
+}
+
+/** For example log.retention.ms for log.retention.hours; null if there is none. */
+export function dynamicSynonymOf(name: string): string | null {
   const { synonyms = [] } =
     TOPIC_CONFIGS.find((config) => config.synonyms.some((one) => one.name === name)) ?? {};
-  const dynamic = synonyms.find((one) => DYNAMIC.has(one.name));
-  return dynamic === undefined
-    ? "Set it in the properties file of the broker, and restart the broker."
-    : `Set ${dynamic.name} instead.`;
+  return synonyms.find((one) => DYNAMIC.has(one.name))?.name ?? null;
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import type { ConfigResourceRef } from "../../../src/controller/call-data/api.ts";
+import { staticPropertyProblem } from "../../../src/controller/config/properties/static-advice.ts";
 import { whyIgnored } from "../../../src/state/configs/broker-config.ts";
 import { rejectionRisk } from "../../../src/state/configs/broker-validation.ts";
 import { ConfigOperation } from "../../../src/state/configs/config-resources.ts";
@@ -192,7 +193,7 @@ export function alteration({ type, name }: ConfigResourceRef, changes: readonly 
 function requireApplicable(broker: ConfigResourceRef, changes: readonly ConfigChange[]): void {
   for (const { name, value, operation } of changes) {
     if (value === null || operation === "SUBTRACT") continue;
-    const problem = whyIgnored(name, value, { perBroker: broker.name !== "" });
+    const problem = staticPropertyProblem(name) ?? whyIgnored(name, value, { perBroker: broker.name !== "" });
     if (problem !== null) throw kafkaError("INVALID_CONFIG", problem);
   }
 }

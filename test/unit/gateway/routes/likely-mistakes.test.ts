@@ -17,7 +17,18 @@ beforeAll(async () => {
 const needsBroker = (name: string) =>
   `Only a broker can validate ${name}, and a value that it rejects disables its other dynamic configs too. Set it with \`kafka-configs.sh --bootstrap-server <broker>\`.`;
 
+const ofControllers = (name: string) =>
+  `${name} is not a dynamic config. Set it in the controllers' properties, and restart the controllers. See docs/reference/configuration.md#set-properties.`;
+
 test.each([
+  ["/broker-configs", "default.replication.factor=3", ofControllers("default.replication.factor")],
+  ["/brokers/11/configs", "num.partitions=3", ofControllers("num.partitions")],
+  ["/broker-configs", "quorate.max.partitions=9", ofControllers("quorate.max.partitions")],
+  [
+    "/broker-configs",
+    "remote.log.storage.system.enable=true",
+    "remote.log.storage.system.enable is not a dynamic config. Brokers and controllers each read it from their own properties. Change it there, and restart them. See docs/reference/configuration.md#set-properties.",
+  ],
   ["/broker-configs", "num.replica.fetchers=4", needsBroker("num.replica.fetchers")],
   ["/broker-configs", "log.local.retention.ms=-1", needsBroker("log.local.retention.ms")],
   ["/brokers/11/configs", "log.cleaner.threads=4", needsBroker("log.cleaner.threads")],
