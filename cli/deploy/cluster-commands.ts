@@ -162,6 +162,7 @@ async function create(given: string | undefined, options: Options): Promise<void
   const { access_token: token, bridge_command: bridge, url = options.url } = value;
   note(`Cluster ${value.name ?? name} has the id ${value.cluster_id} and the URL ${url}`);
   if (value.name !== undefined) noteFreePlan(value.voters.length);
+  for (const warning of value.warnings) note(warning);
   if (token !== undefined) note("Keep the access token of its administrator, for QUORATE_TOKEN:");
   show({ value, lines: token === undefined ? [] : [token] });
   if (bridgeTokenFile !== undefined) {

@@ -42,6 +42,8 @@ export interface DevCluster {
   readonly bridgeTokenFile: string;
   /** For the link to the console. Unlike the stored tokens it is printed, so it expires. */
   readonly consoleToken: string;
+  /** From the creation of the cluster; none if it existed. */
+  readonly warnings: readonly string[];
 }
 
 const CONSOLE_TOKEN_SECONDS = 86_400;
@@ -75,9 +77,8 @@ export async function openCluster(options: ClusterOptions): Promise<DevCluster> 
   if (isNew && existsSync(tokenFile)) requireSameWorker(options);
   if (isNew) for (const path of [brokerFile(data), tokenFile]) rmSync(path, { force: true });
   // After an interrupted first start, the repeated request finishes the same cluster.
-  if (!existsSync(tokenFile)) {
-    writeDurableFile(tokenFile, `${await createCluster(deployment, options)}\n`);
-  }
+  const created = existsSync(tokenFile) ? null : await createCluster(deployment, options);
+  if (created !== null) writeDurableFile(tokenFile, `${created.token}\n`);
   const stored = isNew ? properties : registered.properties;
   if (Object.entries(properties).some(([name, value]) => stored[name] !== value))
     await deployment.registry.update(DEFAULT_CLUSTER, { properties: { ...stored, ...properties } });
@@ -90,7 +91,8 @@ export async function openCluster(options: ClusterOptions): Promise<DevCluster> 
     description: "link to the console",
     expires_in_seconds: CONSOLE_TOKEN_SECONDS,
   });
-  return { isNew, client, adminToken, bridgeTokenFile, consoleToken: value.access_token };
+  const warnings = created?.warnings ?? [];
+  return { isNew, client, adminToken, bridgeTokenFile, consoleToken: value.access_token, warnings };
 }
 
 /** A new cluster replaces the stored token, which the cluster of a renamed Worker still needs. */
@@ -104,8 +106,11 @@ function requireSameWorker({ data, worker }: ClusterOptions): void {
   throw new Error(lines.join("\n"));
 }
 
-/** Returns the first access token. */
-async function createCluster(deployment: QuorateClient, options: ClusterOptions): Promise<string> {
+/** Returns the first access token, and the warnings of the response. */
+async function createCluster(
+  deployment: QuorateClient,
+  options: ClusterOptions,
+): Promise<{ token: string; warnings: readonly string[] }> {
   const { kafkaPort = DEFAULT_KAFKA_PORT, controllerCount, release } = options;
   // A cluster keeps its ports, so it must not get one that another program uses.
   const advice = "Choose other ports with --kafka-port, as in: npm start -- --kafka-port 9193";
@@ -114,10 +119,12 @@ async function createCluster(deployment: QuorateClient, options: ClusterOptions)
   );
   const properties = { ...options.firstProperties, ...options.properties };
   const { value } = await deployment.cluster.create({ first_port: kafkaPort, release, properties });
-  if (value.access_token !== undefined) return value.access_token;
+  const { access_token: token, warnings } = value;
+  if (token !== undefined) return { token, warnings };
   // A cluster that requires no authentication has no first token.
   const { accessTokens } = gatewayClient({ url: options.url });
-  return (await accessTokens.create({ principal: DEFAULT_ADMIN_PRINCIPAL })).value.access_token;
+  const created = await accessTokens.create({ principal: DEFAULT_ADMIN_PRINCIPAL });
+  return { token: created.value.access_token, warnings };
 }
 
 /**

@@ -76,11 +76,16 @@ async function updateFeature(
   if (level === current) return changeOutput(`${has} Nothing was changed.`, fields);
   const needed = level > current ? "upgrade" : "downgrade";
   if (verb !== needed) throw usageError(`${has} Use \`quorate feature ${needed}\`.`);
-  if (options.dryRun || !options.yes) await features.update({ data, validate_only: true });
-  if (options.dryRun) return changeOutput(`Would ${verb} ${change}.`, fields);
-  await confirm(options, `This ${verb}s ${change}. ${risk}`);
-  await features.update({ data });
-  return changeOutput(`${name} now has level ${levelText(name, level)}.`, fields);
+  const send = async (validate_only: boolean, sentence: string): Promise<string> => {
+    const { warnings } = (await features.update({ data, validate_only })).value;
+    return [sentence, ...warnings].join(" ");
+  };
+  if (options.dryRun) return changeOutput(await send(true, `Would ${verb} ${change}.`), fields);
+  if (!options.yes) await confirm(options, await send(true, `This ${verb}s ${change}. ${risk}`));
+  return changeOutput(
+    await send(false, `${name} now has level ${levelText(name, level)}.`),
+    fields,
+  );
 }
 
 function parseLevel(feature: string, text: string): number {

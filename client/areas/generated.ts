@@ -1380,11 +1380,14 @@ export class FeaturesEndpoints extends Area {
     return this.calls.call("getFeature", { params: { feature_name: featureName } }, options);
   }
 
-  /** Update feature levels. The updates are atomic. Level 0 disables a feature. */
+  /**
+   * Update feature levels. The updates are atomic. Level 0 disables a feature.
+   * @returns Updated, or valid with validate_only.
+   */
   update(
     body: types.UpdateFeaturesRequest,
     options: common.WriteOptions = {},
-  ): Promise<ApiResponse<null>> {
+  ): Promise<ApiResponse<types.FeatureUpdateResult>> {
     return this.calls.call("updateFeatures", { body }, options);
   }
 }

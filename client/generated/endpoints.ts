@@ -130,7 +130,7 @@ export interface Responses {
   alterClientQuotas: null;
   listFeatures: types.KafkaFeatureList;
   getFeature: types.KafkaFeature;
-  updateFeatures: null;
+  updateFeatures: types.FeatureUpdateResult;
   listSnapshots: types.KafkaSnapshotList;
   createSnapshot: types.SnapshotCreation;
   downloadSnapshot: string;

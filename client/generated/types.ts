@@ -94,6 +94,11 @@ export interface KafkaClusterCreated {
   }[];
   /** The level of each feature, by its name. */
   readonly features: { readonly [name: string]: number };
+  /**
+   * Side effects of the feature levels. With eligible leader replicas, a cluster-wide
+   * min.insync.replicas overrides the brokers' properties files.
+   */
+  readonly warnings: readonly string[];
   /** The first access token. Repeating the request returns it again while it is valid. */
   readonly access_token?: string | undefined;
 }
@@ -317,6 +322,14 @@ export interface KafkaFeatureList {
   readonly metadata: ListMetadata;
   /** The items. */
   readonly data: readonly KafkaFeature[];
+}
+
+export interface FeatureUpdateResult {
+  /**
+   * Side effects of the feature levels. With eligible leader replicas, a cluster-wide
+   * min.insync.replicas overrides the brokers' properties files.
+   */
+  readonly warnings: readonly string[];
 }
 
 export interface QuorumReplica {

@@ -4,6 +4,11 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
+import {
+  hasElr,
+  minIsrWarning,
+  staticMinIsr,
+} from "../../../src/state/features/cluster-min-isr.ts";
 import { levelName, METADATA_FEATURE } from "../../../src/state/features/metadata-version.ts";
 import { newUuid } from "../../../workers/gateway/http/kafka-uuid.ts";
 import { whileLocked } from "../../storage/data/data-lock.ts";
@@ -67,6 +72,8 @@ export async function format(options: FormatOptions, print: (line: string) => vo
       writeMetadataDirectory(metadataDirectory, { ...document, accessToken }, { mayStartEmpty }),
     );
     if (!mayStartEmpty) print("The controller recovers from the other voters before it votes.");
+    else if (hasElr(document.features) && !options.noInitialControllers)
+      print(minIsrWarning(staticMinIsr(file.config.properties)));
   }
   for (const directory of empty.filter((one) => one !== metadataDirectory)) {
     print(`Formatting data directory ${directory} with ${level}.`);

@@ -12,6 +12,7 @@ import { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import { FailureDetector } from "../../state/brokers/failure-detector.ts";
 import type { ListenerChecks } from "../../state/brokers/listener-checks.ts";
 import { isMaintenanceChanging } from "../../state/brokers/maintenance-progress.ts";
+import { minIsrWarningFor } from "../../state/features/cluster-min-isr.ts";
 import { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import { administratorProblem } from "../config/administrator.ts";
 import type { Settings } from "../config/settings.ts";
@@ -101,6 +102,8 @@ export class ActiveController {
     const { document, config } = settings;
     const context = { config, nowMs: this.#parts.clock.timeMs(nowMs) };
     const bootstrap = missingBootstrapRecords(metadata.view(), document, context);
+    const reason = minIsrWarningFor(metadata.view(), bootstrap);
+    if (reason !== null) this.#parts.events.add("configuration-warning", { reason });
     const first = bootstrap.length > 0 ? bootstrap : electionRecords(replica.lastLeaderChange);
     this.pipeline.append({ records: first, atomic: true });
     metadata.log.applyAll();

@@ -5,6 +5,7 @@
 
 import { Refusal } from "../../base/refusal.ts";
 import { NO_ELECTION } from "../../raft/storage/election-store.ts";
+import { staticMinIsr } from "../../state/features/cluster-min-isr.ts";
 import { resolveFormat } from "../../state/features/format-levels.ts";
 import type { ApiFailure } from "../call-data/api.ts";
 import type { FormatDocument } from "../call-data/format-document.ts";
@@ -22,6 +23,8 @@ export interface FormatLevelsReply {
   readonly kind: "format-levels";
   readonly metadataVersion: number;
   readonly features: Readonly<Record<string, number>>;
+  /** The controller's min.insync.replicas, which eligible leader replicas make cluster-wide. */
+  readonly minIsr: string;
 }
 
 type Refused = Extract<ApiFailure, { kind: "refused" }>;
@@ -79,19 +82,23 @@ export function formatController(
 /**
  * Resolves a release and explicit feature levels to the levels of a new cluster, or refuses them.
  */
-export function resolveLevels({
-  release,
-  features,
-}: {
-  readonly release: string | null;
-  readonly features: Readonly<Record<string, number>>;
-}): FormatLevelsReply | Refused {
+export function resolveLevels(
+  {
+    release,
+    features,
+  }: {
+    readonly release: string | null;
+    readonly features: Readonly<Record<string, number>>;
+  },
+  properties: ReadonlyMap<string, string>,
+): FormatLevelsReply | Refused {
   const resolved = resolveFormat({ release, features });
   if (resolved instanceof Refusal) return refused(resolved.message ?? "");
   return {
     kind: "format-levels",
     metadataVersion: resolved.metadataVersion,
     features: resolved.features,
+    minIsr: staticMinIsr(properties),
   };
 }
 

@@ -139,8 +139,8 @@ export const nodeCalls = {
       features: v.record(shortText, v.number()),
     },
     servedBy: "node",
-    execute: (_: CalledNode, request, reply: Send<FormatLevelsReply>) =>
-      reply(resolveLevels(request)),
+    execute: (node: CalledNode, request, reply: Send<FormatLevelsReply>) =>
+      reply(resolveLevels(request, node.config.properties)),
   }),
 };
 

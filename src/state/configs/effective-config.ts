@@ -70,8 +70,7 @@ function resolveAll(
   overrides: ReadonlyMap<string, string>,
   layers: readonly Layer[],
 ): EffectiveConfig[] {
-  return TOPIC_CONFIGS
-    .filter(({ name, internal = false }) => !internal || overrides.has(name))
+  return TOPIC_CONFIGS.filter(({ name, internal = false }) => !internal || overrides.has(name))
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .map((config) => ({
       name: config.name,

@@ -60,10 +60,10 @@ export const TOPIC_CONFIGS: readonly TopicConfig[] = [
   ]),
   number("max.message.bytes", "INT", "1048588", { min: 0n, synonym: "message.max.bytes" }),
   number("max.decompressed.message.bytes", "INT", "2147483639", {
-      min: 1n,
-      max: 2_147_483_639n,
-      synonym: "max.decompressed.message.bytes",
-    }),
+    min: 1n,
+    max: 2_147_483_639n,
+    synonym: "max.decompressed.message.bytes",
+  }),
   number("index.interval.bytes", "INT", "4096", { min: 0n, synonym: "log.index.interval.bytes" }),
   cleaning("delete.retention.ms", "86400000", 0n),
   cleaning("min.compaction.lag.ms", "0", 0n),
@@ -122,9 +122,9 @@ export const TOPIC_CONFIGS: readonly TopicConfig[] = [
   flag("remote.log.copy.disable", null),
   number("remote.copy.lag.ms", "LONG", "0", { min: -1n, synonym: "log.remote.copy.lag.ms" }),
   number("remote.copy.lag.bytes", "LONG", "-1", {
-      min: -1n,
-      synonym: "log.remote.copy.lag.bytes",
-    }),
+    min: -1n,
+    synonym: "log.remote.copy.lag.bytes",
+  }),
   flag("remote.log.delete.on.disable", null),
   flag("errors.deadletterqueue.group.enable", null),
   {

@@ -11,6 +11,7 @@ import { timelineOrder } from "../java/hash-order.ts";
 import { HashedMap } from "../java/hashed-map.ts";
 import { clipMessage, type Decision, responseOnly } from "../model/decision.ts";
 import { ConfigResource, type FeatureRange, type MetadataView } from "../model/metadata-view.ts";
+import { MIN_INSYNC_REPLICAS } from "./cluster-min-isr.ts";
 import {
   ANY_FEATURE,
   ELR_FEATURE,
@@ -56,7 +57,6 @@ interface Proposal extends UpdateFeaturesContext {
 const NOT_SUPPORTED: FeatureRange = { name: "", minVersion: 0, maxVersion: 0 };
 const NEEDS_TYPE =
   "Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade.";
-const MIN_INSYNC_REPLICAS = "min.insync.replicas";
 
 /**
  * Error code: INVALID_UPDATE_VERSION for the whole request; the message names the first invalid

@@ -27,6 +27,8 @@ export const COMMANDS = {
   listOfflinePartitions: command("partition list --state offline"),
   electUncleanLeader: command("election unclean <topic> <partition>"),
 
+  setMinIsr: command("config set min.insync.replicas=<n> --broker-defaults"),
+
   setPolicy: command("policy set"),
   deletePolicy: (policy: string) => command(`policy delete ${policy}`),
   unprotectTopic: (topic: string) => command(`topic unprotect ${topic}`),

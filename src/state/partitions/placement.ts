@@ -148,8 +148,8 @@ class BrokerCycle {
 
   /**
    * Moves on to the next partition. The racks take turns to provide the leader. When their cycle
-   * and this one start over together, the same brokers would lead again (KAFKA-15354), so this cycle
-   * skips a broker.
+   * and this one start over together, the same brokers would lead again (KAFKA-15354), so this
+   * cycle skips a broker.
    */
   advance(rackCount: number): void {
     const { length } = this.#ids;

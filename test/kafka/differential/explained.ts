@@ -121,7 +121,10 @@ export const EXPLAINED: readonly Explained[] = [
     reason: "Quorate does not include the documentation of Kafka's configs.",
     matches: ({ api, deviations }) =>
       api === "describeConfigs" &&
-      deviations.every(({ path, apache, ours }) => path.endsWith(".documentation") && apache !== null && ours === null),
+      deviations.every(
+        ({ path, apache, ours }) =>
+          path.endsWith(".documentation") && apache !== null && ours === null,
+      ),
   },
   {
     name: "segment.bytes below 1 MiB",

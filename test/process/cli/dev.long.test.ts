@@ -55,12 +55,14 @@ test("with a revoked token the deployment keeps running, and the printed remedy 
   });
 });
 
-test("a start after a purge creates a new cluster", async () => {
+test("a start after a purge creates a new cluster, and prints the warnings about its release", async () => {
   const { cwd, url, stop } = await startDev();
   const purge = ["cluster", "delete", "default", "--purge", "--yes", `--url=${url}`];
   expect(quorate(purge, { cwd })).toMatchObject({ status: 0 });
   await stop();
-  expect((await startDev([], cwd)).output()).toContain("Created a new cluster.");
+  expect((await startDev(["--release=4.1"], cwd)).output()).toContain(
+    "Created a new cluster.\nWith eligible leader replicas, the cluster-wide min.insync.replicas=1",
+  );
   expect(quorate(["topic", "list"], { cwd })).toMatchObject({ status: 0 });
 });
 

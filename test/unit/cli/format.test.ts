@@ -44,6 +44,13 @@ function newController(lines = "") {
   return { folder, directory, file, format, document };
 }
 
+test("formatting with eligible leader replicas prints the cluster-wide min.insync.replicas", async () => {
+  const { format } = newController("min.insync.replicas=2");
+  expect((await format("--standalone -r 4.1")).slice(1)).toEqual([
+    "With eligible leader replicas, the cluster-wide min.insync.replicas=2 overrides the value in each broker's properties file. To change it, run `quorate config set min.insync.replicas=<n> --broker-defaults`.",
+  ]);
+});
+
 test("initial controllers determine the directory id in Kafka's meta.properties", async () => {
   const { directory, format, document } = newController();
   expect(await format(`-I 8@[::1]:2:${B},7@a:1:${A} -r 3.9 -f kraft.version=1`)).toEqual([

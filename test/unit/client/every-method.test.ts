@@ -69,7 +69,7 @@ test("the client reads the quorum, controllers and features, and updates feature
   expect(level).toMatchObject({ kind: "KafkaFeature", feature_name: "metadata.version" });
   expect(names).toContain("metadata.version");
   const update = { data: [{ feature_name: "group.version", level: 1 }], validate_only: true };
-  expect((await features.update(update)).value).toBe(null);
+  expect((await features.update(update)).value).toEqual({ warnings: [] });
 });
 
 test("the client registers, lists and unregisters brokers and sends heartbeats", async () => {

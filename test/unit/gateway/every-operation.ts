@@ -274,7 +274,6 @@ const WRITTEN: readonly Example[] = [
   {
     operationId: "updateFeatures",
     body: { data: [{ feature_name: "group.version", level: 1 }], validate_only: true },
-    status: 204,
   },
   { operationId: "startVerification" },
   { operationId: "getVerification" },

@@ -14,6 +14,7 @@ import type { ControllerStatus } from "../../../src/controller/call-data/control
 import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
 import { TAKEOVER_RECORDS } from "../../../src/controller/migration/restore/takeover.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
+import { hasElr, minIsrWarning } from "../../../src/state/features/cluster-min-isr.ts";
 import { type Timers, withDeadline } from "../../bindings/timers.ts";
 import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
@@ -39,6 +40,8 @@ interface Creation {
   readonly wasComplete: boolean;
   /** The cluster has had a leader, so its first access token may have been revoked. */
   readonly hadLeader: boolean;
+  /** What the user should know about the features of the cluster. */
+  readonly warnings: readonly string[];
 }
 
 const CALL_TIMEOUT_MS = 4000;
@@ -69,9 +72,10 @@ export async function createCluster(
   await checkEmptyVoters(statuses, directory, timers);
   const documents = documentsOf(statuses);
   const levels = await resolveLevels(request, call);
+  const warnings = hasElr(levels.features) ? [minIsrWarning(levels.minIsr)] : [];
   const made = await findCompletedCreate(documents, request, levels);
   const hadLeader = statuses.some(hasLog);
-  if (made !== null) return { document: made, wasComplete: true, hadLeader };
+  if (made !== null) return { document: made, wasComplete: true, hadLeader, warnings };
   const unfinished = unfinishedDocument(documents);
   if (unfinished !== null && !isSameCreate(unfinished, request, levels)) {
     throw conflict(
@@ -91,7 +95,7 @@ export async function createCluster(
   }
   const document = unfinished ?? { ...newDocument(request, levels), clusterId, accessToken };
   await formatAll({ kind: "format", document }, call);
-  return { document, wasComplete: false, hadLeader };
+  return { document, wasComplete: false, hadLeader, warnings };
 }
 
 /**

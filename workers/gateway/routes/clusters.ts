@@ -169,7 +169,7 @@ const create = route({
         clusterId,
         body.admin_principal ?? DEFAULT_ADMIN_PRINCIPAL,
       );
-    const { document, wasComplete, hadLeader } = await createCluster(directory, timers, {
+    const { document, wasComplete, hadLeader, warnings } = await createCluster(directory, timers, {
       firstToken: hasBootstrapToken
         ? async (clusterId) => (await makeToken(clusterId)).first
         : null,
@@ -194,7 +194,7 @@ const create = route({
     }));
     const features = { "metadata.version": document.metadataVersion, ...document.features };
     const shown = token === null || isRevoked ? {} : { access_token: tokenText(token) };
-    const cluster = { ...links.item("KafkaCluster", []), voters, features, ...shown };
+    const cluster = { ...links.item("KafkaCluster", []), voters, features, warnings, ...shown };
     return call.created(cluster, links.url([]));
   },
 });

@@ -193,7 +193,8 @@ export function alteration({ type, name }: ConfigResourceRef, changes: readonly 
 function requireApplicable(broker: ConfigResourceRef, changes: readonly ConfigChange[]): void {
   for (const { name, value, operation } of changes) {
     if (value === null || operation === "SUBTRACT") continue;
-    const problem = staticPropertyProblem(name) ?? whyIgnored(name, value, { perBroker: broker.name !== "" });
+    const problem =
+      staticPropertyProblem(name) ?? whyIgnored(name, value, { perBroker: broker.name !== "" });
     if (problem !== null) throw kafkaError("INVALID_CONFIG", problem);
   }
 }

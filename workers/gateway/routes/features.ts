@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import type { ReadResult } from "../../../src/controller/requests/gateway-calls/reads/read-table.ts";
+import { hasElr, minIsrWarning } from "../../../src/state/features/cluster-min-isr.ts";
 import { notFound, requireNoError } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { areDistinct, boolean, fields, integer, listOf, oneOf, text } from "../routing/input.ts";
@@ -97,7 +98,12 @@ const update = route({
     ),
     validate_only: v.optional(boolean, false),
   }),
-  responses: { 204: { description: "Updated.", schema: null } },
+  responses: {
+    200: {
+      description: "Updated, or valid with validate_only.",
+      schema: CLUSTER_SCHEMAS.FeatureUpdateResult,
+    },
+  },
   errors: {
     40002:
       "A broker or a controller does not support a level, or upgrade_type does not allow the downgrade.",
@@ -110,11 +116,16 @@ const update = route({
       maxVersionLevel: level,
       upgradeType: UPGRADE_TYPES.indexOf(type) + 1,
     }));
+    // Read first, so that a failed read does not hide a successful update. Only a caller who may
+    // make the update gets to see the value.
+    const before = hasElr(Object.fromEntries(data.map((one) => [one.feature_name, one.level])))
+      ? await call.quorumClient.readAsGateway({ what: "features" })
+      : null;
     const request = { timeoutMs: TIMEOUT_MS, featureUpdates, validateOnly };
     const options = { idempotent: validateOnly };
     const response = await call.quorumClient.write("updateFeatures", request, options);
     requireNoError(response.errorCode, response.errorMessage);
-    return call.nothing();
+    return call.ok({ warnings: before === null ? [] : [minIsrWarning(before.minIsr)] });
   },
 });
 

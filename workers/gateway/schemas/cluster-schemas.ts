@@ -145,6 +145,12 @@ const KafkaFeature = item("KafkaFeature", {
   min_supported_level: v.nullable(int),
   max_supported_level: v.nullable(int),
 });
+const featureWarnings = v.pipe(
+  v.array(v.string()),
+  v.description(
+    "Side effects of the feature levels. With eligible leader replicas, a cluster-wide min.insync.replicas overrides the brokers' properties files.",
+  ),
+);
 const QuorumReplica = v.strictObject({
   replica_id: int,
   directory_id: v.string(),
@@ -194,6 +200,7 @@ export const CLUSTER_SCHEMAS = {
       v.strictObject({ controller_id: int, directory_id: v.string(), host: v.string(), port: int }),
     ),
     features: levels,
+    warnings: featureWarnings,
     access_token: v.optional(
       v.pipe(
         v.string(),
@@ -243,6 +250,7 @@ export const CLUSTER_SCHEMAS = {
   KafkaControllerList: list("KafkaControllerList", KafkaController),
   KafkaFeature,
   KafkaFeatureList: list("KafkaFeatureList", KafkaFeature),
+  FeatureUpdateResult: v.strictObject({ warnings: featureWarnings }),
   QuorumReplica,
   ControllerFault,
   KafkaQuorum: item("KafkaQuorum", {

@@ -13,6 +13,7 @@ import {
 import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
 import { isLostOffset } from "../../../protocol/log-gap.ts";
 import { heartbeatWait } from "../../../state/brokers/heartbeat-wait.ts";
+import { clusterMinIsr } from "../../../state/features/cluster-min-isr.ts";
 import { SUPPORTED_FEATURES } from "../../../state/features/features.ts";
 import type { MetadataView, TopicState } from "../../../state/model/metadata-view.ts";
 import { MinIsr } from "../../../state/partitions/min-isr.ts";
@@ -55,6 +56,7 @@ export const clusterReads = {
     run: (view, _, context) => ({
       finalized: finalizedFeatures(view, context),
       supported: SUPPORTED_FEATURES,
+      minIsr: clusterMinIsr(view),
     }),
   }),
   quorum: metadataRead({

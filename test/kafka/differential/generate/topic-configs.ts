@@ -87,9 +87,7 @@ const BAD_VALUES = [
 
 export function someConfigName(context: Context): string {
   const { random } = context;
-  return random.chance(0.93)
-    ? random.pick(Object.keys(GOOD))
-    : random.pick(WRONG_NAMES);
+  return random.chance(0.93) ? random.pick(Object.keys(GOOD)) : random.pick(WRONG_NAMES);
 }
 
 function goodConfig(context: Context): NamedValue {

@@ -100,7 +100,7 @@ describe("the limit on the number of stored responses", () => {
 
 describe("the limit on the size of stored responses", () => {
   /** The size of the response to the creation of one topic. */
-  const BYTES = 41;
+  const BYTES = 36;
   const NAMES = ["a", "b", "c", "d", "e"];
   const FULL = `The limit on stored responses is reached: ${4 * BYTES} bytes. Retry when some have expired.`;
   const USED_UP = `The limit on responses stored for User:a is reached: ${BYTES} bytes. Retry when some have expired.`;

@@ -43,7 +43,7 @@ class Formattable implements ControllerDirectory {
           status: { ...STATUS, controllerId: id, document, voters: document?.controllers ?? [] },
         };
       case "resolve-format":
-        return resolveLevels(request);
+        return resolveLevels(request, new Map());
       case "format": {
         const already = JSON.stringify(document) === JSON.stringify(request.document);
         if (document !== null && !already) {
@@ -121,6 +121,7 @@ test("creating the cluster formats every controller with the same document", asy
   expect(await response.json()).toEqual({
     kind: "KafkaCluster",
     metadata: { self, resource_name: `crn:///kafka=${clusterId}` },
+    warnings: [],
     cluster_id: clusterId,
     voters: CONTROLLERS.map(({ id, host, port }, index) => ({
       controller_id: id,

@@ -230,9 +230,9 @@ test("features are listed with their supported levels, validated and updated", a
   const update = (data: object[], more: object = {}) =>
     gateway.ask("POST", "/features:update", { data, ...more });
   const down = { feature_name: "group.version", level: 0, upgrade_type: "SAFE_DOWNGRADE" };
-  expect((await update([down], { validate_only: true })).status).toBe(204);
+  expect((await update([down], { validate_only: true })).status).toBe(200);
   expect(await level("group.version")).toEqual([1, 0, 1]);
-  expect((await update([down])).status).toBe(204);
+  expect((await update([down])).status).toBe(200);
   expect(await level("group.version")).toEqual([0, 0, 1]);
   const refused = await update([{ feature_name: "group.version", level: 9 }]);
   expect(refused).toMatchObject({ status: 400, body: { error_code: 40002 } });

@@ -298,7 +298,7 @@ test.each([
   "only a broker that reports a clean shutdown stays an eligible leader replica: %s",
   async (_, isClean, elr) => {
     const feature = { data: [{ feature_name: "eligible.leader.replicas.version", level: 1 }] };
-    expect((await gateway.ask("POST", "/features:update", feature)).status).toBe(204);
+    expect((await gateway.ask("POST", "/features:update", feature)).status).toBe(200);
     for (const id of [101, 102]) await start(id);
     await createTopic([101, 102]);
     await gateway.ask("PUT", "/topics/orders/configs/min.insync.replicas", { value: "2" });
@@ -317,7 +317,7 @@ test("the range * covers the features that a registration does not list, such as
   expect((await gateway.get("/brokers/101")).body.features).toEqual(features);
   const upgrade = (feature_name: string, level: number) =>
     gateway.ask("POST", "/features:update", { data: [{ feature_name, level }] });
-  expect((await upgrade("share.version", 1)).status).toBe(204);
+  expect((await upgrade("share.version", 1)).status).toBe(200);
   expect((await upgrade("metadata.version", 27)).body.message).toContain(
     "Broker 101 only supports versions 25-26",
   );

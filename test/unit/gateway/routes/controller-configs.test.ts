@@ -138,9 +138,9 @@ const VALUES: Readonly<Record<string, string>> = {
   "unclean.leader.election.enable": "true",
 };
 
-/** Those that a new topic reports at the metadata.version of the test. */
-const TOPIC_DEFAULTS = TOPIC_CONFIGS.flatMap(({ name, synonyms: [first], since, internal }) =>
-  first === undefined || since !== undefined || internal ? [] : [[first.name, name] as const],
+/** Those that a new topic reports. */
+const TOPIC_DEFAULTS = TOPIC_CONFIGS.flatMap(({ name, synonyms: [first], internal }) =>
+  first === undefined || internal ? [] : [[first.name, name] as const],
 );
 
 test.each(TOPIC_DEFAULTS)("%s takes effect as the default of %s", (name, topicConfig) => {

@@ -16,7 +16,10 @@ applyRecordedLog(store);
 const calls = recordedCallsOf("createTopics");
 
 interface Response {
-  readonly topics: readonly { readonly topicId: string }[];
+  readonly topics: readonly {
+    readonly topicId: string;
+    readonly configs: readonly { readonly name: string }[];
+  }[];
 }
 
 function decide(view: MetadataView, { request, version }: (typeof calls)[number]) {
@@ -53,7 +56,10 @@ it.each([
     const [answer] = (responseJson("createTopics", call.version, response) as unknown as Response)
       .topics;
     const [recorded] = (call.response as Response).topics;
-    expect({ ...answer, topicId: "" }).toEqual({ ...recorded, topicId: "" });
+    // Later releases have added topic configs.
+    const names = new Set(recorded?.configs.map((config) => config.name));
+    const configs = answer?.configs.filter((config) => names.has(config.name));
+    expect({ ...answer, configs, topicId: "" }).toEqual({ ...recorded, topicId: "" });
     const decoded = records.map((each) => decodeRecord(encodeRecord(each)));
     expect(withoutChance(decoded)).toEqual(
       withoutChance(recordedRecords(baseOffset, lastOffset + 1)),

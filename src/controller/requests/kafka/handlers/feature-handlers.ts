@@ -3,6 +3,7 @@
 import type { RequestOf } from "../../../../protocol/apis.ts";
 import type { Voter } from "../../../../raft/membership/voter-set.ts";
 import { decideUnregisterController } from "../../../../state/brokers/decide-unregister-controller.ts";
+import { minIsrWarningFor, staticMinIsr } from "../../../../state/features/cluster-min-isr.ts";
 import { decideUpdateFeatures } from "../../../../state/features/decide-update-features.ts";
 import { KRAFT_FEATURE, KRAFT_VERSION } from "../../../../state/features/features.ts";
 import { identifyStaticVoters } from "../../../quorum/membership/quorum-upgrade.ts";
@@ -39,7 +40,7 @@ function upgradesQuorum({ replica }: HandlerParts, request: RequestOf<"updateFea
  * the quorum.
  */
 function updating(
-  { replica, scheduler }: HandlerParts,
+  { replica, scheduler, events }: HandlerParts,
   identified: readonly Voter[] | string | null,
 ): Handler<"updateFeatures"> {
   return mutation<"updateFeatures">(function* (view, request, { version }, { settings, voters }) {
@@ -52,8 +53,11 @@ function updating(
       controllerId: settings.controllerId,
       voterIds: voters().map(({ id }) => id),
       quorumUpgradeProblem: typeof upgrade === "string" ? upgrade : null,
-      minInsyncReplicas: settings.config.properties.get("min.insync.replicas") ?? "1",
+      minInsyncReplicas: staticMinIsr(settings.config.properties),
     });
+    // Kafka's response has no place for a warning, so users of Kafka's tools find it in the log.
+    const reason = minIsrWarningFor(view, decision.records);
+    if (reason !== null) events.add("configuration-warning", { reason });
     // The response waits for the records of the decision, which follow the control batch.
     if (upgrade !== null && typeof upgrade !== "string" && decision.records.length > 0)
       replica.upgradeVoters(upgrade, scheduler.nowMs);

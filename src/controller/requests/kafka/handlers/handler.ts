@@ -29,6 +29,7 @@ import type { Settings } from "../../../config/settings.ts";
 import type { LocalMetadata } from "../../../engine/metadata/local-metadata.ts";
 import type { ControllerMetrics } from "../../../engine/reporting/controller-metrics.ts";
 import { clipped } from "../../../engine/reporting/event-lines.ts";
+import type { EventLog } from "../../../engine/reporting/event-log.ts";
 import type { Scheduler } from "../../../engine/scheduling/scheduler.ts";
 import { refuseAsNotController, refusedWhenAborted } from "../../../quorum/not-controller.ts";
 import type { PeerMessages } from "../../../quorum/peers/peer-messages.ts";
@@ -64,6 +65,7 @@ export interface HandlerParts {
   readonly clock: QuorumClock;
   readonly leadership: Leadership;
   readonly metrics: ControllerMetrics;
+  readonly events: EventLog;
   readonly scheduler: Scheduler;
   readonly budget: WorkBudget;
   readonly peerMessages: PeerMessages;

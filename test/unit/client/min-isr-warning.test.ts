@@ -1,0 +1,60 @@
+/** Turning on eligible leader replicas tells the user which min.insync.replicas applies. */
+
+import { expect, test, vi } from "vitest";
+import { ELR_FEATURE } from "../../../src/state/features/features.ts";
+import { LiveGateway } from "../gateway/live-gateway.ts";
+import { RestartCluster } from "./restart-cluster.ts";
+
+const UPGRADE = `feature upgrade ${ELR_FEATURE} 1`;
+
+const warning = (minIsr: number): string =>
+  `With eligible leader replicas, the cluster-wide min.insync.replicas=${minIsr} overrides the value in each broker's properties file. To change it, run \`quorate config set min.insync.replicas=<n> --broker-defaults\`.`;
+
+function loggedWarnings({ cluster }: LiveGateway): unknown[] {
+  const lines = cluster.logged.filter(({ event }) => event === "configuration-warning");
+  return lines.map(({ fields }) => fields.reason);
+}
+
+test("the upgrade warns in its dry run, its question, its result and the controller's log", async () => {
+  const cluster = new RestartCluster(LiveGateway.formatted(1, { metadataVersion: 25 }));
+  expect(await cluster.command(`${UPGRADE} --dry-run`)).toEqual([
+    0,
+    `Would upgrade ${ELR_FEATURE} to 1. ${warning(1)}`,
+  ]);
+  await expect(cluster.command(UPGRADE)).rejects.toThrow(`${warning(1)} Add --yes to confirm.`);
+  expect(loggedWarnings(cluster.gateway)).toEqual([]);
+  expect(await cluster.command(`${UPGRADE} --yes`)).toEqual([
+    0,
+    `${ELR_FEATURE} now has level 1. ${warning(1)}`,
+  ]);
+  expect(loggedWarnings(cluster.gateway)).toEqual([warning(1)]);
+});
+
+test("the HTTP API reports the cluster's default if it has one, and otherwise the controller's property", async () => {
+  const properties = { "min.insync.replicas": "2" };
+  const gateway = LiveGateway.formatted(1, { metadataVersion: 25, properties });
+  const update = async (feature_name: string, validate_only: boolean) => {
+    const data = [{ feature_name, level: 1 }];
+    return (await gateway.ask("POST", "/features:update", { data, validate_only })).body;
+  };
+  expect(await update("group.version", false)).toEqual({ warnings: [] });
+  expect(await update(ELR_FEATURE, true)).toEqual({ warnings: [warning(2)] });
+  await gateway.ask("PUT", "/broker-configs/min.insync.replicas", { value: "3" });
+  expect(await update(ELR_FEATURE, false)).toEqual({ warnings: [warning(3)] });
+  expect((await gateway.get("/broker-configs/min.insync.replicas")).body.value).toBe("3");
+});
+
+test.each([
+  ["4.0", []],
+  ["4.1", [warning(2)]],
+])("a cluster that is created with release %s has the warnings %j", async (release, expected) => {
+  const bootstrapToken = "x".repeat(32);
+  const properties = { "min.insync.replicas": "2", "quorate.http.authentication.required": "true" };
+  const gateway = new LiveGateway(1, { properties, bootstrapToken });
+  const cluster = new RestartCluster(gateway);
+  vi.stubEnv("BOOTSTRAP_TOKEN", bootstrapToken);
+  await cluster.command(`cluster create --release ${release}`);
+  expect(cluster.notes.filter((note) => note.includes("min.insync"))).toEqual(expected);
+  gateway.cluster.leader();
+  expect(loggedWarnings(gateway)).toEqual(expected);
+});
