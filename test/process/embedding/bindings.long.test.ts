@@ -55,7 +55,7 @@ test.each([
   await expect(client.cluster.create({})).rejects.toMatchObject({ status: 500, message });
   await expect
     .poll(() => lines.join("\n"))
-    .toContain(`{"event":"configuration-warning","reason":"${message}"`);
+    .toContain(`{"event":"configuration-warning","reason":${JSON.stringify(message)}`);
 });
 
 test("the Worker starts with the oldest compatibility date that it names", async () => {

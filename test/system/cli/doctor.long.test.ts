@@ -176,10 +176,11 @@ test("a deployment reports its data centres, its shared isolate and its backups,
     .poll(async () => resultsOf(await doctor(origin)))
     .toMatchObject({
       quorum: ["ok"],
-      locations: ["skipped"],
-      isolates: ["skipped"],
+      access: ["ok"],
       backup: ["warning", expect.stringMatching(/^The cluster has no backup there/)],
     });
+  const judged = Object.keys(resultsOf(await doctor(origin)));
+  expect(judged.filter((name) => /locations|isolates/.test(name))).toEqual([]);
   expect(outgoing).toEqual([]);
 
   await fetch(`${origin}/cdn-cgi/local/scheduled`);
