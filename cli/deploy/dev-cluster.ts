@@ -56,7 +56,7 @@ export function brokerFile(data: string): string {
   return join(data, "server.properties");
 }
 
-/** Writes the properties for a Kafka broker, unless the file exists: the user may have edited it. */
+/** Writes the properties for a Kafka broker. An existing file stays, since it may be edited. */
 export function ensureBrokerFile(data: string, quorum: KafkaQuorum): void {
   if (existsSync(brokerFile(data))) return;
   const text = brokerFileText(quorum.cluster_id, bootstrapEndpointsOf(quorum), endpointsOf(quorum));

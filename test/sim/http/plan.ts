@@ -4,7 +4,7 @@ import { Prng } from "../../../src/base/prng.ts";
 import { pick } from "../pick.ts";
 
 export const BROKER_IDS = [11, 12, 13];
-/** The broker that uses the plain loop of the guide. It has no replica of the topic with messages. */
+/** The broker that uses the guide's plain loop. It has no replica of the topic with messages. */
 export const GUIDE_BROKER_ID = 14;
 /** Faults begin within this time after the setup. */
 export const FAULTY_MS = 90_000;

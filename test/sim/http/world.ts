@@ -124,8 +124,9 @@ export class HttpWorld {
   }
 
   /**
-   * Cancels the request that begins in this step if its client gives up or exits before the returned
-   * function is called. A request that arrives even later comes from a proxy, and runs to its end.
+   * Cancels the request that begins in this step if its client gives up or exits before the
+   * returned function is called. A request that arrives even later comes from a proxy, and runs to
+   * its end.
    */
   #cancelOnDisconnect(client: Program, signal: AbortSignal): () => void {
     if (!this.plan.cancelsRequests) return () => {};

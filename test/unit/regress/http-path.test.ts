@@ -1,4 +1,4 @@
-/** Rules of the HTTP path that depend on situations which its simulation rarely or never reaches. */
+/** Rules of the HTTP path for situations that its simulation rarely or never reaches. */
 
 import { expect, test } from "vitest";
 import { Replicas } from "../../../client/broker/replicas.ts";

@@ -231,8 +231,8 @@ export function requireJson(headers: Headers): void {
 }
 
 /**
- * A field named "value" with a number or a boolean. In valid JSON this cannot match inside a string,
- * where the quotes would be escaped.
+ * A field named "value" with a number or a boolean. In valid JSON this cannot match inside a
+ * string, where the quotes would be escaped.
  */
 const UNQUOTED_VALUE = /([{,]\s*"value"\s*:\s*)(-?\d[\d.eE+-]*|true|false)/g;
 

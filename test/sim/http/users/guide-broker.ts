@@ -26,7 +26,7 @@ export class GuideBroker extends Program {
     return this.#world.committed.view.broker(GUIDE_BROKER_ID)?.fenced ?? true;
   }
 
-  /** Registers once. During a lull it asks to be fenced and pauses, so that the cluster can park. */
+  /** Registers once. In a lull it asks to be fenced and pauses, so that the cluster can park. */
   async run(token: string): Promise<void> {
     const world = this.#world;
     const { brokers } = world.client({ token, isAlone: true });
