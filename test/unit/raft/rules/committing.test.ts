@@ -3,7 +3,8 @@
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
-import { DIRECTORY, type FetchFields, fetchRequest } from "../lone-replica.ts";
+import { MemoryLog } from "../../../support/memory-log.ts";
+import { DIRECTORY, type FetchFields, fetchRequest, votersOf } from "../lone-replica.ts";
 import { follower, leader, newLeader, Scenario } from "./scenario.ts";
 
 const BROKER = 100;
@@ -114,8 +115,8 @@ test.each([
 });
 
 test("an empty log never diverges", () => {
-  const response = newLeader().fetch(2, 0, { lastEpoch: 2 });
-  expect(response?.offsets).toEqual([0, 1, 2, 3, 4, 5]);
+  const response = newLeader({ epochs: [1, 1, 1] }).fetch(2, 0, { lastEpoch: 2 });
+  expect(response?.offsets).toEqual([0, 1, 2, 3]);
 });
 
 test.each([
@@ -166,4 +167,43 @@ test("a leader that hands over answers only its successor with NOT_LEADER_OR_FOL
     NOT_LEADER_OR_FOLLOWER,
     NOT_LEADER_OR_FOLLOWER,
   ]);
+});
+
+test("a voter with the ID 0 counts like any other", () => {
+  const [one, two] = votersOf(2);
+  const elected = newLeader({ bootstrapVoters: [one!, { ...two!, id: 0 }] });
+  elected.fetch(0, 8, { directoryId: DIRECTORY[2]! });
+  elected.advance(20);
+  expect(elected.fetched()?.highWatermark).toBe(8n);
+});
+
+test("a new set of voters reaches no follower before the leader has stored it", () => {
+  let storedEndOffset = 8;
+  const log = Object.defineProperty(new MemoryLog(), "storedEndOffset", {
+    get: () => storedEndOffset,
+  });
+  const leading = leader({ log });
+  const [, , voter] = leading.voters;
+  leading.act((replica) => replica.changeVoters({ kind: "remove", voter: voter! }, leading.nowMs));
+  leading.append();
+  const sendsEarly = [8, 9].map((endOffset) => {
+    storedEndOffset = endOffset;
+    expect(leading.fetch(2, 8)?.offsets).toEqual([8, 9]);
+    return leading.sentBeforeWrite.has(leading.lastToken);
+  });
+  expect(sendsEarly).toEqual([false, true]);
+});
+
+test("a broker from a higher epoch is answered after 50 ms, so that it cannot retry in a busy loop", () => {
+  const leading = leader();
+  expect(leading.fetch(BROKER, 8, { epoch: 4 })).toBeNull();
+  leading.advance(50);
+  expect(leading.fetched()?.errorCode).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH);
+});
+
+test("a replica without an ID does not hold back the cleaning of the log", () => {
+  const leading = leader();
+  leading.fetch(-1, 1, { lastEpoch: 1 });
+  leading.fetch(BROKER, 3, { lastEpoch: 1 });
+  expect(leading.replica.lowestObserverOffset(0)).toBe(3);
 });

@@ -269,3 +269,20 @@ test("a leader that hears of a higher epoch stops leading", () => {
   expect(replaced.sent()).toEqual(["fetch from 2 at 8"]);
   expect(replaced.fetch(3, 8, { epoch: 3 })?.errorCode).toBe(ErrorCode.FENCED_LEADER_EPOCH);
 });
+
+test("a voter that has just found its leader grants pre-votes until a fetch succeeds (KIP-996)", () => {
+  const voter = prospective();
+  voter.answerVote(3, { leaderId: 3 });
+  expect(voter.grantsPreVote()).toBe(true);
+  voter.answerFetch();
+  expect(voter.grantsPreVote()).toBe(false);
+});
+
+test("a voter without support returns to a leader with the ID 0", () => {
+  const voter = prospective();
+  voter.announce(0, 2, { leaderEndpoints: [{ name: "CONTROLLER", host: "zero", port: 9093 }] });
+  voter.fail(voter.lastCall("fetch"));
+  voter.msUntil("pre-vote");
+  for (const id of [2, 3]) voter.answerVote(id, REFUSED);
+  expect(voter.sent()).toEqual(["fetch from 0 at 5"]);
+});

@@ -126,6 +126,7 @@ test("a follower truncates down to its high watermark, and stops instead of goin
   expect(() => voter.answerFetch(diverging(1, 1))).toThrow(
     expect.objectContaining({
       message: expect.stringContaining("leader 3 lacks the committed offsets 1 to 2"),
+      part: "committed-records",
       lostOffsets: { firstOffset: 1, endOffset: 3 },
     }),
   );
@@ -222,4 +223,18 @@ test("a follower can reject a batch that replaces truncated ones", () => {
   log.badOffset = 3;
   voter.answerFetch({ records: records(3, 2) });
   expect(voter.log.endOffset).toBe(3);
+});
+
+test("a voter without a leader keeps a batch that turns out not to apply, until it follows one", () => {
+  const { log, voter } = rejecting(-1);
+  voter.announceResignation(3, 2, [2, 1]);
+  // The batch arrives just as the voter gives up its leader, so no fetch acknowledges it.
+  voter.nowMs += 500;
+  voter.answerFetch({ records: records(5, 2) });
+  voter.askVote({ lastOffset: 6n });
+  log.applyFailure = { baseOffset: 5, epoch: 2, error: new Error("unknown record") };
+  voter.act((replica) => replica.onDeadline(voter.nowMs));
+  expect(voter.log.endOffset).toBe(6);
+  voter.announce(2, 3);
+  expect(voter.log.endOffset).toBe(5);
 });

@@ -2,6 +2,8 @@
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { MAX_EPOCH } from "../../../../src/raft/epoch-limits.ts";
+import { DEFAULT_TIMING } from "../../../../src/raft/timeouts/timing.ts";
 import { fetchResponse } from "../lone-replica.ts";
 import { follower, prospective, records, Scenario } from "./scenario.ts";
 
@@ -117,4 +119,89 @@ test("a voter keeps asking a bootstrap server while it lacks the address of its 
   for (let rounds = 0; rounds < 2; rounds++) expect(voter.msUntil("fetch")).toBeLessThan(200);
   for (const id of [2, 3]) voter.answerVote(id, { voteGranted: false });
   expect(voter.sent()).toEqual([]);
+});
+
+test("a fetch that fails after the request timeout is reported as a timeout", () => {
+  const voter = follower({
+    ...APACHE_LEADER,
+    timing: { ...DEFAULT_TIMING, requestTimeoutMs: 900 },
+  });
+  voter.advance(900);
+  voter.fail(voter.lastCall("fetch"));
+  expect(cause(voter)).toBe("fetch-timeout");
+});
+
+test.each([
+  ["beyond the last epoch", {}, MAX_EPOCH + 1],
+  ["far ahead, in a mixed quorum", APACHE_LEADER, 10_003],
+])("a follower ignores a leader %s, and retries its fetch", (_, setup, leaderEpoch) => {
+  const voter = follower(setup);
+  voter.answerFetch({ currentLeader: { leaderId: 2, leaderEpoch } });
+  expect(voter.msUntil("fetch from 3")).toBe(20);
+});
+
+test.each([
+  ["of an older epoch", {}, { leaderId: 3, leaderEpoch: 1 }],
+  ["besides the one that it knows", { leaderId: 7 }, { leaderId: 3, leaderEpoch: 2 }],
+])("an observer that looks for the leader ignores a leader %s", (_, stored, currentLeader) => {
+  const observer = new Scenario({ id: 4, stored });
+  observer.msUntil("fetch");
+  observer.answerFetch({ ...NOT_LEADER, currentLeader });
+  expect([observer.confirmedLeaderId(), observer.msUntil("fetch")]).toEqual([-1, 20]);
+});
+
+test("an anonymous replica reports for how long the quorum has named a leader before its own epoch", () => {
+  const copy = follower({ isAnonymous: true, stored: { leaderEpoch: 9 } });
+  const startMs = copy.nowMs;
+  const hear = (leaderId: number, leaderEpoch: number) => {
+    copy.answerFetch({ ...NOT_LEADER, currentLeader: { leaderId, leaderEpoch } });
+    copy.msUntil("fetch");
+    return copy.replica.fetchState.earlierLeader;
+  };
+  hear(0, 4);
+  hear(-1, 5);
+  expect(hear(0, 4)).toEqual({ epoch: 4, firstMs: startMs, lastMs: startMs + 40 });
+  expect(hear(2, 5)).toEqual({ epoch: 5, firstMs: startMs + 60, lastMs: startMs + 60 });
+  expect(hear(3, 9)).toBeNull();
+});
+
+test("an anonymous replica does not take a controller that refuses its fetch for the leader", () => {
+  const copy = new Scenario({ ...BOOTSTRAP, voters: 0, isAnonymous: true });
+  copy.msUntil("fetch");
+  copy.respond<"fetch">(copy.lastCall("fetch"), { errorCode: ErrorCode.INVALID_REQUEST });
+  copy.msUntil("fetch");
+  const nodeEndpoints = [{ nodeId: 7, host: "leader", port: 9093 }];
+  const response = { ...fetchResponse({ id: 7, epoch: 2 }, NOT_LEADER), nodeEndpoints };
+  copy.respond<"fetch">(copy.lastCall("fetch"), response);
+  expect(copy.replica.endpointOf(7)?.host).toBe("leader");
+});
+
+test("the event log gives the cause of each step from a start to a won election", () => {
+  const voter = follower();
+  voter.askVote();
+  voter.msUntil("pre-vote");
+  voter.answerVote(2, { voteGranted: true });
+  voter.answerVote(2, { voteGranted: false });
+  voter.msUntil("pre-vote");
+  voter.answerVote(2, { voteGranted: true });
+  voter.msUntil("pre-vote");
+  for (let answers = 0; answers < 2; answers++) voter.answerVote(2, { voteGranted: true });
+  expect(voter.replica.takeRoleChanges().map(({ role, cause }) => `${role}: ${cause}`)).toEqual([
+    "follower: started",
+    "unattached: higher-epoch",
+    "prospective: election-timeout",
+    "candidate: pre-vote-won",
+    "prospective: election-lost",
+    "candidate: pre-vote-won",
+    "prospective: election-timeout",
+    "candidate: pre-vote-won",
+    "leader: election-won",
+  ]);
+});
+
+test("a voter that knows where its leader is does not ask a bootstrap server when a fetch fails", () => {
+  const voter = follower(BOOTSTRAP);
+  voter.fail(voter.lastCall("fetch"));
+  voter.advance(4);
+  expect(voter.sent()).toEqual(["pre-vote to 2 in epoch 2", "pre-vote to 3 in epoch 2"]);
 });

@@ -1,7 +1,9 @@
 /** When a leader may answer a read, and when a follower confirms its leader. */
 
 import { expect, test } from "vitest";
-import { DIRECTORY } from "../lone-replica.ts";
+import { Prng } from "../../../../src/base/prng.ts";
+import { randomUuid } from "../../../../src/base/uuid.ts";
+import { DIRECTORY, votersOf } from "../lone-replica.ts";
 import { follower, leader, newLeader, Scenario } from "./scenario.ts";
 
 /** Starts a read. The function returns whether the leader may answer it by now. */
@@ -102,4 +104,37 @@ test.each([
   voter.act((replica) => replica.confirmLeader(request, voter.nowMs));
   voter.advance(200);
   expect(voter.takeConfirmLeaderCalls()).toHaveLength(checks);
+});
+
+test("a read stays confirmed when a new voter raises the majority", () => {
+  const asking = leader();
+  const mayAnswer = read(asking);
+  asking.confirm(asking.takeConfirmLeaderCalls()[0]!);
+  asking.fetch(4, 8);
+  const voter = votersOf(4)[3]!;
+  asking.act((replica) => replica.changeVoters({ kind: "add", voter }, asking.nowMs));
+  const mayAnswerNext = read(asking);
+  asking.confirm(asking.takeConfirmLeaderCalls()[0]!);
+  expect([mayAnswer(), mayAnswerNext()]).toEqual([true, false]);
+});
+
+test("the voter that has confirmed the last read is asked for the next one", () => {
+  const asking = leader();
+  read(asking);
+  asking.fail(asking.takeConfirmLeaderCalls()[0]!);
+  asking.confirm(asking.takeConfirmLeaderCalls()[0]!);
+  asking.advance(100);
+  read(asking);
+  expect(asking.takeConfirmLeaderCalls().map(({ to }) => to)).toEqual([3]);
+});
+
+test("a flood of fetches in a voter's name does not keep that voter from confirming reads", () => {
+  const asking = newLeader();
+  asking.fetch(2, 8);
+  const prng = Prng.fromNumber(1);
+  for (let disks = 0; disks < 64; disks++) asking.fetch(3, 8, { directoryId: randomUuid(prng) });
+  const mayAnswer = read(asking);
+  asking.fail(asking.takeConfirmLeaderCalls()[0]!);
+  asking.confirm(asking.takeConfirmLeaderCalls()[0]!);
+  expect(mayAnswer()).toBe(true);
 });

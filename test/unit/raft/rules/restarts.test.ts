@@ -61,6 +61,7 @@ test("a voter neither votes nor becomes a candidate until all others have report
   const voter = new Scenario(WAITING);
   voter.report(2);
   expect([voter.grantsPreVote(), becomesCandidate(voter)]).toEqual([false, false]);
+  expect(voter.replica.withholdReason).toBe("start-wait");
   voter.report(3);
   expect(voter.sent()).toEqual(["vote to 2 in epoch 3", "vote to 3 in epoch 3"]);
 });
@@ -70,8 +71,34 @@ test("a voter supports only a log that is as long as the longest reported one", 
   voter.report(2, LONGER);
   voter.report(3);
   expect(becomesCandidate(voter)).toBe(false);
+  expect(voter.replica.withholdReason).toBe("longer-log-reported");
   const votes = [6n, 7n].map((lastOffset) => voter.grantsVote({ lastOffset }));
   expect(votes).toEqual([false, true]);
+});
+
+test("a voter that has seen failed elections keeps that limit for as long as an election can take", () => {
+  const voter = new Scenario({ ...WAITING, stored: { leaderEpoch: 6 } });
+  voter.report(2, LONGER);
+  voter.report(3);
+  voter.advance(10_999);
+  expect(voter.grantsPreVote()).toBe(false);
+  voter.advance(1);
+  expect(voter.grantsPreVote()).toBe(true);
+});
+
+test("a voter that waits for reports still looks for a leader after the election timeout", () => {
+  const voter = new Scenario(WAITING);
+  voter.askVote();
+  expect(voter.msUntil("pre-vote to 2 in epoch 3")).toBeLessThan(2000);
+});
+
+test("the reported logs no longer limit the vote of a voter that has led since", () => {
+  const voter = new Scenario(WAITING);
+  for (const id of [2, 3]) voter.report(id);
+  voter.lead();
+  voter.announce(2, 4);
+  voter.answerFetch({ divergingEpoch: { epoch: 1, endOffset: 3n } });
+  expect(voter.grantsVote({ replicaEpoch: 5, lastOffsetEpoch: 1, lastOffset: 3n })).toBe(true);
 });
 
 test("only the first report of each voter limits the vote", () => {
@@ -130,6 +157,7 @@ test("the request of a Quorate candidate does not count as its report", () => {
 test("a voter that has discarded its log votes as if it still had it, through new epochs and restarts", () => {
   const voter = prospective({ epochs: [], stored: { floor: { epoch: 2, endOffset: 5 } } });
   expect(becomesCandidate(voter)).toBe(false);
+  expect(voter.replica.withholdReason).toBe("records-missing");
   expect(voter.grantsVote({ lastOffset: 4n })).toBe(false);
   voter.restart();
   expect([voter.grantsVote({ lastOffset: 4n }), voter.grantsVote()]).toEqual([false, true]);
@@ -141,9 +169,11 @@ test("a voter that has discarded its log is repaired when it has fetched as much
   voter.answerFetch({ records: records(0, 2) });
   expect(voter.replica.isRefetching).toBe(true);
   voter.answerFetch({ records: records(1, 2) });
-  voter.restart();
   expect(voter.replica.isRefetching).toBe(false);
-  expect(voter.confirmedLeaderId()).toBe(3);
+  // The records were not committed, so they no longer limit the vote once they are truncated.
+  voter.answerFetch({ divergingEpoch: { epoch: 2, endOffset: 1n } });
+  voter.restart();
+  expect(voter.grantsVote({ lastOffset: 1n })).toBe(true);
 });
 
 test("a batch that cannot be applied does not count towards the repair of a log", () => {

@@ -154,3 +154,12 @@ test("a removed voter has left as soon as its replacement fetches after it", () 
   leading.fetch(2, 10, { directoryId });
   expect(leading.replica.hasLeft(TWO, leading.nowMs)).toBe(true);
 });
+
+test("only the leader knows that a removed voter has left, even one that has never fetched from it", () => {
+  const leading = newLeader();
+  acknowledge(leading, 2);
+  change(leading, "remove", THREE);
+  expect(leading.replica.hasLeft(THREE, leading.nowMs)).toBe(true);
+  leading.announce(2, 4);
+  expect(leading.replica.hasLeft(THREE, leading.nowMs)).toBe(false);
+});

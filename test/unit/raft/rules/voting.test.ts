@@ -53,6 +53,12 @@ test("a voter that grants a vote gives up its own election, and waits for the re
   expect(waitMs).toBeLessThan(2000);
 });
 
+test("a replica that has not learned that it is a voter still votes, and keeps looking for the leader", () => {
+  const observer = new Scenario({ id: 4 });
+  expect(observer.grantsVote()).toBe(true);
+  expect(observer.msUntil("fetch from")).toBe(20);
+});
+
 test("a vote outlasts the election timeout, and ends with its epoch", () => {
   const voter = new Scenario();
   voter.askVote();
