@@ -118,9 +118,10 @@ test("missing pages, anchors and pictures, and paths outside the site are broken
   );
 });
 
-test("the lock file of the site names no registry, and that of the root no generator", () => {
-  expect(readFileSync(join(ROOT, "tools/site/package-lock.json"), "utf8")).not.toContain(
-    '"resolved"',
-  );
-  expect(readFileSync(join(ROOT, "package-lock.json"), "utf8")).not.toContain("vitepress");
+test.each([
+  ["tools/site", "vitepress"],
+  ["tools/mutation", "@stryker-mutator"],
+])("the lock file of %s names no registry, and that of the root lacks %s", (folder, tool) => {
+  expect(readFileSync(join(ROOT, folder, "package-lock.json"), "utf8")).not.toContain('"resolved"');
+  expect(readFileSync(join(ROOT, "package-lock.json"), "utf8")).not.toContain(tool);
 });

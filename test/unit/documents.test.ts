@@ -13,7 +13,7 @@ const ROOT = join(import.meta.dirname, "../..");
 const DOCUMENTS = globSync(["*.md", "docs/**/*.md"], { cwd: ROOT });
 const SOURCES = globSync("{src,client,workers,host,cli,console,test,tools}/**", {
   cwd: ROOT,
-  exclude: ["tools/site/{node_modules,dist}"],
+  exclude: ["tools/*/{node_modules,dist}"],
 })
   .concat("biome.json", "vitest.config.ts")
   .map((path) => `/${path}`);
