@@ -112,9 +112,7 @@ function clientOf({ url }: Options): QuorateClient {
   return gatewayClient({ url, token: requireBootstrapToken(url) });
 }
 
-/**
- * The bootstrap token at `url`. Throws if neither the environment nor this folder has one.
- */
+/** The bootstrap token for `url`. Throws if neither the environment nor this folder has one. */
 export function requireBootstrapToken(url: string): string {
   const token = deploymentTokenFor(url);
   if (token !== undefined) return token;

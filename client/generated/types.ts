@@ -85,7 +85,10 @@ export interface KafkaClusterCreated {
   readonly voters: readonly {
     /** The node id of the controller. */
     readonly controller_id: number;
-    /** The id of the log directory, a Kafka UUID. */
+    /**
+     * The ID of the log directory, a UUID as 22 characters of base64url. Requests also accept
+     * the usual form.
+     */
     readonly directory_id: string;
     /** The IP address of the client, or * for any. */
     readonly host: string;
@@ -335,7 +338,10 @@ export interface FeatureUpdateResult {
 export interface QuorumReplica {
   /** The node id of the controller or broker. */
   readonly replica_id: number;
-  /** The id of the log directory, a Kafka UUID. */
+  /**
+   * The ID of the log directory, a UUID as 22 characters of base64url. Requests also accept
+   * the usual form.
+   */
   readonly directory_id: string;
   /** Whether this replica is the leader. */
   readonly is_leader: boolean;
@@ -2952,7 +2958,10 @@ export interface AssignDirectoriesRequest {
     readonly topic_id: string;
     /** The index of the partition. */
     readonly partition_id: number;
-    /** The id of the log directory, a Kafka UUID. */
+    /**
+     * The ID of the log directory, a UUID as 22 characters of base64url. Requests also accept
+     * the usual form.
+     */
     readonly directory_id: string;
   }[];
 }

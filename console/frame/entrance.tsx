@@ -82,7 +82,7 @@ function SignIn() {
           <input hidden readOnly autocomplete="username" value={isList ? "(deployment)" : NAME} />
         )}
         <label>
-          {isList ? "Token of the deployment" : "Access token"}{" "}
+          {isList ? "Bootstrap token" : "Access token"}{" "}
           <input
             ref={input}
             name="token"

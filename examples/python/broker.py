@@ -9,31 +9,40 @@ BROKER_ID = int(sys.argv[1])
 CLUSTER_URL = os.environ["CLUSTER_URL"]
 HEADERS = {"Authorization": "Bearer " + os.environ["QUORATE_TOKEN"],
            "Content-Type": "application/json", "User-Agent": "quorate"}
-# An invalid request, a wrong URL, or another process has taken over this broker ID.
-FATAL_ERRORS = (400, 40002, 404, 40903)
+STALE_BROKER_EPOCH, INVALID_REQUEST = 40903, (400, 40002, 404)
 KEY_FIELDS = {"BROKER": ["broker_id"], "PARTITION": ["topic_name", "partition_id"]}
 
 metadata = {"BROKER": {}, "PARTITION": {}}
-pending_events, leader_epochs = [], {}
-is_stopping = False
+broker_epoch, pending_events, roles, is_stopping = None, [], {}, False
 
 
-def call(path, make_body=None):
-    """Retries a request until it succeeds. Returns the JSON body and the headers."""
-    while True:
-        data = json.dumps(make_body()).encode() if make_body else None
-        request = urllib.request.Request(f"{CLUSTER_URL}/{path}", data, HEADERS)
-        try:
-            with urllib.request.urlopen(request, timeout=5) as response:
-                return json.load(response), response.headers
-        except urllib.error.HTTPError as error:
-            problem = error.read().decode()
-            if problem.startswith("{") and json.loads(problem).get("error_code") in FATAL_ERRORS:
-                sys.exit(problem)
-        except (OSError, ValueError, http.client.HTTPException) as error:
-            problem = error
-        print("retrying:", problem)
+class PlainResponses(urllib.request.HTTPErrorProcessor):
+    """Returns each response as it is, instead of raising errors or following redirects."""
+    http_response = https_response = lambda self, request, response: response
+
+
+def send(path, body=None):
+    """Sends one request. Returns the JSON body and the headers, or None after a failure."""
+    data = json.dumps(body).encode() if body else None
+    request = urllib.request.Request(f"{CLUSTER_URL}/{path}", data, HEADERS)
+    try:
+        with urllib.request.build_opener(PlainResponses).open(request, timeout=5) as response:
+            result = json.load(response)
+    except (OSError, ValueError, http.client.HTTPException) as error:
+        print("request failed:", error)
+        return None
+    if response.status < 300:
+        return result, response.headers
+    error_code = result.get("error_code")
+    if error_code == STALE_BROKER_EPOCH or (broker_epoch is None and error_code in INVALID_REQUEST):
+        sys.exit(result["message"])
+    print("request failed:", result)
+
+
+def call(path, make_body=lambda: None):
+    while (reply := send(path, make_body())) is None:
         time.sleep(0.5)
+    return reply
 
 
 def register():
@@ -61,13 +70,10 @@ def apply(events):
 
 
 def take_roles():
-    for name in leader_epochs.keys() - metadata["PARTITION"].keys():
-        del leader_epochs[name]
-        print(f"{name}: no longer on this broker")
     for name, partition in metadata["PARTITION"].items():
-        if leader_epochs.get(name) != partition["leader_epoch"]:
-            leader_epochs[name] = partition["leader_epoch"]
-            role = "leader" if partition["leader_id"] == BROKER_ID else "follower"
+        if roles.get(name) != (partition["topic_id"], partition["leader_epoch"]):
+            roles[name] = (partition["topic_id"], partition["leader_epoch"])
+            role = {BROKER_ID: "leader", -1: "offline"}.get(partition["leader_id"], "follower")
             print(f"{name}: {role} in leader epoch {partition['leader_epoch']}")
 
 
@@ -84,9 +90,9 @@ def expand_isrs():
             isr = [{"broker_id": member} for member in partition["isr"]] + joining
             fields = ("topic_id", "partition_id", "leader_epoch", "partition_epoch")
             changes.append({field: partition[field] for field in fields} | {"isr": isr})
-    if changes:  # A request takes up to 250 partitions. The others follow in the next round.
-        call(f"brokers/{BROKER_ID}/isr-changes",
-             lambda: {"broker_epoch": broker_epoch, "partitions": changes[:250]})
+    if changes:  # If this fails or there are more than 250, the next round proposes the rest.
+        body = {"broker_epoch": broker_epoch, "partitions": changes[:250]}
+        send(f"brokers/{BROKER_ID}/isr-changes", body)
 
 
 def request_stop(signal_number, _frame):

@@ -14,7 +14,7 @@ export const CONNECTIONS = {
   /** The same while other requests wait for the memory of that response. */
   httpStallMs: 10_000,
   /**
-   * The connections to the HTTP listener of one controller. A broker on the HTTP API needs two or
+   * The connections to the HTTP listener of one controller. An HTTP broker needs two or
    * three. A further connection replaces the one whose last response is the oldest.
    */
   http: 4000,

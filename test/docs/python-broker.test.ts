@@ -40,7 +40,7 @@ test("the Python brokers hand over their partitions, rejoin the ISR, and carry o
   const before = await stateOf(client);
 
   await stop();
-  await expect.poll(() => shell.run("cat 102.log")).toContain("retrying: ");
+  await expect.poll(() => shell.run("cat 102.log")).toContain("request failed: ");
   await startDev([`--http-port=${httpPort}`], cwd);
   await client.topics.create({ topic_name: "later", replicas_assignments: { 0: [101, 102] } });
   await expect.poll(() => shell.run("cat 101.log")).toContain("later/0: leader in leader epoch 0");

@@ -72,7 +72,7 @@ export function clientMethodsPage(): string {
 ${GENERATED}
 
 This page lists each method of \`QuorateClient\`. [Client library](client.md) explains their arguments, results and retries.
-[The reference of the API](http-api.md) has the fields, the errors and an example of each operation.
+Open \`/docs\` on your gateway for each operation's fields, errors and example.
 
 ${table(["method", "purpose", "operation"], rows)}
 `;

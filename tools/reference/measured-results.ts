@@ -18,7 +18,7 @@ function rowsOf(page: string): string[][] {
   return [
     ["How long a producer waits after a broker crash", `${selfHosted}`, `${apache}`],
     [
-      "Time to restart all controllers, with two million partitions (one run)",
+      "Time to restart all controllers, with two million partitions",
       ...cellsOf(page, "Restart of all controllers").flat(),
     ],
     [

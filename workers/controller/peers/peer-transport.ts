@@ -52,7 +52,7 @@ export interface PeerConnections {
   readonly transport: PeerTransport;
   /** Called once the node exists. */
   start(): void;
-  /** Sends a call of the gateway to a controller in another process. Throws except on machines. */
+  /** Sends a call of the gateway to a controller in another process. Throws unless self-hosted. */
   relay(controllerId: number, call: SentCall): Promise<RelayedReply>;
   /** Executes a call that another controller has relayed, and writes its response. */
   serve(effect: RelayedCallEffect): void;

@@ -93,7 +93,7 @@ const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, str
   digest: "The checksum of the voter's metadata; null while it has none.",
   directory_id: {
     KafkaReplica: "The log directory of the replica on its broker.",
-    "*": "The id of the log directory, a Kafka UUID.",
+    "*": "The ID of the log directory, a UUID as 22 characters of base64url. Requests also accept the usual form.",
   },
   directory_ids: "The log directory of each replica, in the order of replica_ids.",
   duration_ms: "The time of the round trip.",
