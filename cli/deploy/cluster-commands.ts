@@ -160,7 +160,8 @@ async function create(given: string | undefined, options: Options): Promise<void
   const { access_token: token, bridge_command: bridge, url = options.url } = value;
   note(`Cluster ${value.name ?? name} has the id ${value.cluster_id} and the URL ${url}`);
   if (value.name !== undefined) noteFreePlan(value.voters.length);
-  for (const warning of value.warnings) note(warning);
+  // A deployment with an older build sends none.
+  for (const warning of value.warnings ?? []) note(warning);
   if (token !== undefined) note("Keep the access token of its administrator, for QUORATE_TOKEN:");
   show({ value, lines: token === undefined ? [] : [token] });
   if (bridgeTokenFile !== undefined) {

@@ -77,8 +77,9 @@ async function updateFeature(
   const needed = level > current ? "upgrade" : "downgrade";
   if (verb !== needed) throw usageError(`${has} Use \`quorate feature ${needed}\`.`);
   const send = async (validate_only: boolean, sentence: string): Promise<string> => {
-    const { warnings } = (await features.update({ data, validate_only })).value;
-    return [sentence, ...warnings].join(" ");
+    const { value } = await features.update({ data, validate_only });
+    // A gateway with an older build responds without a body.
+    return [sentence, ...(value?.warnings ?? [])].join(" ");
   };
   if (options.dryRun) return changeOutput(await send(true, `Would ${verb} ${change}.`), fields);
   if (!options.yes) await confirm(options, await send(true, `This ${verb}s ${change}. ${risk}`));

@@ -271,11 +271,11 @@ export function parseBody(
 }
 
 /** What clients send when they have nothing to say. */
-const EMPTY_BODY = /^(\{\s*\}|null)?$/;
+const EMPTY_BODY = /^(\{\s*\}|\[\s*\]|null)?$/;
 
 /**
- * Throws 400 unless a body is empty, `{}` or `null`. Ignoring other bodies would be dangerous: a
- * client that sends `validate_only` with a DELETE expects that nothing is deleted.
+ * Throws 400 unless a body is empty, `{}`, `[]` or `null`. Ignoring other bodies would be
+ * dangerous: a client that sends `validate_only` with a DELETE expects that nothing is deleted.
  */
 export function requireEmptyBody(bytes: Uint8Array): void {
   if (!EMPTY_BODY.test(new TextDecoder().decode(bytes).trim())) throw unexpectedBody();

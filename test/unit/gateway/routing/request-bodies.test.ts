@@ -1,4 +1,4 @@
-/** The bodies that Confluent's REST API v3 allows are accepted, and no body is silently ignored. */
+/** The bodies of Confluent's REST API v3 are accepted, and no body is silently ignored. */
 
 import { beforeAll, expect, test } from "vitest";
 import { EXAMPLES } from "../every-operation.ts";
@@ -121,7 +121,7 @@ test("each change that takes no body refuses validate_only, and changes nothing"
   expect(logEndOffset()).toBe(before);
 });
 
-test.each(["", "{}", " { }\n", "null"])("a DELETE accepts the body %j", async (body) => {
+test.each(["", "{}", " { }\n", "[]", "null"])("a DELETE accepts the body %j", async (body) => {
   await gateway.ask("POST", "/topics", { topic_name: "deleted" });
   // As `curl -d` sends it.
   const headers = { "Content-Type": "application/x-www-form-urlencoded" };
