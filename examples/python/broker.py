@@ -5,6 +5,8 @@ docs/getting-started/write-a-broker.md walks through the code.
 """
 import http.client, json, os, signal, sys, time, urllib.request, uuid
 
+if len(sys.argv) != 2 or not (os.getenv("CLUSTER_URL") and os.getenv("QUORATE_TOKEN")):
+    sys.exit(__doc__)
 BROKER_ID = int(sys.argv[1])
 CLUSTER_URL = os.environ["CLUSTER_URL"]
 HEADERS = {"Authorization": "Bearer " + os.environ["QUORATE_TOKEN"],
