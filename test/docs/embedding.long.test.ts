@@ -17,7 +17,7 @@ import { OFFLINE } from "../support/dev-project.ts";
 import { packTarball } from "../support/tarball.ts";
 
 const PAGE = readFileSync(join(ROOT, "docs/getting-started/embedding.md"), "utf8");
-const BLOCKS = [...PAGE.matchAll(/^```(\w+)\n(.*?)^```/gms)].map(([, kind, text = ""]) => ({
+const BLOCKS = [...PAGE.matchAll(/^```(?!text)(\w+)\n(.*?)^```/gms)].map(([, kind, text = ""]) => ({
   isShell: kind === "sh",
   text,
 }));

@@ -121,7 +121,7 @@ test("every command for a service on one machine works, and the messages and a t
   expect(await shell.run("quorate topic list")).toContain("after-the-backup");
   await run("Move a service on one machine");
   await run("Repair a service on one machine");
-  await expect.poll(() => shell.run("quorate status"), SOON).toMatch(/^2 +\w+ +\d+ +0 /m);
+  await expect.poll(() => shell.run("quorate status"), SOON).toMatch(/^3001 +\w+ +\d+ +0 /m);
   expect(await session.consume("orders", { group: "g", count: 10 })).toMatchObject({
     consumed: 10,
   });
