@@ -5,16 +5,10 @@ import { concatBytes } from "../../../../src/base/concat-bytes.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
 import { encodeBatch } from "../../../../src/protocol/record-batch.ts";
+import { MemoryLog } from "../../../support/memory-log.ts";
 import { votersBatch } from "../../regress/voters-batch.ts";
 import { DIRECTORY, type FetchedInit, fetchResponse, votersOf } from "../lone-replica.ts";
-import {
-  ApplyingLog,
-  fetchedPosition,
-  follower,
-  leader,
-  records,
-  type Scenario,
-} from "./scenario.ts";
+import { ApplyingLog, fetchedPosition, follower, leader, records, Scenario } from "./scenario.ts";
 
 const IN_EPOCH_4 = { stored: { leaderEpoch: 4 } };
 
@@ -133,6 +127,49 @@ test("a follower truncates down to its high watermark, and stops instead of goin
   expect(voter.log.endOffset).toBe(3);
 });
 
+test("after a restart, a follower still stops instead of truncating committed records", () => {
+  const log = new MemoryLog();
+  const voter = follower({ log });
+  log.onCommit(3);
+  voter.restart();
+  expect(() => voter.answerFetch(diverging(1, 1))).toThrow("lacks the committed offsets 1 to 2");
+  expect(voter.log.endOffset).toBe(5);
+});
+
+test.each([
+  ["its leader, in whose epoch its log ends", 2, { epoch: 2, isLeader: true }, 5],
+  ["its leader, if its log ends in an earlier epoch", 3, { epoch: 3, isLeader: true }, -1],
+  ["an earlier leader", 3, { epoch: 2, isLeader: true }, -1],
+  ["another follower", 2, { epoch: 2, isLeader: false }, -1],
+])(
+  "a follower commits only a prefix of its leader's log: a report of %s",
+  (_, leaderEpoch, report, committed) => {
+    const voter = follower({ stored: { leaderEpoch } });
+    voter.report(3, { ...report, highWatermark: 9 });
+    voter.answerFetch();
+    expect(position(voter).committed).toBe(committed);
+  },
+);
+
+test("a leader's report without a high watermark commits nothing", () => {
+  const voter = follower();
+  voter.report(3, { isLeader: true });
+  voter.answerFetch();
+  expect(position(voter).committed).toBe(-1);
+});
+
+test.each([
+  ["an anonymous replica starts from its stored high watermark", true, 3, 3],
+  ["an anonymous replica without committed records has no high watermark", true, 0, -1],
+  ["a voter waits for the leader's high watermark", false, 3, -1],
+])("after a restart, %s", (_, isAnonymous, stored, committed) => {
+  const log = new MemoryLog();
+  const replica = follower({ isAnonymous, log });
+  log.onCommit(stored);
+  replica.restart();
+  expect(position(replica).committed).toBe(committed);
+});
+
 test("a follower uses new voters from their append until their truncation", () => {
   const voter = follower();
   voter.answerFetch({ records: votersBatch(votersOf(4), 5, 2).bytes });
@@ -190,7 +227,6 @@ test("a follower keeps a committed batch that it cannot apply", () => {
 });
 
 test.each<[string, () => Scenario]>([
-  ["before its start", () => follower({ log: new ApplyingLog(), epochs: [1, 1, 1, 2, 2, 2] })],
   [
     "in a fetch",
     () => {
@@ -215,6 +251,11 @@ test.each<[string, () => Scenario]>([
   Object.assign(voter.log, { applyFailure: failure });
   voter.answerFetch();
   expect([voter.log.endOffset, position(voter).end]).toEqual([endOffset, endOffset]);
+});
+
+test("a follower keeps a batch that it cannot apply at its start, because it may have acknowledged it", () => {
+  const log = Object.assign(new ApplyingLog(), { badOffset: 4 });
+  expect(new Scenario({ log, stored: { leaderId: 3 } }).sent()).toEqual(["fetch from 3 at 5"]);
 });
 
 test("a follower can reject a batch that replaces truncated ones", () => {

@@ -205,3 +205,33 @@ test("a voter that knows where its leader is does not ask a bootstrap server whe
   voter.advance(4);
   expect(voter.sent()).toEqual(["pre-vote to 2 in epoch 2", "pre-vote to 3 in epoch 2"]);
 });
+
+test.each([3, 0])(
+  "a voter remembers its last contact with leader %i until it leads itself",
+  (id) => {
+    const voter = new Scenario();
+    const { replica, nowMs } = voter;
+    voter.announce(id, 2);
+    voter.advance(100);
+    voter.askVote();
+    expect([replica.lastLeader, replica.leaderContactMs]).toEqual([{ id, epoch: 2 }, nowMs]);
+    voter.lead();
+    expect([replica.lastLeader, replica.leaderContactMs]).toEqual([{ id: 1, epoch: 4 }, null]);
+  },
+);
+
+test("a follower does not give up its leader because one check has failed, but checks again", () => {
+  const voter = follower();
+  voter.advance(600);
+  voter.fail(voter.takeConfirmLeaderCalls()[0]!);
+  expect(voter.confirmedLeaderId()).toBe(3);
+  voter.advance(600);
+  expect([voter.confirmedLeaderId(), voter.takeConfirmLeaderCalls().length]).toEqual([3, 1]);
+});
+
+test("a voter that reaches none of the voters it knows follows the leader that a bootstrap server names", () => {
+  const voter = new Scenario(BOOTSTRAP);
+  voter.msUntil("fetch from");
+  voter.answerFetch({ currentLeader: { leaderId: 2, leaderEpoch: 7 } });
+  expect(voter.sent()).toEqual(["fetch from 2 at 5"]);
+});

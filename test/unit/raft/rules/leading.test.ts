@@ -1,10 +1,12 @@
 /** What a leader writes at the start of its epoch, how it announces itself, and when it resigns. */
 
 import { expect, test } from "vitest";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
 import type { RequestOf } from "../../../../src/protocol/apis.ts";
+import { inMetadataTopic } from "../../../../src/raft/metadata-partition.ts";
 import { MemoryLog } from "../../../support/memory-log.ts";
 import { votersBatch } from "../../regress/voters-batch.ts";
-import { votersOf } from "../lone-replica.ts";
+import { DIRECTORY, votersOf } from "../lone-replica.ts";
 import { follower, leader, newLeader, type Scenario, type Setup } from "./scenario.ts";
 
 /** A new leader whose log already lists the voters, at offset 0. */
@@ -35,6 +37,25 @@ test.each<[string, Setup, object[]]>([
   expect(replica.voters()).toEqual([{ ...voters[0], endpoints }, ...voters.slice(1)]);
 });
 
+const STATIC_VOTERS = votersOf(3).map((voter) => ({ ...voter, directoryId: DIRECTORY[0]! }));
+
+test.each<[string, Setup, object]>([
+  ["the address in the log", { advertised: [MOVED] }, LISTED],
+  [
+    "its advertised address if the quorum is static",
+    { advertised: [MOVED], bootstrapVoters: STATIC_VOTERS },
+    MOVED,
+  ],
+  ["its configured address if it advertises none", { bootstrapVoters: STATIC_VOTERS }, LISTED],
+])("a leader announces %s", (_, setup, endpoint) => {
+  const { body } = newLeader(setup).lastCall("beginQuorumEpoch");
+  expect(body).toMatchObject({ leaderEndpoints: [endpoint] });
+});
+
+test("a replica that is not among the voters of a dynamic quorum has no address to announce", () => {
+  expect(follower({ id: 4, advertised: [MOVED] }).replica.ownEndpoints).toEqual([]);
+});
+
 test("only a leader appends records", () => {
   const voter = follower();
   expect(() => voter.append()).toThrow("Cannot append as follower");
@@ -48,6 +69,27 @@ test("a failed announcement is retried after pauses that double", () => {
     return elected.msUntil("beginQuorumEpoch to 2");
   });
   expect(pausesMs).toEqual([20, 40, 80]);
+});
+
+const ANSWER = { leaderId: 1, leaderEpoch: 3 };
+
+test.each([
+  ["accepts it", inMetadataTopic(ANSWER), 1000],
+  ["refuses it", inMetadataTopic({ ...ANSWER, errorCode: ErrorCode.INVALID_VOTER_KEY }), 20],
+  ["answers without the partition", [], 20],
+])("an announcement is repeated until its voter fetches: the voter %s", (_, topics, pauseMs) => {
+  const elected = newLeader();
+  elected.respond<"beginQuorumEpoch">(elected.lastCall("beginQuorumEpoch", 2), { topics });
+  expect(elected.msUntil("beginQuorumEpoch to 2")).toBe(pauseMs);
+});
+
+test("a leader that has resigned follows the successor that a voter names in its response", () => {
+  const former = leader();
+  former.act((replica) => replica.resign(former.nowMs));
+  former.sent();
+  const topics = inMetadataTopic({ leaderId: 3, leaderEpoch: 4 });
+  former.respond<"endQuorumEpoch">(former.lastCall("endQuorumEpoch", 2), { topics });
+  expect(former.sent()).toEqual(["fetch from 3 at 8"]);
 });
 
 test.each([
@@ -89,6 +131,19 @@ test("a leader resigns 6 s after an append that its voters fetch but never ackno
     leading.fetch(2, 8);
   });
   expect(seconds).toBe(6);
+});
+
+test("a leader that could not commit reports that offset until a successor commits beyond it", () => {
+  expect(newLeader().replica.stalledOffset).toBeNull();
+  const former = leader();
+  former.append();
+  secondsUntilStall(former, () => former.fetch(2, 8));
+  former.announce(2, 4);
+  const offsets = [8n, 9n].map((highWatermark) => {
+    former.answerFetch({ highWatermark });
+    return former.replica.stalledOffset;
+  });
+  expect(offsets).toEqual([8, null]);
 });
 
 test("a leader does not resign while a voter that it needs is catching up", () => {

@@ -52,6 +52,11 @@ test("a restarted leader serves no fetch of its epoch, and moves on after the el
   expect(former.msUntil("pre-vote to 2 in epoch 3")).toBeGreaterThanOrEqual(1000);
 });
 
+test("a restarted leader that is no longer a voter asks for no votes", () => {
+  const former = new Scenario({ id: 4, stored: { leaderId: 4 } });
+  expect(former.msUntil("pre-vote")).toBe(Number.POSITIVE_INFINITY);
+});
+
 test("a voter whose log is newer than its stored leadership continues in the epoch of the log", () => {
   const voter = new Scenario({ stored: { leaderId: 1, leaderEpoch: 1 } });
   expect(voter.msUntil("pre-vote to 2 in epoch 2")).toBeLessThanOrEqual(4);
@@ -106,6 +111,12 @@ test("only the first report of each voter limits the vote", () => {
   for (const id of [2, 3]) voter.report(id);
   for (const id of [2, 4]) voter.report(id, { ...LONGER, epoch: 9 });
   expect(voter.grantsVote()).toBe(true);
+});
+
+test("a voter enters the epoch that a follower reports, but follows nobody on its word", () => {
+  const voter = new Scenario({ ...WAITING, id: 3 });
+  voter.report(2, { epoch: 4 });
+  expect([voter.replica.epoch, voter.replica.leaderId]).toEqual([4, -1]);
 });
 
 test("a voter grants pre-votes in a reported epoch, in which it casts no vote", () => {
@@ -212,10 +223,10 @@ test("a candidate finishes its election even if its clock or its quorum comes in
 });
 
 /** The only voter in its log, which ends at 1 in epoch 1. It listens for others for 2.5 s. */
-function soleVoter(): Scenario {
+function soleVoter(setup: Setup = {}): Scenario {
   const log = new MemoryLog();
   log.append(votersBatch(votersOf(1)));
-  return new Scenario({ voters: 1, log, epochs: [], soleStartWaitMs: 2500 });
+  return new Scenario({ voters: 1, log, epochs: [], soleStartWaitMs: 2500, ...setup });
 }
 
 function fetchAs(voter: Scenario, replicaEpoch: bigint, offset: number): void {
@@ -256,4 +267,9 @@ test("a sole voter knows that its disk is an old copy when another leader announ
   voter.announce(2, 5);
   expect(voter.replica.isOvertaken).toBe(true);
   expect(follower().replica.isOvertaken).toBe(false);
+});
+
+test("a voter that only seems to be alone while it fetches its discarded log again still votes", () => {
+  const voter = soleVoter({ stored: { floor: { epoch: 2, endOffset: 5 } } });
+  expect([voter.grantsVote(), voter.replica.isOvertaken]).toEqual([true, false]);
 });

@@ -3,7 +3,8 @@
 import { expect, test } from "vitest";
 import { concatBytes } from "../../../../src/base/concat-bytes.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { METADATA_TOPIC } from "../../../../src/base/uuid.ts";
+import { Prng } from "../../../../src/base/prng.ts";
+import { METADATA_TOPIC, randomUuid } from "../../../../src/base/uuid.ts";
 import { encodeControlRecord } from "../../../../src/protocol/control-record.ts";
 import { encodeBatch } from "../../../../src/protocol/record-batch.ts";
 import { ObserverGuard } from "../../../../src/raft/progress/observer-guard.ts";
@@ -99,6 +100,23 @@ test.each([
   expect([voter.msUntil(retry), voter.log.endOffset]).toEqual([20, 5]);
 });
 
+test("a download does not continue with another leader, whose snapshot may have other bytes", () => {
+  const { voter, answer } = downloading();
+  answer(0, 30);
+  voter.sent();
+  voter.announce(2, 3);
+  expect(voter.sent()).toEqual(["fetch from 2 at 5"]);
+});
+
+test("a download continues when the follower finds the same leader again", () => {
+  const { voter, answer } = downloading();
+  answer(0, 30);
+  voter.fail(voter.lastCall("fetchSnapshot"));
+  voter.announce(3, 2);
+  answer(30);
+  expect(voter.sent()).toEqual(["fetch from 3 at 9"]);
+});
+
 test("an observer that loses its leader during a download looks for the leader with a fetch", () => {
   const observer = follower({ id: 4 });
   observer.answerFetch({ snapshotId: { endOffset: 9n, epoch: 2 } });
@@ -153,6 +171,14 @@ test.each([
     expect(outcome(leading.fetch(BROKER, 0, { maxWaitMs: 0 }))).toBe(expected);
   },
 );
+
+test("a new broker gets the log even if the leader has no room to track it", () => {
+  const leading = guardedLeader();
+  const prng = Prng.fromNumber(1);
+  for (let disks = 0; disks < 64; disks++)
+    leading.fetch(BROKER, 8, { directoryId: randomUuid(prng) });
+  expect(outcome(leading.fetch(BROKER, 0))).toBe("records from 0");
+});
 
 test.each([
   ["a leader reports a broker", newLeader, BROKER, 9, [BROKER]],

@@ -79,6 +79,20 @@ test.each([
   expect(change(leading, "add", FOUR)?.errorCode ?? null).toBe(errorCode);
 });
 
+test.each([
+  ["has fetched only once, from behind", [5], REQUEST_TIMED_OUT],
+  ["stays behind the high watermark that it was sent", [5, 5], REQUEST_TIMED_OUT],
+  ["has reached that high watermark, although the log has grown", [5, 8], null],
+])("a new voter must have the committed records: it %s", (_, offsets, errorCode) => {
+  const leading = leader();
+  for (const offset of offsets) {
+    leading.fetch(4, offset, { lastEpoch: offset === 5 ? 2 : 3, maxWaitMs: 0 });
+    leading.append();
+    acknowledge(leading, 2, 3);
+  }
+  expect(change(leading, "add", FOUR)?.errorCode ?? null).toBe(errorCode);
+});
+
 test("a voter is not added while the new set would lack a running majority", () => {
   const leading = leader();
   leading.advance(2001);
