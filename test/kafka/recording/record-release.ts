@@ -8,7 +8,7 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fetchRelease } from "../../harness/kafka/releases.ts";
+import { fetchRelease, NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { KAFKA_FIXTURES } from "../../support/kafka-fixtures.ts";
 import { recordAlterations, recordConfigValues, recordDescriptions } from "./configs.ts";
 import {
@@ -30,7 +30,9 @@ import {
 /** Records a release such as `4.4.0`, which becomes the newest one of all tests. */
 export async function recordRelease(version: string): Promise<void> {
   if (!/^\d+\.\d+\.\d+$/.test(version)) {
-    throw new Error("Name a release with three numbers, such as: npm run generate -- kafka 4.3.1");
+    throw new Error(
+      `Name a release with three numbers, such as: npm run generate -- kafka ${NEWEST_VERSION}`,
+    );
   }
   const release = await fetchRelease(version);
   const facts = await releaseFacts(release);
