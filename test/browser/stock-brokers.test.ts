@@ -69,7 +69,7 @@ test("one link leads from that event to the cause of a new leader, with the basi
   expect(await texts(page, ".reason")).toEqual([
     "because broker 12 went silent and was fenced recorded",
     expect.stringMatching(
-      /^because the controller received no heartbeat from it for \d+ s written$/,
+      /^because the controller received no heartbeat from it for \d+ s recorded$/,
     ),
     "because User:ANONYMOUS sent CreateTopics over HTTP recorded",
   ]);
