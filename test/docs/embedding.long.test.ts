@@ -83,10 +83,12 @@ beforeAll(async () => {
 
 afterAll(folder.remove);
 
-test("the page names the versions of Wrangler, Miniflare and Vitest that this project uses", () => {
-  const { devDependencies } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
-  for (const name of ["wrangler", "miniflare", "vitest"])
-    expect(commandsWith("npm install")).toContain(` ${name}@${devDependencies[name]} `);
+test("the page names this project's Wrangler and Vitest, and the Miniflare of that Wrangler", () => {
+  const { packages } = JSON.parse(readFileSync(join(ROOT, "package-lock.json"), "utf8"));
+  const { wrangler, vitest } = packages[""].devDependencies;
+  const { miniflare } = packages["node_modules/wrangler"].dependencies;
+  for (const [name, version] of Object.entries({ wrangler, miniflare, vitest }))
+    expect(commandsWith("npm install")).toContain(` ${name}@${version} `);
 });
 
 test("Quorate runs below a path of the same Worker without printing errors, and behind a service binding", async () => {

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 
 const textOf = (path: string): string =>
   readFileSync(join(import.meta.dirname, "../..", path), "utf8");
-const { version, devDependencies } = JSON.parse(textOf("package.json"));
+const { version, devDependencies, overrides } = JSON.parse(textOf("package.json"));
 
 test("the chart has the version of the package", () => {
   expect(textOf("ops/chart/Chart.yaml")).toContain(
@@ -21,6 +21,13 @@ test("the example for Cloudflare has the Wrangler, the flags, the bindings and t
   expect(JSON.parse(textOf("examples/cloudflare/package.json")).devDependencies).toEqual({
     wrangler: devDependencies.wrangler,
   });
+});
+
+// Wrangler pins its own workerd and Miniflare, and each copy of workerd takes 150 MB.
+test("the project installs one workerd, and the example for Cloudflare has the same overrides", () => {
+  const paths = Object.keys(JSON.parse(textOf("package-lock.json")).packages);
+  expect(paths.filter((path) => path.endsWith("/workerd"))).toEqual(["node_modules/workerd"]);
+  expect(JSON.parse(textOf("examples/cloudflare/package.json")).overrides).toEqual(overrides);
 });
 
 test.each([".", "examples/cloudflare"])(

@@ -11,10 +11,19 @@ Use this page to find out why a controller has delayed or refused a request, or 
 either: connections, memory, size, work and rate. Where it can, a controller divides or delays a large request instead of refusing it.
 
 If a row names a [property](properties.md), the value is its default. [Differences from Apache Kafka](kafka-differences.md) lists the limits
-on single resources, and [SECURITY.md](../../SECURITY.md) says which kinds of overload remain possible.
+on single resources, and [SECURITY.md](../../SECURITY.md) says which kinds of overload remain possible. [Tested sizes](#tested-sizes) describes the largest cluster in our tests.
 
 | limit | value | meaning |
 |---|---|---|`;
+
+const TESTED_SIZES = `
+## Tested sizes
+
+The largest cluster that we test under Cloudflare's memory limit has **200,000 partitions with three replicas, and more than 300 brokers**. Most of them are HTTP brokers with
+WebSockets, and a few are stock Kafka brokers behind bridges. This is the size of [a test](../internals/testing.md#the-memory-limit), and not a limit of Quorate.
+
+The test backs up that cluster and restores a copy of it, while ten other clusters with 5,000 partitions each keep running. The gateway and all 36 controllers share one isolate
+of 128 MB, which is the worst case on Cloudflare. It runs in workerd, Cloudflare's open-source runtime, and the hosted platform may count memory differently.`;
 
 const GROUPS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   CONNECTIONS,
@@ -69,5 +78,5 @@ export function limitsPage(): string {
       return `| ${group.toLowerCase()} | ${withUnit(name, value)} | ${comment} |`;
     });
   });
-  return `${[INTRODUCTION, ...rows].join("\n")}\n`;
+  return `${[INTRODUCTION, ...rows, TESTED_SIZES].join("\n")}\n`;
 }

@@ -6,7 +6,6 @@
 import { freePorts, LOOPBACK } from "../../../host/ports.ts";
 import { type Deployment, deploy } from "../deployment/deployment.ts";
 import { Link } from "../network/link.ts";
-import type { Platform } from "../production/platform.ts";
 import { BridgeProcess } from "./bridge-process.ts";
 import { CONTROLLER_HOST, CONTROLLER_IDS, type Quorum, type QuorumOptions } from "./quorum.ts";
 
@@ -26,7 +25,7 @@ export async function startUnderMiniflare({
  * Object, which the next call starts again.
  */
 export async function quorumIn(
-  deployment: Deployment | Platform,
+  deployment: Pick<Deployment, "url" | "lines" | "owner" | "clientOf" | "abortObject" | "close">,
   release: string,
   controllerCount: number,
 ): Promise<Quorum> {
