@@ -59,17 +59,21 @@ test(
       const cluster = new LoadedCluster(run, "default", stock.quorum.http?.token ?? "");
       await cluster.grow(LARGE);
       // Their brokers keep the small clusters from parking until the test ends.
+      const clusters = [cluster];
+      const untilAllAreCurrent = () => Promise.all(clusters.map((one) => one.untilCurrent()));
       await Promise.all([
         cluster.fenceBroker(),
         times(SMALL_CLUSTERS, async (index) => {
-          await (await LoadedCluster.create(run, `small-${index}`)).grow(SMALL);
+          const small = await LoadedCluster.create(run, `small-${index}`);
+          await small.grow(SMALL);
+          clusters.push(small);
         }),
       ]);
       await cluster.grow(FLEET);
 
       // As after a deployment, all controllers start and all brokers reconnect at the same time.
       await run.isolate.restart();
-      await cluster.untilCurrent();
+      await untilAllAreCurrent();
 
       await Promise.all([cluster.readEverything(), cluster.backUpAndRestore()]);
 
@@ -77,7 +81,7 @@ test(
       const newBroker = await stock.createBroker(STOCK_BROKER);
       await newBroker.start();
       await newBroker.waitRunning(timeout);
-      await cluster.untilCurrent();
+      await untilAllAreCurrent();
       await untilStockBrokersAreCurrent(run, stock);
     }),
 );

@@ -79,7 +79,8 @@ export class LoadedCluster {
 
   /** Waits until each HTTP broker has the newest metadata, and uses its WebSocket unless fenced. */
   async untilCurrent(): Promise<void> {
-    const offset = (await this.client.caller({ signal: this.#run.signal })).offset ?? 0;
+    const caller = await this.#retry(() => this.client.caller({ signal: this.#run.signal }));
+    const offset = caller.offset ?? 0;
     for (const broker of this.#brokers)
       await this.#until(() => broker.offset >= offset && (broker.usesSocket || broker.wantsFence));
     const replicas = this.#brokers.reduce((sum, broker) => sum + broker.partitions.size, 0);
