@@ -2,7 +2,7 @@
 
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { ROOT } from "../support/command.ts";
 import { startDev } from "../support/dev-project.ts";
@@ -27,6 +27,8 @@ test("the Python brokers hand over their partitions, rejoin the ISR, and carry o
   ]);
   symlinkSync(join(ROOT, "examples"), join(cwd, "examples"));
   const shell = await shellIn(cwd);
+  // After a failure, SIGTERM would leave the brokers waiting for a controlled shutdown.
+  onTestFinished(async () => void (await shell.run("kill -9 $(jobs -p) || true")));
   const examples = examplesOf("docs/getting-started/write-a-broker.md");
   const cleanUp = examples.pop()!;
   for (const example of examples) {
