@@ -69,7 +69,7 @@ export function observeContact(
  * active controller finds the other brokers with such an ID among the registered ones.
  */
 export function observeIdConflict(
-  { replica, apachePeers, callers, brokerFaults, scheduler }: FrameParts,
+  { replica, peerMessages, callers, brokerFaults, scheduler }: FrameParts,
   { api, body }: DecodedRequest,
   client: ConnectionClient,
   isRefused: boolean,
@@ -79,7 +79,7 @@ export function observeIdConflict(
   if (senderId !== replica.leaderId && !isRefused) return;
   if ((body as RequestOf<typeof api>).replicaState.replicaEpoch === CONTROLLER_REPLICA_EPOCH)
     return;
-  const isVoterId = apachePeers.quorateVoters.some(({ id }) => id === senderId);
+  const isVoterId = peerMessages.apachePeers.quorateVoters.some(({ id }) => id === senderId);
   if (isVoterId && mayActAsBroker(callers, client))
     brokerFaults.onIdConflict(senderId, scheduler.nowMs);
 }

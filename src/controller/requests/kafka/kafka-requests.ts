@@ -22,8 +22,6 @@ import { RESPONSE_TOO_LARGE } from "../../../protocol/schema/encoded-arrays.ts";
 import type { SendOrder } from "../../../raft/raft-outbox.ts";
 import type { BrokerFaults } from "../../active/broker-faults.ts";
 import { clipped } from "../../engine/reporting/event-lines.ts";
-import type { EventLog } from "../../engine/reporting/event-log.ts";
-import type { ApachePeers } from "../../quorum/apache-peers.ts";
 import { responseOnListener } from "../../quorum/leader-endpoint.ts";
 import type { Responder } from "../../quorum/responder.ts";
 import { authorizationRefusal } from "../authorization/authorization.ts";
@@ -58,8 +56,6 @@ export interface DecodedRequest {
 
 export interface FrameParts extends ServingParts {
   readonly callers: Callers;
-  readonly events: EventLog;
-  readonly apachePeers: ApachePeers;
   readonly brokerFaults: BrokerFaults;
 }
 
