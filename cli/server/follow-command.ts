@@ -4,11 +4,11 @@
 import type { Command } from "commander";
 import {
   type FollowOptions,
-  type RunningFollower,
-  startFollower,
-} from "../../host/machine/follower-host.ts";
+  type RunningReadReplica,
+  startReadReplica,
+} from "../../host/machine/read-replica-host.ts";
 import { printable } from "../../host/output/table.ts";
-import { FOLLOWER_ID } from "../../src/controller/call-data/follower.ts";
+import { READ_REPLICA_ID } from "../../src/controller/call-data/read-replica.ts";
 import { addProperty, logOption, portOf } from "../command/arguments.ts";
 import { withClusterOptions } from "../command/cluster-options.ts";
 import { write } from "../command/output.ts";
@@ -34,11 +34,11 @@ export function addFollowCommand(program: Command): void {
 
 function follow({ log, ...options }: FollowOptions & { readonly log?: LogFormat }): Promise<void> {
   const rename = (line: string) =>
-    line.replace(new RegExp(`controller ${FOLLOWER_ID}`, "i"), "the follower");
+    line.replace(new RegExp(`controller ${READ_REPLICA_ID}`, "i"), "the follower");
   return runInForeground(
     { log, stopEvent: "follower-stopped", rename },
     async (writeLine, format) => {
-      const follower = await startFollower(options, writeLine);
+      const follower = await startReadReplica(options, writeLine);
       if (format === "text") write(summaryOf(follower, options).join("\n"));
       return follower;
     },
@@ -46,7 +46,7 @@ function follow({ log, ...options }: FollowOptions & { readonly log?: LogFormat 
 }
 
 function summaryOf(
-  { clusterId, httpUrl, data, tokenFile }: RunningFollower,
+  { clusterId, httpUrl, data, tokenFile }: RunningReadReplica,
   { httpPort }: FollowOptions,
 ): string[] {
   const url = httpPort === DEFAULT_HTTP_PORT ? "" : ` --url ${httpUrl}`;

@@ -18,7 +18,7 @@ import { phase } from "../state/session.ts";
 import { followVoters } from "../state/voters.ts";
 import { Entrance } from "./entrance.tsx";
 import { Header, ListHeader } from "./header.tsx";
-import { FaultNotice, FollowerNotice, MomentGuard, OutageNotice } from "./notices.tsx";
+import { FaultNotice, MomentGuard, OutageNotice, ReadReplicaNotice } from "./notices.tsx";
 import { Settings } from "./shortcuts.tsx";
 import { TimeBar } from "./time-bar.tsx";
 
@@ -63,7 +63,7 @@ function Cluster() {
   useLayoutEffect(followLogEnd, []);
   return (
     <>
-      <FollowerNotice />
+      <ReadReplicaNotice />
       <OutageNotice />
       <FaultNotice />
       <MomentGuard>

@@ -6,7 +6,7 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { faultSeverity, faultText } from "../../client/sentences/faults.ts";
-import { copyText } from "../../client/sentences/follower.ts";
+import { copyText } from "../../client/sentences/read-replica.ts";
 import { withholdSentences } from "../../client/sentences/withheld-votes.ts";
 import { idList } from "../../client/sentences/words.ts";
 import { Heading, Table, Verdict } from "../parts/layout.tsx";
@@ -17,7 +17,7 @@ import { useQuery } from "../state/query.ts";
 import { newestOffset } from "../state/session.ts";
 import { faults, follower, lastAvailableMs, members, outage } from "../state/voters.ts";
 
-export function FollowerNotice() {
+export function ReadReplicaNotice() {
   if (follower.value === undefined) return null;
   const text = copyText(follower.value);
   if (follower.value.is_current) {

@@ -30,12 +30,12 @@ export class HttpService {
       neverGivesUp: true,
       print: writeLine,
     });
-    const isFollower = document.isFollower === true;
+    const isReadReplica = document.isFollower === true;
     this.#listener = listener;
     this.#supervisor = supervisor;
     this.#front = new ThreadedHttpFront({
       ...listener,
-      gateway: { controllerId: nodeId, isFollower, socketPath: sockets.calls, properties },
+      gateway: { controllerId: nodeId, isReadReplica, socketPath: sockets.calls, properties },
       monitored: [...certificates.values()],
       writeLine,
       onExit: (reason) => supervisor.onExit(GATEWAY, reason),

@@ -14,7 +14,7 @@ import { call } from "../network/dialer/handshake.ts";
 import type { ListenerTls } from "../network/tls/listener-tls.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
 
-export interface FollowerCopy {
+export interface ReadReplicaCopy {
   readonly copy: MetadataCopy;
   /** The file with the client properties for listeners with TLS. */
   readonly commandConfig: string | undefined;
@@ -30,7 +30,7 @@ const REMEDY = "add the directories of a majority of the controllers as sources"
  * rule out.
  */
 export async function compareWithBrokers(
-  { copy, commandConfig }: FollowerCopy,
+  { copy, commandConfig }: ReadReplicaCopy,
   view: MetadataView,
   ids: readonly number[],
 ): Promise<{ readonly unverified: string | null; readonly ahead: string | null }> {

@@ -16,7 +16,7 @@ import { RowEdits } from "../../src/state/table/row-edits.ts";
 import { recordRow } from "../../src/state/table/rows/record-row.ts";
 import { RowKeys } from "../../src/state/table/rows/row-key.ts";
 import { isHost } from "../../workers/gateway/quorum/create-cluster.ts";
-import { compareWithBrokers, type FollowerCopy } from "./broker-offsets.ts";
+import { compareWithBrokers, type ReadReplicaCopy } from "./broker-offsets.ts";
 import { lostMessages, uncomparedAdvice } from "./lost-messages.ts";
 import { isListening } from "./quorum-probe.ts";
 import type { ReplayedCopy } from "./replay.ts";
@@ -162,7 +162,7 @@ export async function findRisks(
   {
     recovery,
     follower,
-  }: { readonly recovery?: Recovered | undefined; readonly follower?: FollowerCopy | undefined },
+  }: { readonly recovery?: Recovered | undefined; readonly follower?: ReadReplicaCopy | undefined },
 ): Promise<{
   readonly risks: Risk[];
   readonly isComplete: boolean;

@@ -13,7 +13,7 @@ import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { snapshotBatches } from "../../src/state/snapshots/snapshot-batches.ts";
 import { showProgress } from "../output/progress.ts";
 import type { ReplayedCopy } from "./replay.ts";
-import { checkpointBatches, fileParts, writeParts } from "./sources/batch-file.ts";
+import { checkpointBatches, fileChunks, writeChunks } from "./sources/batch-file.ts";
 
 /** A checkpoint file. */
 export interface FirstSnapshot {
@@ -48,9 +48,9 @@ export function writeFirstSnapshot(
 ): FirstSnapshot {
   const { store, view, id, timestampMs } = replayed;
   applyBatch(store, { lastOffset: view.offset, records: [...unregistrations(view), ...added] });
-  writeParts(path, encode(replayed));
+  writeChunks(path, encode(replayed));
   const hash = createHash("sha256");
-  for (const { bytes } of fileParts(path)) hash.update(bytes);
+  for (const { bytes } of fileChunks(path)) hash.update(bytes);
   const highestEpoch = once(() => highestEpochIn({ id, batches: () => checkpointBatches(path) }));
   return {
     id,

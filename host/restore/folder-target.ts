@@ -28,7 +28,7 @@ import { newSecret } from "../storage/secrets/secret-sources.ts";
 import type { FirstSnapshot } from "./first-snapshot.ts";
 import { firstEpoch, snapshotFor } from "./log-start.ts";
 import type { Source } from "./source.ts";
-import { fileParts } from "./sources/batch-file.ts";
+import { fileChunks } from "./sources/batch-file.ts";
 import { readDataFolder } from "./sources/data-folder.ts";
 import type { Workspace } from "./sources/workspace.ts";
 import { endpointsFor, firstPort, freeIds, type Target, type TargetOptions } from "./target.ts";
@@ -170,10 +170,10 @@ export function writeDatabase(
     sql.transactionSync(() => {
       const stores = sqlStores(sql);
       const upload = new SnapshotUpload(stores);
-      for (const part of fileParts(snapshot.path)) {
-        showProgress("Writing a controller", part.position, snapshot.sizeBytes);
+      for (const chunk of fileChunks(snapshot.path)) {
+        showProgress("Writing a controller", chunk.position, snapshot.sizeBytes);
         const reply = upload.append(
-          { restoreId: snapshot.sha256, snapshotId: snapshot.id, ...part },
+          { restoreId: snapshot.sha256, snapshotId: snapshot.id, ...chunk },
           Date.now(),
         );
         if (reply.kind === "refused") throw new Error(reply.message);

@@ -4,7 +4,7 @@ import type { QuorateClient } from "../../client/quorate-client.ts";
 import { showProgress } from "../output/progress.ts";
 import { firstEpoch, snapshotFor } from "./log-start.ts";
 import type { Source } from "./source.ts";
-import { fileParts } from "./sources/batch-file.ts";
+import { fileChunks } from "./sources/batch-file.ts";
 import { endpointsFor, type Target, type TargetOptions } from "./target.ts";
 
 /** `client` has the bootstrap token. Throws if the deployment has another cluster. */
@@ -33,7 +33,7 @@ export async function gatewayTarget(
       const epoch = progress.first_epoch ?? firstEpoch(source);
       const { id, path, sizeBytes } = snapshotFor(source, epoch);
       const snapshotId = { end_offset: id.endOffset, epoch: id.epoch };
-      for (const { position, bytes } of emptyCount === 0 ? [] : fileParts(path)) {
+      for (const { position, bytes } of emptyCount === 0 ? [] : fileChunks(path)) {
         showProgress("Uploading the snapshot", position, sizeBytes);
         await backups.uploadPart(restoreId, position, {
           ...snapshotId,

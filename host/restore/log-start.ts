@@ -17,7 +17,7 @@ import {
 import { showProgress } from "../output/progress.ts";
 import type { FirstSnapshot } from "./first-snapshot.ts";
 import type { Source } from "./source.ts";
-import { checkpointBatches, writeParts } from "./sources/batch-file.ts";
+import { checkpointBatches, writeChunks } from "./sources/batch-file.ts";
 
 /**
  * The first epoch, which is also above `replacedEpochs`. Throws for a clock before 2026, and if no
@@ -55,7 +55,7 @@ export function waitForNextEpoch(): Promise<void> {
 export function snapshotFor({ snapshot, isRenumbered }: Source, epoch: number): FirstSnapshot {
   if (!isRenumbered) return snapshot;
   const path = `${snapshot.path}.${epoch}`;
-  function* parts() {
+  function* chunks() {
     let position = 0;
     for (const bytes of renumberedBatches(opened(snapshot), epoch)) {
       showProgress("Raising the epochs", position, snapshot.sizeBytes);
@@ -63,7 +63,7 @@ export function snapshotFor({ snapshot, isRenumbered }: Source, epoch: number): 
       yield { bytes };
     }
   }
-  writeParts(path, parts());
+  writeChunks(path, chunks());
   return { ...snapshot, id: renumberedId(epoch), path, sizeBytes: statSync(path).size };
 }
 

@@ -12,7 +12,7 @@ import { Snapshots } from "../../src/raft/storage/snapshots.ts";
 import { METADATA_FOLDER } from "../storage/data/metadata-directory.ts";
 import { NodeSql } from "../storage/databases/node-sql.ts";
 import { createPrivateFolder } from "../storage/secrets/private-files.ts";
-import { writeParts } from "./sources/batch-file.ts";
+import { writeChunks } from "./sources/batch-file.ts";
 import type { Checkpoint, MetadataCopy } from "./sources/metadata-copy.ts";
 import { writeQuorumState } from "./sources/quorum-state.ts";
 
@@ -55,7 +55,7 @@ export function writeKafkaLog(
   const folder = join(directory, METADATA_FOLDER);
   createPrivateFolder(folder);
   for (const snapshot of snapshots)
-    writeParts(join(folder, snapshotName(snapshot.id)), snapshot.batches());
+    writeChunks(join(folder, snapshotName(snapshot.id)), snapshot.batches());
   const rest = batches[Symbol.iterator]();
   let next = rest.next();
   function* segment(): Generator<Batch> {
@@ -66,7 +66,7 @@ export function writeKafkaLog(
   }
   do {
     const baseOffset = next.done ? (start?.endOffset ?? 0) : next.value.baseOffset;
-    writeParts(join(folder, `${String(baseOffset).padStart(20, "0")}.log`), segment());
+    writeChunks(join(folder, `${String(baseOffset).padStart(20, "0")}.log`), segment());
   } while (!next.done);
   writeQuorumState(folder, election);
 }

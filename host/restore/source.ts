@@ -9,7 +9,7 @@ import { MAX_SOURCE_EPOCH } from "../../src/controller/migration/restore/takeove
 import type { Address } from "../../src/raft/membership/peer-endpoints.ts";
 import { MAX_END_OFFSET } from "../../workers/gateway/backup/backup-header.ts";
 import { requireStopped } from "../storage/data/data-lock.ts";
-import { FOLLOWER_FILE, METADATA_FOLDER } from "../storage/data/metadata-directory.ts";
+import { METADATA_FOLDER, READ_REPLICA_FILE } from "../storage/data/metadata-directory.ts";
 import { readSecretFile } from "../storage/secrets/secret-sources.ts";
 import { bridgeTokenRecord } from "./bridge-token.ts";
 import {
@@ -29,7 +29,7 @@ import { readDataFolder, readQuarantined } from "./sources/data-folder.ts";
 import { readKafkaDirectory } from "./sources/kafka-directory.ts";
 import { isLogDirectory, type LogDirectory, readLogDirectories } from "./sources/log-directory.ts";
 import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
-import { isUrl, readFollower } from "./sources/running-controllers.ts";
+import { copyFromReadReplica, isUrl } from "./sources/running-controllers.ts";
 import type { Workspace } from "./sources/workspace.ts";
 
 /** The metadata from which new controllers start. */
@@ -109,7 +109,7 @@ export async function readSource(
   const found = await Promise.all(
     paths.map(async (path) =>
       isUrl(path)
-        ? { copies: [await readFollower(path, workspace, token)], errors: [] }
+        ? { copies: [await copyFromReadReplica(path, workspace, token)], errors: [] }
         : unlessDamaged(path, () => read(path)),
     ),
   );
@@ -184,7 +184,7 @@ export async function selectSource(
   const [acl] = replayed.view.acls();
   const { risks, isComplete, lines, advice } = await findRisks(replayed, copies, directories, {
     recovery: recovery && losses && { ...recovery, ...losses },
-    follower: selected.isOfFollower ? { copy: selected, commandConfig } : undefined,
+    follower: selected.isFromReadReplica ? { copy: selected, commandConfig } : undefined,
   });
   const facts = {
     clusterId,
@@ -236,7 +236,7 @@ function highestEpochOf(
 }
 
 function needsRenumbering(
-  { kind, isOfFollower }: MetadataCopy,
+  { kind, isFromReadReplica }: MetadataCopy,
   risks: readonly Risk[],
   { recovery, isExport }: SelectionOptions,
 ): boolean {
@@ -244,7 +244,7 @@ function needsRenumbering(
   // delete their newer topics.
   if (isExport) return false;
   // An old copy of a data folder has a majority of the voters, and so looks verified.
-  const isMigration = recovery === undefined && (kind === "kafka" || isOfFollower === true);
+  const isMigration = recovery === undefined && (kind === "kafka" || isFromReadReplica === true);
   if (!isMigration) return true;
   return risks.some(({ name }) => name === "unverified" || name === "brokers-ahead");
 }
@@ -297,7 +297,7 @@ export function readCopies(path: string, workspace: Workspace): MetadataCopy[] {
     ? (readKafkaDirectory(path) ?? readQuarantined(path, workspace))
     : readBackupFile(path);
   if (copy !== null) return [copy];
-  if (existsSync(join(path, FOLLOWER_FILE)))
+  if (existsSync(join(path, READ_REPLICA_FILE)))
     throw new Error(
       `${path} is the folder of a follower. Start quorate follow, and pass its URL instead.`,
     );

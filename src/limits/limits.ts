@@ -234,7 +234,7 @@ export const WORK = {
   /**
    * How long a response that has begun waits for the turn of its next part. Then it can break off.
    */
-  gatewayPartWaitMs: 60_000,
+  gatewayChunkWaitMs: 60_000,
 } as const;
 
 /** How often something may happen. */

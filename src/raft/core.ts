@@ -50,7 +50,7 @@ export interface ReplicaOptions {
    * log lists its node id. Its fetches have no replica id, so the leader neither tracks it nor
    * counts it towards a majority.
    */
-  readonly isAnonymous?: boolean;
+  readonly isReadReplica?: boolean;
   readonly directoryId: Uuid;
   /**
    * The listener on which this replica calls the others, and whose endpoints its responses contain,
@@ -86,7 +86,7 @@ export interface ReplicaOptions {
   /**
    * The bytes that the host can buffer for one more response to an observer. No limit by default.
    */
-  readonly observerPartBytes?: (() => number) | undefined;
+  readonly observerChunkBytes?: (() => number) | undefined;
   readonly elections: ElectionStore;
   readonly prng: Prng;
   readonly nowMs: number;
@@ -136,7 +136,7 @@ const ANONYMOUS_ID = Number.MIN_SAFE_INTEGER;
 export class Core {
   readonly clusterId: string;
   readonly self: ReplicaKey;
-  readonly isAnonymous: boolean;
+  readonly isReadReplica: boolean;
   readonly listenerName: string;
   readonly advertised: readonly Endpoint[];
   readonly hasMoved: () => boolean;
@@ -146,7 +146,7 @@ export class Core {
   readonly clock: ReplicaClock;
   readonly isReplaced: (nowMs: number) => boolean;
   readonly isApache: (id: number) => boolean;
-  readonly observerPartBytes: () => number;
+  readonly observerChunkBytes: () => number;
   readonly prng: Prng;
   readonly timing: RaftTiming;
   readonly timeouts: AdaptiveTimeouts;
@@ -200,8 +200,8 @@ export class Core {
 
   constructor(options: ReplicaOptions) {
     this.clusterId = options.clusterId;
-    this.isAnonymous = options.isAnonymous === true;
-    const id = this.isAnonymous ? ANONYMOUS_ID : options.nodeId;
+    this.isReadReplica = options.isReadReplica === true;
+    const id = this.isReadReplica ? ANONYMOUS_ID : options.nodeId;
     this.self = { id, directoryId: options.directoryId };
     this.listenerName = options.listenerName;
     this.advertised = options.advertised ?? [];
@@ -212,7 +212,7 @@ export class Core {
     this.clock = options.clock ?? RIGHT_CLOCK;
     this.isReplaced = options.isReplaced ?? (() => false);
     this.isApache = options.isApache ?? (() => false);
-    this.observerPartBytes = options.observerPartBytes ?? (() => Number.POSITIVE_INFINITY);
+    this.observerChunkBytes = options.observerChunkBytes ?? (() => Number.POSITIVE_INFINITY);
     this.prng = options.prng;
     this.timing = options.timing;
     this.timeouts = new AdaptiveTimeouts(options.timing);
@@ -228,7 +228,7 @@ export class Core {
     const { startWaitMs = 0, soleStartWaitMs = 0 } = options;
     // An anonymous replica serves reads even if no leader responds, so it starts from the stored
     // high watermark.
-    if (this.isAnonymous) this.raiseHighWatermark(this.committedEndOffset || -1);
+    if (this.isReadReplica) this.raiseHighWatermark(this.committedEndOffset || -1);
     else if (this.peers.length > 0)
       this.eligibility.waitForVoters(this.peers, startWaitMs, this.nowMs);
     // A voter that is fetching a lost log again (it has a floor) may only seem to be the sole
@@ -254,7 +254,7 @@ export class Core {
    * not checked: its operator has chosen the fetch timeout to allow for pauses of the JVM.
    */
   get checksLeader(): boolean {
-    return !this.isAnonymous && !this.isApache(this.quorumState.leaderId);
+    return !this.isReadReplica && !this.isApache(this.quorumState.leaderId);
   }
 
   /**

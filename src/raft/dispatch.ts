@@ -95,7 +95,7 @@ export function dispatchResponse(
     case "fetch":
       if (role.kind === "prospective") onBootstrapResponse(core, body as ResponseOf<"fetch">);
       if (role.kind !== "follower" && role.kind !== "unattached") return;
-      if (core.isAnonymous) noteLeader(core, call.to, body as ResponseOf<"fetch">);
+      if (core.isReadReplica) noteLeader(core, call.to, body as ResponseOf<"fetch">);
       onFetchResponse(core, role, body as ResponseOf<"fetch">);
       return;
     case "fetchSnapshot":

@@ -15,10 +15,10 @@ const FIRST_VERSION_WITH_ENDPOINTS = 17;
 export const MAX_BYTES_PER_EVENT = 512 * 1024;
 
 /**
- * A transfer must make progress, so no limit of the leader makes a part of the log or of a snapshot
+ * A transfer must make progress, so no limit of the leader makes a chunk of the log or of a snapshot
  * smaller than this.
  */
-export const MIN_PART_BYTES = 16_384;
+export const MIN_CHUNK_BYTES = 16_384;
 
 export const NO_RECORDS = new Uint8Array(0);
 
@@ -26,10 +26,10 @@ export const NO_RECORDS = new Uint8Array(0);
  * The size limit of a response. For an observer it is lowered while unsent responses fill the
  * memory of the host. Voters have a share of the memory for themselves.
  */
-export function partBytes(core: Core, maxBytes: number, isVoter: boolean): number {
+export function chunkBytes(core: Core, maxBytes: number, isVoter: boolean): number {
   return isVoter
     ? maxBytes
-    : Math.min(maxBytes, Math.max(core.observerPartBytes(), MIN_PART_BYTES));
+    : Math.min(maxBytes, Math.max(core.observerChunkBytes(), MIN_CHUNK_BYTES));
 }
 
 /**

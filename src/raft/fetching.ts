@@ -25,7 +25,7 @@ import { solePartition } from "./metadata-partition.ts";
 import { CONTROLLER_REPLICA_EPOCH } from "./progress/observer-guard.ts";
 import type { Follower, Unattached } from "./quorum-state.ts";
 import type { RoleCause } from "./role-history.ts";
-import { beginDownload, sendFetchSnapshot, storePart } from "./snapshot-download.ts";
+import { beginDownload, sendFetchSnapshot, storeChunk } from "./snapshot-download.ts";
 import { becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
 
 type FetchedPartition = FetchResponse["responses"][number]["partitions"][number];
@@ -98,7 +98,7 @@ export function fetchingDeadlineMs(core: Core, role: Follower | Unattached): num
   if (role.kind === "unattached") return nextMs;
   if (!core.eligibility.mayAcknowledge) return Number.POSITIVE_INFINITY;
   const timeoutMs = role.fetchedMs + core.leaderTimeoutMs;
-  if (core.isAnonymous) return Math.min(nextMs, timeoutMs);
+  if (core.isReadReplica) return Math.min(nextMs, timeoutMs);
   const checkMs = core.checksLeader ? leaderCheckDeadlineMs(role) : Number.POSITIVE_INFINITY;
   return Math.min(nextMs, timeoutMs, role.electionMs, checkMs);
 }
@@ -116,7 +116,7 @@ function sendFetch(core: Core, to: number): number {
     "fetch",
     {
       clusterId: core.clusterId,
-      replicaState: core.isAnonymous
+      replicaState: core.isReadReplica
         ? { replicaId: -1, replicaEpoch: -1n }
         : { replicaId: core.self.id, replicaEpoch: CONTROLLER_REPLICA_EPOCH },
       maxWaitMs: timing.fetchMaxWaitMs,
@@ -233,7 +233,7 @@ export function onFetchSnapshotResponse(
     ({ name }, { index }) => name === METADATA_TOPIC && index === 0,
   );
   if (partition !== null && !isFromLeader(core, role, partition)) return;
-  if (partition !== null && storePart(core, partition)) onFetched(core, role);
+  if (partition !== null && storeChunk(core, partition)) onFetched(core, role);
   else retryLater(core, role);
 }
 

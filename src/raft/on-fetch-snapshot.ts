@@ -5,11 +5,11 @@ import { METADATA_TOPIC } from "../base/uuid.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { FetchSnapshotRequest } from "../protocol/messages/quorum.ts";
 import { type Core, FIRST_VERSION_WITH_NODE_ENDPOINTS } from "./core.ts";
-import { leaderError, MAX_BYTES_PER_EVENT, MIN_PART_BYTES, partBytes } from "./fetch-response.ts";
+import { chunkBytes, leaderError, MAX_BYTES_PER_EVENT, MIN_CHUNK_BYTES } from "./fetch-response.ts";
 
 type Partition = FetchSnapshotRequest["topics"][number]["partitions"][number];
 
-/** Responds with a part of a snapshot, which may be shorter than requested. */
+/** Responds with a chunk of a snapshot, which may be shorter than requested. */
 export function onFetchSnapshot(
   core: Core,
   version: number,
@@ -34,7 +34,7 @@ export function onFetchSnapshot(
     // Kafka interprets the default (0, 0) as the bootstrap snapshot.
     snapshotId: { endOffset: -1n, epoch: -1 },
     currentLeader: { leaderId: core.advertisedLeaderId, leaderEpoch: core.quorumState.epoch },
-    ...(errorCode === ErrorCode.NONE ? readPart(core, request, partition) : {}),
+    ...(errorCode === ErrorCode.NONE ? readChunk(core, request, partition) : {}),
   };
   return {
     topics: [{ name: topic.name, partitions: [response] }],
@@ -42,7 +42,11 @@ export function onFetchSnapshot(
   };
 }
 
-function readPart(core: Core, { replicaId, maxBytes }: FetchSnapshotRequest, partition: Partition) {
+function readChunk(
+  core: Core,
+  { replicaId, maxBytes }: FetchSnapshotRequest,
+  partition: Partition,
+) {
   const { snapshotId, position, replicaDirectoryId } = partition;
   const snapshot = core.snapshots.find({
     endOffset: Number(snapshotId.endOffset),
@@ -60,11 +64,11 @@ function readPart(core: Core, { replicaId, maxBytes }: FetchSnapshotRequest, par
     if (progress !== undefined) progress.lastFetchMs = core.nowMs;
     if (core.voters.has(replica)) role.progressMs = core.nowMs;
   }
-  const allowedBytes = Math.max(MAX_BYTES_PER_EVENT - core.fetchedBytes, MIN_PART_BYTES);
+  const allowedBytes = Math.max(MAX_BYTES_PER_EVENT - core.fetchedBytes, MIN_CHUNK_BYTES);
   const bytes = core.snapshots.read(
     snapshot,
     Number(position),
-    Math.min(Math.max(maxBytes, 1), partBytes(core, allowedBytes, core.voters.has(replica))),
+    Math.min(Math.max(maxBytes, 1), chunkBytes(core, allowedBytes, core.voters.has(replica))),
   );
   core.fetchedBytes += bytes.length;
   core.snapshots.onRead(snapshot, core.nowMs);

@@ -17,11 +17,11 @@ import type { FetchRequest } from "../protocol/messages/quorum.ts";
 import { type Core, exposedHighWatermark } from "./core.ts";
 import { awaitTurn, lingerDeadlineMs } from "./fetch-linger.ts";
 import {
+  chunkBytes,
   leaderError,
   leaderResponse,
   MAX_BYTES_PER_EVENT,
   NO_RECORDS,
-  partBytes,
   partitionError,
 } from "./fetch-response.ts";
 import { advanceHighWatermark } from "./leading.ts";
@@ -360,7 +360,7 @@ function readCounted(core: Core, fetch: PendingFetch, endOffset: number, isVoter
   const { loadedBytes = 0 } = core.log;
   // `mustWithhold` relies on a broker with an empty log getting all of a short log at once.
   const maxBytes =
-    fetch.fetchOffset === 0 ? fetch.maxBytes : partBytes(core, fetch.maxBytes, isVoter);
+    fetch.fetchOffset === 0 ? fetch.maxBytes : chunkBytes(core, fetch.maxBytes, isVoter);
   const records = core.log.read(fetch.fetchOffset, maxBytes, endOffset);
   const readBytes = Math.max(records.length, (core.log.loadedBytes ?? 0) - loadedBytes);
   core.fetchedBytes += readBytes;

@@ -1,6 +1,6 @@
 /**
  * The follower's side of FetchSnapshot (KIP-630). If the leader has already deleted the records
- * that a follower needs, the follower downloads the leader's snapshot in parts, and replaces its
+ * that a follower needs, the follower downloads the leader's snapshot in chunks, and replaces its
  * log with it.
  */
 
@@ -12,10 +12,10 @@ import type { ResponseOf } from "../protocol/apis.ts";
 import type { Core, SnapshotDownload } from "./core.ts";
 import type { SnapshotId } from "./storage/snapshot-store.ts";
 
-type Part = ResponseOf<"fetchSnapshot">["topics"][number]["partitions"][number];
+type Chunk = ResponseOf<"fetchSnapshot">["topics"][number]["partitions"][number];
 
 /** Starts to fetch the snapshot that the leader has named. False if the id is invalid. */
-export function beginDownload(core: Core, { endOffset, epoch }: Part["snapshotId"]): boolean {
+export function beginDownload(core: Core, { endOffset, epoch }: Chunk["snapshotId"]): boolean {
   const id = { endOffset: Number(endOffset), epoch };
   if (id.endOffset <= 0 || epoch > core.quorumState.epoch) return false;
   // A correct leader continues this replica's committed log, or names a snapshot beyond it.
@@ -31,7 +31,7 @@ export function beginDownload(core: Core, { endOffset, epoch }: Part["snapshotId
   return true;
 }
 
-/** Requests the next part, and returns the correlation id. */
+/** Requests the next chunk, and returns the correlation id. */
 export function sendFetchSnapshot(
   core: Core,
   to: number,
@@ -46,7 +46,7 @@ export function sendFetchSnapshot(
   };
   const request = {
     clusterId: core.clusterId,
-    replicaId: core.isAnonymous ? -1 : core.self.id,
+    replicaId: core.isReadReplica ? -1 : core.self.id,
     maxBytes: core.timing.fetchSnapshotMaxBytes,
     topics: [{ name: METADATA_TOPIC, partitions: [partition] }],
   };
@@ -54,12 +54,12 @@ export function sendFetchSnapshot(
 }
 
 /**
- * Stores a part, and installs the snapshot after the last one. Gives up the download and returns
- * false if the part is unusable.
+ * Stores a chunk, and installs the snapshot after the last one. Gives up the download and returns
+ * false if the chunk is unusable.
  */
-export function storePart(core: Core, part: Part): boolean {
+export function storeChunk(core: Core, chunk: Chunk): boolean {
   const { download } = core;
-  const isComplete = download === null ? null : attempt(() => append(download, part));
+  const isComplete = download === null ? null : attempt(() => append(download, chunk));
   if (download === null || isComplete instanceof MalformedError) {
     core.abortDownload();
     return false;
@@ -69,15 +69,16 @@ export function storePart(core: Core, part: Part): boolean {
 }
 
 /** Returns whether the snapshot is complete. */
-function append({ id, writer }: SnapshotDownload, part: Part): boolean {
-  const bytes = part.unalignedRecords;
+function append({ id, writer }: SnapshotDownload, chunk: Chunk): boolean {
+  const bytes = chunk.unalignedRecords;
   const isNext =
-    Number(part.snapshotId.endOffset) === id.endOffset && Number(part.position) === writer.position;
-  if (part.errorCode !== ErrorCode.NONE || !isNext || bytes === null || bytes.length === 0) {
+    Number(chunk.snapshotId.endOffset) === id.endOffset &&
+    Number(chunk.position) === writer.position;
+  if (chunk.errorCode !== ErrorCode.NONE || !isNext || bytes === null || bytes.length === 0) {
     throw new MalformedError("the response does not continue the snapshot");
   }
   writer.append(bytes);
-  if (writer.position < part.size) return false;
+  if (writer.position < chunk.size) return false;
   writer.finish();
   return true;
 }

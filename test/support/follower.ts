@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { freePorts } from "../../host/ports.ts";
-import { FOLLOWER_ID } from "../../src/controller/call-data/follower.ts";
+import { READ_REPLICA_ID } from "../../src/controller/call-data/read-replica.ts";
 import { HostedController } from "../harness/controllers.ts";
 import { waitUntil } from "../harness/kafka/deadline.ts";
 import { quorate } from "./command.ts";
@@ -15,7 +15,7 @@ export class Follower extends HostedController {
   readonly #bootstrap: string;
 
   private constructor(folder: string, httpPort: number, bootstrap: string) {
-    super(FOLLOWER_ID, folder, [0, httpPort]);
+    super(READ_REPLICA_ID, folder, [0, httpPort]);
     this.#bootstrap = bootstrap;
   }
 

@@ -33,7 +33,7 @@ export interface MachineHost {
 /** The gateway of the same commands, which runs in Node and has no Durable Object. */
 interface MachineGatewayHost {
   readonly kind: "machine-gateway";
-  readonly isFollower: boolean;
+  readonly isReadReplica: boolean;
 }
 
 /**
@@ -116,7 +116,7 @@ export function localStorageOf(env: object): LocalStorage | undefined {
 
 function parseHost(variables: HostVariables): Host {
   const { GATEWAY_OF: owner, DIALER: dialer, FORMAT_DOCUMENT: document } = variables;
-  if (owner !== undefined) return { kind: "machine-gateway", isFollower: owner === "follower" };
+  if (owner !== undefined) return { kind: "machine-gateway", isReadReplica: owner === "follower" };
   if (dialer === undefined && variables.IS_SINGLE_PROCESS === undefined)
     return { kind: "cloudflare" };
   const storage = {

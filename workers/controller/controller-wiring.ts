@@ -79,7 +79,7 @@ export function wireController(
     nowMs: clock.nowMs(),
     properties,
     isolateMemory,
-    observerPartBytes: () => connections.partBytes(clock.lastMs),
+    observerChunkBytes: () => connections.chunkBytes(clock.lastMs),
     isStorageComplete,
   });
   const voters = new KnownVoters(node, env);

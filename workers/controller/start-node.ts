@@ -10,7 +10,7 @@ import { MAX_DATABASE_BYTES } from "./platform/sql-limits.ts";
 /** The options that the node shares with other parts of the controller, or with its start. */
 type SharedOptions = Pick<
   NodeOptions,
-  "nowMs" | "properties" | "isolateMemory" | "observerPartBytes" | "isStorageComplete"
+  "nowMs" | "properties" | "isolateMemory" | "observerChunkBytes" | "isStorageComplete"
 >;
 
 /** Throws if the database cannot be used, and then leaves it unchanged. */

@@ -21,7 +21,7 @@ import { Transfers } from "./http/transfers.ts";
 import { identify, identifyCreator } from "./middleware/identify.ts";
 import { limitFailedLogins } from "./middleware/limit-failed-logins.ts";
 import { recordAs, recordRequest } from "./middleware/record-request.ts";
-import { checkLocalClient, checkUrl, refuseOnFollower } from "./middleware/request-checks.ts";
+import { checkLocalClient, checkUrl, refuseOnReadReplica } from "./middleware/request-checks.ts";
 import { responseHeaders } from "./middleware/response-headers.ts";
 import type { ControllerDirectory } from "./quorum/controller-directory.ts";
 import { QuorumClient } from "./quorum/quorum-client.ts";
@@ -101,8 +101,8 @@ export function createApp<E extends object>(
  * routes other than GET. Unless a route is public, the caller's token is read next.
  */
 function middlewareOf(route: Route, loginLimit: Middleware): Middleware[] {
-  const { method, worksOnFollower = method === "GET", permission, createsCluster } = route;
-  const chain = worksOnFollower ? [] : [refuseOnFollower(route.followerAdvice)];
+  const { method, worksOnReadReplica = method === "GET", permission, createsCluster } = route;
+  const chain = worksOnReadReplica ? [] : [refuseOnReadReplica(route.readReplicaAdvice)];
   if (permission !== null) chain.push(loginLimit, createsCluster ? identifyCreator : identify);
   return chain;
 }

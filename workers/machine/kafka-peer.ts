@@ -144,7 +144,7 @@ export class KafkaPeer {
       const software = softwareOf(connection);
       this.isApache = software !== "quorate";
       // The controllers of a followed cluster are not its voters.
-      if (nodeId !== undefined && !this.#options.quorum().isFollower)
+      if (nodeId !== undefined && !this.#options.quorum().isReadReplica)
         this.#options.onSoftware?.(nodeId, software);
       // An observer may fetch without the rights of a voter.
       if (failure !== null && name !== "fetch") throw failure;

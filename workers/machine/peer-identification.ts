@@ -85,7 +85,7 @@ export async function identify(
 ): Promise<string | null> {
   const expected = expectation();
   // Its host passes on no Vote request. A Fetch request gets the same checks.
-  if (expected.isFollower)
+  if (expected.isReadReplica)
     return await sendWithoutPartition(connection, "fetch", expected.clusterId);
   if (!servesControllerCall(connection)) return await identifyByVote(connection, expected);
   const { ownId: senderId, peerId } = expected;

@@ -14,7 +14,7 @@ import type { Gateway } from "./http-front.ts";
 
 export interface GatewaySettings {
   readonly controllerId: number;
-  readonly isFollower: boolean;
+  readonly isReadReplica: boolean;
   /** The Unix socket of `CallEntrypoint`. While nothing listens there, requests get 503. */
   readonly socketPath: string;
   /** All properties of the controller, with their secrets. */
@@ -23,7 +23,7 @@ export interface GatewaySettings {
 
 /** Call it once in a thread of its own: it changes the state of the Worker's modules. */
 export async function openGateway(settings: GatewaySettings): Promise<Gateway> {
-  const { controllerId, isFollower, socketPath, properties } = settings;
+  const { controllerId, isReadReplica, socketPath, properties } = settings;
   const waitUntil = (): void => undefined;
   executionContext.waitUntil = waitUntil;
   // Web Crypto would occupy the thread pool, in which the main thread resolves the names of the
@@ -33,7 +33,7 @@ export async function openGateway(settings: GatewaySettings): Promise<Gateway> {
   const options = linkedGateway(controllerId, new CallSocket(socketPath));
   const serve = createFetchHandler(consoleOf(await consoleFiles()), options);
   const env = {
-    GATEWAY_OF: isFollower ? "follower" : "controller",
+    GATEWAY_OF: isReadReplica ? "follower" : "controller",
     CONTROLLER_PROPERTIES: properties,
   } as unknown as Env;
   return (request, abort) =>

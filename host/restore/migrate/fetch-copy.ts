@@ -44,7 +44,7 @@ interface Session {
 
 const TIMEOUT_MS = 600_000;
 const MAX_LAG_MS = 10_000n;
-const PART_BYTES = 8 * 1024 * 1024;
+const CHUNK_BYTES = 8 * 1024 * 1024;
 const FETCH_SNAPSHOT_VERSION = 1;
 /** The first one with the endpoints of the voters. */
 const DESCRIBE_QUORUM_VERSION = 2;
@@ -96,7 +96,7 @@ async function describeQuorum(socket: Socket): Promise<DescribedQuorum> {
     "describeQuorum",
     DESCRIBE_QUORUM_VERSION,
     request,
-    PART_BYTES,
+    CHUNK_BYTES,
   );
   const partition = response.topics[0]?.partitions[0];
   if (partition?.errorCode !== ErrorCode.NONE)
@@ -148,13 +148,13 @@ async function fetchAt(
     lastFetchedEpoch: epoch,
   };
   const topics = [{ topicId: METADATA_TOPIC_ID, partitions: [position] }];
-  const request = { clusterId, maxBytes: PART_BYTES, topics };
+  const request = { clusterId, maxBytes: CHUNK_BYTES, topics };
   const { errorCode, responses, nodeEndpoints } = await call(
     socket,
     "fetch",
     FETCH_VERSION,
     request,
-    2 * PART_BYTES,
+    2 * CHUNK_BYTES,
   );
   const partition = responses[0]?.partitions[0];
   if (partition === undefined) throw new Error(errorName(errorCode));
@@ -174,7 +174,7 @@ async function copySnapshot(
     const partitions = [{ partition: 0, currentLeaderEpoch: leaderEpoch, snapshotId, position }];
     const request = {
       clusterId,
-      maxBytes: PART_BYTES,
+      maxBytes: CHUNK_BYTES,
       topics: [{ name: METADATA_TOPIC, partitions }],
     };
     const response = await call(
@@ -182,13 +182,13 @@ async function copySnapshot(
       "fetchSnapshot",
       FETCH_SNAPSHOT_VERSION,
       request,
-      2 * PART_BYTES,
+      2 * CHUNK_BYTES,
     );
-    const part = response.topics[0]?.partitions[0];
-    if (!part?.unalignedRecords?.length)
-      throw new Error(errorName(part?.errorCode ?? response.errorCode));
-    appendFileSync(path, part.unalignedRecords);
-    position += BigInt(part.unalignedRecords.length);
-    size = part.size;
+    const chunk = response.topics[0]?.partitions[0];
+    if (!chunk?.unalignedRecords?.length)
+      throw new Error(errorName(chunk?.errorCode ?? response.errorCode));
+    appendFileSync(path, chunk.unalignedRecords);
+    position += BigInt(chunk.unalignedRecords.length);
+    size = chunk.size;
   }
 }

@@ -17,21 +17,21 @@ export class DamagedFileError extends Error {
   }
 }
 
-const PART_BYTES = 512 * 1024;
+const CHUNK_BYTES = 512 * 1024;
 /** Twice the largest batch of Kafka's controllers. */
 const MAX_BATCH_BYTES = 16 * 1024 * 1024;
 const LENGTH_POSITION = 8;
 
-/** The bytes of a file from `start` on, in parts of 512 KiB. */
-export function* fileParts(
+/** The bytes of a file from `start` on, in chunks of 512 KiB. */
+export function* fileChunks(
   path: string,
   start = 0,
 ): Generator<{ readonly position: number; readonly bytes: Buffer }> {
   const file = openSync(path, "r");
   try {
     for (let position = start; ; ) {
-      const buffer = Buffer.allocUnsafe(PART_BYTES);
-      const length = readSync(file, buffer, 0, PART_BYTES, position);
+      const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+      const length = readSync(file, buffer, 0, CHUNK_BYTES, position);
       if (length === 0) return;
       yield { position, bytes: buffer.subarray(0, length) };
       position += length;
@@ -41,9 +41,9 @@ export function* fileParts(
   }
 }
 
-/** The first line of a file with its line break; empty if the first part has none. */
+/** The first line of a file with its line break; empty if the first chunk has none. */
 export function firstLine(path: string): { readonly text: string; readonly sizeBytes: number } {
-  const [{ bytes } = { bytes: Buffer.alloc(0) }] = fileParts(path);
+  const [{ bytes } = { bytes: Buffer.alloc(0) }] = fileChunks(path);
   const sizeBytes = bytes.indexOf("\n") + 1;
   return { text: bytes.toString("utf8", 0, sizeBytes), sizeBytes };
 }
@@ -55,7 +55,7 @@ export function firstLine(path: string): { readonly text: string; readonly sizeB
 export function* fileBatches(path: string, start = 0): Generator<Batch> {
   let rest = Buffer.alloc(0);
   let position = start;
-  for (const { bytes } of fileParts(path, start)) {
+  for (const { bytes } of fileChunks(path, start)) {
     rest = Buffer.concat([rest, bytes]);
     while (rest.length >= LENGTH_PREFIX_BYTES) {
       const size = rest.readUInt32BE(LENGTH_POSITION) + LENGTH_PREFIX_BYTES;
@@ -77,7 +77,7 @@ export function* fileBatches(path: string, start = 0): Generator<Batch> {
 
 function requireLastBatch(path: string, position: number, size: number): void {
   const end = position + (size > MAX_BATCH_BYTES ? LENGTH_PREFIX_BYTES : size);
-  for (const { bytes } of fileParts(path, end)) {
+  for (const { bytes } of fileChunks(path, end)) {
     if (bytes.some((byte) => byte !== 0)) {
       throw new DamagedFileError(path, `the batch at byte ${position} is invalid`);
     }
@@ -110,10 +110,10 @@ export function* checkpointBatches(
 }
 
 /** Creates a file that only its owner can read, and flushes it to the disk. */
-export function writeParts(path: string, parts: Iterable<{ readonly bytes: Uint8Array }>): void {
+export function writeChunks(path: string, chunks: Iterable<{ readonly bytes: Uint8Array }>): void {
   const file = openSync(path, "wx", 0o600);
   try {
-    for (const { bytes } of parts) writeFileSync(file, bytes);
+    for (const { bytes } of chunks) writeFileSync(file, bytes);
     fsyncSync(file);
   } finally {
     closeSync(file);

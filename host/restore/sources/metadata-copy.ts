@@ -58,7 +58,7 @@ export interface MetadataCopy {
    */
   readonly isIncomplete?: boolean;
   /** True for the copy of `quorate follow`, which no quorum has waited for. */
-  readonly isOfFollower?: boolean;
+  readonly isFromReadReplica?: boolean;
   /** Whether the controller ran while it was read. */
   readonly isRunning?: boolean;
   /** Whether the HTTP API of the source required access tokens. */

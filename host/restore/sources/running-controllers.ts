@@ -6,7 +6,7 @@ import { pipeline } from "node:stream/promises";
 import * as v from "valibot";
 import { verdictOf } from "../../../client/http/verdict.ts";
 import type { QuorateClient } from "../../../client/quorate-client.ts";
-import { FOLLOWER_ID } from "../../../src/controller/call-data/follower.ts";
+import { READ_REPLICA_ID } from "../../../src/controller/call-data/read-replica.ts";
 import { COPY_HEADER } from "../../../workers/gateway/backup/controller-copy.ts";
 import { gatewayClient } from "../../network/outbound/gateway-client.ts";
 import { explain } from "../../output/explain.ts";
@@ -66,7 +66,7 @@ export async function readRunningControllers(
  * The copy of `quorate follow` at `url`, with its uncommitted records. Rejects if another program
  * responds there.
  */
-export async function readFollower(
+export async function copyFromReadReplica(
   url: string,
   workspace: Workspace,
   token?: string,
@@ -74,9 +74,9 @@ export async function readFollower(
   const client = gatewayClient({ url, token, maxTries: 2 });
   try {
     const [member] = await client.quorum.listMembers().all();
-    if (member?.controller_id !== FOLLOWER_ID) throw new Error("It is a quorum.");
-    const copy = await downloadCopy(client, { id: FOLLOWER_ID, url }, workspace);
-    return { ...copy, node: null, isOfFollower: true };
+    if (member?.controller_id !== READ_REPLICA_ID) throw new Error("It is a quorum.");
+    const copy = await downloadCopy(client, { id: READ_REPLICA_ID, url }, workspace);
+    return { ...copy, node: null, isFromReadReplica: true };
   } catch (error) {
     throw new Error(
       `Cannot read ${url}: ${(error as Error).message} A URL must be that of a running \`quorate follow\`.`,

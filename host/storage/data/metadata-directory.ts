@@ -21,7 +21,7 @@ import { META_PROPERTIES, type MetaProperties, writeMetaProperties } from "./met
 /** The folder of Apache's metadata log. */
 export const METADATA_FOLDER = "__cluster_metadata-0";
 /** Marks the data folder of a follower. It is empty until a cluster has responded. */
-export const FOLLOWER_FILE = "follower.json";
+export const READ_REPLICA_FILE = "follower.json";
 /**
  * Outside the folder of the process, so that a controller knows its identity and its voters without
  * its database.

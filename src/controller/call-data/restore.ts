@@ -10,7 +10,7 @@ import type { EpochEnd } from "../../raft/storage/raft-log.ts";
 import { SNAPSHOT_ID } from "./snapshots.ts";
 
 /** Consecutive bytes of a checkpoint file. */
-export const SNAPSHOT_PART = v.object({
+export const SNAPSHOT_CHUNK = v.object({
   /** Identifies the content of the whole file. */
   restoreId: shortText,
   snapshotId: SNAPSHOT_ID,
@@ -18,10 +18,10 @@ export const SNAPSHOT_PART = v.object({
   position: natural,
   bytes: anyBytes,
 });
-export type SnapshotPart = v.InferOutput<typeof SNAPSHOT_PART>;
+export type SnapshotChunk = v.InferOutput<typeof SNAPSHOT_CHUNK>;
 
 /**
- * A part of one controller's storage. `start` is a position in its latest snapshot, or an offset of
+ * A chunk of one controller's storage. `start` is a position in its latest snapshot, or an offset of
  * its log.
  */
 export const COPY_RANGE = v.object({
@@ -42,10 +42,10 @@ export interface CopyFacts {
   readonly bootstrapServers: readonly Address[];
 }
 
-export interface CopyPart {
+export interface CopyChunk {
   readonly facts: CopyFacts;
   readonly bytes: Uint8Array;
-  /** The `start` of the following part. */
+  /** The `start` of the following chunk. */
   readonly next: number;
 }
 

@@ -7,7 +7,7 @@
 import * as v from "valibot";
 import { type InputOf, inputOfAny } from "../../limits/call-input.ts";
 import type { FaultReport } from "../call-data/faults.ts";
-import type { Staleness } from "../call-data/follower.ts";
+import type { Staleness } from "../call-data/read-replica.ts";
 import type { CallEntry } from "../requests/gateway-calls/call-entry.ts";
 import { writeCalls } from "../requests/gateway-calls/changes/api-changes.ts";
 import { brokerCalls } from "../requests/gateway-calls/changes/broker-calls.ts";

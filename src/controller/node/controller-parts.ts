@@ -94,8 +94,8 @@ function createCore(
     hasSpanningTransactions: !isHosted(document),
   });
 
-  const isFollower = document.isFollower === true;
-  const clock = new QuorumClock({ controllerId, faults, peerMessages, isFollower }, nowMs);
+  const isReadReplica = document.isFollower === true;
+  const clock = new QuorumClock({ controllerId, faults, peerMessages, isReadReplica }, nowMs);
   const { replica, guard } = createReplica(
     { settings, stores, log, snapshots, clock },
     context,

@@ -42,7 +42,7 @@ export function createReplica(
     ...membership,
     clusterId: document.clusterId,
     nodeId: controllerId,
-    isAnonymous: document.isFollower === true,
+    isReadReplica: document.isFollower === true,
     advertised: isHosted(document) ? [] : membership.endpoints,
     timing: config.timing,
     kraftVersionRange: { min: 0, max: KRAFT_VERSION },
@@ -58,7 +58,7 @@ export function createReplica(
     isApache: (id) => context.peerMessages.apachePeers.has(id),
     hasMoved: () => context.clones.hasMoved,
     isReplaced: (nowMs) => context.peerMonitor.isReplaced(nowMs),
-    observerPartBytes: context.observerPartBytes,
+    observerChunkBytes: context.observerChunkBytes,
   });
   return { replica, guard };
 }

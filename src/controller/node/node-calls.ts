@@ -10,7 +10,7 @@ import type { ApiFailure } from "../call-data/api.ts";
 import { type ControllerFacts, RECOVERING } from "../call-data/controller-facts.ts";
 import type { ControllerStatus } from "../call-data/controller-status.ts";
 import type { FormatDocument } from "../call-data/format-document.ts";
-import { SNAPSHOT_PART } from "../call-data/restore.ts";
+import { SNAPSHOT_CHUNK } from "../call-data/restore.ts";
 import { SNAPSHOT_ID } from "../call-data/snapshots.ts";
 import type { ControllerConfig } from "../config/controller-config.ts";
 import type { ControllerMetrics } from "../engine/reporting/controller-metrics.ts";
@@ -122,7 +122,7 @@ export const nodeCalls = {
   }),
   /** Stores a part of the snapshot for a `format` with `usesUpload`. */
   "upload-snapshot": gatewayCall({
-    input: { part: SNAPSHOT_PART },
+    input: { part: SNAPSHOT_CHUNK },
     servedBy: "node",
     execute(node: CalledNode, { part }, reply: Send<Uploaded>, nowMs) {
       const state = node.state();

@@ -44,7 +44,7 @@ export function createContext(
   );
   return {
     controllerId: options.controllerId,
-    observerPartBytes: options.observerPartBytes,
+    observerChunkBytes: options.observerChunkBytes,
     checksListeners: options.checksListeners === true,
     config,
     outbox,

@@ -63,7 +63,7 @@ export class NodePeers implements CallHandlers {
       clusterId: document?.clusterId ?? null,
       generation: this.generation(),
       isEmpty,
-      isFollower: document?.isFollower,
+      isReadReplica: document?.isFollower,
       endpoints,
       logEnd,
     };

@@ -147,7 +147,7 @@ export interface KnownQuorum {
    * True for `quorate follow`, which lists no endpoints: it neither relays calls nor prepares for
    * elections.
    */
-  readonly isFollower?: true | undefined;
+  readonly isReadReplica?: true | undefined;
 }
 
 export interface NodeOptions {
@@ -178,7 +178,7 @@ export interface NodeOptions {
    * host lowers the value as its memory for unsent responses fills, so that brokers that fetch
    * together do not evict each other. No limit if absent.
    */
-  observerPartBytes?: (() => number) | undefined;
+  observerChunkBytes?: (() => number) | undefined;
   /** The host performs `check-listeners` itself. Otherwise only bridges do. */
   checksListeners?: boolean | undefined;
   /** The counters that the node increments. The host passes the same object to each start. */

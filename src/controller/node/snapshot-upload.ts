@@ -10,7 +10,7 @@ import { Snapshots } from "../../raft/storage/snapshots.ts";
 import { firstTokenRecord } from "../active/activation.ts";
 import type { ApiFailure } from "../call-data/api.ts";
 import type { FormatDocument } from "../call-data/format-document.ts";
-import type { SnapshotPart } from "../call-data/restore.ts";
+import type { SnapshotChunk } from "../call-data/restore.ts";
 import { takeoverBatches } from "../migration/restore/takeover.ts";
 import type { NodeStores } from "../storage/node-stores.ts";
 import { refused } from "./formatting.ts";
@@ -21,7 +21,7 @@ interface Upload {
   sizeBytes: number;
 }
 
-const MISSING_PARTS = "Parts of the snapshot are missing. Upload it again from position 0.";
+const MISSING_CHUNKS = "Parts of the snapshot are missing. Upload it again from position 0.";
 
 export interface Uploaded {
   readonly kind: "uploaded";
@@ -37,21 +37,21 @@ export class SnapshotUpload {
   }
 
   /**
-   * Stores a part, except for bytes that it has already. The first part of another snapshot
+   * Stores a chunk, except for bytes that it has already. The first chunk of another snapshot
    * replaces the current upload.
    */
-  append(part: SnapshotPart, nowMs: number): Uploaded | ApiFailure {
+  append(chunk: SnapshotChunk, nowMs: number): Uploaded | ApiFailure {
     if (this.#stores.formats.load() !== null) return refused("The controller is formatted.");
-    const key = keyOf(part);
-    if (this.#upload?.key !== key && part.position === 0) {
+    const key = keyOf(chunk);
+    if (this.#upload?.key !== key && chunk.position === 0) {
       this.#discard();
       const snapshots = new Snapshots(this.#stores.snapshots);
-      const writer = snapshots.begin(part.snapshotId, "restored", nowMs);
+      const writer = snapshots.begin(chunk.snapshotId, "restored", nowMs);
       this.#upload = { key, writer, sizeBytes: 0 };
     }
     const upload = this.#upload;
-    if (upload?.key !== key || part.position > upload.sizeBytes) return refused(MISSING_PARTS);
-    const bytes = part.bytes.subarray(upload.sizeBytes - part.position);
+    if (upload?.key !== key || chunk.position > upload.sizeBytes) return refused(MISSING_CHUNKS);
+    const bytes = chunk.bytes.subarray(upload.sizeBytes - chunk.position);
     const problem = this.#write(() => upload.writer.append(bytes));
     if (problem !== null) return refused(problem);
     upload.sizeBytes += bytes.length;
@@ -70,7 +70,7 @@ export class SnapshotUpload {
       return null;
     }
     const upload = this.#upload;
-    if (upload?.key !== keyOf(restore)) return MISSING_PARTS;
+    if (upload?.key !== keyOf(restore)) return MISSING_CHUNKS;
     const problem = this.#write(() => upload.writer.finish());
     if (problem !== null) return problem;
     this.#upload = null;
@@ -96,6 +96,6 @@ export class SnapshotUpload {
   }
 }
 
-function keyOf({ restoreId, snapshotId }: Pick<SnapshotPart, "restoreId" | "snapshotId">): string {
+function keyOf({ restoreId, snapshotId }: Pick<SnapshotChunk, "restoreId" | "snapshotId">): string {
   return `${restoreId} ${snapshotId.endOffset} ${snapshotId.epoch}`;
 }

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { freePorts } from "../../../host/ports.ts";
-import { readOnlyMessage } from "../../../src/controller/call-data/follower.ts";
+import { readOnlyMessage } from "../../../src/controller/call-data/read-replica.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
 import { ROUTES } from "../../../workers/gateway/route-table.ts";
@@ -118,16 +118,16 @@ test("following, reading, a backup and refused changes leave the log and the vot
     "Saved cluster my-cluster",
   );
   const changes = ROUTES.filter(
-    ({ method, worksOnFollower }) => method !== "GET" && !worksOnFollower,
+    ({ method, worksOnReadReplica }) => method !== "GET" && !worksOnReadReplica,
   );
-  for (const { method, path, followerAdvice } of changes) {
+  for (const { method, path, readReplicaAdvice } of changes) {
     const url =
       follower.baseUrl + path.replace("{cluster_id}", CLUSTER_ID).replaceAll(/\{\w+\}/g, "1");
     const response = await fetch(url, { method });
     expect([path, response.status, await response.json()]).toEqual([
       path,
       405,
-      { error_code: 405, message: readOnlyMessage(followerAdvice) },
+      { error_code: 405, message: readOnlyMessage(readReplicaAdvice) },
     ]);
   }
 

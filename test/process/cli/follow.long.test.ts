@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { freePorts } from "../../../host/ports.ts";
 import { databaseOf, processFolder } from "../../../host/storage/databases/controller-databases.ts";
-import { FOLLOWER_ID } from "../../../src/controller/call-data/follower.ts";
+import { READ_REPLICA_ID } from "../../../src/controller/call-data/read-replica.ts";
 import {
   type Controllers,
   type ControllersOptions,
@@ -28,7 +28,7 @@ async function startCluster(options: Partial<ControllersOptions> = {}): Promise<
   return quorum;
 }
 
-async function startFollower(bootstrap: string): Promise<Follower> {
+async function startReadReplica(bootstrap: string): Promise<Follower> {
   const follower = await Follower.create(testFolder(), bootstrap);
   onTestFinished(async () => void (await follower.stop("SIGKILL")));
   await follower.start();
@@ -45,7 +45,7 @@ async function changeConfig({ baseUrl: url }: HostedController, value: string): 
 
 test("a follower of a static quorum finds the other voters when its only bootstrap controller has failed", async () => {
   const { controllers } = await startCluster({ ids: [1, 2, 3], isStatic: true });
-  const follower = await startFollower(controllers[0].address);
+  const follower = await startReadReplica(controllers[0].address);
   const client = new QuorateClient({ url: controllers[0].baseUrl });
   await client.quorum.transferLeadership(1);
   const leaderId = async () => (await follower.client.quorum.get()).value.leader_id;
@@ -61,7 +61,7 @@ test("a follower checks whether a broker can stop until its copy is old, and ref
     broker_id: 11,
     listeners,
   });
-  const follower = await startFollower(bootstrap);
+  const follower = await startReadReplica(bootstrap);
   expect(follower.run("broker", "ok-to-stop", "11")).toMatchObject({
     status: 0,
     stdout: expect.stringContaining("Broker 11 can stop."),
@@ -79,7 +79,7 @@ test("a follower checks whether a broker can stop until its copy is old, and ref
 
 test("a feed that resumes beyond the log of a follower is not told that its history is lost", async () => {
   const { controllers, bootstrap } = await startCluster();
-  const follower = await startFollower(bootstrap);
+  const follower = await startReadReplica(bootstrap);
   const path = `/kafka/v3/clusters/${await follower.client.cluster.id()}/log/feed`;
   const statusAt = async (url: string): Promise<number> => {
     const response = await fetch(url + path, { headers: { "Last-Event-ID": "100000" } });
@@ -93,9 +93,12 @@ test("a feed that resumes beyond the log of a follower is not told that its hist
 
 test("a follower replaces a damaged database", async () => {
   const { controllers, bootstrap } = await startCluster();
-  const follower = await startFollower(bootstrap);
+  const follower = await startReadReplica(bootstrap);
   await follower.stop();
-  writeFileSync(databaseOf(processFolder(follower.directory), FOLLOWER_ID), "damage".repeat(1000));
+  writeFileSync(
+    databaseOf(processFolder(follower.directory), READ_REPLICA_ID),
+    "damage".repeat(1000),
+  );
   const endOffset = await changeConfig(controllers[0], "2000");
   await follower.start();
   await follower.untilCurrent(endOffset);

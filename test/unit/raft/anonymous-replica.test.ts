@@ -17,7 +17,7 @@ import { CLUSTER_ID, DIRECTORY, votersOf } from "./lone-replica.ts";
 
 function anonymousReplica(count: number, bootstrapServers: Address[] = []): Replica {
   return new Replica({
-    isAnonymous: true,
+    isReadReplica: true,
     nodeId: 1,
     directoryId: DIRECTORY[1]!,
     bootstrapVoters: votersOf(count),

@@ -394,7 +394,7 @@ test("a host without room for responses shortens those to brokers, but not those
     brief(fetch(lone, 17, { id, offset, maxWaitMs: 0 }))?.batches.length;
   fetch(lone, 17, { id: 2, offset: lone.log.endOffset });
   expect(batchCount(BROKER, 3)).toBe(400);
-  lone.observerPartBytes = 0;
+  lone.observerChunkBytes = 0;
   expect(batchCount(BROKER, 3)).toBe(Math.floor(16_384 / lone.log.read(3, 1, 4).length));
   expect(batchCount(3, 3)).toBe(400);
   // The first response to a broker with an empty log only names the leader.

@@ -79,7 +79,7 @@ export class LoneReplica {
   nowMs = 1_000_000;
   /** The voters that count as Apache controllers. */
   readonly apacheIds = new Set<number>();
-  observerPartBytes = Number.POSITIVE_INFINITY;
+  observerChunkBytes = Number.POSITIVE_INFINITY;
   readonly #id: number;
   readonly #options: Partial<ReplicaOptions>;
   #sent: Send[] = [];
@@ -127,7 +127,7 @@ export class LoneReplica {
       timing: DEFAULT_TIMING,
       kraftVersionRange: { min: 0, max: 1 },
       isApache: (id) => this.apacheIds.has(id),
-      observerPartBytes: () => this.observerPartBytes,
+      observerChunkBytes: () => this.observerChunkBytes,
       ...this.#options,
     });
   }

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { controllerConfig } from "../../../src/controller/config/controller-config.ts";
 import { ConnectionLimit, ConnectionRank } from "../../../src/limits/connection-limit.ts";
 import { CONNECTIONS } from "../../../src/limits/limits.ts";
-import { MAX_BYTES_PER_EVENT, MIN_PART_BYTES } from "../../../src/raft/fetch-response.ts";
+import { MAX_BYTES_PER_EVENT, MIN_CHUNK_BYTES } from "../../../src/raft/fetch-response.ts";
 import {
   type Connection,
   Connections,
@@ -169,15 +169,15 @@ test.each([
 test("300 brokers that each have an unsent part of a snapshot do not evict each other", () => {
   const { table, evicted } = tableOf();
   const sizes = Array.from({ length: 300 }, () => {
-    const size = Math.min(Math.max(table.partBytes(1), MIN_PART_BYTES), MAX_BYTES_PER_EVENT);
+    const size = Math.min(Math.max(table.chunkBytes(1), MIN_CHUNK_BYTES), MAX_BYTES_PER_EVENT);
     table.write(table.add(new Unread(), null), new Uint8Array(size), 1);
     return size;
   });
-  expect([sizes[0], sizes.at(-1), evicted]).toEqual([MAX_BYTES_PER_EVENT, MIN_PART_BYTES, []]);
+  expect([sizes[0], sizes.at(-1), evicted]).toEqual([MAX_BYTES_PER_EVENT, MIN_CHUNK_BYTES, []]);
 });
 
 test("a client that has stopped reading makes the parts of others smaller for 5 s only", () => {
   const { table } = tableOf();
   table.write(table.add(new Unread(), null), new Uint8Array(8 * MIB), 0);
-  expect([table.partBytes(4999), table.partBytes(5000)]).toEqual([0, 0.75 * MIB]);
+  expect([table.chunkBytes(4999), table.chunkBytes(5000)]).toEqual([0, 0.75 * MIB]);
 });

@@ -50,12 +50,12 @@ type Limits = Pick<ControllerConfig, "clientBufferBytes" | "connections">;
 type OnEvicted = (connectionId: number, limit: LimitName) => void;
 
 /**
- * Large parts fill at most this much of the memory for unsent responses. The rest is for the
- * smallest parts and other responses.
+ * Large chunks fill at most this much of the memory for unsent responses. The rest is for the
+ * smallest chunks and other responses.
  */
-const SHARE_OF_PARTS = 1 / 2;
-/** One part takes this much of what is left of that. */
-const SHARE_OF_ONE_PART = 1 / 8;
+const SHARE_OF_CHUNKS = 1 / 2;
+/** One chunk takes this much of what is left of that. */
+const SHARE_OF_ONE_CHUNK = 1 / 8;
 /**
  * A broker gives up a fetch after 2 s. Older unsent bytes do not slow down other clients: they are
  * the first to be evicted.
@@ -198,12 +198,12 @@ export class Connections {
     for (const slow of unsent.update(entry)) this.#evict(slow, "unsent-bytes");
   }
 
-  /** Implements `NodeOptions.observerPartBytes`. */
-  partBytes(nowMs: number): number {
-    let freeBytes = this.#unsent.allowedBytes * SHARE_OF_PARTS;
+  /** Implements `NodeOptions.observerChunkBytes`. */
+  chunkBytes(nowMs: number): number {
+    let freeBytes = this.#unsent.allowedBytes * SHARE_OF_CHUNKS;
     for (const { lastResponseAt, bufferedBytes } of this.#unsent.clients)
       if (nowMs - lastResponseAt < STALLED_AFTER_MS) freeBytes -= bufferedBytes;
-    return Math.max(Math.floor(freeBytes * SHARE_OF_ONE_PART), 0);
+    return Math.max(Math.floor(freeBytes * SHARE_OF_ONE_CHUNK), 0);
   }
 
   /**

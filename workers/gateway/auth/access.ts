@@ -15,7 +15,7 @@ export interface Access {
   /** Whether the controllers enforce ACLs; false when absent. */
   readonly hasAuthorizer?: boolean;
   /** Whether the gateway serves the read-only copy of `quorate follow`; false when absent. */
-  readonly isFollower?: boolean;
+  readonly isReadReplica?: boolean;
   /**
    * The secret that authorizes creating and managing clusters; null when the deployment has none.
    */
@@ -104,7 +104,7 @@ function isCrossOrigin(url: string, headers: Headers): boolean {
 export function accessOf(env: Env): Access {
   const host = hostOf(env);
   return {
-    ...(host.kind === "machine-gateway" && host.isFollower && { isFollower: true }),
+    ...(host.kind === "machine-gateway" && host.isReadReplica && { isReadReplica: true }),
     hasAuthorizer: String(env.CONTROLLER_PROPERTIES?.["authorizer.class.name"] ?? "").trim() !== "",
     isRequired: isAuthenticationRequired(env.CONTROLLER_PROPERTIES ?? {}),
     addressHeader: addressHeaderIn(env.CONTROLLER_PROPERTIES ?? {}),

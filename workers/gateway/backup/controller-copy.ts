@@ -10,7 +10,7 @@ import type { CopyFacts, CopyRange } from "../../../src/controller/call-data/res
 import { readBatches } from "../../../src/protocol/record-batch.ts";
 import { withDeadline } from "../../bindings/timers.ts";
 import { unavailable } from "../http/kafka-error.ts";
-import type { NextPart } from "../http/transfers.ts";
+import type { NextChunk } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { replyError } from "../quorum/reply-error.ts";
 import { count } from "../schemas/common-schemas.ts";
@@ -34,14 +34,14 @@ export const COPY_HEADER = v.object({
 const TIMEOUT_MS = 10_000;
 
 /**
- * Throws the refusal of the controller, or 503. The parts throw if its log changes, unless it only
+ * Throws the refusal of the controller, or 503. The chunks throw if its log changes, unless it only
  * grows in one epoch.
  */
 export async function openCopy(
   quorumClient: QuorumClient,
   { clusterId, controllerId }: { readonly clusterId: string; readonly controllerId: number },
-): Promise<NextPart> {
-  const { facts } = await readPart(quorumClient, controllerId, { what: "facts", start: 0 });
+): Promise<NextChunk> {
+  const { facts } = await readChunk(quorumClient, controllerId, { what: "facts", start: 0 });
   const { end, snapshot } = facts;
   const header: v.InferOutput<typeof COPY_HEADER> = {
     cluster_id: clusterId,
@@ -59,23 +59,23 @@ export async function openCopy(
     bootstrap_servers: facts.bootstrapServers.map(({ host, port }) => ({ host, port })),
     is_authentication_required: quorumClient.access.isRequired,
   };
-  async function* parts(): AsyncGenerator<Uint8Array, null> {
+  async function* chunks(): AsyncGenerator<Uint8Array, null> {
     yield new TextEncoder().encode(`${JSON.stringify(header)}\n`);
     for (const [what, first, limit] of [
       ["snapshot", 0, snapshot?.sizeBytes ?? 0],
       ["log", snapshot?.endOffset ?? 0, end.endOffset],
     ] as const) {
       for (let start = first; start < limit; ) {
-        const part = await readPart(quorumClient, controllerId, { what, start });
-        if (!isContinued(facts, part.facts) || part.next <= start)
+        const chunk = await readChunk(quorumClient, controllerId, { what, start });
+        if (!isContinued(facts, chunk.facts) || chunk.next <= start)
           throw unavailable(`The log of controller ${controllerId} has changed. Read it again.`);
-        start = part.next;
-        yield new Uint8Array(part.next <= limit ? part.bytes : batchesBelow(part.bytes, limit));
+        start = chunk.next;
+        yield new Uint8Array(chunk.next <= limit ? chunk.bytes : batchesBelow(chunk.bytes, limit));
       }
     }
     return null;
   }
-  const unsent = parts();
+  const unsent = chunks();
   return async () => (await unsent.next()).value;
 }
 
@@ -94,7 +94,7 @@ function isContinued(before: CopyFacts, now: CopyFacts): boolean {
   return keyOf(before) === keyOf(now) && now.end.endOffset >= before.end.endOffset;
 }
 
-async function readPart(
+async function readChunk(
   { request, directory, timers }: QuorumClient,
   id: number,
   range: CopyRange,

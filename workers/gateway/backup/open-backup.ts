@@ -2,7 +2,7 @@
 
 import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import { unavailable } from "../http/kafka-error.ts";
-import type { NextPart } from "../http/transfers.ts";
+import type { NextChunk } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { createSnapshot, snapshotStream } from "../streams/snapshot-stream.ts";
 import { encodeBackupHeader } from "./backup-header.ts";
@@ -13,14 +13,14 @@ export interface Backup {
   /** The end of the log that the file has. */
   readonly logEnd: SnapshotId;
   /** Throws if the active controller changes. */
-  readonly nextPart: NextPart;
+  readonly nextChunk: NextChunk;
 }
 
 const MAX_WAIT_MS = 300_000;
 
 /**
  * The backup has every record that was committed before the call. The caller has to authorize the
- * request; the controller checks its identity again for each part. A scheduled backup has none.
+ * request; the controller checks its identity again for each chunk. A scheduled backup has none.
  */
 export async function openBackup(quorumClient: QuorumClient): Promise<Backup> {
   const { clusterId } = await quorumClient.readAsGateway({ what: "cluster" });
@@ -31,7 +31,7 @@ export async function openBackup(quorumClient: QuorumClient): Promise<Backup> {
     MAX_WAIT_MS,
   );
   if (id === null) throw unavailable(`The snapshot is not complete after ${MAX_WAIT_MS / 1000} s.`);
-  const { snapshot, nextPart } = await snapshotStream(
+  const { snapshot, nextChunk } = await snapshotStream(
     quorumClient.request.identity === null ? gateway : quorumClient,
     id,
   );
@@ -47,6 +47,6 @@ export async function openBackup(quorumClient: QuorumClient): Promise<Backup> {
   return {
     sizeBytes: header.length + snapshot.sizeBytes,
     logEnd: snapshot,
-    nextPart: () => unsent.pop() ?? nextPart(),
+    nextChunk: () => unsent.pop() ?? nextChunk(),
   };
 }

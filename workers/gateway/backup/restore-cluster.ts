@@ -8,7 +8,7 @@ import type { FirstAccessToken } from "../../../src/controller/call-data/access-
 import type { ControllerEndpoint } from "../../../src/controller/call-data/controller-facts.ts";
 import type { ControllerStatus } from "../../../src/controller/call-data/controller-status.ts";
 import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
-import type { RestoreOrigin, SnapshotPart } from "../../../src/controller/call-data/restore.ts";
+import type { RestoreOrigin, SnapshotChunk } from "../../../src/controller/call-data/restore.ts";
 import { badRequest, unavailable } from "../http/kafka-error.ts";
 import { askVoters } from "../quorum/controller-directory.ts";
 import {
@@ -89,24 +89,24 @@ export async function readProgress(
 }
 
 /**
- * Sends a part to all empty controllers. Throws 400 for invalid bytes and for a part that leaves a
+ * Sends a chunk to all empty controllers. Throws 400 for invalid bytes and for a chunk that leaves a
  * gap.
  */
-export async function uploadPart(deployment: Deployment, part: SnapshotPart): Promise<void> {
-  const { emptyIds } = await readProgress(deployment, part.restoreId);
-  await sendPart(deployment, emptyIds, part);
+export async function uploadPart(deployment: Deployment, chunk: SnapshotChunk): Promise<void> {
+  const { emptyIds } = await readProgress(deployment, chunk.restoreId);
+  await sendChunk(deployment, emptyIds, chunk);
 }
 
 /** Returns how many bytes each controller has now. */
-function sendPart(
+function sendChunk(
   { directory, timers }: Deployment,
   ids: readonly number[],
-  part: SnapshotPart,
+  chunk: SnapshotChunk,
 ): Promise<number[]> {
   const call = timedCall(directory, timers);
   return Promise.all(
     ids.map(async (id) => {
-      const reply = await call(id, { kind: "upload-snapshot", part }).catch(() => null);
+      const reply = await call(id, { kind: "upload-snapshot", part: chunk }).catch(() => null);
       if (reply?.kind === "uploaded") return reply.sizeBytes;
       if (reply?.kind === "refused") throw badRequest(`Controller ${id}: ${reply.message}`);
       throw noResponse(id);
@@ -130,7 +130,7 @@ export async function finishRestore(
     throw badRequest(`A restore needs all controllers of the deployment: ${ids.join(", ")}.`);
   }
   const end = { restoreId, snapshotId, position: sizeBytes, bytes: new Uint8Array(0) };
-  if ((await sendPart(deployment, emptyIds, end)).some((size) => size !== sizeBytes)) {
+  if ((await sendChunk(deployment, emptyIds, end)).some((size) => size !== sizeBytes)) {
     throw badRequest(`The uploaded snapshot has more than ${sizeBytes} bytes.`);
   }
   const timestampMs = Date.now();

@@ -99,18 +99,18 @@ function quorumClientOf(env: Env): QuorumClient {
 async function upload(
   bucket: R2Bucket,
   key: string,
-  { sizeBytes, logEnd, nextPart }: Backup,
+  { sizeBytes, logEnd, nextChunk }: Backup,
 ): Promise<void> {
-  const parts = new ReadableStream<Uint8Array>({
+  const chunks = new ReadableStream<Uint8Array>({
     async pull(controller) {
-      const part = await nextPart();
-      if (part === null) controller.close();
-      else controller.enqueue(part);
+      const chunk = await nextChunk();
+      if (chunk === null) controller.close();
+      else controller.enqueue(chunk);
     },
   });
   const { readable, writable } = new FixedLengthStream(sizeBytes);
   const customMetadata = { logEnd: logEndText(logEnd) };
-  await Promise.all([parts.pipeTo(writable), bucket.put(key, readable, { customMetadata })]);
+  await Promise.all([chunks.pipeTo(writable), bucket.put(key, readable, { customMetadata })]);
 }
 
 function logEndText({ endOffset, epoch }: Backup["logEnd"]): string {

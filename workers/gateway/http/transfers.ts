@@ -34,8 +34,8 @@ interface Sender {
   authenticate(): Promise<void>;
 }
 
-/** Returns the next part of a response, which is not empty, or null at its end. */
-export type NextPart = () => Promise<Uint8Array | null> | Uint8Array | null;
+/** Returns the next chunk of a response, which is not empty, or null at its end. */
+export type NextChunk = () => Promise<Uint8Array | null> | Uint8Array | null;
 
 export class Transfers {
   /** By the operation id of a list, the size of its latest first page. */
@@ -89,17 +89,17 @@ export class Transfers {
   }
 
   /**
-   * Returns a response body that requests each part when the client has read the previous one. It
+   * Returns a response body that requests each chunk when the client has read the previous one. It
    * fails if it loses its memory. `disconnect` ends the request of a client that does not read,
    * which an error of a stalled stream does not.
    */
   send(
-    nextPart: NextPart,
+    nextChunk: NextChunk,
     disconnect: () => void,
     reservation: Reservation,
   ): ReadableStream<Uint8Array> {
     /**
-     * The unsent bytes of the current part; null once the response has ended or lost its memory.
+     * The unsent bytes of the current chunk; null once the response has ended or lost its memory.
      */
     let rest: Uint8Array | null = NO_BYTES;
     let isCancelled = false;
@@ -122,16 +122,16 @@ export class Transfers {
     };
     const nextPiece = async (): Promise<Uint8Array | null> => {
       if (rest?.length === 0) {
-        const part = await nextPart();
-        if (part === null || part.length <= PIECE_BYTES || isCancelled) {
+        const chunk = await nextChunk();
+        if (chunk === null || chunk.length <= PIECE_BYTES || isCancelled) {
           reservation.release();
-          return part;
+          return chunk;
         }
-        reservation.hold(part.length);
-        rest = part;
+        reservation.hold(chunk.length);
+        rest = chunk;
       }
       if (rest === null) throw outOfMemory();
-      // A copy, because a view would keep the whole part in memory.
+      // A copy, because a view would keep the whole chunk in memory.
       const piece = rest.slice(0, PIECE_BYTES);
       rest = rest.length > PIECE_BYTES ? rest.subarray(PIECE_BYTES) : NO_BYTES;
       if (rest === NO_BYTES) reservation.release();

@@ -1,6 +1,6 @@
 /** Refuses requests by their URL, their origin or their route, without a call to a controller. */
 
-import { readOnlyMessage } from "../../../src/controller/call-data/follower.ts";
+import { readOnlyMessage } from "../../../src/controller/call-data/read-replica.ts";
 import { SIZE } from "../../../src/limits/limits.ts";
 import { requireLocalClient } from "../auth/access.ts";
 import { HttpError } from "../http/kafka-error.ts";
@@ -30,9 +30,9 @@ export const checkLocalClient: Middleware = (context, next) => {
  * Under `quorate follow`, throws 405 for a change, and 501 for a read that needs the voters
  * themselves.
  */
-export function refuseOnFollower(advice: string | undefined): Middleware {
+export function refuseOnReadReplica(advice: string | undefined): Middleware {
   return (context, next) => {
-    if (context.get("quorumClient").access.isFollower !== true) return next();
+    if (context.get("quorumClient").access.isReadReplica !== true) return next();
     const { method } = context.req;
     if (method !== "GET" && method !== "HEAD")
       throw new HttpError(405, 405, readOnlyMessage(advice), { Allow: "GET, HEAD" });

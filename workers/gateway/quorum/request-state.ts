@@ -1,9 +1,9 @@
 /** What the gateway learns about one HTTP request while it serves it. */
 
 import type { Consistency } from "../../../src/controller/call-data/api.ts";
-import type { Staleness } from "../../../src/controller/call-data/follower.ts";
 import type { Idempotency } from "../../../src/controller/call-data/idempotency.ts";
 import type { OffsetAndEpoch } from "../../../src/controller/call-data/offset-and-epoch.ts";
+import type { Staleness } from "../../../src/controller/call-data/read-replica.ts";
 import type { RequestIdentity } from "../../../src/controller/call-data/request-identity.ts";
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { newUuid } from "../http/kafka-uuid.ts";

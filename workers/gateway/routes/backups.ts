@@ -52,9 +52,9 @@ const download = route({
   permission: CLUSTER_ACTION,
   async handle({ quorumClient, context }) {
     await quorumClient.authenticate(requiredAction(CLUSTER_ACTION));
-    const { nextPart } = await openBackup(quorumClient);
+    const { nextChunk } = await openBackup(quorumClient);
     const headers = { "Content-Type": "application/octet-stream" };
-    return context.body(downloadStream(context, nextPart), 200, headers);
+    return context.body(downloadStream(context, nextChunk), 200, headers);
   },
 });
 
@@ -80,9 +80,9 @@ const downloadCopy = route({
     const members = await readMembers(quorumClient, context.get("faultObserver"));
     if (!members.some(({ id }) => id === controllerId))
       throw notFound(`Voter ${controllerId} cannot be found.`);
-    const nextPart = await openCopy(quorumClient, { clusterId, controllerId });
+    const nextChunk = await openCopy(quorumClient, { clusterId, controllerId });
     const headers = { "Content-Type": "application/octet-stream" };
-    return context.body(downloadStream(context, nextPart), 200, headers);
+    return context.body(downloadStream(context, nextChunk), 200, headers);
   },
 });
 

@@ -46,7 +46,7 @@ const ready = route({
       throw unavailable(
         `The timers of controller ${found.controllerId} have stopped, so no dead broker is fenced. Restart it.`,
       );
-    if (call.quorumClient.access.isFollower) {
+    if (call.quorumClient.access.isReadReplica) {
       const reason = found.kind === "stalled" ? found.reason : "it does not respond";
       throw unavailable(`The follower is not current: ${reason}.`);
     }

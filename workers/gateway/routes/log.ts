@@ -8,7 +8,7 @@ import type { LogFilter } from "../../../src/controller/call-data/api.ts";
 import { positionOfId } from "../../../src/controller/call-data/event-id.ts";
 import { LOG_RECORD_SCHEMAS } from "../../../src/controller/requests/queries/record-json.ts";
 import { badRequest, type HttpError } from "../http/kafka-error.ts";
-import type { NextPart } from "../http/transfers.ts";
+import type { NextChunk } from "../http/transfers.ts";
 import { responseBody, responseStream } from "../routing/bodies.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { integerText, text } from "../routing/input.ts";
@@ -186,8 +186,8 @@ const readRaw = route({
   },
 });
 
-export function eventResponse({ context }: AnyCall, parts: NextPart): Response {
-  return context.body(responseStream(context, parts), 200, {
+export function eventResponse({ context }: AnyCall, chunks: NextChunk): Response {
+  return context.body(responseStream(context, chunks), 200, {
     "Content-Type": "text/event-stream",
     // nginx would hold events back until its buffer is full.
     "X-Accel-Buffering": "no",
@@ -240,7 +240,7 @@ const feed = route({
     if (resumed === null && from.endOffset > confirmedEndOffset)
       throw beyondEnd(from.endOffset, confirmedEndOffset);
     const { asOf } = call.request;
-    const parts = await logFeed(call.context, {
+    const chunks = await logFeed(call.context, {
       from,
       confirmedEndOffset,
       toJson: recordJson,
@@ -248,7 +248,7 @@ const feed = route({
     });
     // A client whose stream breaks before the first event continues after Quorate-Offset.
     call.request.asOf = asOf;
-    return eventResponse(call, parts);
+    return eventResponse(call, chunks);
   },
 });
 
@@ -271,8 +271,8 @@ const image = route({
   },
   permission: READ_CLUSTER,
   async handle(call) {
-    const parts = await imageStream(call.context, call.clusterId);
-    return call.context.body(responseStream(call.context, parts), 200, {
+    const chunks = await imageStream(call.context, call.clusterId);
+    return call.context.body(responseStream(call.context, chunks), 200, {
       "Content-Type": "application/x-ndjson",
     });
   },

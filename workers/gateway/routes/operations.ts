@@ -35,7 +35,7 @@ const MAX_ASSIGNMENTS = 10_000;
 const OPERATION_CHANGE = {
   tag: "Operations",
   permission: ALTER_CLUSTER,
-  followerAdvice: APACHE_ADVICE,
+  readReplicaAdvice: APACHE_ADVICE,
 } as const;
 
 const CHANGED = {

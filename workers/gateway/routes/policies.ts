@@ -41,7 +41,7 @@ const policyName = v.pipe(text(MAX_POLICY_NAME_LENGTH), v.description("The name 
 export const CHANGE = {
   tag: "Policies",
   permission: ALTER_CLUSTER,
-  followerAdvice: POLICY_ADVICE,
+  readReplicaAdvice: POLICY_ADVICE,
 } as const;
 
 function policyJson(links: Links, policy: TopicPolicy) {

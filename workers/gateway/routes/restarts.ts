@@ -1,7 +1,7 @@
 /** Routes for restarts of brokers: the check whether they may stop, and their maintenance. */
 
 import * as v from "valibot";
-import { MAX_READY_STALENESS_MS } from "../../../src/controller/call-data/follower.ts";
+import { MAX_READY_STALENESS_MS } from "../../../src/controller/call-data/read-replica.ts";
 import { MAX_NAMED_RISKS, type NamedRisk } from "../../../src/controller/call-data/read-result.ts";
 import {
   MAX_HOLDER_LENGTH,
@@ -160,7 +160,7 @@ const MAINTENANCE = {
   params: { broker_id: brokerId },
   responses: { 200: { description: "The broker.", schema: CLUSTER_SCHEMAS.KafkaBroker } },
   permission: ALTER_CLUSTER,
-  followerAdvice: RESTART_ADVICE,
+  readReplicaAdvice: RESTART_ADVICE,
 } as const;
 
 const enable = route({

@@ -7,7 +7,7 @@ import { wait } from "../../bindings/timers.ts";
 import { acceptedTokensOf } from "../auth/accepted-tokens.ts";
 import { HttpError } from "../http/kafka-error.ts";
 import type { Reservation } from "../http/response-memory.ts";
-import { type NextPart, PIECE_BYTES } from "../http/transfers.ts";
+import { type NextChunk, PIECE_BYTES } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import type { GatewayContext } from "./gateway-context.ts";
 
@@ -16,8 +16,8 @@ import type { GatewayContext } from "./gateway-context.ts";
  * few pieces anyway.
  */
 export const SMALL_RESPONSE_BYTES = 2 * PIECE_BYTES;
-/** A part of a snapshot, or a part of the image with its copy. */
-export const PART_BYTES = 512 * 1024;
+/** A chunk of a snapshot, or a chunk of the image with its copy. */
+export const CHUNK_BYTES = 512 * 1024;
 /** The common owner of all tokens that no controller has accepted yet. */
 const UNVERIFIED = "";
 const MAX_TRIES = 10;
@@ -65,12 +65,12 @@ export function withRequestBody(
  * Runs a large read in the turn of its client, once there is memory for the result. Throws 429 if
  * that takes too long. `work` has to make a call with the client's token, and must not wait for
  * changes. The memory stays reserved until the result is sent, as the body of `responseBody` or as
- * the next part of `responseStream`.
+ * the next chunk of `responseStream`.
  */
 export async function admitted<T>(
   context: GatewayContext,
   work: () => Promise<T>,
-  { isOfBroker = false, sizeBytes = PART_BYTES, hasBegun = false }: Admission = {},
+  { isOfBroker = false, sizeBytes = CHUNK_BYTES, hasBegun = false }: Admission = {},
 ): Promise<T> {
   const quorumClient = context.get("quorumClient");
   const credentials = quorumClient.request.identity?.credentials;
@@ -84,7 +84,7 @@ export async function admitted<T>(
       if (isUnverified) await quorumClient.authenticate(null);
       const share =
         isOfBroker && (await hasBrokerPermission(quorumClient)) ? "brokers" : "admitted";
-      const maxWaitMs = hasBegun ? WORK.gatewayPartWaitMs : WORK.gatewayWaitMs;
+      const maxWaitMs = hasBegun ? WORK.gatewayChunkWaitMs : WORK.gatewayWaitMs;
       if (!(await reservation.awaitTurn(ownerOf(context), sizeBytes, maxWaitMs, share)))
         context.get("transfers").refuse("unsent-bytes");
     }
@@ -136,7 +136,7 @@ export async function respondWithinMemory(
 }
 
 /**
- * For a later part of a response. The status has been sent, so the gateway retries in place of the
+ * For a later chunk of a response. The status has been sent, so the gateway retries in place of the
  * client.
  */
 export async function withRetries<T>(context: GatewayContext, read: () => Promise<T>): Promise<T> {
@@ -151,25 +151,25 @@ export async function withRetries<T>(context: GatewayContext, read: () => Promis
   }
 }
 
-/** A response body in parts. `nextPart` uses `admitted` for the large ones. */
+/** A response body in chunks. `nextChunk` uses `admitted` for the large ones. */
 export function responseStream(
   context: GatewayContext,
-  nextPart: NextPart,
+  nextChunk: NextChunk,
 ): ReadableStream<Uint8Array> {
   context.set("isLimited", true);
   const reservation = reservationOf(context);
   if (context.req.method !== "HEAD")
-    return context.get("transfers").send(nextPart, () => abortRequest(context), reservation);
+    return context.get("transfers").send(nextChunk, () => abortRequest(context), reservation);
   reservation.release();
   return new Blob([]).stream();
 }
 
-/** A response body of which every part is large. */
+/** A response body of which every chunk is large. */
 export function downloadStream(
   context: GatewayContext,
-  nextPart: NextPart,
+  nextChunk: NextChunk,
 ): ReadableStream<Uint8Array> {
-  const read = async () => nextPart();
+  const read = async () => nextChunk();
   return responseStream(context, () => admitted(context, read, { hasBegun: true }));
 }
 
@@ -186,8 +186,8 @@ export function responseBody<T extends string | Uint8Array>(
   }
   if (context.req.method === "GET" && !reservationOf(context).tryHold(body.length))
     throw new NoMemory(body.length);
-  const parts = [typeof body === "string" ? new TextEncoder().encode(body) : (body as Uint8Array)];
-  return responseStream(context, () => parts.pop() ?? null);
+  const chunks = [typeof body === "string" ? new TextEncoder().encode(body) : (body as Uint8Array)];
+  return responseStream(context, () => chunks.pop() ?? null);
 }
 
 /** The memory of the response. */

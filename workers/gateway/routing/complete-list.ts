@@ -4,7 +4,7 @@
  * needs no more memory or work at a time than a page.
  */
 
-import { PART_BYTES, respondWithinMemory, SMALL_RESPONSE_BYTES, withRetries } from "./bodies.ts";
+import { CHUNK_BYTES, respondWithinMemory, SMALL_RESPONSE_BYTES, withRetries } from "./bodies.ts";
 import type { GatewayContext } from "./gateway-context.ts";
 import type { Route } from "./route.ts";
 
@@ -48,7 +48,7 @@ async function firstPage(
   respond: () => Promise<Response>,
 ): Promise<Response> {
   const { pageBytes } = context.get("transfers");
-  const sizeBytes = pageBytes.get(operationId) ?? PART_BYTES;
+  const sizeBytes = pageBytes.get(operationId) ?? CHUNK_BYTES;
   const admission = sizeBytes > SMALL_RESPONSE_BYTES ? { sizeBytes } : null;
   const response = await respondWithinMemory(context, respond, admission);
   pageBytes.set(operationId, context.get("bodyBytes") ?? 0);
@@ -113,7 +113,7 @@ function streamOf(pieces: AsyncGenerator<Uint8Array>): ReadableStream<Uint8Array
 }
 
 function laterPage(context: GatewayContext, respond: () => Promise<Response>): Promise<Response> {
-  const sizeBytes = Math.max(context.get("bodyBytes") ?? 0, PART_BYTES);
+  const sizeBytes = Math.max(context.get("bodyBytes") ?? 0, CHUNK_BYTES);
   return withRetries(context, () =>
     respondWithinMemory(context, respond, { sizeBytes, hasBegun: true }),
   );

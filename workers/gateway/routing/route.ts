@@ -98,9 +98,9 @@ interface RouteDeclaration {
   /** True when the cluster id of the path has to be checked without an active controller. */
   readonly worksWithoutLeader?: boolean;
   /** Whether `quorate follow` serves the endpoint. By default it serves those with GET. */
-  readonly worksOnFollower?: boolean;
+  readonly worksOnReadReplica?: boolean;
   /** What `quorate follow` advises when it refuses this change, in place of its general advice. */
-  readonly followerAdvice?: string;
+  readonly readReplicaAdvice?: string;
   /** True for the endpoints that are authorized by the bootstrap token. */
   readonly createsCluster?: boolean;
   /** The reason why a change does not support Idempotency-Key; absent when it does. */

@@ -1,21 +1,21 @@
-/** Streams the metadata image at one offset as lines of JSON, read part by part. */
+/** Streams the metadata image at one offset as lines of JSON, read chunk by chunk. */
 
 import { concatBytes } from "../../../src/base/concat-bytes.ts";
-import { IMAGE_PART_BYTES } from "../../../src/controller/requests/queries/watch/read-image-lines.ts";
-import type { NextPart } from "../http/transfers.ts";
+import { IMAGE_CHUNK_BYTES } from "../../../src/controller/requests/queries/watch/read-image-lines.ts";
+import type { NextChunk } from "../http/transfers.ts";
 import { admitted, withRetries } from "../routing/bodies.ts";
 import type { GatewayContext } from "../routing/gateway-context.ts";
 
 /**
- * Each part is one call, and the platform allows 1,000 for a request. A million partitions take
+ * Each chunk is one call, and the platform allows 1,000 for a request. A million partitions take
  * about 400.
  */
-const ITEMS_PER_PART = 2500;
+const ITEMS_PER_CHUNK = 2500;
 
 const encoder = new TextEncoder();
 
-/** Reads the first part before the response begins, so that errors get an HTTP status. */
-export async function imageStream(context: GatewayContext, clusterId: string): Promise<NextPart> {
+/** Reads the first chunk before the response begins, so that errors get an HTTP status. */
+export async function imageStream(context: GatewayContext, clusterId: string): Promise<NextChunk> {
   const quorumClient = context.get("quorumClient");
   const { request } = quorumClient;
   // The active controller has the pages of the watches. A client that names an offset needs no
@@ -24,11 +24,11 @@ export async function imageStream(context: GatewayContext, clusterId: string): P
   let after: string | null = null;
   let items = 0;
   const read = (limit: number) => quorumClient[method]({ what: "image", page: { after, limit } });
-  const readPart = async (hasBegun: boolean): Promise<Uint8Array> => {
-    const admission = { sizeBytes: IMAGE_PART_BYTES, hasBegun };
+  const readChunk = async (hasBegun: boolean): Promise<Uint8Array> => {
+    const admission = { sizeBytes: IMAGE_CHUNK_BYTES, hasBegun };
     const { lines, itemCount, next } = await admitted(
       context,
-      () => read(ITEMS_PER_PART),
+      () => read(ITEMS_PER_CHUNK),
       admission,
     );
     items += itemCount;
@@ -40,10 +40,10 @@ export async function imageStream(context: GatewayContext, clusterId: string): P
   await read(1);
   request.pinReadOffset();
   const start = line({ type: "IMAGE", cluster_id: clusterId, ...request.asOf });
-  const ready = [concatBytes([start, await readPart(false)])];
+  const ready = [concatBytes([start, await readChunk(false)])];
   // If a read fails here, the stream ends without END, which tells the client that it is
   // incomplete.
-  return () => ready.pop() ?? (after === null ? null : withRetries(context, () => readPart(true)));
+  return () => ready.pop() ?? (after === null ? null : withRetries(context, () => readChunk(true)));
 }
 
 function line(value: object): Uint8Array {

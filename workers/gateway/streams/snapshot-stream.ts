@@ -1,9 +1,9 @@
-/** Has the active controller create a snapshot, and reads it part by part. */
+/** Has the active controller create a snapshot, and reads it chunk by chunk. */
 
 import type { Snapshot, SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import { wait } from "../../bindings/timers.ts";
 import { unavailable } from "../http/kafka-error.ts";
-import type { NextPart } from "../http/transfers.ts";
+import type { NextChunk } from "../http/transfers.ts";
 import type { SnapshotClient } from "../quorum/quorum-client.ts";
 
 const MAX_POLL_MS = 500;
@@ -33,25 +33,25 @@ export async function createSnapshot(
   }
 }
 
-/** Throws 404 for an unknown snapshot. `nextPart` throws if the active controller changes. */
+/** Throws 404 for an unknown snapshot. `nextChunk` throws if the active controller changes. */
 export async function snapshotStream(
   quorumClient: SnapshotClient,
   id: SnapshotId,
-): Promise<{ snapshot: Snapshot; nextPart: NextPart }> {
+): Promise<{ snapshot: Snapshot; nextChunk: NextChunk }> {
   // Reads no bytes: they would stay in memory for a client that never reads the response.
   const { snapshot } = await quorumClient.readSnapshot(id, Number.MAX_SAFE_INTEGER);
   let position = 0;
-  const nextPart = async (): Promise<Uint8Array | null> => {
+  const nextChunk = async (): Promise<Uint8Array | null> => {
     if (position === snapshot.sizeBytes) return null;
-    const part = await quorumClient.readSnapshot(id, position);
+    const chunk = await quorumClient.readSnapshot(id, position);
     if (
-      part.snapshot.createdMs !== snapshot.createdMs ||
-      part.snapshot.sizeBytes !== snapshot.sizeBytes
+      chunk.snapshot.createdMs !== snapshot.createdMs ||
+      chunk.snapshot.sizeBytes !== snapshot.sizeBytes
     ) {
       throw unavailable("The active controller has changed. Read the snapshot again.");
     }
-    position += part.bytes.length;
-    return new Uint8Array(part.bytes);
+    position += chunk.bytes.length;
+    return new Uint8Array(chunk.bytes);
   };
-  return { snapshot, nextPart };
+  return { snapshot, nextChunk };
 }

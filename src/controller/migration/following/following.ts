@@ -13,7 +13,7 @@ import {
   MAX_READY_STALENESS_MS,
   readOnlyMessage,
   type Staleness,
-} from "../../call-data/follower.ts";
+} from "../../call-data/read-replica.ts";
 import type { QuorumDescription } from "../../call-data/read-result.ts";
 import type { Settings } from "../../config/settings.ts";
 import type { LocalMetadata } from "../../engine/metadata/local-metadata.ts";
@@ -35,7 +35,7 @@ const DESCRIBE_INTERVAL_MS = 1000;
 const MAX_REPLACED_MS = 30_000;
 
 /** The fields of a call that matter to a follower. */
-export interface FollowerCall {
+export interface ReadReplicaCall {
   readonly kind: string;
   readonly read?: { readonly what: string };
   readonly requiresProgress?: boolean | undefined;
@@ -94,7 +94,7 @@ export class Following {
    * counts.
    */
   withStaleness<Reply extends object>(
-    request: FollowerCall,
+    request: ReadReplicaCall,
     reply: (reply: Reply & Staleness) => void,
   ) {
     const isOfQuorum = request.read?.what === "quorum";
@@ -109,7 +109,7 @@ export class Following {
   }
 
   /** The reply to a call that the copy cannot serve; else null. */
-  refusalOf(request: FollowerCall, needsLeader: boolean, nowMs: number): ApiFailure | null {
+  refusalOf(request: ReadReplicaCall, needsLeader: boolean, nowMs: number): ApiFailure | null {
     if (request.kind === "member") return null;
     if (needsLeader)
       return { kind: "refused", error: "INVALID_REQUEST", message: readOnlyMessage() };

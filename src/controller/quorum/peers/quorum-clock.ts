@@ -66,7 +66,7 @@ interface ClockParts {
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
   /** A follower has no voters to ask, and relies on its own clock. */
-  readonly isFollower?: boolean;
+  readonly isReadReplica?: boolean;
 }
 
 interface Round {
@@ -111,7 +111,7 @@ export class QuorumClock {
 
   /** Sets the voters whose clocks count. A change of their ids starts a comparison. */
   setVoters(voters: readonly Voter[], nowMs: number): void {
-    if (voters === this.#voters || this.#parts.isFollower === true) return;
+    if (voters === this.#voters || this.#parts.isReadReplica === true) return;
     // The previous voters have judged this clock. One new voter must not overrule them.
     const isAgreed = this.#state === "agreed" && this.#peers.length > 0;
     this.#voters = voters;

@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MEMORY, SIZE } from "../../../../src/limits/limits.ts";
 import { realTimers } from "../../../../workers/bindings/timers.ts";
-import { type NextPart, Transfers } from "../../../../workers/gateway/http/transfers.ts";
+import { type NextChunk, Transfers } from "../../../../workers/gateway/http/transfers.ts";
 import { GatewayMetrics } from "../../../../workers/gateway/metrics/gateway-metrics.ts";
 import { LeaderClient } from "../../../../workers/gateway/quorum/leader-client.ts";
 import { LiveGateway } from "../live-gateway.ts";
@@ -16,11 +16,11 @@ function newTransfers() {
   return { transfers: new Transfers(realTimers, exceededLimits), exceededLimits };
 }
 
-function send(nextPart: NextPart) {
+function send(nextChunk: NextChunk) {
   const { transfers, exceededLimits } = newTransfers();
   const disconnect = vi.fn();
   return {
-    body: transfers.send(nextPart, disconnect, transfers.newReservation("a")),
+    body: transfers.send(nextChunk, disconnect, transfers.newReservation("a")),
     disconnect,
     exceededLimits,
   };

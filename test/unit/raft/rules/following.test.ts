@@ -162,9 +162,9 @@ test.each([
   ["an anonymous replica starts from its stored high watermark", true, 3, 3],
   ["an anonymous replica without committed records has no high watermark", true, 0, -1],
   ["a voter waits for the leader's high watermark", false, 3, -1],
-])("after a restart, %s", (_, isAnonymous, stored, committed) => {
+])("after a restart, %s", (_, isReadReplica, stored, committed) => {
   const log = new MemoryLog();
-  const replica = follower({ isAnonymous, log });
+  const replica = follower({ isReadReplica, log });
   log.onCommit(stored);
   replica.restart();
   expect(position(replica).committed).toBe(committed);

@@ -151,7 +151,7 @@ test.each([
 });
 
 test("an anonymous replica reports for how long the quorum has named a leader before its own epoch", () => {
-  const copy = follower({ isAnonymous: true, stored: { leaderEpoch: 9 } });
+  const copy = follower({ isReadReplica: true, stored: { leaderEpoch: 9 } });
   const startMs = copy.nowMs;
   const hear = (leaderId: number, leaderEpoch: number) => {
     copy.answerFetch({ ...NOT_LEADER, currentLeader: { leaderId, leaderEpoch } });
@@ -166,7 +166,7 @@ test("an anonymous replica reports for how long the quorum has named a leader be
 });
 
 test("an anonymous replica does not take a controller that refuses its fetch for the leader", () => {
-  const copy = new Scenario({ ...BOOTSTRAP, voters: 0, isAnonymous: true });
+  const copy = new Scenario({ ...BOOTSTRAP, voters: 0, isReadReplica: true });
   copy.msUntil("fetch");
   copy.respond<"fetch">(copy.lastCall("fetch"), { errorCode: ErrorCode.INVALID_REQUEST });
   copy.msUntil("fetch");

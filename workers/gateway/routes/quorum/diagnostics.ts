@@ -29,7 +29,7 @@ const diagnostics = route({
   description:
     "For `quorate doctor`. Works without a leader, and changes no metadata. Waits up to 8 s. A controller measures at most once a second.",
   worksWithoutLeader: true,
-  worksOnFollower: false,
+  worksOnReadReplica: false,
   responses: {
     200: { description: "The measurements.", schema: DIAGNOSTICS_SCHEMAS.KafkaQuorumDiagnostics },
   },

@@ -1,7 +1,7 @@
 /** Routes that describe the quorum, and that list and unregister controllers. */
 
 import type { ControllerEndpoint } from "../../../../src/controller/call-data/controller-facts.ts";
-import { MAX_READY_STALENESS_MS } from "../../../../src/controller/call-data/follower.ts";
+import { MAX_READY_STALENESS_MS } from "../../../../src/controller/call-data/read-replica.ts";
 import type {
   Election,
   QuorumDescription,
@@ -55,7 +55,7 @@ function leaderChangeJson(change: LeaderChange | null) {
   };
 }
 
-function followerJson({ stalenessMs }: { readonly stalenessMs: number | null }) {
+function readReplicaJson({ stalenessMs }: { readonly stalenessMs: number | null }) {
   const isCurrent = stalenessMs !== null && stalenessMs <= MAX_READY_STALENESS_MS;
   return { staleness_ms: stalenessMs, is_current: isCurrent };
 }
@@ -138,7 +138,7 @@ const members = route({
     return call.ok({
       ...call.links.list("KafkaQuorumMemberList", [], "quorum/members", data),
       majority: Math.floor(data.length / 2) + 1,
-      ...(call.quorumClient.access.isFollower && { follower: followerJson(call.request) }),
+      ...(call.quorumClient.access.isReadReplica && { follower: readReplicaJson(call.request) }),
     });
   },
 });

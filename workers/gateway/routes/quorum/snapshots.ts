@@ -91,7 +91,7 @@ const create = route({
   },
   errors: { 400: "end_offset is beyond the committed log." },
   permission: ALTER_CLUSTER,
-  worksOnFollower: true,
+  worksOnReadReplica: true,
   noIdempotencyReason: "A snapshot changes no metadata, so the request can be repeated.",
   async handle(call) {
     const { offset } = await call.quorumClient.authenticate(requiredAction(ALTER_CLUSTER));
@@ -139,8 +139,8 @@ const download = route({
   async handle(call) {
     await call.quorumClient.authenticate(requiredAction(CLUSTER_ACTION));
     const [endOffset = 0, epoch = 0] = call.params.snapshot_name.split(/[-.]/).map(Number);
-    const { snapshot, nextPart } = await snapshotStream(call.quorumClient, { endOffset, epoch });
-    return call.context.body(downloadStream(call.context, nextPart), 200, {
+    const { snapshot, nextChunk } = await snapshotStream(call.quorumClient, { endOffset, epoch });
+    return call.context.body(downloadStream(call.context, nextChunk), 200, {
       "Content-Type": "application/octet-stream",
       "Quorate-Snapshot-Bytes": String(snapshot.sizeBytes),
     });

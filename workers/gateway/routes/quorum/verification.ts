@@ -78,7 +78,7 @@ const start = route({
 
 const get = route({
   method: "GET",
-  worksOnFollower: false,
+  worksOnReadReplica: false,
   path: `${CLUSTER}/${PATH}`,
   operationId: "getVerification",
   client: null,

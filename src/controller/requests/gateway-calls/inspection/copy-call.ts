@@ -10,7 +10,7 @@ import { readBatches } from "../../../../protocol/record-batch.ts";
 import { endOf } from "../../../../raft/storage/raft-log.ts";
 import type { ApiFailure } from "../../../call-data/api.ts";
 import { ApiRefusal } from "../../../call-data/api-refusal.ts";
-import { COPY_RANGE, type CopyPart } from "../../../call-data/restore.ts";
+import { COPY_RANGE, type CopyChunk } from "../../../call-data/restore.ts";
 import { bootstrapEndpointsOf } from "../../../quorum/hosted-quorum.ts";
 import { ownerOfIdentity } from "../../dispatch/request.ts";
 import { gatewayCall, SENDER, type Send } from "../call-entry.ts";
@@ -20,10 +20,10 @@ import type { SnapshotParts } from "./snapshot-calls.ts";
 const COPY_INPUT = { sender: SENDER, range: COPY_RANGE };
 
 type CopyRequest = InputOf<typeof COPY_INPUT>;
-type CopyReply = { readonly kind: "copy" } & CopyPart;
+type CopyReply = { readonly kind: "copy" } & CopyChunk;
 type CopyParts = MemberParts & SnapshotParts;
 
-const PART_BYTES = 512 * 1024;
+const CHUNK_BYTES = 512 * 1024;
 
 export const copyCalls = {
   copy: gatewayCall({
@@ -40,7 +40,7 @@ export const copyCalls = {
   }),
 };
 
-/** Checks the permission again for each part, by a state that may be outdated; see SECURITY.md. */
+/** Checks the permission again for each chunk, by a state that may be outdated; see SECURITY.md. */
 function executeCopyCall(
   parts: CopyParts,
   request: CopyRequest,
@@ -59,8 +59,8 @@ function executeCopyCall(
       : denialWithoutLeader(parts, caller, AclOperation.CLUSTER_ACTION);
   if (refusal !== null) return refusal.reply;
   const { latest } = storageTasks.snapshots;
-  const part = readPart(parts, request.range);
-  parts.budget.spend((WorkCost.LOG_KILOBYTE * part.bytes.length) / 1024);
+  const chunk = readChunk(parts, request.range);
+  parts.budget.spend((WorkCost.LOG_KILOBYTE * chunk.bytes.length) / 1024);
   const facts = {
     directoryId: settings.membership.directoryId,
     end: endOf(log),
@@ -73,18 +73,18 @@ function executeCopyCall(
       sizeBytes: latest.sizeBytes,
     },
   };
-  return { kind: "copy", facts, ...part };
+  return { kind: "copy", facts, ...chunk };
 }
 
-function readPart(
+function readChunk(
   { metadata: { log }, storageTasks: { snapshots } }: CopyParts,
   { what, start }: CopyRequest["range"],
 ) {
   if (what === "snapshot" && snapshots.latest !== null && start < snapshots.latest.sizeBytes) {
-    const bytes = snapshots.read(snapshots.latest, start, PART_BYTES);
+    const bytes = snapshots.read(snapshots.latest, start, CHUNK_BYTES);
     return { bytes, next: start + bytes.length };
   }
   const isInLog = what === "log" && start >= log.startOffset && start < log.endOffset;
-  const bytes = isInLog ? log.read(start, PART_BYTES, log.endOffset) : new Uint8Array(0);
+  const bytes = isInLog ? log.read(start, CHUNK_BYTES, log.endOffset) : new Uint8Array(0);
   return { bytes, next: ([...readBatches(bytes)].at(-1)?.lastOffset ?? start - 1) + 1 };
 }

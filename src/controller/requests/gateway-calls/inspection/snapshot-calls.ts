@@ -29,7 +29,7 @@ const OPERATIONS = {
   read: AclOperation.CLUSTER_ACTION,
 } as const;
 
-const PART_BYTES = 512 * 1024;
+const CHUNK_BYTES = 512 * 1024;
 
 export interface SnapshotParts {
   readonly scheduler: Scheduler;
@@ -79,12 +79,12 @@ function executeSnapshotCall(
       ? caller
       : permissionDenial(onCluster(OPERATIONS[action.what]), caller);
   if (refusal !== null) return refusal.reply;
-  if (action.what === "read") return readPart(parts, action, nowMs);
+  if (action.what === "read") return readChunk(parts, action, nowMs);
   if (action.what === "create") storageTasks.generator.request(action.endOffset);
   return { kind: "snapshots", storage: storageTasks.facts(nowMs) };
 }
 
-function readPart(
+function readChunk(
   { storageTasks, budget }: SnapshotParts,
   { id, position }: Extract<SnapshotAction, { what: "read" }>,
   nowMs: number,
@@ -99,7 +99,7 @@ function readPart(
     const message = `The active controller has no snapshot ${snapshotName(id)}. ${latest}`;
     return { kind: "refused", error: "RESOURCE_NOT_FOUND", message };
   }
-  const bytes = snapshots.read(snapshot, position, PART_BYTES);
+  const bytes = snapshots.read(snapshot, position, CHUNK_BYTES);
   snapshots.onRead(snapshot, nowMs);
   budget.spend((WorkCost.LOG_KILOBYTE * bytes.length) / 1024);
   return { kind: "snapshot-part", snapshot, bytes };

@@ -21,7 +21,7 @@ import type { OffsetAndEpoch } from "../../../call-data/offset-and-epoch.ts";
 import type { QuorumDescription } from "../../../call-data/read-result.ts";
 import type { Scheduler } from "../../../engine/scheduling/scheduler.ts";
 import type { ApacheLeader } from "../../../migration/following/apache-leader.ts";
-import type { FollowerCall, Following } from "../../../migration/following/following.ts";
+import type { Following, ReadReplicaCall } from "../../../migration/following/following.ts";
 import type { ApachePeers } from "../../../quorum/apache-peers.ts";
 import { type LeaderHint, notControllerReply } from "../../../quorum/not-controller.ts";
 import { describeQuorumForApi, type QuorumParts } from "../../../quorum/quorum-description.ts";
@@ -109,7 +109,7 @@ export class ReadSource {
   }
 
   /** The reply to a call that the copy of `quorate follow` cannot serve; else null. */
-  refusalOf(call: FollowerCall, needsLeader: boolean): ApiFailure | null {
+  refusalOf(call: ReadReplicaCall, needsLeader: boolean): ApiFailure | null {
     const { following, scheduler } = this.#parts;
     return following?.refusalOf(call, needsLeader, scheduler.nowMs) ?? null;
   }
@@ -123,7 +123,7 @@ export class ReadSource {
 
   /** Returns a `reply` that adds the age of its result, if the source is a copy. */
   withStaleness<Reply extends object>(
-    call: FollowerCall,
+    call: ReadReplicaCall,
     reply: (reply: Reply) => void,
   ): (reply: Reply) => void {
     return this.#parts.following?.withStaleness<Reply>(call, reply) ?? reply;

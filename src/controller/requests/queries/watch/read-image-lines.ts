@@ -11,7 +11,7 @@ import { readAllMetadata } from "../read-permissions.ts";
 import type { ImagePage, ImagePages } from "./image-pages.ts";
 
 /** A read ends with the page that reaches this size. */
-export const IMAGE_PART_BYTES = 1024 * 1024;
+export const IMAGE_CHUNK_BYTES = 1024 * 1024;
 const EVERYTHING = { brokerId: null, topics: null };
 
 export interface ImageContext {
@@ -42,7 +42,7 @@ function* readLines({ after, limit }: Page, context: ImageContext): Steps<ImageL
   let text = "";
   let itemCount = 0;
   let next: string | null = after ?? FIRST_PAGE;
-  while (next !== null && itemCount < limit && text.length < IMAGE_PART_BYTES) {
+  while (next !== null && itemCount < limit && text.length < IMAGE_CHUNK_BYTES) {
     const page: ImagePage = yield* images.page(
       past,
       past.offset,

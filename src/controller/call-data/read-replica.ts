@@ -1,7 +1,7 @@
 /** What the host, the gateway and the controller of `quorate follow` share. */
 
 /** The id by which the host and the gateway find the follower. It is never sent to the cluster. */
-export const FOLLOWER_ID = 2 ** 31 - 1;
+export const READ_REPLICA_ID = 2 ** 31 - 1;
 
 /**
  * An older copy fails the check of readiness. An election of Apache's controllers usually takes

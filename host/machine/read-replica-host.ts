@@ -5,8 +5,8 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { builtWorker } from "#worker";
 import { ZERO_UUID } from "../../src/base/uuid.ts";
-import { FOLLOWER_ID } from "../../src/controller/call-data/follower.ts";
 import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
+import { READ_REPLICA_ID } from "../../src/controller/call-data/read-replica.ts";
 import {
   controllerConfig,
   STANDARD_AUTHORIZER,
@@ -29,7 +29,7 @@ import { parseEvent } from "../output/log-event.ts";
 import { type WriteLine, writeEvent } from "../output/write-event.ts";
 import { whileLocked } from "../storage/data/data-lock.ts";
 import { LOCK_FILE } from "../storage/data/kernel-lock.ts";
-import { FOLLOWER_FILE } from "../storage/data/metadata-directory.ts";
+import { READ_REPLICA_FILE } from "../storage/data/metadata-directory.ts";
 import { localProperties, openLocalToken } from "../storage/secrets/local-access.ts";
 import { createPrivateFolder, writeDurableFile } from "../storage/secrets/private-files.ts";
 import { monitorClock } from "../workerd/clock-monitor.ts";
@@ -39,11 +39,11 @@ import { claimFolder, PermanentError } from "./controller-host.ts";
 export interface FollowOptions extends ClusterOptions {
   readonly data: string;
   readonly httpPort: number;
-  /** Those of `FOLLOWER_PROPERTIES`, and the cluster's defaults for configs. */
+  /** Those of `READ_REPLICA_PROPERTIES`, and the cluster's defaults for configs. */
   readonly property: Readonly<Record<string, string>>;
 }
 
-export interface RunningFollower extends RunningController {
+export interface RunningReadReplica extends RunningController {
   readonly clusterId: string;
   readonly httpUrl: string;
   /** The file with the local token; undefined if the HTTP API requires none. */
@@ -54,7 +54,7 @@ export interface RunningFollower extends RunningController {
 const OTHER_FOLDER = "Use --data for another folder.";
 const PROCESS_NAME = "workerd";
 
-const FOLLOWER_PROPERTIES = {
+const READ_REPLICA_PROPERTIES = {
   // More than a week of the two NoOpRecords that Apache's controllers write each second.
   "metadata.max.retention.bytes": "1073741824",
   "metadata.log.max.snapshot.interval.ms": "86400000",
@@ -67,10 +67,10 @@ const FOLLOWER_PROPERTIES = {
 };
 
 /** Resolves when the HTTP API listens. The copy may still be empty then. */
-export async function startFollower(
+export async function startReadReplica(
   options: FollowOptions,
   writeLine: WriteLine,
-): Promise<RunningFollower> {
+): Promise<RunningReadReplica> {
   const data = resolve(options.data);
   const properties = propertiesOf(options);
   const security = await readSecurity(options.commandConfig, writeLine);
@@ -89,10 +89,10 @@ export async function startFollower(
     return storedId;
   });
   if (storedId === undefined)
-    writeDurableFile(join(data, FOLLOWER_FILE), JSON.stringify({ clusterId }));
+    writeDurableFile(join(data, READ_REPLICA_FILE), JSON.stringify({ clusterId }));
   const common = {
     ...place,
-    nodeId: FOLLOWER_ID,
+    nodeId: READ_REPLICA_ID,
     document: documentOf(clusterId),
     properties,
     networkWarnings: [],
@@ -124,7 +124,7 @@ function propertiesOf({ property, bootstrapController }: FollowOptions): Record<
     );
   }
   const properties = localProperties({
-    ...FOLLOWER_PROPERTIES,
+    ...READ_REPLICA_PROPERTIES,
     ...property,
     [BOOTSTRAP_SERVERS]: bootstrapController.map(addressText).join(),
   });
@@ -134,11 +134,11 @@ function propertiesOf({ property, bootstrapController }: FollowOptions): Record<
 
 /** Marks an empty folder as that of a follower. Throws for a folder with other content. */
 async function createDataFolder(data: string): Promise<void> {
-  const path = join(data, FOLLOWER_FILE);
+  const path = join(data, READ_REPLICA_FILE);
   createPrivateFolder(data);
   if (existsSync(path)) return;
   const isForeign = (name: string): boolean =>
-    !name.startsWith(FOLLOWER_FILE) && ![LOCK_FILE, "lost+found"].includes(name);
+    !name.startsWith(READ_REPLICA_FILE) && ![LOCK_FILE, "lost+found"].includes(name);
   if (readdirSync(data).some(isForeign))
     throw new Error(`${data} is not empty, and was not created by quorate follow. ${OTHER_FOLDER}`);
   await whileLocked(data, OTHER_FOLDER, () => {
@@ -148,7 +148,7 @@ async function createDataFolder(data: string): Promise<void> {
 
 /** Returns the id of the cluster whose copy the folder has. Throws if it differs from `givenId`. */
 function storedClusterId(data: string, givenId: string | undefined): string | undefined {
-  const path = join(data, FOLLOWER_FILE);
+  const path = join(data, READ_REPLICA_FILE);
   const { clusterId }: { clusterId?: string } = JSON.parse(readFileSync(path, "utf8"));
   if (clusterId === undefined || clusterId === (givenId ?? clusterId)) return clusterId;
   throw new Error(`${data} has a copy of the cluster ${clusterId}. Use --data for another folder.`);
@@ -158,7 +158,7 @@ function storedClusterId(data: string, givenId: string | undefined): string | un
 function documentOf(clusterId: string): FormatDocument {
   return {
     clusterId,
-    node: { id: FOLLOWER_ID, directoryId: ZERO_UUID },
+    node: { id: READ_REPLICA_ID, directoryId: ZERO_UUID },
     isFollower: true,
     controllers: [],
     metadataVersion: 0,
