@@ -9,6 +9,7 @@ import {
   MAX_WATCH_WAIT_MS,
   MAX_WATCHED_TOPICS,
 } from "../../../src/controller/call-data/watch.ts";
+import { isDev } from "../../bindings/host.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { admitted, responseBody } from "../routing/bodies.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
@@ -100,7 +101,9 @@ const updates = route({
   async handle(call) {
     const part = await readerOf(call)(call.query.position || null, call.query.wait_ms);
     call.request.isRoutine = Boolean(call.query.position) && call.query.wait_ms > 0;
-    const headers = { "Content-Type": "application/json" };
+    const headers: Record<string, string> = { "Content-Type": "application/json" };
+    // Miniflare would compress the body on the controllers' thread, although the client is local.
+    if (isDev(call.context.env ?? {})) headers["Content-Encoding"] = "identity";
     return new Response(responseBody(call.context, updatesJson(part)), { headers });
   },
 });
