@@ -155,6 +155,8 @@ async function recordRestore(source: LiveGateway): Promise<void> {
 }
 
 const prng = Prng.fromNumber(1);
+// The gateway varies its pause before a retry, which would shift all later timestamps.
+Math.random = () => 0.5;
 crypto.getRandomValues = (array) => {
   const bytes = array as Uint8Array;
   bytes.set(bytes.map(() => prng.below(256)));
