@@ -89,6 +89,16 @@ describe("retries of a change", () => {
     expect(count("TOPIC_RECORD")).toBe(1);
   });
 
+  it("A retry after a timeout reports no success while the change is uncommitted", () => {
+    for (const id of others()) cluster.kill(id);
+    const first = cluster.call(admin.target, create("orders", keyed("k"), { timeoutMs: 100 }));
+    cluster.runUntil(() => first() !== null, "the first attempt has timed out");
+    expect(cluster.status(admin.target).role).toBe("leader");
+    const again = cluster.call(admin.target, create("orders", keyed("k")));
+    cluster.run(100);
+    expect(again()).toBeNull();
+  });
+
   it("A retry of an uncommitted change has an unknown outcome when leadership is lost", () => {
     for (const id of others()) cluster.kill(id);
     const first = cluster.call(admin.target, create("orders", keyed("k")));

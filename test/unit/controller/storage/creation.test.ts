@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { decodeControlRecord } from "../../../../src/protocol/control-record.ts";
 import { readBatches, readRecords } from "../../../../src/protocol/record-batch.ts";
+import { creation } from "../kafka/requests.ts";
 import { NO_RETENTION, SnapshotCluster } from "./snapshot-cluster.ts";
 
 const BYTES = "metadata.log.max.record.bytes.between.snapshots";
@@ -87,4 +88,18 @@ test("a snapshot ends at the end of a batch, whatever offset is requested", () =
   cluster.request({ what: "create", endOffset: cluster.endOffset - 1 });
   cluster.run(100);
   expect(cluster.storage().snapshots).toMatchObject([{ endOffset: cluster.endOffset }]);
+});
+
+test("a snapshot contains no uncommitted records", () => {
+  const cluster = new SnapshotCluster();
+  cluster.stream.call("createTopics", creation("safe-topic"));
+  const { endOffset } = cluster;
+  for (const id of cluster.ids) if (id !== cluster.active) cluster.kill(id);
+  cluster.stream.post("createTopics", creation("unsafe-topic"));
+  cluster.run(50);
+  expect(cluster.endOffset).toBeGreaterThan(endOffset);
+  const action = { what: "create", endOffset } as const;
+  cluster.call(cluster.active, { kind: "snapshot", sender: null, action });
+  cluster.run(300);
+  expect(cluster.storage().snapshots).toMatchObject([{ endOffset }]);
 });

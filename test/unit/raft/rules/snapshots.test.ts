@@ -5,23 +5,35 @@ import { concatBytes } from "../../../../src/base/concat-bytes.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { METADATA_TOPIC, randomUuid } from "../../../../src/base/uuid.ts";
-import { encodeControlRecord } from "../../../../src/protocol/control-record.ts";
+import {
+  encodeControlRecord,
+  type NewControlRecord,
+} from "../../../../src/protocol/control-record.ts";
 import { encodeBatch } from "../../../../src/protocol/record-batch.ts";
+import { voterSetRecords } from "../../../../src/raft/leading.ts";
 import { ObserverGuard } from "../../../../src/raft/progress/observer-guard.ts";
 import { Snapshots } from "../../../../src/raft/storage/snapshots.ts";
 import { MemoryLog } from "../../../support/memory-log.ts";
 import { MemorySnapshotStore } from "../../../support/memory-snapshot-store.ts";
+import { votersOf } from "../lone-replica.ts";
 import { candidate, follower, newLeader, type Scenario, type Setup } from "./scenario.ts";
 
 const BROKER = 100;
 const NO_DIVERGENCE = { epoch: -1, endOffset: -1n };
 
-const SNAPSHOT_BYTES = concatBytes(
-  (["snapshotHeader", "snapshotFooter"] as const).map((type, baseOffset) => {
-    const records = [encodeControlRecord({ type, data: {} })];
-    return encodeBatch({ baseOffset, leaderEpoch: 2, timestampMs: 0, control: true, records });
-  }),
-);
+function controlBatch(baseOffset: number, ...control: NewControlRecord[]) {
+  const records = control.map(encodeControlRecord);
+  return encodeBatch({ baseOffset, leaderEpoch: 2, timestampMs: 0, control: true, records });
+}
+
+function snapshotWith(...control: NewControlRecord[]) {
+  return concatBytes([
+    controlBatch(0, { type: "snapshotHeader", data: {} }, ...control),
+    controlBatch(1 + control.length, { type: "snapshotFooter", data: {} }),
+  ]);
+}
+
+const SNAPSHOT_BYTES = snapshotWith();
 
 function snapshotAt(endOffset: number): Snapshots {
   const snapshots = new Snapshots(new MemorySnapshotStore());
@@ -61,7 +73,7 @@ test("an empty log gets the snapshot even if the leader still has all records", 
 });
 
 /** A follower that its leader has sent to the snapshot at offset 9. */
-function downloading() {
+function downloading(bytes = SNAPSHOT_BYTES) {
   const voter = follower();
   const snapshotId = { endOffset: 9n, epoch: 2 };
   voter.answerFetch({ snapshotId });
@@ -69,9 +81,9 @@ function downloading() {
     const part = {
       snapshotId,
       currentLeader: { leaderId: 3, leaderEpoch: 2 },
-      size: BigInt(SNAPSHOT_BYTES.length),
+      size: BigInt(bytes.length),
       position: BigInt(from),
-      unalignedRecords: SNAPSHOT_BYTES.slice(from, to),
+      unalignedRecords: bytes.slice(from, to),
       ...fields,
     };
     const response = { topics: [{ name, partitions: [part] }] };
@@ -87,6 +99,13 @@ test("a follower acknowledges a snapshot only after its last part", () => {
   expect(voter.sent()).toEqual(["fetchSnapshot to 3"]);
   answer(30);
   expect([voter.sent(), voter.replica.highWatermark]).toEqual([["fetch from 3 at 9"], 9]);
+});
+
+test("a follower takes the voters of the snapshot that it installs", () => {
+  const fiveVoters = voterSetRecords(votersOf(5), { min: 0, max: 1 });
+  const { voter, answer } = downloading(snapshotWith(...fiveVoters));
+  answer(0);
+  expect([voter.log.endOffset, voter.replica.voters().length]).toEqual([9, 5]);
 });
 
 test.each([

@@ -13,7 +13,7 @@ import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts
 import { recordedCallsOf, responseJson } from "../../protocol/recordings.ts";
 import { addTopic, clusterState, dirOf, epochOf, uuid } from "../cluster-state.ts";
 import { applyRecordedLog, recordedRecords } from "../recorded-log.ts";
-import type { StateUnderTest } from "../records.ts";
+import { record, type StateUnderTest } from "../records.ts";
 
 const TOPIC = uuid(1);
 type Asked = RequestOf<"alterPartition">["topics"][number]["partitions"][number];
@@ -223,4 +223,16 @@ describe("AlterPartition as recorded", () => {
       expect(written).toEqual(expect.arrayContaining(ours));
     },
   );
+});
+
+it("A topic keeps its ELR although the same request has a topic with one replica", () => {
+  state = clusterState([{ id: 1 }, { id: 2 }], { elr: true });
+  const name = "min.insync.replicas";
+  state.apply(record("config", { resourceType: 4, resourceName: "", name, value: "2" }));
+  addTopic(state, { name: "one", topicId: uuid(1) }, { replicas: [1] });
+  addTopic(state, { name: "two", topicId: uuid(2) }, { replicas: [1, 2] });
+  const topics = [1, 2].map((n) => ({ topicId: uuid(n), partitions: [requested({ isr: [1] })] }));
+  const request = { brokerId: 1, brokerEpoch: epochOf(1), topics };
+  state.apply(...decideAlterPartition(request, state.view(), { version: 3 }).records);
+  expect(state.view().partition(uuid(2), 0)).toMatchObject({ isr: [1], elr: [2] });
 });

@@ -1,0 +1,60 @@
+/** The authorizer caches the ACLs that it has read. A cache must never change a decision. */
+
+import { expect, test } from "vitest";
+import {
+  AclOperation,
+  PatternType,
+  Permission,
+  ResourceType,
+} from "../../../../src/protocol/acl-vocabulary.ts";
+import { allows, decidingRule } from "../../../../src/state/acls/standard-authorizer.ts";
+import type { MetadataView } from "../../../../src/state/model/metadata-view.ts";
+import { CachedState } from "../cached-state.ts";
+import { uuid } from "../cluster-state.ts";
+import { record } from "../records.ts";
+import { acl, type Creation } from "./acls.ts";
+
+const SETTINGS = { superUsers: new Set<string>(), allowEveryoneIfNoAclFound: false };
+const READ = {
+  operation: AclOperation.READ,
+  resourceType: ResourceType.TOPIC,
+  resourceName: "orders",
+};
+
+function created(id: number, changes: Partial<Creation> = {}) {
+  const { resourcePatternType: patternType, ...entry } = acl(changes);
+  return record("accessControlEntry", { ...entry, patternType, id: uuid(id) });
+}
+
+const removed = (id: number) => record("removeAccessControlEntry", { id: uuid(id) });
+
+function canRead(view: MetadataView, action = {}, sender = {}): boolean {
+  const requester = { principal: "User:alice", host: "10.0.0.1", ...sender };
+  return allows(decidingRule(view, SETTINGS, requester, { ...READ, ...action }));
+}
+
+/** ACLs for other users. From 17 on, the authorizer reads and caches them in another way. */
+function crowd(length: number, resource: Partial<Creation> = {}, firstId = 10) {
+  return Array.from({ length }, (_, i) =>
+    created(firstId + i, { ...resource, principal: `User:${i}` }),
+  );
+}
+
+const RESOURCES = [
+  { resourceName: "orders" },
+  { resourceName: "*" },
+  { resourceName: "ord", resourcePatternType: PatternType.PREFIXED },
+];
+
+test.each(RESOURCES.flatMap((resource) => [1, 20].map((count) => [resource, count] as const)))(
+  "a new or deleted ACL takes effect at once on %j, beside %i other ACLs",
+  (resource, count) => {
+    const state = new CachedState().apply(...crowd(count, resource));
+    const denial = created(2, { ...resource, permissionType: Permission.DENY });
+    expect(canRead(state.view())).toBe(false);
+    expect(canRead(state.apply(created(1, resource)).view())).toBe(true);
+    expect(canRead(state.apply(denial).view())).toBe(false);
+    expect(canRead(state.apply(removed(2)).view())).toBe(true);
+    expect(canRead(state.apply(removed(1)).view())).toBe(false);
+  },
+);
