@@ -7,12 +7,12 @@ export class Ballot {
   readonly granted = new Set<number>();
   readonly refused = new Set<number>();
   readonly #pending = new Set<number>();
-  nextRoundMs: number;
+  nextRoundAtMs: number;
   /** Whether vote requests have been sent. */
   hasStarted = false;
 
-  constructor(nextRoundMs: number) {
-    this.nextRoundMs = nextRoundMs;
+  constructor(nextRoundAtMs: number) {
+    this.nextRoundAtMs = nextRoundAtMs;
   }
 
   /**
@@ -46,6 +46,6 @@ export class Ballot {
     this.refused.clear();
     this.#pending.clear();
     this.hasStarted = false;
-    this.nextRoundMs = untilMs;
+    this.nextRoundAtMs = untilMs;
   }
 }

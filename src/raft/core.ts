@@ -37,10 +37,10 @@ export interface ReplicaClock {
    * Whether this replica may become a candidate. False while its clock is wrong and another voter
    * could win instead.
    */
-  mayStand(nowMs: number): boolean;
+  canCampaign(nowMs: number): boolean;
 }
 
-const RIGHT_CLOCK: ReplicaClock = { timeMs: (nowMs) => nowMs, mayStand: () => true };
+const RIGHT_CLOCK: ReplicaClock = { timeMs: (nowMs) => nowMs, canCampaign: () => true };
 
 export interface ReplicaOptions {
   readonly clusterId: string;

@@ -161,7 +161,7 @@ export function roleDeadlineMs(core: Core, role: Role): number {
       return fetchingDeadlineMs(core, role);
     case "prospective":
     case "candidate":
-      return Math.min(role.electionDeadlineMs, role.ballot.nextRoundMs);
+      return Math.min(role.electionDeadlineMs, role.ballot.nextRoundAtMs);
     case "resigned":
       return role.electionDeadlineMs;
   }

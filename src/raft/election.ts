@@ -21,7 +21,7 @@ import type { Candidate, Prospective } from "./quorum-state.ts";
 import { compareEnds, type EpochEnd, endOf } from "./storage/raft-log.ts";
 import { drawElectionBackoffMs } from "./timeouts/timing.ts";
 import { becomeFollower, becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
-import { mayStand } from "./vote-rules.ts";
+import { canCampaign } from "./vote-rules.ts";
 
 /**
  * Enters the role that follows from the stored election after a start.
@@ -35,7 +35,7 @@ export function enterInitialRole(core: Core): void {
   const hasLedThisEpoch = quorumState.leaderId === self.id && quorumState.epoch >= log.lastEpoch;
   // A sole voter need not resign, because it can begin the next epoch at once. A voter that is
   // fetching a lost log again may know no peers either, but it may not be a candidate.
-  if (hasLedThisEpoch && (core.peers.length > 0 || !mayStand(core))) {
+  if (hasLedThisEpoch && (core.peers.length > 0 || !canCampaign(core))) {
     const electionDeadlineMs = core.electionDeadlineMs();
     quorumState.transitionToResigned("started", { electionDeadlineMs });
     return;
@@ -60,7 +60,7 @@ export function enterInitialRole(core: Core): void {
 
 /** Takes one step of an election. The caller repeats it while the role changes. */
 export function driveElection(core: Core, role: Prospective | Candidate): void {
-  if (role.ballot.granted.size + 1 >= core.majority && mayStand(core)) win(core, role);
+  if (role.ballot.granted.size + 1 >= core.majority && canCampaign(core)) win(core, role);
   else if (role.kind === "prospective") driveProspective(core, role);
   else driveCandidate(core, role);
 }
@@ -94,7 +94,7 @@ function driveProspective(core: Core, role: Prospective): void {
       return;
     }
   }
-  const isDue = isFirstRound || nowMs >= role.ballot.nextRoundMs;
+  const isDue = isFirstRound || nowMs >= role.ballot.nextRoundAtMs;
   // Do not wait for the deadline if only the address of the leader is missing: each announcement of
   // that leader ends the election, so the deadline would never be reached.
   if (isLate || (isDue && lacksLeaderEndpoint(core))) askBootstrapServer(core);
@@ -104,7 +104,7 @@ function driveProspective(core: Core, role: Prospective): void {
 
 function driveCandidate(core: Core, role: Candidate): void {
   const { nowMs } = core;
-  const isRoundOver = nowMs >= role.ballot.nextRoundMs;
+  const isRoundOver = nowMs >= role.ballot.nextRoundAtMs;
   if (nowMs >= role.electionDeadlineMs) {
     startElection(core, { atOnce: true, cause: "election-timeout" });
   } else if (isRoundOver && role.ballot.refused.size > 0) {
@@ -116,7 +116,7 @@ function driveCandidate(core: Core, role: Candidate): void {
 
 function requestVotes(core: Core, role: Prospective | Candidate): void {
   core.electionRounds += 1;
-  role.ballot.nextRoundMs =
+  role.ballot.nextRoundAtMs =
     core.nowMs + Math.max(1, drawElectionBackoffMs(core.timing, core.prng, core.electionRounds));
   const preVote = role.kind === "prospective";
   // A pre-vote needs no disk write, so its timeout is not lengthened for slow disks. A lost request

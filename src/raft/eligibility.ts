@@ -17,7 +17,7 @@ export interface Rejection {
   readonly baseOffset: number;
   readonly error: Error;
   /** The replica fetches nothing from this leader until then. */
-  readonly retryMs: number;
+  readonly retryAtMs: number;
 }
 
 /**
@@ -189,7 +189,7 @@ export class Eligibility {
     const { role } = this.#quorumState;
     // The follower has sent no fetch in this time, so the time must not count towards the fetch
     // timeout.
-    if (!this.#mayAcknowledge && role.kind === "follower") role.fetchedMs = nowMs;
+    if (!this.#mayAcknowledge && role.kind === "follower") role.fetchedAtMs = nowMs;
     const wait = this.#startWait;
     // If this voter and those with an unknown epoch are a majority, they may have elected a newer
     // leader.

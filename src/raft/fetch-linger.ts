@@ -58,10 +58,13 @@ export function awaitTurn(core: Core, role: Leader, fetch: PendingFetch): void {
   const { roundTripMs } = core.timeouts;
   if (roundTripMs < MIN_TURN_ROUND_TRIP_MS || core.nowMs < fetch.deadlineMs) return;
   const awayMs = Math.ceil(ROUND_TRIP_MARGIN * roundTripMs);
-  const returnsMs = core.voters.voters
+  const returnsAtMs = core.voters.voters
     .filter(({ id }) => id !== core.self.id && id !== fetch.replica.id)
-    .map((voter) => role.progress.get(voter)?.respondedMs ?? null)
-    .map((respondedMs) => (respondedMs === null ? core.nowMs : respondedMs + awayMs))
+    .map((voter) => role.progress.get(voter)?.respondedAtMs ?? null)
+    .map((respondedAtMs) => (respondedAtMs === null ? core.nowMs : respondedAtMs + awayMs))
     .sort((a, b) => a - b);
-  fetch.deadlineMs = Math.min(returnsMs[core.requiredFollowers - 1] ?? core.nowMs, fetch.expiryMs);
+  fetch.deadlineMs = Math.min(
+    returnsAtMs[core.requiredFollowers - 1] ?? core.nowMs,
+    fetch.expiryMs,
+  );
 }

@@ -14,7 +14,7 @@ import type { FetchResponse } from "../protocol/messages/quorum.ts";
 import { type Batch, readBatches } from "../protocol/record-batch.ts";
 import type { Core } from "./core.ts";
 import {
-  isLeaderSilent,
+  driveLeaderCheck,
   leaderCheckDeadlineMs,
   onLeaderCheckResponse,
   onLeaderContact,
@@ -50,14 +50,14 @@ export function driveFetching(core: Core, role: Follower | Unattached): void {
     return;
   }
   const { fetching } = role;
-  if (fetching.correlationId !== null || core.nowMs < fetching.retryMs) return;
+  if (fetching.correlationId !== null || core.nowMs < fetching.retryAtMs) return;
   const to = role.kind === "follower" ? core.quorumState.leaderId : randomPeer(core);
-  if (to === null) fetching.retryMs = core.nowMs + core.timing.fetchTimeoutMs;
+  if (to === null) fetching.retryAtMs = core.nowMs + core.timing.fetchTimeoutMs;
   else {
     const download = role.kind === "follower" ? core.download : null;
     fetching.correlationId =
       download === null ? sendFetch(core, to) : sendFetchSnapshot(core, to, download);
-    fetching.sentMs = core.nowMs;
+    fetching.sentAtMs = core.nowMs;
   }
 }
 
@@ -78,29 +78,29 @@ function rejectBatch(core: Core): boolean {
     batchEpoch,
     baseOffset,
     error,
-    retryMs: core.nowMs + core.timing.electionTimeoutMs,
+    retryAtMs: core.nowMs + core.timing.electionTimeoutMs,
   };
   return true;
 }
 
 /** Why the follower has to give up its leader now, or null. */
 function leaderLoss(core: Core, role: Follower): RoleCause | null {
-  if (core.nowMs >= role.electionMs) return "leader-resigned";
-  if (core.nowMs >= role.fetchedMs + core.leaderTimeoutMs) return "fetch-timeout";
-  return core.checksLeader && isLeaderSilent(core, role) ? "leader-silent" : null;
+  if (core.nowMs >= role.electionAtMs) return "leader-resigned";
+  if (core.nowMs >= role.fetchedAtMs + core.leaderTimeoutMs) return "fetch-timeout";
+  return core.checksLeader ? driveLeaderCheck(core, role) : null;
 }
 
 /** The next deadline of a follower or an unattached replica. */
 export function fetchingDeadlineMs(core: Core, role: Follower | Unattached): number {
   if (role.kind === "unattached" && core.isVoter) return role.electionDeadlineMs;
-  const { correlationId, retryMs } = role.fetching;
-  const nextMs = correlationId === null ? retryMs : Number.POSITIVE_INFINITY;
-  if (role.kind === "unattached") return nextMs;
+  const { correlationId, retryAtMs } = role.fetching;
+  const nextAtMs = correlationId === null ? retryAtMs : Number.POSITIVE_INFINITY;
+  if (role.kind === "unattached") return nextAtMs;
   if (!core.eligibility.mayAcknowledge) return Number.POSITIVE_INFINITY;
-  const timeoutMs = role.fetchedMs + core.leaderTimeoutMs;
-  if (core.isReadReplica) return Math.min(nextMs, timeoutMs);
-  const checkMs = core.checksLeader ? leaderCheckDeadlineMs(role) : Number.POSITIVE_INFINITY;
-  return Math.min(nextMs, timeoutMs, role.electionMs, checkMs);
+  const timeoutAtMs = role.fetchedAtMs + core.leaderTimeoutMs;
+  if (core.isReadReplica) return Math.min(nextAtMs, timeoutAtMs);
+  const checkAtMs = core.checksLeader ? leaderCheckDeadlineMs(role) : Number.POSITIVE_INFINITY;
+  return Math.min(nextAtMs, timeoutAtMs, role.electionAtMs, checkAtMs);
 }
 
 function randomPeer(core: Core): number | null {
@@ -166,13 +166,13 @@ export function onFetchFailure(core: Core, role: Follower | Unattached): void {
     retryLater(core, role);
     return;
   }
-  const hasTimedOut = core.nowMs - role.fetching.sentMs >= core.timing.requestTimeoutMs;
+  const hasTimedOut = core.nowMs - role.fetching.sentAtMs >= core.timing.requestTimeoutMs;
   abandonLeader(core, hasTimedOut ? "fetch-timeout" : "leader-unreachable");
 }
 
 function retryLater(core: Core, role: Follower | Unattached): void {
   role.fetching.correlationId = null;
-  role.fetching.retryMs = core.nowMs + core.timing.retryBackoffMs;
+  role.fetching.retryAtMs = core.nowMs + core.timing.retryBackoffMs;
 }
 
 /** Notes what the response of `to` tells an anonymous replica about the leader. */
@@ -217,7 +217,7 @@ export function onFetchResponse(
   // The response may have been delayed, so it proves only that this replica was caught up when it
   // sent the request.
   if (leaderHighWatermark >= 0 && core.highWatermark >= leaderHighWatermark) {
-    core.lastCaughtUpMs = role.fetching.sentMs;
+    core.lastCaughtUpMs = role.fetching.sentAtMs;
     core.eligibility.onCaughtUp();
   }
 }
@@ -263,11 +263,11 @@ function isFromLeader(
 function onFetched(core: Core, role: Follower): void {
   core.electionRounds = 0;
   role.hasReachedLeader = true;
-  core.timeouts.onFetchResponse(core.nowMs - role.fetchedMs);
+  core.timeouts.onFetchResponse(core.nowMs - role.fetchedAtMs);
   onLeaderContact(core, role);
-  role.fetchedMs = core.nowMs;
+  role.fetchedAtMs = core.nowMs;
   role.fetching.correlationId = null;
-  role.fetching.retryMs = core.nowMs;
+  role.fetching.retryAtMs = core.nowMs;
 }
 
 /**

@@ -28,7 +28,7 @@ export function newLeaderCheck(core: Core): LeaderCheck {
   return {
     dueMs: core.nowMs + core.timeouts.unusualIntervalMs,
     correlationId: null,
-    sentMs: 0,
+    sentAtMs: 0,
     unansweredMs: 0,
     stepEndMs: 0,
   };
@@ -51,21 +51,19 @@ export function checkLeaderSoon(core: Core, { check }: Follower): void {
   check.dueMs = Math.min(check.dueMs, soonMs);
 }
 
-/**
- * Sends a request when one is due. Returns whether the leader has left it unanswered for too long.
- */
-export function isLeaderSilent(core: Core, { check }: Follower): boolean {
+/** Sends a check when one is due. Returns "leader-silent" if the leader is too slow to answer. */
+export function driveLeaderCheck(core: Core, { check }: Follower): "leader-silent" | null {
   const { nowMs, timeouts } = core;
   if (check.correlationId === null) {
     if (nowMs >= check.dueMs) sendCheck(core, check);
-    return false;
+    return null;
   }
-  if (nowMs < check.stepEndMs) return false;
+  if (nowMs < check.stepEndMs) return null;
   const lateMs = nowMs - check.stepEndMs;
   if (lateMs > LATE_TIMER_MS) timeouts.onDelay(lateMs);
   else check.unansweredMs += stepMs(core);
   check.stepEndMs = nowMs + stepMs(core);
-  return check.unansweredMs >= timeouts.leaderCheckTimeoutMs;
+  return check.unansweredMs >= timeouts.leaderCheckTimeoutMs ? "leader-silent" : null;
 }
 
 /**
@@ -91,7 +89,7 @@ function sendCheck(core: Core, check: LeaderCheck): void {
     { leaderEpoch, leaderId, voterDirectoryId },
     core.timeouts.followerRequestTimeoutMs,
   );
-  check.sentMs = nowMs;
+  check.sentAtMs = nowMs;
   check.unansweredMs = 0;
   check.stepEndMs = nowMs + stepMs(core);
 }
@@ -104,7 +102,7 @@ export function onLeaderCheckResponse(
 ): boolean {
   const { epoch, leaderId: knownId } = core.quorumState;
   if (leaderEpoch !== epoch || leaderId !== knownId) return false;
-  core.timeouts.onLeaderResponse(core.nowMs - role.check.sentMs);
+  core.timeouts.onLeaderResponse(core.nowMs - role.check.sentAtMs);
   onLeaderContact(core, role);
   // The leader may keep the fetch waiting for fetchMaxWaitMs, so silence until then needs no
   // further check.

@@ -29,16 +29,16 @@ export function becomeLeader(core: Core, grantedBy: Iterable<number>): void {
   core.readBarriers.abandonRequests();
   const announcements = core.peers.map((id): [number, Announcement] => [
     id,
-    { nextMs: nowMs, backoffMs: 0, pending: false },
+    { nextAtMs: nowMs, backoffMs: 0, pending: false },
   ]);
   quorumState.transitionToLeader({
     epochStartOffset: core.log.endOffset,
     sinceMs: nowMs,
     progress: new LeaderProgress(),
     announcements: new Map(announcements),
-    progressMs: nowMs,
-    barrierRetryMs: nowMs,
-    nextCheckMs: nowMs,
+    progressAtMs: nowMs,
+    barrierRetryAtMs: nowMs,
+    nextCheckAtMs: nowMs,
   });
   const granting = [core.self.id, ...grantedBy].sort((a, b) => a - b);
   const records = epochStartRecords(core, granting).map(encodeControlRecord);
@@ -115,7 +115,7 @@ export function appendAsLeader(
   assert(role.kind === "leader", `Cannot append as ${role.kind}`);
   assert(records.length > 0, "Cannot append an empty batch");
   const baseOffset = core.log.endOffset;
-  if (baseOffset === core.highWatermark) role.progressMs = core.nowMs;
+  if (baseOffset === core.highWatermark) role.progressAtMs = core.nowMs;
   const leaderEpoch = core.quorumState.epoch;
   const timestampMs = core.clock.timeMs(core.nowMs);
   const bytes = encodeBatch({ baseOffset, leaderEpoch, timestampMs, control, records });
@@ -222,7 +222,7 @@ export function uncommittedSinceMs({
   highWatermark,
   log,
 }: Core): number | null {
-  return role.kind === "leader" && highWatermark < log.endOffset ? role.progressMs : null;
+  return role.kind === "leader" && highWatermark < log.endOffset ? role.progressAtMs : null;
 }
 
 /**
@@ -230,27 +230,27 @@ export function uncommittedSinceMs({
  * itself to voters that do not fetch.
  */
 export function driveLeader(core: Core, role: Leader): void {
-  // Nothing is due before `nextCheckMs`: a fetch of a voter can postpone the deadlines below, but
+  // Nothing is due before `nextCheckAtMs`: a fetch of a voter can postpone the deadlines below, but
   // never advance them.
-  if (core.nowMs < role.nextCheckMs) return;
+  if (core.nowMs < role.nextCheckAtMs) return;
   const resignDeadlineMs = checkQuorumDeadlineMs(core, role);
   if (core.nowMs >= resignDeadlineMs) {
     resign(core, "no-majority");
     return;
   }
   // This is later than `resignDeadlineMs`, so that silent voters are reported as "no-majority".
-  const stalledMs = (uncommittedSinceMs(core) ?? core.nowMs) + 2 * core.timeouts.checkQuorumMs;
-  if (core.nowMs >= stalledMs) {
+  const stalledAtMs = (uncommittedSinceMs(core) ?? core.nowMs) + 2 * core.timeouts.checkQuorumMs;
+  if (core.nowMs >= stalledAtMs) {
     resign(core, "commit-stalled");
     return;
   }
-  let nextCheckMs =
-    core.peers.length === 0 ? resignDeadlineMs : Math.min(resignDeadlineMs, stalledMs);
+  let nextCheckAtMs =
+    core.peers.length === 0 ? resignDeadlineMs : Math.min(resignDeadlineMs, stalledAtMs);
   for (const [id, announcement] of role.announcements) {
-    if (!announcement.pending && core.nowMs >= announcement.nextMs) announce(core, role, id);
-    if (!announcement.pending) nextCheckMs = Math.min(nextCheckMs, announcement.nextMs);
+    if (!announcement.pending && core.nowMs >= announcement.nextAtMs) announce(core, role, id);
+    if (!announcement.pending) nextCheckAtMs = Math.min(nextCheckAtMs, announcement.nextAtMs);
   }
-  role.nextCheckMs = nextCheckMs;
+  role.nextCheckAtMs = nextCheckAtMs;
 }
 
 function announce(core: Core, role: Leader, id: number): void {
@@ -261,9 +261,9 @@ function announce(core: Core, role: Leader, id: number): void {
     return;
   }
   const lastFetchMs = role.progress.get(voter)?.lastFetchMs ?? -1;
-  const nextMs = lastFetchMs + announceIntervalMs(core.timing);
-  if (lastFetchMs >= 0 && nextMs > core.nowMs) {
-    announcement.nextMs = nextMs;
+  const nextAtMs = lastFetchMs + announceIntervalMs(core.timing);
+  if (lastFetchMs >= 0 && nextAtMs > core.nowMs) {
+    announcement.nextAtMs = nextAtMs;
     return;
   }
   announcement.pending = true;
@@ -301,12 +301,12 @@ export function onAnnouncementResult(
   announcement.backoffMs = succeeded
     ? 0
     : Math.min(intervalMs, Math.max(core.timing.retryBackoffMs, announcement.backoffMs * 2));
-  announcement.nextMs = core.nowMs + (succeeded ? intervalMs : announcement.backoffMs);
+  announcement.nextAtMs = core.nowMs + (succeeded ? intervalMs : announcement.backoffMs);
   // `driveLeader` runs after every event and computes the next check.
-  role.nextCheckMs = core.nowMs;
+  role.nextCheckAtMs = core.nowMs;
 }
 
 /** When the leader has work again. May be early, never late. */
 export function leaderDeadlineMs(core: Core, role: Leader): number {
-  return Math.min(role.nextCheckMs, confirmationDeadlineMs(core, role));
+  return Math.min(role.nextCheckAtMs, confirmationDeadlineMs(core, role));
 }

@@ -45,9 +45,9 @@ function onResignation(core: Core, partition: EndPartition): number {
   const { role } = quorumState;
   if (role.kind === "follower") {
     role.hasReachedLeader = false;
-    role.electionMs = Math.min(role.electionMs, core.nowMs + waitMs);
+    role.electionAtMs = Math.min(role.electionAtMs, core.nowMs + waitMs);
   } else if (role.kind === "prospective" && !role.ballot.hasStarted && waitMs === 0) {
-    role.ballot.nextRoundMs = core.nowMs;
+    role.ballot.nextRoundAtMs = core.nowMs;
   }
   return ErrorCode.NONE;
 }

@@ -62,7 +62,7 @@ function readChunk(
     // could resign for lack of a majority.
     const progress = role.progress.get(replica);
     if (progress !== undefined) progress.lastFetchMs = core.nowMs;
-    if (core.voters.has(replica)) role.progressMs = core.nowMs;
+    if (core.voters.has(replica)) role.progressAtMs = core.nowMs;
   }
   const allowedBytes = Math.max(MAX_BYTES_PER_EVENT - core.fetchedBytes, MIN_CHUNK_BYTES);
   const bytes = core.snapshots.read(

@@ -183,8 +183,9 @@ function recordFetch(core: Core, fetch: PendingFetch): void {
   const { role, epoch } = core.quorumState;
   if (role.kind !== "leader" || fetch.epoch !== epoch || fetch.replica.id < 0) return;
   const progress = role.progress.getOrCreate(fetch.replica, core.voters.has(fetch.replica));
-  if (progress.respondedMs !== null) core.timeouts.onRoundTrip(core.nowMs - progress.respondedMs);
-  progress.respondedMs = null;
+  if (progress.respondedAtMs !== null)
+    core.timeouts.onRoundTrip(core.nowMs - progress.respondedAtMs);
+  progress.respondedAtMs = null;
   if (divergence(core, fetch) !== null) {
     progress.lastFetchMs = core.nowMs;
     return;
@@ -195,10 +196,10 @@ function recordFetch(core: Core, fetch: PendingFetch): void {
   const hasAdvanced = isNeeded && fetch.fetchOffset > progress.endOffset;
   updateProgress(progress, fetch.fetchOffset, core.log.endOffset, core.nowMs);
   if (core.voters.has(fetch.replica)) {
-    if (hasAdvanced) role.progressMs = core.nowMs;
+    if (hasAdvanced) role.progressAtMs = core.nowMs;
     const announcement = role.announcements.get(fetch.replica.id);
     if (announcement !== undefined) {
-      announcement.nextMs = core.nowMs + announceIntervalMs(core.timing);
+      announcement.nextAtMs = core.nowMs + announceIntervalMs(core.timing);
     }
     advanceHighWatermark(core);
     if (exposedHighWatermark(core, role) >= 0) core.timeouts.onWorkingLeader(epoch, core.nowMs);
@@ -332,7 +333,7 @@ function mustWithhold(core: Core, fetch: PendingFetch, progress: ReplicaProgress
  * of fetches from blocking the thread. Voters are counted separately, so observers cannot starve
  * them.
  */
-function hasReadShare(core: Core, isVoter: boolean): boolean {
+function isReadShareUsedUp(core: Core, isVoter: boolean): boolean {
   return (isVoter ? core.voterFetchedBytes : core.fetchedBytes) >= MAX_BYTES_PER_EVENT;
 }
 
@@ -387,7 +388,7 @@ function recordsResponse(
   fetch.deadlineMs = lingerUntilMs ?? fetch.deadlineMs;
   const isLingering = lingerUntilMs !== null && core.nowMs < lingerUntilMs;
   const hasRecords = fetch.fetchOffset < endOffset && !isLingering;
-  if (hasRecords && hasReadShare(core, isVoter)) return awaitShare(core, fetch, isVoter);
+  if (hasRecords && isReadShareUsedUp(core, isVoter)) return awaitShare(core, fetch, isVoter);
   const records = hasRecords ? readCounted(core, fetch, endOffset, isVoter) : NO_RECORDS;
   const hasNews = records.length > 0 || (!isVoter && highWatermark > knownHighWatermark);
   if (!hasNews && highWatermark > knownHighWatermark) {
@@ -398,7 +399,7 @@ function recordsResponse(
   }
   if (!hasNews && core.nowMs < fetch.deadlineMs) return null;
   if (progress !== null) progress.highWatermarkSent = highWatermark;
-  if (progress !== null && isVoter) progress.respondedMs = core.nowMs;
+  if (progress !== null && isVoter) progress.respondedAtMs = core.nowMs;
   // A replica that lacks committed records may have received only some of them, so do not assume
   // that this response takes it to the end of the log.
   const isAllSent = hasRecords && fetch.fetchOffset >= core.highWatermark;

@@ -18,7 +18,7 @@ import { checkLeaderSoon } from "./leader-check.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
 import { becomeUnattached, grantVote, startElection } from "./transitions.ts";
-import { mayStand, raftAllowsVote, withholdReason } from "./vote-rules.ts";
+import { canCampaign, raftAllowsVote, withholdReason } from "./vote-rules.ts";
 
 type VotePartition = VoteRequest["topics"][number]["partitions"][number];
 
@@ -96,7 +96,7 @@ function tryGrantToApache(core: Core, partition: VotePartition): boolean {
   // second, and each new epoch resets this voter's election timeout. This voter has the better log
   // but would never get its turn, so it starts an election now.
   const isUndecided = quorumState.role.kind === "unattached" && quorumState.votedId === -1;
-  if (!partition.preVote && isUndecided && core.isVoter && mayStand(core))
+  if (!partition.preVote && isUndecided && core.isVoter && canCampaign(core))
     startElection(core, { atOnce: true, cause: "higher-epoch" });
   return false;
 }

@@ -64,7 +64,7 @@ export interface Candidate {
 /** The state of the BeginQuorumEpoch requests to one voter. */
 export interface Announcement {
   /** When the next request is due. */
-  nextMs: number;
+  nextAtMs: number;
   /** The pause after the last failed request. */
   backoffMs: number;
   /** A request is in flight. */
@@ -84,22 +84,22 @@ export interface Leader {
    * The last progress towards a commit: the high watermark or a voter below it has advanced, or a
    * record was appended to a fully committed log.
    */
-  progressMs: number;
+  progressAtMs: number;
   /** When the remaining voters are asked to confirm the read barrier as well. */
-  barrierRetryMs: number;
+  barrierRetryAtMs: number;
   /**
    * When `driveLeader` has work again: an announcement or the check of the quorum. May be early,
    * never late.
    */
-  nextCheckMs: number;
+  nextCheckAtMs: number;
 }
 
 /** The one fetch that a replica has in flight. */
 interface Fetching {
   correlationId: number | null;
   /** When the last fetch was sent. */
-  sentMs: number;
-  retryMs: number;
+  sentAtMs: number;
+  retryAtMs: number;
 }
 
 /**
@@ -110,7 +110,7 @@ export interface LeaderCheck {
   dueMs: number;
   /** The request in flight; null when there is none. */
   correlationId: number | null;
-  sentMs: number;
+  sentAtMs: number;
   /** How long the request is unanswered, without the time in which this replica was not running. */
   unansweredMs: number;
   /** When `unansweredMs` is updated next. */
@@ -120,12 +120,12 @@ export interface LeaderCheck {
 export interface Follower {
   readonly kind: "follower";
   /** Time of the last response to a fetch, or of the change to this role. */
-  fetchedMs: number;
+  fetchedAtMs: number;
   /**
    * When to start an election because the leader has announced its resignation; Infinity without an
    * announcement.
    */
-  electionMs: number;
+  electionAtMs: number;
   check: LeaderCheck;
   /**
    * The leader has responded in this epoch, so the follower refuses pre-votes for other replicas
@@ -153,7 +153,7 @@ export class QuorumState {
   #role: Role = {
     kind: "unattached",
     electionDeadlineMs: Number.POSITIVE_INFINITY,
-    fetching: { correlationId: null, sentMs: 0, retryMs: Number.POSITIVE_INFINITY },
+    fetching: { correlationId: null, sentAtMs: 0, retryAtMs: Number.POSITIVE_INFINITY },
   };
   #changes = 0;
 

@@ -39,14 +39,14 @@ export function requestConfirmations(core: Core): void {
   const { role } = core.quorumState;
   if (role.kind !== "leader" || !core.readBarriers.isPending) return;
   const { nowMs } = core;
-  if (core.readBarriers.isBeingConfirmed && nowMs < role.barrierRetryMs) return;
-  const free = votersToAsk(core, role).filter(({ retryMs }) => retryMs <= nowMs);
+  if (core.readBarriers.isBeingConfirmed && nowMs < role.barrierRetryAtMs) return;
+  const free = votersToAsk(core, role).filter(({ retryAtMs }) => retryAtMs <= nowMs);
   if (free.length === 0) return;
-  free.sort((a, b) => b.confirmedMs - a.confirmedMs);
+  free.sort((a, b) => b.confirmedAtMs - a.confirmedAtMs);
   const chosen = core.readBarriers.isBeingConfirmed ? free : free.slice(0, core.requiredFollowers);
   for (const confirmations of chosen) sendConfirmLeader(core, confirmations);
   core.readBarriers.onRequested();
-  role.barrierRetryMs = nowMs + core.timing.readBarrierLingerMs;
+  role.barrierRetryAtMs = nowMs + core.timing.readBarrierLingerMs;
 }
 
 /**
@@ -55,8 +55,8 @@ export function requestConfirmations(core: Core): void {
  */
 export function confirmationDeadlineMs(core: Core, role: Leader): number {
   if (!core.readBarriers.isPending) return Number.POSITIVE_INFINITY;
-  const freeMs = Math.min(...votersToAsk(core, role).map(({ retryMs }) => retryMs));
-  return core.readBarriers.isBeingConfirmed ? Math.max(freeMs, role.barrierRetryMs) : freeMs;
+  const freeAtMs = Math.min(...votersToAsk(core, role).map(({ retryAtMs }) => retryAtMs));
+  return core.readBarriers.isBeingConfirmed ? Math.max(freeAtMs, role.barrierRetryAtMs) : freeAtMs;
 }
 
 /**
@@ -93,7 +93,7 @@ export function onConfirmLeaderResponse(
   }
   confirmations.confirmedBarrier = confirmations.requestedBarrier ?? 0;
   confirmations.requestedBarrier = null;
-  confirmations.confirmedMs = core.nowMs;
+  confirmations.confirmedAtMs = core.nowMs;
   completeReadBarriers(core, role);
 }
 
@@ -107,8 +107,8 @@ export function onConfirmLeaderFailure(
   confirmations: Confirmations,
 ): void {
   confirmations.requestedBarrier = null;
-  confirmations.retryMs = core.nowMs + core.timing.retryBackoffMs;
-  role.barrierRetryMs = core.nowMs;
+  confirmations.retryAtMs = core.nowMs + core.timing.retryBackoffMs;
+  role.barrierRetryAtMs = core.nowMs;
 }
 
 /**

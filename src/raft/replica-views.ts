@@ -66,7 +66,7 @@ export interface VoterStatus {
 }
 
 /** What a leader knows about its followers and its commits. */
-export interface LeaderProgress {
+export interface LeaderStatus {
   /**
    * What this leader knows about the replicas with an id, one for each directory. Empty in other
    * roles.

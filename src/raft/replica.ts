@@ -62,7 +62,7 @@ import {
 } from "./read-barrier.ts";
 import type {
   LeaderHistory,
-  LeaderProgress,
+  LeaderStatus,
   RepairStatus,
   RoleStatus,
   VoterStatus,
@@ -80,9 +80,7 @@ import {
   votersAfter,
 } from "./voter-change.ts";
 
-export class Replica
-  implements RoleStatus, VoterStatus, LeaderProgress, LeaderHistory, RepairStatus
-{
+export class Replica implements RoleStatus, VoterStatus, LeaderStatus, LeaderHistory, RepairStatus {
   readonly #core: Core;
 
   /**
@@ -329,7 +327,7 @@ export class Replica
     return this.#core.endpointOf(id);
   }
 
-  // LeaderProgress
+  // LeaderStatus
 
   progressOf(id: number): readonly Readonly<ReplicaProgress>[] {
     const { role } = this.#core.quorumState;

@@ -16,7 +16,11 @@ export function becomeUnattached(core: Core, epoch: number, cause: RoleCause): v
   core.outbox.abandonCalls();
   core.quorumState.transitionToUnattached(epoch, cause, {
     electionDeadlineMs: core.electionDeadlineMs(epoch),
-    fetching: { correlationId: null, sentMs: nowMs, retryMs: nowMs + core.timing.retryBackoffMs },
+    fetching: {
+      correlationId: null,
+      sentAtMs: nowMs,
+      retryAtMs: nowMs + core.timing.retryBackoffMs,
+    },
   });
 }
 
@@ -26,7 +30,11 @@ export function grantVote(core: Core, candidate: ReplicaKey): void {
   core.outbox.abandonCalls();
   core.quorumState.recordVote(candidate, {
     electionDeadlineMs: core.electionDeadlineMs(),
-    fetching: { correlationId: null, sentMs: nowMs, retryMs: nowMs + core.timing.retryBackoffMs },
+    fetching: {
+      correlationId: null,
+      sentAtMs: nowMs,
+      retryAtMs: nowMs + core.timing.retryBackoffMs,
+    },
   });
 }
 
@@ -45,14 +53,14 @@ export function becomeFollower(
     core.timeouts.onDelay(nowMs - leaderContactMs);
   }
   const { rejection } = core.eligibility;
-  const retryMs = rejection?.leaderEpoch === epoch ? Math.max(rejection.retryMs, nowMs) : nowMs;
+  const retryAtMs = rejection?.leaderEpoch === epoch ? Math.max(rejection.retryAtMs, nowMs) : nowMs;
   core.outbox.abandonCalls();
   core.quorumState.transitionToFollower(epoch, leaderId, cause, {
-    fetchedMs: nowMs,
-    electionMs: Number.POSITIVE_INFINITY,
+    fetchedAtMs: nowMs,
+    electionAtMs: Number.POSITIVE_INFINITY,
     check: newLeaderCheck(core),
     hasReachedLeader: cause === "leader-alive",
-    fetching: { correlationId: null, sentMs: nowMs, retryMs },
+    fetching: { correlationId: null, sentAtMs: nowMs, retryAtMs },
   });
   if (cause === "leader-alive") core.leaderContactMs = nowMs;
 }

@@ -62,7 +62,7 @@ export function withholdReason(core: Core, candidacy: Candidacy): WithholdReason
   if (isOwn && isPreVote && core.isReplaced(core.nowMs)) return "quorum-replaced";
   // This applies only to the pre-vote. A candidate has already ended the previous epoch, and
   // winning and then handing over is faster than another election.
-  if (isOwn && isPreVote && !core.clock.mayStand(core.nowMs)) return "clock-skewed";
+  if (isOwn && isPreVote && !core.clock.canCampaign(core.nowMs)) return "clock-skewed";
   return null;
 }
 
@@ -75,6 +75,6 @@ export function ownCandidacy({ quorumState, log }: Core): Candidacy {
  * Whether this replica may become a candidate or the leader. Otherwise its pre-votes only look for
  * a leader.
  */
-export function mayStand(core: Core): boolean {
+export function canCampaign(core: Core): boolean {
   return withholdReason(core, ownCandidacy(core)) === null;
 }

@@ -74,9 +74,9 @@ export function changeVoters(core: Core, change: VoterChange): Refusal | null {
   const role = core.quorumState.role as Leader;
   const { kind, voter } = change;
   if (kind === "add")
-    role.announcements.set(voter.id, { nextMs: core.nowMs, backoffMs: 0, pending: false });
+    role.announcements.set(voter.id, { nextAtMs: core.nowMs, backoffMs: 0, pending: false });
   if (kind === "remove") role.announcements.delete(voter.id);
-  role.nextCheckMs = core.nowMs;
+  role.nextCheckAtMs = core.nowMs;
   appendAsLeader(core, [encodeControlRecord(votersRecord(next, core.kraftVersionRange))], true);
   return null;
 }
@@ -121,7 +121,7 @@ export function keepsUp(
   other: ReplicaKey,
 ): boolean {
   const progress = role.kind === "leader" ? role.progress.get(other) : undefined;
-  return (progress?.hadCommittedMs ?? -1) >= nowMs - timeouts.fetchTimeoutMs;
+  return (progress?.hadCommittedAtMs ?? -1) >= nowMs - timeouts.fetchTimeoutMs;
 }
 
 /**

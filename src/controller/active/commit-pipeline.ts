@@ -10,7 +10,7 @@ import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { BatchRecord } from "../../protocol/record-batch.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { LeaderProgress, RoleStatus } from "../../raft/replica-views.ts";
+import type { LeaderStatus, RoleStatus } from "../../raft/replica-views.ts";
 import { type Decision, responseOnly } from "../../state/model/decision.ts";
 import { hasLongName, NAME_TOO_LONG } from "../../state/model/long-names.ts";
 import { changesAdmission } from "../../state/record-effects.ts";
@@ -26,7 +26,7 @@ import { Propagation } from "./propagation.ts";
 import { batchChange, batchRecords } from "./record-batching.ts";
 
 export interface PipelineParts {
-  readonly replica: RoleStatus & LeaderProgress & Pick<Replica, "append" | "requestReadBarrier">;
+  readonly replica: RoleStatus & LeaderStatus & Pick<Replica, "append" | "requestReadBarrier">;
   readonly metadata: LocalMetadata;
   readonly scheduler: Scheduler;
   readonly budget: WorkBudget;

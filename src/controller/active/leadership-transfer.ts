@@ -7,7 +7,7 @@ import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { LeaderProgress, RoleStatus, VoterStatus } from "../../raft/replica-views.ts";
+import type { LeaderStatus, RoleStatus, VoterStatus } from "../../raft/replica-views.ts";
 import { errorFields } from "../../state/model/decision.ts";
 import type { LocalMetadata } from "../engine/metadata/local-metadata.ts";
 import type { Scheduler } from "../engine/scheduling/scheduler.ts";
@@ -16,7 +16,7 @@ import { notControllerMessage } from "../quorum/not-controller.ts";
 import type { Responder } from "../quorum/responder.ts";
 
 interface TransferParts {
-  readonly replica: RoleStatus & VoterStatus & LeaderProgress & Pick<Replica, "resign">;
+  readonly replica: RoleStatus & VoterStatus & LeaderStatus & Pick<Replica, "resign">;
   readonly metadata: LocalMetadata;
   readonly scheduler: Scheduler;
   readonly apachePeers: ApachePeers;

@@ -6,7 +6,7 @@ import { APIS, type ResponseOf } from "../../protocol/apis.ts";
 import { withDefaults } from "../../protocol/codec.ts";
 import type {
   LeaderHistory,
-  LeaderProgress,
+  LeaderStatus,
   RoleStatus,
   VoterStatus,
 } from "../../raft/replica-views.ts";
@@ -19,7 +19,7 @@ import { bootstrapEndpointsOf } from "./hosted-quorum.ts";
 
 export interface QuorumParts {
   readonly settings: Settings;
-  readonly replica: RoleStatus & VoterStatus & LeaderProgress & LeaderHistory;
+  readonly replica: RoleStatus & VoterStatus & LeaderStatus & LeaderHistory;
   readonly metadata: LocalMetadata;
   readonly elections: ElectionHistory;
   readonly budget: WorkBudget;
@@ -79,7 +79,7 @@ export function quorumReplica(state: ReplicaState): QuorumReplica {
  * DescribeQuorum response.
  */
 export function describeQuorum(
-  replica: Pick<LeaderProgress, "describeQuorum">,
+  replica: Pick<LeaderStatus, "describeQuorum">,
   nowMs: number,
 ): ResponseOf<"describeQuorum"> {
   const version = APIS.describeQuorum.response.maxVersion;

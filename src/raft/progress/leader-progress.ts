@@ -15,9 +15,9 @@ export interface Confirmations extends ReplicaKey {
   /** The read barrier of the request in flight; null when there is none. */
   requestedBarrier: number | null;
   /** Time of the last confirmation; -1 for never. */
-  confirmedMs: number;
+  confirmedAtMs: number;
   /** The earliest time of the next request after a failed one. */
-  retryMs: number;
+  retryAtMs: number;
 }
 
 export interface ReplicaProgress extends ReplicaKey {
@@ -28,14 +28,14 @@ export interface ReplicaProgress extends ReplicaKey {
   /** Time of the last fetch; -1 if it has not fetched from this leader. */
   lastFetchMs: number;
   /** Time of the response to the last fetch of a voter; null while that fetch waits. */
-  respondedMs: number | null;
+  respondedAtMs: number | null;
   lastCaughtUpMs: number;
   /**
    * Time of the last fetch that had reached the high watermark of the previous response. This shows
    * that a replica keeps up even under load, when an observer never reaches the end of the log,
    * because it gets only committed records.
    */
-  hadCommittedMs: number;
+  hadCommittedAtMs: number;
   /** End of the leader's log at the last fetch. */
   leaderEndOffset: number;
   /**
@@ -87,9 +87,9 @@ export class LeaderProgress {
       endOffset: -1,
       sentEndOffset: -1,
       lastFetchMs: -1,
-      respondedMs: null,
+      respondedAtMs: null,
       lastCaughtUpMs: -1,
-      hadCommittedMs: -1,
+      hadCommittedAtMs: -1,
       leaderEndOffset: -1,
       highWatermarkSent: -1,
       confirmations: {
@@ -97,8 +97,8 @@ export class LeaderProgress {
         directoryId: key.directoryId,
         confirmedBarrier: 0,
         requestedBarrier: null,
-        confirmedMs: -1,
-        retryMs: 0,
+        confirmedAtMs: -1,
+        retryAtMs: 0,
       },
       hasLeaderEndpoints: false,
       wantedSnapshotOffset: null,
@@ -200,7 +200,7 @@ export function updateProgress(
     progress.lastCaughtUpMs = Math.max(progress.lastFetchMs, progress.lastCaughtUpMs);
   }
   const committed = progress.highWatermarkSent >= 0 ? progress.highWatermarkSent : leaderEndOffset;
-  if (fetchOffset >= committed) progress.hadCommittedMs = nowMs;
+  if (fetchOffset >= committed) progress.hadCommittedAtMs = nowMs;
   progress.leaderEndOffset = leaderEndOffset;
   progress.lastFetchMs = nowMs;
 }

@@ -44,7 +44,7 @@ export class AdaptiveTimeouts {
   #silentSinceMs: number | null = null;
   /** The last call of `onWorkingLeader`. */
   #workingEpoch = -1;
-  #workingMs = 0;
+  #workingAtMs = 0;
 
   constructor(timing: RaftTiming) {
     this.#timing = timing;
@@ -139,9 +139,9 @@ export class AdaptiveTimeouts {
 
   /** A fetch has succeeded, and the leader has committed in its epoch. */
   onWorkingLeader(epoch: number, nowMs: number): void {
-    const silentMs = epoch === this.#workingEpoch ? nowMs - this.#workingMs : 0;
+    const silentMs = epoch === this.#workingEpoch ? nowMs - this.#workingAtMs : 0;
     this.#workingEpoch = epoch;
-    this.#workingMs = nowMs;
+    this.#workingAtMs = nowMs;
     this.#timelyFetches = silentMs < this.#timing.fetchTimeoutMs ? this.#timelyFetches + 1 : 0;
     if (this.#timelyFetches >= TIMELY_FETCHES) this.#steps = 0;
   }

@@ -78,7 +78,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/raft/election.ts",
-        find: "if (hasLedThisEpoch && (core.peers.length > 0 || !mayStand(core))) {",
+        find: "if (hasLedThisEpoch && (core.peers.length > 0 || !canCampaign(core))) {",
         replace: "if (hasLedThisEpoch && core.peers.length > 99) {",
       },
       {
@@ -147,7 +147,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
       {
         file: "src/raft/leading.ts",
         find: "  announcement.pending = true;\n",
-        replace: "  announcement.nextMs = core.nowMs + 1;\n",
+        replace: "  announcement.nextAtMs = core.nowMs + 1;\n",
       },
     ],
   },

@@ -59,9 +59,9 @@ export const VOTER_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: VOTER_CHANGE,
-        find: "role.nextCheckMs = core.nowMs;",
+        find: "role.nextCheckAtMs = core.nowMs;",
         replace:
-          'role.nextCheckMs = core.nowMs; core.voters.removed = kind === "remove" ? [voter] : [];',
+          'role.nextCheckAtMs = core.nowMs; core.voters.removed = kind === "remove" ? [voter] : [];',
       },
       {
         file: VOTER_SET,

@@ -148,9 +148,9 @@ test("KAFKA-16531: a leader outside the voter set resigns without fetches from a
     sinceMs: 0,
     progress,
     announcements: new Map(),
-    progressMs: 0,
-    barrierRetryMs: 0,
-    nextCheckMs: 0,
+    progressAtMs: 0,
+    barrierRetryAtMs: 0,
+    nextCheckAtMs: 0,
   };
   // Two of three voters are needed. 3000 ms after the last fetch of voter 3, only voter 4 is left.
   expect(checkQuorumDeadlineMs(core, role)).toBe(3000 + 3000);

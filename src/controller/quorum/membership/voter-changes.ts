@@ -11,7 +11,7 @@ import { ZERO_UUID } from "../../../base/uuid.ts";
 import { isSameAddress } from "../../../raft/membership/peer-endpoints.ts";
 import { type Endpoint, endpointOn, type Voter } from "../../../raft/membership/voter-set.ts";
 import { majorityOf } from "../../../raft/progress/high-watermark.ts";
-import type { LeaderProgress, RoleStatus, VoterStatus } from "../../../raft/replica-views.ts";
+import type { LeaderStatus, RoleStatus, VoterStatus } from "../../../raft/replica-views.ts";
 import type { VoterChange } from "../../../raft/voter-change.ts";
 import { KRAFT_FEATURE } from "../../../state/features/features.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../../config/properties/voter-principals.ts";
@@ -23,7 +23,7 @@ import { checkIdentity } from "./identity-check.ts";
 
 export interface VoterChangeParts {
   readonly settings: Settings;
-  readonly replica: RoleStatus & VoterStatus & LeaderProgress;
+  readonly replica: RoleStatus & VoterStatus & LeaderStatus;
   readonly metadata: LocalMetadata;
   readonly peerMessages: PeerMessages;
 }

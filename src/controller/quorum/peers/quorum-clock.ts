@@ -152,7 +152,7 @@ export class QuorumClock {
   }
 
   /** False while this controller leaves the election to voters with a better clock. */
-  mayStand(nowMs: number): boolean {
+  canCampaign(nowMs: number): boolean {
     return this.#state !== "skewed" || nowMs - this.#ledMs >= MAX_LEADERLESS_MS;
   }
 

@@ -5,21 +5,21 @@
  */
 
 import { isReplicaOf, type ReplicaKey } from "../../../raft/membership/voter-set.ts";
-import type { LeaderProgress, RoleStatus, VoterStatus } from "../../../raft/replica-views.ts";
+import type { LeaderStatus, RoleStatus, VoterStatus } from "../../../raft/replica-views.ts";
 
 export interface Acknowledged extends ReplicaKey {
   readonly endOffset: number;
 }
 
 export class AcknowledgedOffsets {
-  readonly #replica: RoleStatus & VoterStatus & LeaderProgress;
+  readonly #replica: RoleStatus & VoterStatus & LeaderStatus;
   readonly #ownId: number;
   /** By node id. */
   readonly #known = new Map<number, Acknowledged>();
   /** Increases with each change of the offsets. */
   version = 0;
 
-  constructor(replica: RoleStatus & VoterStatus & LeaderProgress, ownId: number) {
+  constructor(replica: RoleStatus & VoterStatus & LeaderStatus, ownId: number) {
     this.#replica = replica;
     this.#ownId = ownId;
   }

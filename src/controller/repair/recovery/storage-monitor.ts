@@ -10,7 +10,7 @@ import { PeerEndpoints } from "../../../raft/membership/peer-endpoints.ts";
 import type { Replica } from "../../../raft/replica.ts";
 import type {
   LeaderHistory,
-  LeaderProgress,
+  LeaderStatus,
   RepairStatus,
   RoleStatus,
   VoterStatus,
@@ -45,7 +45,7 @@ interface StorageMonitorParts {
   readonly settings: Settings;
   readonly replica: RoleStatus &
     VoterStatus &
-    LeaderProgress &
+    LeaderStatus &
     LeaderHistory &
     RepairStatus &
     Pick<Replica, "resign" | "endSoleWait" | "onVoterPosition">;

@@ -201,7 +201,7 @@ test("a voter that seems to be alone does not lead while it lacks its discarded 
   expect(voter.confirmedLeaderId()).toBe(-1);
 });
 
-const WRONG_CLOCK = { timeMs: (nowMs: number) => nowMs, mayStand: () => false };
+const WRONG_CLOCK = { timeMs: (nowMs: number) => nowMs, canCampaign: () => false };
 
 test.each<[string, () => Setup]>([
   ["apply-failed", () => ({ log: Object.assign(new ApplyingLog(), { badOffset: 4 }) })],
@@ -215,7 +215,7 @@ test.each<[string, () => Setup]>([
 
 test("a candidate finishes its election even if its clock or its quorum comes into doubt", () => {
   let isInDoubt = false;
-  const clock = { ...WRONG_CLOCK, mayStand: () => !isInDoubt };
+  const clock = { ...WRONG_CLOCK, canCampaign: () => !isInDoubt };
   const voter = candidate({ clock, isReplaced: () => isInDoubt });
   isInDoubt = true;
   voter.answerVote(2, { voteGranted: true });

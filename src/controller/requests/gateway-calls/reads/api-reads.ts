@@ -9,7 +9,7 @@ import { type InputOf, int8, shortText } from "../../../../limits/call-input.ts"
 import { WORK } from "../../../../limits/limits.ts";
 import type { MemoryBudget } from "../../../../limits/memory-budget.ts";
 import { MemoryPool } from "../../../../limits/memory-pool.ts";
-import type { LeaderProgress } from "../../../../raft/replica-views.ts";
+import type { LeaderStatus } from "../../../../raft/replica-views.ts";
 import type { MetadataView } from "../../../../state/model/metadata-view.ts";
 import type { ApiFailure, Consistency } from "../../../call-data/api.ts";
 import { ApiRefusal } from "../../../call-data/api-refusal.ts";
@@ -56,7 +56,7 @@ interface Reader {
 const COMMITTED: Consistency = { kind: "committed" };
 
 export interface ReadParts extends LogReadParts, ViewReadParts {
-  readonly replica: ViewReadParts["replica"] & LeaderProgress;
+  readonly replica: ViewReadParts["replica"] & LeaderStatus;
   readonly memory: MemoryBudget;
 }
 
