@@ -111,8 +111,8 @@ function operationBlocks(operation: Operation, callers: readonly string[]): stri
   ];
 }
 
-function permissionText({ permission, secondPermission, createsCluster }: Route): string {
-  if (createsCluster) return "the bootstrap token";
+function permissionText({ permission, secondPermission, acceptsBootstrapToken }: Route): string {
+  if (acceptsBootstrapToken) return "the bootstrap token";
   if (permission === null) return "none";
   if (permission === "token") return "any valid access token";
   return [permission, ...(secondPermission ? [secondPermission] : [])]

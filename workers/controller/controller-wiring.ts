@@ -15,7 +15,7 @@ import { resetCallDepthIfExceeded } from "./peers/call-depth.ts";
 import type { ConnectPeers, PeerConnections } from "./peers/peer-transport.ts";
 import { Peers } from "./peers/peers.ts";
 import type { ControllerContext } from "./platform/controller-context.ts";
-import { Deadline } from "./platform/deadline.ts";
+import { ControllerTimer } from "./platform/controller-timer.ts";
 import { ISOLATE_SHARES } from "./platform/isolate-memory.ts";
 import { NodeClock } from "./platform/node-clock.ts";
 import { ConnectionEvents } from "./runtime/connection-events.ts";
@@ -43,7 +43,7 @@ export interface RunningController {
   readonly onPeerRequest: IncomingCalls["peerRequest"];
   readonly sockets: ConnectionEvents;
   readonly peerConnections: PeerConnections;
-  readonly deadline: Deadline;
+  readonly timer: ControllerTimer;
   readonly voters: KnownVoters;
 }
 
@@ -59,7 +59,7 @@ export function wireController(
   const { ctx, env, faults, log } = context;
   const onEvent = (event: NodeEvent): void => runtime.enqueue(event);
   const clock = new NodeClock();
-  const deadline = new Deadline(
+  const timer = new ControllerTimer(
     ctx.storage,
     clock.nowMs,
     () => runtime.onTimer(),
@@ -98,14 +98,14 @@ export function wireController(
     transport: peerConnections.transport,
     nowMs: clock.nowMs,
     onEvent: (result) => {
-      resetCallDepthIfExceeded(result, deadline);
+      resetCallDepthIfExceeded(result, timer);
       onEvent(result);
     },
   });
 
   const parking = new Parking(context, options, {
     runtime: () => runtime,
-    deadline,
+    timer,
     peers,
     connections,
     pendingCalls,
@@ -114,7 +114,7 @@ export function wireController(
   const runtime: Runtime = new Runtime({
     node,
     clock,
-    ticks: new Ticks(node, deadline, new Sleep(node, pendingCalls, connections)),
+    ticks: new Ticks(node, timer, new Sleep(node, pendingCalls, connections)),
     abort: (error) => abortObject(context, error),
     log,
     voters,
@@ -126,10 +126,10 @@ export function wireController(
     parking,
   });
 
-  const faultReports = new FaultReports(faults, deadline);
+  const faultReports = new FaultReports(faults, timer);
   const incoming = new IncomingCalls({ runtime, clock, pendingCalls, faultReports });
   const calls: GatewayCalls = new ProbedCalls(context, incoming, peerConnections);
   const sockets: ConnectionEvents = new ConnectionEvents({ runtime, clock, connections, config });
   const onPeerRequest = incoming.peerRequest.bind(incoming);
-  return { runtime, calls, onPeerRequest, sockets, peerConnections, deadline, voters };
+  return { runtime, calls, onPeerRequest, sockets, peerConnections, timer, voters };
 }

@@ -18,12 +18,12 @@ import { basePathOf, clusterNameOf, rootPathOf } from "./http/base-path.ts";
 import { errorBody, HttpError, notFound } from "./http/kafka-error.ts";
 import { messageOfCause, withAccountLimit } from "./http/platform-error.ts";
 import { Transfers } from "./http/transfers.ts";
-import { identify, identifyCreator } from "./middleware/identify.ts";
+import { identify, identifyWithBootstrapToken } from "./middleware/identify.ts";
 import { limitFailedLogins } from "./middleware/limit-failed-logins.ts";
 import { recordAs, recordRequest } from "./middleware/record-request.ts";
 import { checkLocalClient, checkUrl, refuseOnReadReplica } from "./middleware/request-checks.ts";
 import { responseHeaders } from "./middleware/response-headers.ts";
-import type { ControllerDirectory } from "./quorum/controller-directory.ts";
+import type { ControllerTransport } from "./quorum/controller-transport.ts";
 import { QuorumClient } from "./quorum/quorum-client.ts";
 import { RequestState } from "./quorum/request-state.ts";
 import { ROUTES } from "./route-table.ts";
@@ -59,18 +59,18 @@ const DEFAULT_ACCESS: Access = {
 export type Gateway = Hono<{ Variables: GatewayVariables }>;
 
 /**
- * Creates the gateway. `directoryOf` receives the Worker's bindings, and returns the object through
+ * Creates the gateway. `transportOf` receives the Worker's bindings, and returns the object through
  * which the gateway calls the controllers.
  */
 export function createApp<E extends object>(
-  directoryOf: (env: E) => ControllerDirectory,
+  transportOf: (env: E) => ControllerTransport,
   options: AppOptions<E> = {},
 ): Gateway {
   const { routes = ROUTES, loginLimit = limitFailedLogins(), clusterOf } = options;
   // By default Hono tries RegExpRouter first, which rejects paths such as `/configs:alter`.
   const routing = { router: new TrieRouter<never>(), ...(clusterOf && { getPath: pathInCluster }) };
   const app: Gateway = new Hono<{ Variables: GatewayVariables }>(routing);
-  app.use(setVariables(directoryOf, options));
+  app.use(setVariables(transportOf, options));
   app.use(recordRequest);
   app.use(responseHeaders);
   app.use(checkUrl);
@@ -101,9 +101,15 @@ export function createApp<E extends object>(
  * routes other than GET. Unless a route is public, the caller's token is read next.
  */
 function middlewareOf(route: Route, loginLimit: Middleware): Middleware[] {
-  const { method, worksOnReadReplica = method === "GET", permission, createsCluster } = route;
+  const {
+    method,
+    worksOnReadReplica = method === "GET",
+    permission,
+    acceptsBootstrapToken,
+  } = route;
   const chain = worksOnReadReplica ? [] : [refuseOnReadReplica(route.readReplicaAdvice)];
-  if (permission !== null) chain.push(loginLimit, createsCluster ? identifyCreator : identify);
+  if (permission !== null)
+    chain.push(loginLimit, acceptsBootstrapToken ? identifyWithBootstrapToken : identify);
   return chain;
 }
 
@@ -112,7 +118,7 @@ function middlewareOf(route: Route, loginLimit: Middleware): Middleware[] {
  * state, the client for its cluster, and the limits that all requests in this isolate share.
  */
 function setVariables<E extends object>(
-  directoryOf: (env: E) => ControllerDirectory,
+  transportOf: (env: E) => ControllerTransport,
   options: AppOptions<E>,
 ): Middleware {
   const {
@@ -124,7 +130,7 @@ function setVariables<E extends object>(
   const exceededLimits = newLimitCounts();
   const transfers = new Transfers(timers, exceededLimits);
   const bindings = new ClusterBindings({
-    directoryOf,
+    transportOf,
     accessOf,
     clusterOf,
     timers,

@@ -7,7 +7,7 @@ import type { LimitName } from "../../src/limits/limit-counts.ts";
 import type { Timers } from "../bindings/timers.ts";
 import type { Access } from "./auth/access.ts";
 import { GatewayMetrics } from "./metrics/gateway-metrics.ts";
-import type { ControllerDirectory } from "./quorum/controller-directory.ts";
+import type { ControllerTransport } from "./quorum/controller-transport.ts";
 import { FaultObserver } from "./quorum/fault-observer.ts";
 import { LeaderClient } from "./quorum/leader-client.ts";
 import type { QuorumClientOptions } from "./quorum/quorum-client.ts";
@@ -22,7 +22,7 @@ interface ClusterState extends Pick<QuorumClientOptions, "leaderCache"> {
 export interface BoundCluster extends ClusterState, QuorumClientOptions {}
 
 interface BindingOptions<E> {
-  readonly directoryOf: (env: E) => ControllerDirectory;
+  readonly transportOf: (env: E) => ControllerTransport;
   readonly accessOf: (env: E) => Access;
   /** Undefined where all bindings lead to the same cluster. */
   readonly clusterOf: ((env: E) => string | undefined) | undefined;
@@ -67,9 +67,9 @@ export class ClusterBindings<E extends object> {
   }
 
   #bind(env: E, state: ClusterState): BoundCluster {
-    const { directoryOf, accessOf, timers } = this.#options;
-    const directory = state.faultObserver.around(directoryOf(env));
-    const leaderClient = new LeaderClient(directory, state.leaderCache, timers);
-    return { ...state, directory, leaderClient, timers, access: accessOf(env) };
+    const { transportOf, accessOf, timers } = this.#options;
+    const transport = state.faultObserver.around(transportOf(env));
+    const leaderClient = new LeaderClient(transport, state.leaderCache, timers);
+    return { ...state, transport, leaderClient, timers, access: accessOf(env) };
   }
 }

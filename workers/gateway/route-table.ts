@@ -5,8 +5,8 @@
 
 import { backupRoutes } from "./routes/backups.ts";
 import { brokerConfigRoutes } from "./routes/broker-configs.ts";
+import { brokerRegistrationRoutes } from "./routes/broker-registration.ts";
 import { brokerReplicaRoutes } from "./routes/broker-replicas.ts";
-import { brokerSessionRoutes } from "./routes/broker-sessions.ts";
 import { brokerRoutes } from "./routes/brokers.ts";
 import { clusterHealthRoutes } from "./routes/cluster-health.ts";
 import { clusterRoutes } from "./routes/clusters.ts";
@@ -18,6 +18,7 @@ import { healthRoutes } from "./routes/health.ts";
 import { heartbeatRoutes } from "./routes/heartbeats.ts";
 import { historyRoutes } from "./routes/history.ts";
 import { logRoutes } from "./routes/log.ts";
+import { metadataFetchRoutes } from "./routes/metadata-fetch.ts";
 import { metricsRoutes } from "./routes/metrics.ts";
 import { operationRoutes } from "./routes/operations.ts";
 import { partitionRoutes } from "./routes/partitions.ts";
@@ -37,7 +38,6 @@ import { quotaRoutes } from "./routes/security/quotas.ts";
 import { scramRoutes } from "./routes/security/scram-users.ts";
 import { topicConfigRoutes } from "./routes/topic-configs.ts";
 import { topicRoutes } from "./routes/topics.ts";
-import { watchRoutes } from "./routes/watch.ts";
 import type { Route } from "./routing/route.ts";
 
 /** Without those that document the API. */
@@ -48,10 +48,10 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   ...verificationRoutes,
   ...diagnosticsRoutes,
   ...logRoutes,
-  ...watchRoutes,
+  ...metadataFetchRoutes,
   ...historyRoutes,
   ...brokerConfigRoutes,
-  ...brokerSessionRoutes,
+  ...brokerRegistrationRoutes,
   ...heartbeatRoutes,
   ...brokerRoutes,
   ...brokerReplicaRoutes,

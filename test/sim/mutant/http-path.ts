@@ -155,7 +155,7 @@ const OF_CLIENT_AND_GATEWAY: readonly Mutant[] = [
     detectedBy: "applied-once",
     patches: [
       {
-        file: "workers/gateway/routes/broker-sessions.ts",
+        file: "workers/gateway/routes/broker-registration.ts",
         find: "idempotent: false",
         replace: "idempotent: true",
       },

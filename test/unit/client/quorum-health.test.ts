@@ -157,7 +157,7 @@ test("no cluster is created or restored over controllers that have all lost thei
   };
   await expect(client.cluster.create({ first_port: 9093 })).rejects.toMatchObject(refusal);
   await expect(
-    readProgress({ directory: gateway, timers: realTimers }, "id"),
+    readProgress({ transport: gateway, timers: realTimers }, "id"),
   ).rejects.toMatchObject(refusal);
   expect((await readStatus(client)).lines).toEqual([
     "No active controller. Every controller is unreachable, or has not loaded its metadata yet.",

@@ -10,7 +10,7 @@ import {
   isAuthenticationRequired,
 } from "../../../workers/gateway/auth/access.ts";
 import { withSecret } from "../../../workers/gateway/auth/bearer.ts";
-import type { ControllerDirectory } from "../../../workers/gateway/quorum/controller-directory.ts";
+import type { ControllerTransport } from "../../../workers/gateway/quorum/controller-transport.ts";
 import { decodeCall, encodeCall } from "../../../workers/machine/gateway-codec.ts";
 import { Cluster } from "../../harness/controller/cluster.ts";
 import type { ClusterOptions } from "../../harness/controller/cluster-options.ts";
@@ -44,7 +44,7 @@ export const WITH_AUTHORIZER = {
   "super.users": "User:ANONYMOUS",
 } as const;
 
-export class LiveGateway implements ControllerDirectory {
+export class LiveGateway implements ControllerTransport {
   readonly cluster: Cluster;
   /** The parsed log lines. */
   readonly lines: Record<string, unknown>[] = [];

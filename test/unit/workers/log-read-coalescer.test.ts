@@ -1,7 +1,7 @@
 /** Which log reads share a call, and when their replies are delivered. */
 
 import { beforeEach, expect, test } from "vitest";
-import { LogReadCoalescer } from "../../../workers/gateway/directory/log-read-coalescer.ts";
+import { LogReadCoalescer } from "../../../workers/gateway/transport/log-read-coalescer.ts";
 
 interface Wait {
   readonly ms: number;

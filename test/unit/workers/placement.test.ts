@@ -6,8 +6,8 @@
 import { expect, test } from "vitest";
 import { controllerStub } from "../../../workers/bindings/controller-stub.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
-import { directoryOf } from "../../../workers/gateway/directory/durable-object-directory.ts";
 import { decideChange } from "../../../workers/gateway/registry/decide-change.ts";
+import { transportOf } from "../../../workers/gateway/transport/durable-object-transport.ts";
 
 const retry = { maxRetries: 0 };
 
@@ -37,7 +37,7 @@ test("a first voter has the location at its position, and later ids take those l
 test("the gateway calls no id besides the voters, because a call would create its object", async () => {
   const names: string[] = [];
   const env = { CONTROLLER: { getByName: (name: string) => names.push(name) } };
-  const reply = await directoryOf(env as unknown as Env).call(4, { kind: "status" });
+  const reply = await transportOf(env as unknown as Env).call(4, { kind: "status" });
   expect([reply.kind, names]).toEqual(["not-controller", []]);
 });
 

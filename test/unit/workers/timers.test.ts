@@ -4,13 +4,13 @@ import { expect, test } from "vitest";
 import type { PeerCall } from "../../../src/controller/quorum/peers/peer-messages.ts";
 import { realTimers, wait } from "../../../workers/bindings/timers.ts";
 import { Peers } from "../../../workers/controller/peers/peers.ts";
-import { Deadline } from "../../../workers/controller/platform/deadline.ts";
+import { ControllerTimer } from "../../../workers/controller/platform/controller-timer.ts";
 import { HostedClock } from "./hosted-clock.ts";
 
 const NEVER = Number.POSITIVE_INFINITY;
 
 /** `next` is called at each deadline, and returns the following one. */
-async function deadlineOf(next: (nowMs: number) => number = () => NEVER) {
+async function timerOf(next: (nowMs: number) => number = () => NEVER) {
   const clock = new HostedClock();
   const firedMs: number[] = [];
   const alarmsMs: number[] = [];
@@ -18,11 +18,16 @@ async function deadlineOf(next: (nowMs: number) => number = () => NEVER) {
   const onDue = (): void => {
     const nowMs = clock.now();
     firedMs.push(nowMs);
-    deadline.set(next(nowMs), nowMs);
+    timer.set(next(nowMs), nowMs);
   };
-  const deadline = new Deadline(storage as unknown as DurableObjectStorage, clock.now, onDue, true);
+  const timer = new ControllerTimer(
+    storage as unknown as DurableObjectStorage,
+    clock.now,
+    onDue,
+    true,
+  );
   await clock.run();
-  return { clock, deadline, firedMs, alarmsMs };
+  return { clock, timer, firedMs, alarmsMs };
 }
 
 test.each([
@@ -30,8 +35,8 @@ test.each([
   [1031.75, 1032],
   [1500, 1500],
 ])("a deadline at %d ms fires once, at %i ms", async (deadlineMs, atMs) => {
-  const { clock, deadline, firedMs } = await deadlineOf();
-  deadline.set(deadlineMs, 1000);
+  const { clock, timer, firedMs } = await timerOf();
+  timer.set(deadlineMs, 1000);
   await clock.run();
   expect(firedMs).toEqual([atMs]);
 });
@@ -39,40 +44,40 @@ test.each([
 test.each([0, 2])(
   "the clock keeps up with steps of 15 ms that follow each other after %i ms",
   async (pauseMs) => {
-    const { clock, deadline, firedMs } = await deadlineOf((nowMs) => {
+    const { clock, timer, firedMs } = await timerOf((nowMs) => {
       clock.realMs += 15;
       return firedMs.length < 4 ? nowMs + pauseMs : NEVER;
     });
-    deadline.set(0, 1000);
+    timer.set(0, 1000);
     await clock.run();
     expect(firedMs).toEqual([0, 1, 2, 3].map((step) => 1000 + step * (15 + pauseMs)));
   },
 );
 
 test("further events do not put an overdue deadline behind newer timers", async () => {
-  const { clock, deadline, firedMs } = await deadlineOf();
-  deadline.set(0, 1000);
+  const { clock, timer, firedMs } = await timerOf();
+  timer.set(0, 1000);
   setTimeout(() => firedMs.push(-1), 0);
-  deadline.set(0, 1000);
+  timer.set(0, 1000);
   await clock.run();
   expect(firedMs).toEqual([1000, -1]);
 });
 
 test("an overdue deadline replaces a timer that is not due yet", async () => {
-  const { clock, deadline, firedMs } = await deadlineOf();
-  deadline.set(2000, 1000);
-  deadline.set(0, 1000);
+  const { clock, timer, firedMs } = await timerOf();
+  timer.set(2000, 1000);
+  timer.set(0, 1000);
   await clock.run();
   expect(firedMs).toEqual([1000]);
 });
 
 test("a deadline that was postponed fires at its new time, and one that was cleared does not fire", async () => {
-  const { clock, deadline, firedMs } = await deadlineOf();
-  deadline.set(0, 1000);
-  deadline.set(NEVER, 1000);
+  const { clock, timer, firedMs } = await timerOf();
+  timer.set(0, 1000);
+  timer.set(NEVER, 1000);
   await clock.run();
-  deadline.set(1100, 1000);
-  deadline.set(1200.5, 1000);
+  timer.set(1100, 1000);
+  timer.set(1200.5, 1000);
   await clock.run();
   expect(firedMs).toEqual([1201]);
 });
@@ -80,37 +85,37 @@ test("a deadline that was postponed fires at its new time, and one that was clea
 test("the time that the timer has reached stands still while the timer does not fire", async () => {
   const storage = { getAlarm: async () => null, setAlarm: () => undefined };
   const clock = new HostedClock();
-  const deadline = new Deadline(
+  const timer = new ControllerTimer(
     storage as unknown as DurableObjectStorage,
     () => clock.realMs,
     () => undefined,
     true,
   );
-  deadline.set(1500, 1000);
-  expect(deadline.reachedMs).toBe(1000);
+  timer.set(1500, 1000);
+  expect(timer.reachedMs).toBe(1000);
   clock.realMs = 9000;
-  expect(deadline.reachedMs).toBe(1500);
+  expect(timer.reachedMs).toBe(1500);
   await clock.run();
-  expect(deadline.reachedMs).toBe(9000);
+  expect(timer.reachedMs).toBe(9000);
 });
 
 test("a sleeping controller has no timer, and one alarm before the platform would evict it", async () => {
-  const { clock, deadline, firedMs, alarmsMs } = await deadlineOf();
-  deadline.set(1500, 1000);
-  deadline.set(1500, 1000, true);
+  const { clock, timer, firedMs, alarmsMs } = await timerOf();
+  timer.set(1500, 1000);
+  timer.set(1500, 1000, true);
   clock.realMs = 1200;
-  deadline.set(1700, 1200, true);
+  timer.set(1700, 1200, true);
   expect([clock.pendingCount, alarmsMs]).toEqual([0, [61_000, 10_000]]);
   clock.realMs = 10_000;
-  deadline.onAlarm();
+  timer.onAlarm();
   expect(firedMs).toEqual([10_000]);
 });
 
 test("calls that are refused together ring the alarm once", async () => {
-  const { deadline, alarmsMs } = await deadlineOf();
-  deadline.set(1500, 1000);
-  deadline.ringAlarm();
-  deadline.ringAlarm();
+  const { timer, alarmsMs } = await timerOf();
+  timer.set(1500, 1000);
+  timer.ringAlarm();
+  timer.ringAlarm();
   expect(alarmsMs).toEqual([61_000, 1001]);
 });
 

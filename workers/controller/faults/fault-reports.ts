@@ -4,15 +4,15 @@
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { GatewayReply } from "../../bindings/controller-rpc.ts";
 import type { HostFaults } from "../../bindings/host-faults.ts";
-import type { Deadline } from "../platform/deadline.ts";
+import type { ControllerTimer } from "../platform/controller-timer.ts";
 
 export class FaultReports {
   readonly #faults: HostFaults;
-  readonly #deadline: Deadline;
+  readonly #timer: ControllerTimer;
 
-  constructor(faults: HostFaults, deadline: Deadline) {
+  constructor(faults: HostFaults, timer: ControllerTimer) {
     this.#faults = faults;
-    this.#deadline = deadline;
+    this.#timer = timer;
   }
 
   /** Adds the host's faults and the `TimerReport` to a reply, if it is one that has them. */
@@ -24,6 +24,6 @@ export class FaultReports {
   addTimersTo(reply: ApiReply, request: ApiRequest | undefined): GatewayReply {
     const requiresProgress = request?.kind === "read" && request.requiresProgress === true;
     if (!requiresProgress && !("faults" in reply)) return reply;
-    return { ...reply, timersMs: this.#deadline.reachedMs };
+    return { ...reply, timersMs: this.#timer.reachedMs };
   }
 }

@@ -6,7 +6,7 @@ import type { VoterView } from "../../bindings/voter-view.ts";
 import type { Connections } from "../connections/connections.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { ControllerContext } from "../platform/controller-context.ts";
-import type { Deadline } from "../platform/deadline.ts";
+import type { ControllerTimer } from "../platform/controller-timer.ts";
 import type { KnownVoters } from "../runtime/known-voters.ts";
 import type { PendingCalls } from "../runtime/pending-calls.ts";
 import type { Runtime } from "../runtime/runtime.ts";
@@ -21,7 +21,7 @@ export interface ParkingOptions {
 
 interface ParkingParts {
   runtime(): Runtime;
-  readonly deadline: Deadline;
+  readonly timer: ControllerTimer;
   readonly peers: Peers;
   readonly connections: Connections;
   readonly pendingCalls: PendingCalls;
@@ -49,9 +49,9 @@ export class Parking {
 
   /** Ends everything that keeps the object in memory. Callers retry, and so wake the controller. */
   park(state: ParkedState): void {
-    const { runtime, deadline, peers, connections, pendingCalls, voters } = this.#parts;
+    const { runtime, timer, peers, connections, pendingCalls, voters } = this.#parts;
     runtime().stop();
-    deadline.close();
+    timer.close();
     peers.close();
     connections.closeAll("the controller parks");
     pendingCalls.close(`${EXPECTED_RESTART}: the controller parks`);

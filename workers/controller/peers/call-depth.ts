@@ -2,12 +2,12 @@
 // of its object, so peers that reopen their links in turn count upwards until they reach the limit.
 
 import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
-import type { Deadline } from "../platform/deadline.ts";
+import type { ControllerTimer } from "../platform/controller-timer.ts";
 
 /** Cloudflare's error has no code. */
 const CALL_DEPTH_ERROR = /depth limit exceeded/i;
 
 /** Rings the alarm if a call has failed at the limit. An alarm is a request without a caller. */
-export function resetCallDepthIfExceeded(result: NodeEvent, deadline: Deadline): void {
-  if (result.kind === "peer-failure" && CALL_DEPTH_ERROR.test(result.reason)) deadline.ringAlarm();
+export function resetCallDepthIfExceeded(result: NodeEvent, timer: ControllerTimer): void {
+  if (result.kind === "peer-failure" && CALL_DEPTH_ERROR.test(result.reason)) timer.ringAlarm();
 }

@@ -79,7 +79,7 @@ export class Peers {
     clearTimeout(this.#timer);
     this.#timerMs = atMs;
     // Rounded up: on Cloudflare a timer that fires early is set again for the same time, for ever
-    // (`deadline.ts`).
+    // (`controller-timer.ts`).
     this.#timer = setTimeout(() => this.#onTimer(), Math.ceil(Math.max(atMs - this.#nowMs(), 0)));
   }
 

@@ -1,19 +1,19 @@
 // Decides when a node gets the event `tick`: at its deadline, or after a sleep with the next event.
 
 import type { ControllerNode, NodeEvent } from "../../../src/controller/node/node-event.ts";
-import type { Deadline } from "../platform/deadline.ts";
+import type { ControllerTimer } from "../platform/controller-timer.ts";
 import type { Sleep } from "./sleep.ts";
 
 export class Ticks {
   readonly #node: ControllerNode;
-  readonly #deadline: Deadline;
+  readonly #timer: ControllerTimer;
   readonly #sleep: Sleep;
   /** `nextDeadlineMs` of the node after its last transaction. */
   #tickMs = 0;
 
-  constructor(node: ControllerNode, deadline: Deadline, sleep: Sleep) {
+  constructor(node: ControllerNode, timer: ControllerTimer, sleep: Sleep) {
     this.#node = node;
-    this.#deadline = deadline;
+    this.#timer = timer;
     this.#sleep = sleep;
   }
 
@@ -25,7 +25,7 @@ export class Ticks {
 
   /** Whether an ordinary tick is due. A sleeping controller gets `missedTick` instead. */
   isDue(nowMs: number): boolean {
-    return nowMs >= this.#tickMs && !this.#deadline.isAsleep;
+    return nowMs >= this.#tickMs && !this.#timer.isAsleep;
   }
 
   /**
@@ -33,17 +33,17 @@ export class Ticks {
    * sleep: a broker that returns first must not hide that all of them were silent.
    */
   missedTick(nowMs: number): NodeEvent | null {
-    const isMissed = nowMs >= this.#tickMs && this.#deadline.isAsleep;
+    const isMissed = nowMs >= this.#tickMs && this.#timer.isAsleep;
     return isMissed ? { kind: "tick", hasSlept: true } : null;
   }
 
   /** Sets the timer for the next tick, or begins a sleep. For a runtime without queued events. */
   waitForTick(nowMs: number): void {
-    this.#deadline.set(this.#tickMs, nowMs, this.#sleep.tryToBegin(this.#tickMs, nowMs));
+    this.#timer.set(this.#tickMs, nowMs, this.#sleep.tryToBegin(this.#tickMs, nowMs));
   }
 
   /** Sets the timer for the next tick or for `batchMs`, whichever is earlier. */
   waitForTickOrBatch(batchMs: number, nowMs: number): void {
-    this.#deadline.set(Math.min(this.#tickMs, batchMs), nowMs);
+    this.#timer.set(Math.min(this.#tickMs, batchMs), nowMs);
   }
 }

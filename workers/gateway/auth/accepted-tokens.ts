@@ -31,10 +31,10 @@ export class AcceptedTokens {
 
 const byCluster = new WeakMap<object, AcceptedTokens>();
 
-/** The tokens of the cluster with this `ControllerDirectory`. */
-export function acceptedTokensOf(directory: object): AcceptedTokens {
-  const tokens = byCluster.get(directory) ?? new AcceptedTokens();
-  byCluster.set(directory, tokens);
+/** The tokens of the cluster with this `ControllerTransport`. */
+export function acceptedTokensOf(transport: object): AcceptedTokens {
+  const tokens = byCluster.get(transport) ?? new AcceptedTokens();
+  byCluster.set(transport, tokens);
   return tokens;
 }
 

@@ -95,12 +95,12 @@ function isContinued(before: CopyFacts, now: CopyFacts): boolean {
 }
 
 async function readChunk(
-  { request, directory, timers }: QuorumClient,
+  { request, transport, timers }: QuorumClient,
   id: number,
   range: CopyRange,
 ) {
   const sender = present(request.identity, "the route requires authentication");
-  const call = directory.call(id, { kind: "copy", sender, range });
+  const call = transport.call(id, { kind: "copy", sender, range });
   const reply = await withDeadline(timers, TIMEOUT_MS, call).catch(() => null);
   if (reply?.kind === "copy") return reply;
   const reason = reply === null ? "does not respond" : "has no usable log";

@@ -10,7 +10,7 @@ import type { ControllerStatus } from "../../../src/controller/call-data/control
 import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
 import type { RestoreOrigin, SnapshotChunk } from "../../../src/controller/call-data/restore.ts";
 import { badRequest, unavailable } from "../http/kafka-error.ts";
-import { askVoters } from "../quorum/controller-directory.ts";
+import { askVoters } from "../quorum/controller-transport.ts";
 import {
   checkEmptyVoters,
   checkFirstVoters,
@@ -26,7 +26,7 @@ import {
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { ClusterExistsError } from "../quorum/reply-error.ts";
 
-type Deployment = Pick<QuorumClient, "directory" | "timers">;
+type Deployment = Pick<QuorumClient, "transport" | "timers">;
 
 interface RestoreRequest extends Pick<RestoreOrigin, "restoreId" | "snapshotId"> {
   readonly clusterId: string;
@@ -55,18 +55,18 @@ interface RestoreProgress {
  * respond.
  */
 export async function readProgress(
-  { directory, timers }: Deployment,
+  { transport, timers }: Deployment,
   restoreId: string,
 ): Promise<RestoreProgress> {
   const statuses: ControllerStatus[] = [];
   const read = async (id: number): Promise<void> => {
-    const reply = await timedCall(directory, timers)(id, { kind: "status" }).catch(() => null);
+    const reply = await timedCall(transport, timers)(id, { kind: "status" }).catch(() => null);
     if (reply === null) throw noResponse(id);
     // Other replies come from the gateway before the controllers exist, and from removed
     // controllers.
     if (reply.kind === "status") statuses.push(reply.status);
   };
-  await askVoters(directory, read);
+  await askVoters(transport, read);
   checkNotRecovering(statuses);
   const formatted = statuses.filter(({ document }) => document !== null);
   const other = formatted.find(({ document }) => document?.restore?.restoreId !== restoreId);
@@ -79,12 +79,12 @@ export async function readProgress(
   const document = formatted[0]?.document ?? null;
   const hadLeader = !statuses.every(isBeforeFirstLeader);
   // Once there has been a leader, an empty voter may have lost committed records.
-  if (hadLeader) await checkEmptyVoters(statuses, directory, timers);
+  if (hadLeader) await checkEmptyVoters(statuses, transport, timers);
   const formattedIds = formatted.map(({ controllerId }) => controllerId);
   return {
     document,
     hadLeader,
-    emptyIds: directory.ids().filter((id) => !formattedIds.includes(id)),
+    emptyIds: transport.ids().filter((id) => !formattedIds.includes(id)),
   };
 }
 
@@ -99,11 +99,11 @@ export async function uploadPart(deployment: Deployment, chunk: SnapshotChunk): 
 
 /** Returns how many bytes each controller has now. */
 function sendChunk(
-  { directory, timers }: Deployment,
+  { transport, timers }: Deployment,
   ids: readonly number[],
   chunk: SnapshotChunk,
 ): Promise<number[]> {
-  const call = timedCall(directory, timers);
+  const call = timedCall(transport, timers);
   return Promise.all(
     ids.map(async (id) => {
       const reply = await call(id, { kind: "upload-snapshot", part: chunk }).catch(() => null);
@@ -122,10 +122,10 @@ export async function finishRestore(
   deployment: Deployment,
   request: RestoreRequest,
 ): Promise<{ readonly epoch: number; readonly hadLeader: boolean }> {
-  const { directory, timers } = deployment;
+  const { transport, timers } = deployment;
   const { restoreId, snapshotId, sizeBytes, clusterId, controllers } = request;
   const { emptyIds, hadLeader, document: begun } = await readProgress(deployment, restoreId);
-  const ids = directory.ids();
+  const ids = transport.ids();
   if (controllers.length !== ids.length || !controllers.every(({ id }) => ids.includes(id))) {
     throw badRequest(`A restore needs all controllers of the deployment: ${ids.join(", ")}.`);
   }
@@ -145,7 +145,7 @@ export async function finishRestore(
       "This restore has begun with another cluster id, other addresses, another bootstrap token or another administrator. Repeat the original request.",
     );
   }
-  await formatAll({ kind: "format", document, usesUpload: true }, timedCall(directory, timers));
+  await formatAll({ kind: "format", document, usesUpload: true }, timedCall(transport, timers));
   return { epoch, hadLeader };
 }
 

@@ -2,7 +2,7 @@
 
 import { Prng } from "../../../src/base/prng.ts";
 import { clusterParameter } from "../http/cluster-parameter.ts";
-import type { ControllerDirectory } from "../quorum/controller-directory.ts";
+import type { ControllerTransport } from "../quorum/controller-transport.ts";
 
 /** Other objects in the bucket are no backups. */
 const BACKUP_KEY = /^[^/]+\/\d{8}T\d{6}Z\.backup$/;
@@ -41,6 +41,6 @@ export function backupOrder<T>(clusters: readonly T[], scheduledMs: number): T[]
 }
 
 /** The folder with the backups of a cluster. */
-export function backupFolder({ host }: ControllerDirectory, clusterId: string): string {
+export function backupFolder({ host }: ControllerTransport, clusterId: string): string {
   return host?.backupFolder ?? encodeURIComponent(clusterParameter(clusterId));
 }

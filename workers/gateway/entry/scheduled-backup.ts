@@ -14,10 +14,10 @@ import {
   storedBackups,
   unchangedKey,
 } from "../backup/stored-backups.ts";
-import { directoryOf } from "../directory/durable-object-directory.ts";
 import { LeaderClient } from "../quorum/leader-client.ts";
 import { QuorumClient } from "../quorum/quorum-client.ts";
 import { RequestState } from "../quorum/request-state.ts";
+import { transportOf } from "../transport/durable-object-transport.ts";
 
 const DEFAULT_COUNT = "168";
 const PAGE_SIZE = 1000;
@@ -63,7 +63,7 @@ async function storeBackup(scheduledTime: number, env: Env): Promise<void> {
     const quorumClient = quorumClientOf(env);
     const clusterId = await quorumClient.clusterId();
     if (clusterId === null) return;
-    const folder = backupFolder(quorumClient.directory, clusterId);
+    const folder = backupFolder(quorumClient.transport, clusterId);
     const key = backupKey(folder, scheduledTime);
     const keys = (await storedBackups(bucket, folder)).backups.map((object) => object.key);
     const newest = keys.at(-1);
@@ -88,10 +88,10 @@ async function storeBackup(scheduledTime: number, env: Env): Promise<void> {
 }
 
 function quorumClientOf(env: Env): QuorumClient {
-  const directory = directoryOf(env);
+  const transport = transportOf(env);
   const leaderCache = { leaderId: null, clusterId: null };
-  const leaderClient = new LeaderClient(directory, leaderCache, timers);
-  const options = { directory, leaderClient, leaderCache, timers, access: accessOf(env) };
+  const leaderClient = new LeaderClient(transport, leaderCache, timers);
+  const options = { transport, leaderClient, leaderCache, timers, access: accessOf(env) };
   return new QuorumClient(options, new RequestState());
 }
 

@@ -27,7 +27,7 @@ export const identify: Middleware = async (context, next) => {
  * Also accepts the bootstrap token. An access token is passed on: on an existing cluster its client
  * learns of the conflict.
  */
-export const identifyCreator: Middleware = async (context, next) => {
+export const identifyWithBootstrapToken: Middleware = async (context, next) => {
   const { access, request } = context.get("quorumClient");
   if (!access.isRequired) return identify(context, next);
   const text = bearerText(context.req.raw.headers);

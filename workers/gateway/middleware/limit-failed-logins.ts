@@ -10,7 +10,7 @@ import { WORK } from "../../../src/limits/limits.ts";
 import { acceptedTokensOf } from "../auth/accepted-tokens.ts";
 import { HttpError, hasReason } from "../http/kafka-error.ts";
 import { Semaphore } from "../http/semaphore.ts";
-import type { ControllerDirectory } from "../quorum/controller-directory.ts";
+import type { ControllerTransport } from "../quorum/controller-transport.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { addressOf, type GatewayContext, type Middleware } from "../routing/gateway-context.ts";
 import { setIdentity } from "./identify.ts";
@@ -19,7 +19,7 @@ import { setIdentity } from "./identify.ts";
 const LEASE_MS = 1000;
 
 /** The calls that verify the tokens of blocked addresses. */
-const byCluster = new WeakMap<ControllerDirectory, Semaphore>();
+const byCluster = new WeakMap<ControllerTransport, Semaphore>();
 
 /**
  * Counts 401 responses by address and cluster, and throws 429 beyond the limit. Each isolate counts
@@ -42,7 +42,7 @@ export function limitFailedLogins(): Middleware {
     const isBlocked = () => failures.blockedMs(network, clusterName, timers.nowMs()) > 0;
     if (isBlocked() && !(await hasValidToken(context, network))) throw tooManyFailures();
     await next();
-    const acceptedTokens = acceptedTokensOf(quorumClient.directory);
+    const acceptedTokens = acceptedTokensOf(quorumClient.transport);
     const credentials = request.identity?.credentials;
     const { status } = context.res;
     // Only the reply of a controller has an offset.
@@ -64,7 +64,7 @@ async function hasValidToken(context: GatewayContext, network: string): Promise<
   const verifications = verificationsOf(quorumClient);
   const identity = await setIdentity(context).catch(() => null);
   if (!identity?.credentials) return false;
-  if (acceptedTokensOf(quorumClient.directory).has(identity.credentials)) return true;
+  if (acceptedTokensOf(quorumClient.transport).has(identity.credentials)) return true;
   const permit = await verifications.acquire(network, 1);
   if (permit === null) return false;
   try {
@@ -78,10 +78,10 @@ async function hasValidToken(context: GatewayContext, network: string): Promise<
   }
 }
 
-function verificationsOf({ directory, timers }: QuorumClient): Semaphore {
+function verificationsOf({ transport, timers }: QuorumClient): Semaphore {
   const verifications =
-    byCluster.get(directory) ?? new Semaphore(WORK.gatewayUnverifiedCalls, LEASE_MS, timers);
-  byCluster.set(directory, verifications);
+    byCluster.get(transport) ?? new Semaphore(WORK.gatewayUnverifiedCalls, LEASE_MS, timers);
+  byCluster.set(transport, verifications);
   return verifications;
 }
 

@@ -18,7 +18,7 @@ import { hasElr, minIsrWarning } from "../../../src/state/features/cluster-min-i
 import { type Timers, withDeadline } from "../../bindings/timers.ts";
 import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
-import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
+import { askVoters, type ControllerTransport } from "./controller-transport.ts";
 import { readiness } from "./readiness.ts";
 import { ClusterExistsError } from "./reply-error.ts";
 
@@ -55,21 +55,21 @@ export function isHost(text: string): boolean {
 }
 
 export async function createCluster(
-  directory: ControllerDirectory,
+  transport: ControllerTransport,
   timers: Timers,
   request: CreateRequest,
 ): Promise<Creation> {
-  const call = timedCall(directory, timers);
-  const known = directory.ids();
+  const call = timedCall(transport, timers);
+  const known = transport.ids();
   for (const { id } of request.controllers) {
     if (!known.includes(id)) {
       throw badRequest(`Unknown controller id ${id}. Allowed: ${known.join(", ")}.`);
     }
   }
-  const statuses = await readStatuses(directory, call);
+  const statuses = await readStatuses(transport, call);
   checkNotRecovering(statuses);
   checkFirstVoters(statuses);
-  await checkEmptyVoters(statuses, directory, timers);
+  await checkEmptyVoters(statuses, transport, timers);
   const documents = documentsOf(statuses);
   const levels = await resolveLevels(request, call);
   const warnings = hasElr(levels.features) ? [minIsrWarning(levels.minIsr)] : [];
@@ -103,11 +103,11 @@ export async function createCluster(
  * has a log. Throws as `checkLostStorage` does.
  */
 export async function isPartiallyCreated(
-  directory: ControllerDirectory,
+  transport: ControllerTransport,
   timers: Timers,
 ): Promise<boolean> {
-  const call = timedCall(directory, timers);
-  const statuses = await readStatuses(directory, call).catch(() => []);
+  const call = timedCall(transport, timers);
+  const statuses = await readStatuses(transport, call).catch(() => []);
   if (statuses.some(({ role }) => role === RECOVERING)) return false;
   checkLostStorage(statuses);
   try {
@@ -147,10 +147,10 @@ export function checkFirstVoters(statuses: readonly ControllerStatus[]): void {
 /** Throws 409 or 503 unless the empty voters of an existing cluster may be formatted. */
 export async function checkEmptyVoters(
   statuses: readonly ControllerStatus[],
-  directory: ControllerDirectory,
+  transport: ControllerTransport,
   timers: Timers,
 ): Promise<void> {
-  if (checkLostStorage(statuses) && (await readiness(directory, timers)).kind !== "ready") {
+  if (checkLostStorage(statuses) && (await readiness(transport, timers)).kind !== "ready") {
     throw unavailable("No active controller. Nothing was changed.");
   }
 }
@@ -158,16 +158,16 @@ export async function checkEmptyVoters(
 type FormatRequest = Extract<ApiRequest, { kind: "format" }>;
 type Call = (id: number, apiRequest: ApiRequest) => Promise<ApiReply>;
 
-export function timedCall(directory: ControllerDirectory, timers: Timers): Call {
-  return (id, request) => withDeadline(timers, CALL_TIMEOUT_MS, directory.call(id, request));
+export function timedCall(transport: ControllerTransport, timers: Timers): Call {
+  return (id, request) => withDeadline(timers, CALL_TIMEOUT_MS, transport.call(id, request));
 }
 
 /** All controllers must reply, because an unreachable one may belong to a cluster. */
 async function readStatuses(
-  directory: ControllerDirectory,
+  transport: ControllerTransport,
   call: Call,
 ): Promise<ControllerStatus[]> {
-  const replies = await askVoters(directory, (id) =>
+  const replies = await askVoters(transport, (id) =>
     call(id, { kind: "status" }).catch(() => null),
   );
   return [...replies].map(([id, reply]) => {

@@ -12,7 +12,7 @@ import {
 } from "../../../src/controller/call-data/faults.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { type Timers, withDeadline } from "../../bindings/timers.ts";
-import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
+import { askVoters, type ControllerTransport } from "./controller-transport.ts";
 import { callCheckingTimers } from "./stopped-timers.ts";
 
 export interface Observation {
@@ -50,36 +50,36 @@ export class FaultObserver {
     return this.#lastRejection;
   }
 
-  /** The same directory, whose calls set `lastRejection`. */
-  around(directory: ControllerDirectory): ControllerDirectory {
+  /** The same transport, whose calls set `lastRejection`. */
+  around(transport: ControllerTransport): ControllerTransport {
     const onError = (cause: unknown): never => {
       this.#lastRejection = { cause };
       throw cause;
     };
     return {
-      ...directory,
+      ...transport,
       get nearestId() {
-        return directory.nearestId ?? null;
+        return transport.nearestId ?? null;
       },
-      ids: () => directory.ids(),
-      call: (...args) => directory.call(...args).catch(onError),
+      ids: () => transport.ids(),
+      call: (...args) => transport.call(...args).catch(onError),
     };
   }
 
   /** Never rejects. The result is in the order of the controller ids. */
   async askEach(
-    directory: ControllerDirectory,
+    transport: ControllerTransport,
     request: ReportingRequest,
     timeoutMs: number,
   ): Promise<Observation[]> {
     const call = (id: number) =>
-      callCheckingTimers(() => directory.call(id, request), this.#timers);
+      callCheckingTimers(() => transport.call(id, request), this.#timers);
     const ask = (id: number): Promise<Observation> =>
       withDeadline(this.#timers, timeoutMs, call(id)).then(
         ({ reply, stoppedMs }) => this.#onReply(id, reply, stoppedMs),
         (error: unknown) => this.#onError(id, error),
       );
-    return [...(await askVoters(directory, ask)).values()];
+    return [...(await askVoters(transport, ask)).values()];
   }
 
   #onReply(controllerId: number, reply: ApiReply, stoppedMs: number | null): Observation {

@@ -14,7 +14,7 @@ import { MAX_CONTROLLERS } from "../../bindings/placement.ts";
 import { withDeadline } from "../../bindings/timers.ts";
 import { badRequest, HttpError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
-import type { ControllerHost } from "./controller-directory.ts";
+import type { ControllerHost } from "./controller-transport.ts";
 import { timedCall } from "./create-cluster.ts";
 import type { QuorumClient } from "./quorum-client.ts";
 
@@ -45,7 +45,7 @@ export class HostedVoters {
 
   /** Null on the local hosts. Throws unless the caller may change the voters. */
   static async of(client: QuorumClient): Promise<HostedVoters | null> {
-    const { host } = client.directory;
+    const { host } = client.transport;
     if (host === undefined) return null;
     await client.authenticate({
       operation: AclOperation.ALTER,
@@ -132,8 +132,8 @@ export class HostedVoters {
     { id, port }: NewController,
     quorum: QuorumDescription,
   ): Promise<FormatDocument> {
-    const { directory, timers } = this.#client;
-    const status = timedCall(directory, timers)(quorum.leaderId, { kind: "status" });
+    const { transport, timers } = this.#client;
+    const status = timedCall(transport, timers)(quorum.leaderId, { kind: "status" });
     const reply = await status.catch(() => null);
     const source = reply?.kind === "status" ? reply.status.document : null;
     const [first] = quorum.bootstrapEndpoints;

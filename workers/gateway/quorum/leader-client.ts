@@ -22,7 +22,7 @@ import {
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { type Timers, wait } from "../../bindings/timers.ts";
 import { accountLimitOf } from "../http/platform-error.ts";
-import type { ControllerDirectory } from "./controller-directory.ts";
+import type { ControllerTransport } from "./controller-transport.ts";
 import { asRetry } from "./idempotency.ts";
 import { probeForNewLeader } from "./new-leader-probe.ts";
 import { SearchBackoff } from "./search-backoff.ts";
@@ -114,14 +114,14 @@ interface Search {
 }
 
 export class LeaderClient {
-  readonly #directory: ControllerDirectory;
+  readonly #transport: ControllerTransport;
   readonly #cache: LeaderCache;
   readonly #timers: Timers;
   readonly #backoff: SearchBackoff;
   readonly #probes = new RateLimit(PROBES_PER_SECOND);
 
-  constructor(directory: ControllerDirectory, cache: LeaderCache, timers: Timers) {
-    this.#directory = directory;
+  constructor(transport: ControllerTransport, cache: LeaderCache, timers: Timers) {
+    this.#transport = transport;
     this.#cache = cache;
     this.#timers = timers;
     this.#backoff = new SearchBackoff(timers);
@@ -191,7 +191,7 @@ export class LeaderClient {
     search.parked ??= new ParkedReplies();
     const agreed = search.parked.add(id, reply, nowMs);
     if (agreed === null && search.parked.mustWake(id, nowMs))
-      void this.#directory.call(id, WAKE).catch(() => null);
+      void this.#transport.call(id, WAKE).catch(() => null);
     return agreed;
   }
 
@@ -212,7 +212,7 @@ export class LeaderClient {
    * The call's outcome after a round without a leader, or null if another round is worth trying.
    */
   #outcomeOfRound({ unformatted, hasMetOverload, isUncertain }: Search): LeaderOutcome | null {
-    if (this.#directory.ids().every((id) => unformatted.has(id))) return { kind: "not-formatted" };
+    if (this.#transport.ids().every((id) => unformatted.has(id))) return { kind: "not-formatted" };
     if (!hasMetOverload) return null;
     return { kind: isUncertain ? "unknown" : "overloaded" };
   }
@@ -240,7 +240,7 @@ export class LeaderClient {
   }
 
   #candidateIds({ unformatted }: Search): number[] {
-    return this.#directory.ids().filter((id) => !unformatted.has(id));
+    return this.#transport.ids().filter((id) => !unformatted.has(id));
   }
 
   /**
@@ -258,7 +258,7 @@ export class LeaderClient {
       const maxWaitMs = maxWaitMsOf(request);
       const overdueAtMs = this.#timers.nowMs() + maxWaitMs + OVERDUE_MS;
       const stop = probeForNewLeader(id, timeoutMs, {
-        directory: this.#directory,
+        transport: this.#transport,
         timers: this.#timers,
         cachedLeaderId: () => this.#cache.leaderId,
         pending: search.pendingProbes,
@@ -282,7 +282,7 @@ export class LeaderClient {
         onReply(null);
       };
       const sent = search.isUncertain ? asRetry(request) : request;
-      this.#directory.call(id, sent, () => isAbandoned).then(onReply, onError);
+      this.#transport.call(id, sent, () => isAbandoned).then(onReply, onError);
     });
   }
 

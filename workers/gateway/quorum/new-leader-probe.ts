@@ -7,14 +7,14 @@ import type { ControllerStatus } from "../../../src/controller/call-data/control
 import { PARKED } from "../../../src/controller/call-data/parked.ts";
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { type Timers, withDeadline } from "../../bindings/timers.ts";
-import type { ControllerDirectory } from "./controller-directory.ts";
+import type { ControllerTransport } from "./controller-transport.ts";
 
 /** Longer than nearly every call takes, so that most calls need no probe. */
 const PROBE_INTERVAL_MS = 500;
 const STATUS_TIMEOUT_MS = 300;
 
 interface ProbeOptions {
-  readonly directory: ControllerDirectory;
+  readonly transport: ControllerTransport;
   readonly timers: Timers;
   /**
    * The unanswered probes of this call, by controller. An RPC cannot be cancelled, and keeps one of
@@ -85,7 +85,7 @@ async function findNewLeader(id: number, options: ProbeOptions): Promise<ProbeRe
   const parked = statuses.filter(
     ({ role, controllerId }) => role === PARKED && controllerId !== id,
   );
-  if (2 * parked.length > options.directory.ids().length) return "parked";
+  if (2 * parked.length > options.transport.ids().length) return "parked";
   let newest: ControllerStatus | null = null;
   for (const status of statuses) {
     if (status.role === PARKED) continue;
@@ -103,7 +103,7 @@ async function findNewLeader(id: number, options: ProbeOptions): Promise<ProbeRe
  * former leader may never respond.
  */
 function collectStatuses(options: ProbeOptions): Promise<ControllerStatus[]> {
-  const ids = options.directory.ids();
+  const ids = options.transport.ids();
   const statuses: ControllerStatus[] = [];
   return new Promise((resolve) => {
     const calls = ids.map(async (id) => {
@@ -122,13 +122,13 @@ function collectStatuses(options: ProbeOptions): Promise<ControllerStatus[]> {
 
 async function statusOf(
   id: number,
-  { directory, timers, pending }: ProbeOptions,
+  { transport, timers, pending }: ProbeOptions,
 ): Promise<ControllerStatus | null> {
   let isAbandoned = false;
   try {
     const call =
       pending.get(id) ??
-      directory.call(id, { kind: "status" }, () => isAbandoned).finally(() => pending.delete(id));
+      transport.call(id, { kind: "status" }, () => isAbandoned).finally(() => pending.delete(id));
     pending.set(id, call);
     const reply = await withDeadline(timers, STATUS_TIMEOUT_MS, call);
     return reply.kind === "status" ? reply.status : null;

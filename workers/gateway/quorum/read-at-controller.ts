@@ -6,7 +6,7 @@
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { WORK } from "../../../src/limits/limits.ts";
 import { type Timers, withDeadline } from "../../bindings/timers.ts";
-import type { ControllerDirectory } from "./controller-directory.ts";
+import type { ControllerTransport } from "./controller-transport.ts";
 
 /** Longer than a controller waits for an offset that it does not have yet. */
 const PROBE_AFTER_MS = 1100;
@@ -19,14 +19,14 @@ const BUSY_TIMEOUT_MS = 2 * WORK.readBacklogMs;
  * that would double the work.
  */
 export async function readAtController(
-  { directory, timers }: { readonly directory: ControllerDirectory; readonly timers: Timers },
+  { transport, timers }: { readonly transport: ControllerTransport; readonly timers: Timers },
   id: number,
   request: ApiRequest,
 ): Promise<ApiReply | null> {
   let isAbandoned = false;
-  const call = directory.call(id, request, () => isAbandoned).catch(() => null);
+  const call = transport.call(id, request, () => isAbandoned).catch(() => null);
   const awaitIfAlive = async (): Promise<ApiReply | null> => {
-    const status = directory.call(id, { kind: "status" });
+    const status = transport.call(id, { kind: "status" });
     await withDeadline(timers, PROBE_TIMEOUT_MS, Promise.race([call, status]));
     return withDeadline(timers, BUSY_TIMEOUT_MS, call);
   };

@@ -32,11 +32,11 @@ const TIMEOUT_MS = 1000;
  * revocations. Throws its refusal, or 503 when no controller with a complete state responds.
  */
 export async function readMembers(
-  { request, directory }: QuorumClient,
+  { request, transport }: QuorumClient,
   observer: FaultObserver,
 ): Promise<Member[]> {
   const sender = present(request.identity, "the route requires authentication");
-  const observed = await observer.askEach(directory, { kind: "member", sender }, TIMEOUT_MS);
+  const observed = await observer.askEach(transport, { kind: "member", sender }, TIMEOUT_MS);
   const [newest] = observed
     .flatMap(({ reply }) => (reply?.kind === "member" ? [reply] : []))
     .filter(({ isRebuilding }) => !isRebuilding)

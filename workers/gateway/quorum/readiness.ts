@@ -8,7 +8,7 @@ import { ParkedReplies, parkedReplyOf, WAKE } from "../../../src/controller/call
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { type Timers, wait } from "../../bindings/timers.ts";
-import type { ControllerDirectory } from "./controller-directory.ts";
+import type { ControllerTransport } from "./controller-transport.ts";
 import { callCheckingTimers } from "./stopped-timers.ts";
 
 type Readiness =
@@ -41,7 +41,7 @@ const PROBE: ApiRequest = {
  * controller does not delay the result.
  */
 export function readiness(
-  directory: ControllerDirectory,
+  transport: ControllerTransport,
   timers: Timers,
   intervalMs = RETRY_INTERVAL_MS,
 ): Promise<Readiness> {
@@ -75,7 +75,7 @@ export function readiness(
     const ask = async (id: number): Promise<void> => {
       while (found === null) {
         const request = parked.mustWake(id, timers.nowMs()) ? WAKE : PROBE;
-        const checked = callCheckingTimers(() => directory.call(id, request), timers);
+        const checked = callCheckingTimers(() => transport.call(id, request), timers);
         const { reply = null, stoppedMs = null } = (await checked.catch(() => null)) ?? {};
         if (found !== null) return;
         if (stoppedMs !== null && reply?.kind === "result")
@@ -85,7 +85,7 @@ export function readiness(
       }
     };
     const askNewVoters = (): void => {
-      const ids = directory.ids().filter((id) => !asked.has(id));
+      const ids = transport.ids().filter((id) => !asked.has(id));
       for (const id of ids) asked.add(id);
       for (const id of ids) void ask(id);
     };
@@ -104,7 +104,7 @@ interface Checks {
   last: { readonly found: Readiness; readonly endedMs: number } | null;
 }
 
-const CHECKS = new WeakMap<ControllerDirectory, Checks>();
+const CHECKS = new WeakMap<ControllerTransport, Checks>();
 
 /**
  * The same for probes without credentials, whose flood must not reach the controllers. A probe
@@ -112,22 +112,22 @@ const CHECKS = new WeakMap<ControllerDirectory, Checks>();
  * client disconnects.
  */
 export async function sharedReadiness(
-  directory: ControllerDirectory,
+  transport: ControllerTransport,
   timers: Timers,
 ): Promise<Readiness> {
-  const checks = CHECKS.get(directory) ?? {
+  const checks = CHECKS.get(transport) ?? {
     rate: new RateLimit(CHECKS_PER_SECOND),
     startMs: null,
     last: null,
   };
-  CHECKS.set(directory, checks);
+  CHECKS.set(transport, checks);
   const arrivedMs = timers.nowMs();
   // In an outage, every client with several addresses probes them all. One slow check serves them.
   const isOutage = checks.last?.found.kind === "no-majority";
   const isRunning = checks.startMs !== null && Math.abs(arrivedMs - checks.startMs) < TIMEOUT_MS;
   if (!(isOutage && isRunning) && checks.rate.take("", arrivedMs) === 0) {
     checks.startMs = arrivedMs;
-    const found = await readiness(directory, timers, isOutage ? OUTAGE_INTERVAL_MS : undefined);
+    const found = await readiness(transport, timers, isOutage ? OUTAGE_INTERVAL_MS : undefined);
     checks.startMs = null;
     checks.last = { found, endedMs: timers.nowMs() };
     return found;

@@ -139,7 +139,7 @@ function recordJson(context: GatewayContext, record: ClusterRecord) {
 
 const OF_REGISTRY = {
   tag: "Registry",
-  createsCluster: true,
+  acceptsBootstrapToken: true,
   permission: "token",
   authorizeFirst: requireDeploymentToken,
 } as const;

@@ -95,7 +95,7 @@ const params = {
 const snapshotId = { end_offset: integer(1, MAX_END_OFFSET), epoch: integer(1, MAX_SOURCE_EPOCH) };
 const OF_RESTORE = {
   tag: "Backup",
-  createsCluster: true,
+  acceptsBootstrapToken: true,
   errors: { 409: "The deployment has another cluster, or another restore has begun." },
   permission: ALTER_CLUSTER,
 } as const;
@@ -116,7 +116,7 @@ const describe = route({
     await authorizeCreation(quorumClient);
     const { emptyIds, document } = await readProgress(quorumClient, call.params.restore_id);
     return call.ok({
-      controller_ids: quorumClient.directory.ids(),
+      controller_ids: quorumClient.transport.ids(),
       empty_controller_ids: emptyIds,
       first_epoch: document?.restore?.epoch ?? null,
       ...(await readProtection(quorumClient)),

@@ -14,7 +14,12 @@ import { areDistinct, fields, int32, integer, listOf, offset, uuid } from "../ro
 import { brokerId } from "../routing/parameters.ts";
 import { CLUSTER_ACTION, type Route, route } from "../routing/route.ts";
 import { BROKER_SCHEMAS } from "../schemas/broker-schemas.ts";
-import { brokerEpoch, registrationOf, requireAccepted, STALE_EPOCH } from "./broker-sessions.ts";
+import {
+  brokerEpoch,
+  registrationOf,
+  requireAccepted,
+  STALE_EPOCH,
+} from "./broker-registration.ts";
 import { BROKER } from "./brokers.ts";
 
 const OF_BROKER = {

@@ -134,7 +134,7 @@ const create = route({
   summary: "Create the cluster",
   description:
     "Formats all controllers. This host serves one cluster: creating another returns 409. Repeat an interrupted request to finish it. Where authentication is required, this operation takes the bootstrap token, and its response contains the first access token. If the response was lost, the same request returns the same token, as long as that is valid.",
-  createsCluster: true,
+  acceptsBootstrapToken: true,
   noIdempotencyReason:
     "no cluster exists that could store it. Repeat the same request to finish an interrupted one.",
   body: fields(CREATION_FIELDS),
@@ -154,9 +154,9 @@ const create = route({
     const { body, context, quorumClient } = call;
     checkCreation(body);
     const release = body.release ?? body.metadata_version;
-    const { directory, timers, access } = quorumClient;
+    const { transport, timers, access } = quorumClient;
     const { hasBootstrapToken } = quorumClient.request;
-    const controllers = endpointsOf(body, directory.ids());
+    const controllers = endpointsOf(body, transport.ids());
     await authorizeCreation(quorumClient);
     if (body.admin_principal !== undefined && !hasBootstrapToken) {
       throw badRequest(
@@ -169,7 +169,7 @@ const create = route({
         clusterId,
         body.admin_principal ?? DEFAULT_ADMIN_PRINCIPAL,
       );
-    const { document, wasComplete, hadLeader, warnings } = await createCluster(directory, timers, {
+    const { document, wasComplete, hadLeader, warnings } = await createCluster(transport, timers, {
       firstToken: hasBootstrapToken
         ? async (clusterId) => (await makeToken(clusterId)).first
         : null,
@@ -205,11 +205,11 @@ const create = route({
  */
 async function meansNoCluster(
   error: unknown,
-  { directory, timers }: QuorumClient,
+  { transport, timers }: QuorumClient,
 ): Promise<boolean> {
   if (!(error instanceof HttpError)) return false;
   if (error instanceof NotFormattedError) return true;
-  return error.status === 503 && (await isPartiallyCreated(directory, timers));
+  return error.status === 503 && (await isPartiallyCreated(transport, timers));
 }
 
 const list = route({

@@ -36,8 +36,8 @@ const ready = route({
   },
   permission: null,
   async handle(call) {
-    const { directory, timers } = call.quorumClient;
-    const found = await sharedReadiness(directory, timers);
+    const { transport, timers } = call.quorumClient;
+    const found = await sharedReadiness(transport, timers);
     if (found.kind === "ready") {
       call.request.asOf = found.asOf;
       return call.ok({ status: "ok", controller_id: found.controllerId });

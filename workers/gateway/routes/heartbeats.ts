@@ -17,7 +17,7 @@ import { brokerId } from "../routing/parameters.ts";
 import { CLUSTER_ACTION, type Route, route } from "../routing/route.ts";
 import { updatesJson, watchPosition } from "../routing/updates.ts";
 import { BROKER_SCHEMAS } from "../schemas/broker-schemas.ts";
-import { brokerEpoch, directories, requireAccepted, STALE_EPOCH } from "./broker-sessions.ts";
+import { brokerEpoch, directories, requireAccepted, STALE_EPOCH } from "./broker-registration.ts";
 import { BROKER } from "./brokers.ts";
 
 /** Leaves time for the next heartbeat within the default session. */

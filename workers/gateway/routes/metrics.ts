@@ -35,7 +35,7 @@ const metrics = route({
   async handle({ context, quorumClient }) {
     const request = { kind: "metrics", sender: quorumClient.request.identity } as const;
     const observer = context.get("faultObserver");
-    const scraped = (await observer.askEach(quorumClient.directory, request, DEADLINE_MS)).map(
+    const scraped = (await observer.askEach(quorumClient.transport, request, DEADLINE_MS)).map(
       scrapedOf,
     );
     // Until a controller has authenticated the client, the response shows only which controllers
@@ -44,7 +44,7 @@ const metrics = route({
     const own = isLetIn
       ? context.get("metrics").text() + certificateFamily(context.req.raw.headers)
       : "";
-    const page = metricsPage(scraped, quorumClient.directory.nearestId);
+    const page = metricsPage(scraped, quorumClient.transport.nearestId);
     return context.body(page + own, 200, { "Content-Type": TEXT_FORMAT });
   },
 });

@@ -74,7 +74,7 @@ export async function admitted<T>(
 ): Promise<T> {
   const quorumClient = context.get("quorumClient");
   const credentials = quorumClient.request.identity?.credentials;
-  const acceptedTokens = acceptedTokensOf(quorumClient.directory);
+  const acceptedTokens = acceptedTokensOf(quorumClient.transport);
   const isUnverified = credentials && !hasBegun && !acceptedTokens.has(credentials);
   const reservation = reservationOf(context);
   try {
@@ -102,7 +102,7 @@ export async function admitted<T>(
 async function hasBrokerPermission(quorumClient: QuorumClient): Promise<boolean> {
   const credentials = quorumClient.request.identity?.credentials;
   if (!credentials) return !quorumClient.access.isRequired;
-  const acceptedTokens = acceptedTokensOf(quorumClient.directory);
+  const acceptedTokens = acceptedTokensOf(quorumClient.transport);
   if (acceptedTokens.isOfBroker(credentials)) return true;
   try {
     await quorumClient.authenticate(onCluster(AclOperation.CLUSTER_ACTION));

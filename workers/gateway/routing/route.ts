@@ -102,7 +102,7 @@ interface RouteDeclaration {
   /** What `quorate follow` advises when it refuses this change, in place of its general advice. */
   readonly readReplicaAdvice?: string;
   /** True for the endpoints that are authorized by the bootstrap token. */
-  readonly createsCluster?: boolean;
+  readonly acceptsBootstrapToken?: boolean;
   /** The reason why a change does not support Idempotency-Key; absent when it does. */
   readonly noIdempotencyReason?: string;
   /** The fields of the body that contain secrets. */

@@ -48,11 +48,11 @@ const CLOSED: Access = {
 const OPEN: Access = { ...CLOSED, isRequired: false };
 
 function appOf(access: Access | null): ReturnType<typeof createApp> {
-  const directory = {
+  const transport = {
     ids: () => [1],
     call: async (_: number, request: ApiRequest) => answer(request),
   };
-  return createApp(() => directory, {
+  return createApp(() => transport, {
     timers: new VirtualTimers(),
     writeLine: (line) => lines.push(line),
     ...(access === null ? {} : { accessOf: () => access }),

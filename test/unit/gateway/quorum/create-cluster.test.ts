@@ -9,11 +9,11 @@ import type { FormatDocument } from "../../../../src/controller/call-data/format
 import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import { resolveLevels } from "../../../../src/controller/node/formatting.ts";
 import { createApp } from "../../../../workers/gateway/app.ts";
-import type { ControllerDirectory } from "../../../../workers/gateway/quorum/controller-directory.ts";
+import type { ControllerTransport } from "../../../../workers/gateway/quorum/controller-transport.ts";
 import { VirtualTimers } from "../http/virtual-timers.ts";
 
 /** Controllers that support only formatting. */
-class Formattable implements ControllerDirectory {
+class Formattable implements ControllerTransport {
   readonly documents = new Map<number, FormatDocument | null>();
   /** The controllers whose replies are lost, before or after they have applied the request. */
   readonly lost = new Map<number, "before" | "after">();
@@ -75,18 +75,18 @@ const STATUS = {
 const PATH = "/kafka/v3/clusters";
 const CONTROLLERS = [1, 2, 3].map((id) => ({ id, host: "127.0.0.1", port: 9090 + id }));
 
-let directory: Formattable;
+let transport: Formattable;
 let app: ReturnType<typeof createApp>;
 
 beforeEach(() => {
-  directory = new Formattable([1, 2, 3]);
+  transport = new Formattable([1, 2, 3]);
   const timers = new VirtualTimers();
   const accessOf = () => ({
     isRequired: false,
     bootstrapToken: null,
     addressHeader: null,
   });
-  app = createApp(() => directory, { timers, accessOf, writeLine: () => {} });
+  app = createApp(() => transport, { timers, accessOf, writeLine: () => {} });
 });
 
 async function create(body: object): Promise<{ status: number; body: Record<string, never> }> {
@@ -99,7 +99,7 @@ async function create(body: object): Promise<{ status: number; body: Record<stri
 }
 
 function clusterIds(): (string | null)[] {
-  return [...directory.documents.values()].map((document) => document?.clusterId ?? null);
+  return [...transport.documents.values()].map((document) => document?.clusterId ?? null);
 }
 
 test("creating the cluster formats every controller with the same document", async () => {
@@ -109,9 +109,9 @@ test("creating the cluster formats every controller with the same document", asy
     body: JSON.stringify({ controllers: CONTROLLERS.toReversed() }),
   });
   expect(response.status).toBe(201);
-  const document = directory.documents.get(1);
-  expect(directory.documents.get(2)).toEqual(document);
-  expect(directory.documents.get(3)).toEqual(document);
+  const document = transport.documents.get(1);
+  expect(transport.documents.get(2)).toEqual(document);
+  expect(transport.documents.get(3)).toEqual(document);
   const clusterId = document?.clusterId ?? "";
   const directoryIds = document?.controllers.map(({ directoryId }) => directoryId) ?? [];
   for (const id of [clusterId, ...directoryIds]) expect(isUuid(id)).toBe(true);
@@ -140,7 +140,7 @@ test.each([
   [{ features: { "metadata.version": 24 } }, 24],
 ])("a cluster created with %j has metadata.version %i", async (levels, expected) => {
   expect((await create({ ...levels, controllers: CONTROLLERS })).status).toBe(201);
-  expect(directory.documents.get(1)?.metadataVersion).toBe(expected);
+  expect(transport.documents.get(1)?.metadataVersion).toBe(expected);
 });
 
 test.each([
@@ -174,24 +174,24 @@ test("creating a second cluster gets 409 with the id of the existing one", async
 test.each(["before", "after"] as const)(
   "a create request whose last controller failed %s it was formatted is finished by the next one",
   async (when) => {
-    directory.lost.set(3, when);
+    transport.lost.set(3, when);
     const first = await create({ controllers: CONTROLLERS });
     const clusterId = clusterIds()[0];
     expect(first.status).toBe(503);
     expect(first.body.message).toContain(`finish creating cluster ${clusterId}`);
-    directory.lost.clear();
+    transport.lost.clear();
     const second = await create({ controllers: CONTROLLERS });
     if (when === "before") expect(second).toMatchObject({ status: 201 });
     else expect(second).toMatchObject({ status: 409 });
     expect(clusterIds()).toEqual([clusterId, clusterId, clusterId]);
-    expect(directory.documents.get(3)).toEqual(directory.documents.get(1));
+    expect(transport.documents.get(3)).toEqual(transport.documents.get(1));
   },
 );
 
 test("a partially created cluster is not listed and cannot be finished by a different request", async () => {
-  directory.lost.set(2, "before").set(3, "before");
+  transport.lost.set(2, "before").set(3, "before");
   await create({ controllers: CONTROLLERS, release: "4.0" });
-  directory.lost.clear();
+  transport.lost.clear();
   const clusterId = clusterIds()[0];
   for (const other of [
     { controllers: CONTROLLERS.slice(0, 2) },
@@ -219,8 +219,8 @@ test("of two concurrent create requests one formats every controller", async () 
 });
 
 test("the cluster is not created while a controller is unreachable", async () => {
-  const call = directory.call.bind(directory);
-  directory.call = (id, request) =>
+  const call = transport.call.bind(transport);
+  transport.call = (id, request) =>
     id === 2 ? Promise.reject(new Error("lost")) : call(id, request);
   const { status, body } = await create({ controllers: CONTROLLERS });
   expect(status).toBe(503);

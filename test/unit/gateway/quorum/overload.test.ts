@@ -32,7 +32,7 @@ test.each([
   const timers = new VirtualTimers();
   const call = (_: number, { kind }: ApiRequest) =>
     wait(timers, kind === "status" ? statusMs : 3000).then(() => RESULT);
-  const reply = await readAtController({ directory: { ids: () => [1], call }, timers }, 1, READ);
+  const reply = await readAtController({ transport: { ids: () => [1], call }, timers }, 1, READ);
   expect([reply, timers.nowMs()]).toEqual(expected);
 });
 

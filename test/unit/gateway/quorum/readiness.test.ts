@@ -36,7 +36,7 @@ beforeEach(() => {
 });
 
 function gateway(behaviours: readonly Behaviour[]) {
-  const directory = {
+  const transport = {
     ids: () => behaviours.map((_, i) => i + 1),
     call: (id: number, request: ApiRequest): Promise<ApiReply> => {
       asked.push(request);
@@ -45,7 +45,7 @@ function gateway(behaviours: readonly Behaviour[]) {
       return reply === "lost" ? Promise.reject(new Error("lost")) : Promise.resolve(reply);
     },
   };
-  return createApp(() => directory, { timers, writeLine: () => {} });
+  return createApp(() => transport, { timers, writeLine: () => {} });
 }
 
 async function readyz(...behaviours: readonly Behaviour[]) {

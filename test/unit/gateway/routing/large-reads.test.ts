@@ -18,14 +18,14 @@ function newReader() {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const transfers = new Transfers(realTimers, newLimitCounts());
-  const directory = {};
+  const transport = {};
   return (tokenId: string, work = async () => 200, isOfBroker = false) => {
     const request = { identity: { credentials: { tokenId, secretHash: [] } } };
     const authenticate = async (right: object | null) => {
       if (tokenId.startsWith("invalid")) await endless();
       if (right !== null && tokenId !== "valid") throw new HttpError(403, 40301, "");
     };
-    const quorumClient = { directory, access: {}, request, authenticate };
+    const quorumClient = { transport, access: {}, request, authenticate };
     const context = new Map(Object.entries({ transfers, quorumClient }));
     return admitted(context as never, work, { isOfBroker }).catch(({ status }) => status);
   };

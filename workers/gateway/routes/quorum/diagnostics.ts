@@ -36,7 +36,7 @@ const diagnostics = route({
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const { quorumClient, context } = call;
-    const { timers, access, directory } = quorumClient;
+    const { timers, access, transport } = quorumClient;
     const receivedMs = timers.nowMs();
     const members = await readMembers(quorumClient, context.get("faultObserver"));
     const host = hostOf(quorumClient, context.req.url);
@@ -54,7 +54,7 @@ const diagnostics = route({
     return call.ok({
       ...call.links.singleton("KafkaQuorumDiagnostics", "quorum/diagnostics"),
       host,
-      gateway_controller_id: directory.nearestId ?? null,
+      gateway_controller_id: transport.nearestId ?? null,
       received_timestamp_ms: receivedMs,
       replied_timestamp_ms: timers.nowMs(),
       ...protection,
@@ -65,16 +65,16 @@ const diagnostics = route({
   },
 });
 
-function hostOf({ directory: { host, isSingleProcess } }: QuorumClient, url: string) {
+function hostOf({ transport: { host, isSingleProcess } }: QuorumClient, url: string) {
   if (isSingleProcess) return "start";
   if (host === undefined) return "machines";
   return isLoopbackName(hostnameOf(url)) ? "emulator" : "cloudflare";
 }
 
-async function probe({ directory, timers, request }: QuorumClient, id: number, locates: boolean) {
+async function probe({ transport, timers, request }: QuorumClient, id: number, locates: boolean) {
   const sender = present(request.identity, "the route requires authentication");
   const sentMs = timers.nowMs();
-  const call = directory.call(id, { kind: "member", sender, probe: { locates } });
+  const call = transport.call(id, { kind: "member", sender, probe: { locates } });
   const reply = await withDeadline(timers, TIMEOUT_MS, call).catch(messageOfCause);
   if (typeof reply === "string") return { probe: null, error: reply };
   if (reply.kind === "not-controller" && reply.isApache)
@@ -100,11 +100,11 @@ async function probe({ directory, timers, request }: QuorumClient, id: number, l
   return { probe: measured, error: null };
 }
 
-async function readBackups({ directory, timers }: QuorumClient, clusterId: string) {
-  const bucket = directory.host?.backups;
+async function readBackups({ transport, timers }: QuorumClient, clusterId: string) {
+  const bucket = transport.host?.backups;
   if (bucket === undefined) return null;
   try {
-    const folder = backupFolder(directory, clusterId);
+    const folder = backupFolder(transport, clusterId);
     const { backups, unchanged } = await withDeadline(
       timers,
       TIMEOUT_MS,

@@ -143,4 +143,4 @@ const watch = route({
   },
 });
 
-export const watchRoutes: readonly Route[] = [updates, watch];
+export const metadataFetchRoutes: readonly Route[] = [updates, watch];

@@ -7,7 +7,7 @@ import type { Env } from "../../bindings/env.ts";
 import { isCloudflare } from "../../bindings/host.ts";
 import type { LifecycleReply, LifecycleRequest } from "../../bindings/lifecycle.ts";
 import { newestView } from "../../bindings/voter-view.ts";
-import type { ControllerHost } from "../quorum/controller-directory.ts";
+import type { ControllerHost } from "../quorum/controller-transport.ts";
 
 /** Undefined on the local hosts, which cannot create controllers. */
 export function controllerHostOf(env: Env): ControllerHost | undefined {

@@ -17,7 +17,7 @@ export interface ControllerHost {
   onVotersChanged(): Promise<void>;
 }
 
-export interface ControllerDirectory {
+export interface ControllerTransport {
   /** True under `quorate start`, where one local process runs all controllers. */
   readonly isSingleProcess?: boolean;
   /** Absent on the local hosts, which cannot create controllers. */
@@ -41,12 +41,12 @@ export interface ControllerDirectory {
  * order of the final ids.
  */
 export async function askVoters<T>(
-  directory: ControllerDirectory,
+  transport: ControllerTransport,
   ask: (id: number) => Promise<T>,
 ): Promise<Map<number, T>> {
   const results = new Map<number, T>();
   for (;;) {
-    const ids = directory.ids();
+    const ids = transport.ids();
     const missing = ids.filter((id) => !results.has(id));
     if (missing.length === 0) return new Map(ids.map((id) => [id, results.get(id) as T]));
     await Promise.all(missing.map(async (id) => results.set(id, await ask(id))));

@@ -231,7 +231,7 @@ const register = route({
     const { body, clusterId, links } = call;
     // A broker refuses such an id in its own properties. The controller does not check it, because
     // a combined node has both roles.
-    if (call.quorumClient.directory.ids().includes(body.broker_id)) {
+    if (call.quorumClient.transport.ids().includes(body.broker_id)) {
       throw badRequest(
         `Field "broker_id" is ${body.broker_id}, the node id of a controller. Each broker needs an id that no controller has.`,
       );
@@ -275,4 +275,4 @@ const register = route({
   },
 });
 
-export const brokerSessionRoutes: readonly Route[] = [register];
+export const brokerRegistrationRoutes: readonly Route[] = [register];

@@ -15,7 +15,7 @@ import { hostOf } from "../../bindings/host.ts";
 import { realTimers, wait } from "../../bindings/timers.ts";
 import { learnVoters } from "../../bindings/voter-view.ts";
 import { executionContext } from "../../bindings/wait-until.ts";
-import type { ControllerDirectory } from "../quorum/controller-directory.ts";
+import type { ControllerTransport } from "../quorum/controller-transport.ts";
 import { controllerHostOf } from "./controller-host.ts";
 import { LogReadCoalescer } from "./log-read-coalescer.ts";
 import type { BatchingOptions } from "./read-batch.ts";
@@ -66,7 +66,7 @@ export function batchingCalls(
  * The voters among the Durable Objects of a deployment, as far as this isolate knows them
  * (`voter-view.ts`).
  */
-export function directoryOf(env: Env): ControllerDirectory {
+export function transportOf(env: Env): ControllerTransport {
   const send = batchingCalls((id) => {
     const stub = controllerStub(env, id);
     if (stub === null) throw new Error(`Cannot call controller ${id}: it is not deployed`);
