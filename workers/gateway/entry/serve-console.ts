@@ -42,7 +42,7 @@ export function consoleOf(
       new PublicFile(() => text, headersOf(path)),
     ]),
   );
-  let deploymentPage: PublicFile | undefined;
+  let deploymentPage: { readonly rootPath: string; readonly file: PublicFile } | undefined;
   return ({ url, method, headers }, env) => {
     const { REGISTRY: registry } = env;
     const match = (registry === undefined ? CONSOLE_URL : DEPLOYMENT_URL).exec(url);
@@ -50,8 +50,12 @@ export function consoleOf(
     if (match[1] !== undefined) return files.get(match[1]) ?? null;
     if (isApiClient(headers)) return null;
     if (registry === undefined) return files.get("/") ?? null;
-    deploymentPage ??= new PublicFile(() => pageOf(texts, rootPathOf(env)), headersOf("/"));
-    return deploymentPage;
+    const rootPath = rootPathOf(env);
+    if (deploymentPage?.rootPath !== rootPath) {
+      const file = new PublicFile(() => pageOf(texts, rootPath), headersOf("/"));
+      deploymentPage = { rootPath, file };
+    }
+    return deploymentPage.file;
   };
 }
 

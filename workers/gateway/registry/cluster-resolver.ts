@@ -11,6 +11,7 @@ import { RATE } from "../../../src/limits/limits.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { clusterEnv, registryCopyOf, registryOf } from "../../bindings/cluster-env.ts";
 import type { ClusterRecord } from "../../bindings/cluster-record.ts";
+import { deploymentEnv, isSameDeployment } from "../../bindings/deployment-env.ts";
 import type { Env } from "../../bindings/env.ts";
 import { realTimers, type Timers, wait, withDeadline } from "../../bindings/timers.ts";
 import { executionContext } from "../../bindings/wait-until.ts";
@@ -161,11 +162,20 @@ function keptAlive(lookup: Promise<Env>): Promise<Env> {
   return lookup;
 }
 
-let resolver: ClusterResolver | undefined;
+/** An embedding Worker may alternate between envs, such as a plain and an instrumented one. */
+const MAX_RESOLVERS = 4;
+let resolvers: readonly ClusterResolver[] = [];
 
-/** The resolver of this isolate. The platform passes the same `env` object with each request. */
+/**
+ * Returns this isolate's resolver for the deployment. Everything that the gateway remembers about a
+ * cluster is tied to the bindings that the resolver returns.
+ */
 export function resolverOf(env: Env): ClusterResolver {
   const deployment = env.CLUSTER?.deployment ?? env;
-  if (resolver?.deployment !== deployment) resolver = new ClusterResolver(deployment);
+  const resolver =
+    resolvers.find((known) => isSameDeployment(known.deployment, deployment)) ??
+    new ClusterResolver(deploymentEnv(deployment));
+  const others = resolvers.filter((known) => known !== resolver);
+  resolvers = [resolver, ...others].slice(0, MAX_RESOLVERS);
   return resolver;
 }

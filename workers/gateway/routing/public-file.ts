@@ -3,6 +3,7 @@
  * because any client can repeat its request.
  */
 
+import type { Env } from "../../bindings/env.ts";
 import { executionContext } from "../../bindings/wait-until.ts";
 import { responseStream } from "./bodies.ts";
 import type { GatewayContext } from "./gateway-context.ts";
@@ -35,7 +36,7 @@ export class PublicFile {
 
   async respond(context: GatewayContext): Promise<Response> {
     const bytes = this.encode();
-    const wantsGzip = acceptsGzip(context.req.raw);
+    const wantsGzip = shouldCompress(context);
     // Concurrent requests get the plain bytes, because in workerd they cannot await the promise of
     // another request.
     if (wantsGzip && !this.#isCompressionStarted) {
@@ -67,12 +68,11 @@ function inPieces(context: GatewayContext, bytes: Uint8Array): ReadableStream<Ui
   });
 }
 
-/** Cloudflare and Miniflare replace Accept-Encoding, and keep the client's own value in `cf`. */
-function acceptsGzip(request: Request): boolean {
-  const { cf } = request as {
-    readonly cf?: { readonly colo?: unknown; readonly clientAcceptEncoding?: unknown };
-  };
-  const accepted =
-    cf?.colo === undefined ? request.headers.get("Accept-Encoding") : cf.clientAcceptEncoding;
-  return String(accepted).includes("gzip");
+/**
+ * A deployment with a registry leaves compression to Cloudflare or Miniflare. It may be embedded in
+ * a Worker that rebuilds the response, which drops `encodeBody` and compresses the body twice.
+ */
+function shouldCompress({ env, req }: GatewayContext): boolean {
+  if ((env as Env | undefined)?.REGISTRY !== undefined) return false;
+  return req.header("Accept-Encoding")?.includes("gzip") === true;
 }

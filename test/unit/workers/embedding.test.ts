@@ -1,0 +1,39 @@
+/** How Quorate recognizes a second instance of an object, and a copy of its `env`. */
+
+import { expect, test, vi } from "vitest";
+import type { Env } from "../../../workers/bindings/env.ts";
+import { ensureSingleInstance } from "../../../workers/bindings/single-instance.ts";
+import { resolverOf } from "../../../workers/gateway/registry/cluster-resolver.ts";
+
+function isAborted(id: object): boolean {
+  const abort = vi.fn();
+  ensureSingleInstance({ id: id as DurableObjectId, abort });
+  return abort.mock.calls.length > 0;
+}
+
+test("an object is never aborted twice in a row, even if the platform reuses or freezes its ID", () => {
+  expect(Array(4).fill({}).map(isAborted)).toEqual([false, true, false, true]);
+  expect(Array(2).fill(Object.freeze({})).map(isAborted)).toEqual([false, false]);
+});
+
+const env = {
+  CONTROLLER: {},
+  REGISTRY: {},
+  BOOTSTRAP_TOKEN: "one",
+  CONTROLLER_PROPERTIES: { "super.users": "User:a" } as object,
+} as Env;
+
+test.each<object>([
+  { CONTROLLER: {} },
+  { REGISTRY: {} },
+  { BACKUPS: {} },
+  { BOOTSTRAP_TOKEN: "two" },
+  { BOOTSTRAP_TOKEN: undefined },
+  { DELEGATION_TOKEN_SECRET_KEY: "key" },
+  { CONTROLLER_PROPERTIES: { "super.users": "User:b" } },
+])("an env with %o is another deployment, even if it was changed in place", (change) => {
+  const copy = { ...env, CONTROLLER_PROPERTIES: { ...env.CONTROLLER_PROPERTIES } };
+  const resolver = resolverOf(copy);
+  expect(resolverOf(Object.assign(copy, change))).not.toBe(resolver);
+  expect(resolverOf(env)).toBe(resolver);
+});
