@@ -1,6 +1,10 @@
 /**
- * The state that the parts of a replica share: identity, stores, role, and the time of the current
- * event.
+ * The state that all of Raft's handlers share: the replica's identity, its stores, its role, and
+ * the time of the current event.
+ *
+ * `Replica` creates one `Core`, sets `nowMs` as each event arrives, and passes it to functions such
+ * as `onVote` and `onFetch`. The rules of the protocol are in those functions. Start reading at
+ * `replica.ts`.
  */
 
 import type { Prng } from "../base/prng.ts";
@@ -46,9 +50,9 @@ export interface ReplicaOptions {
   readonly clusterId: string;
   readonly nodeId: number;
   /**
-   * An anonymous replica (`quorate follow`) only copies the log. It is never a voter, even if the
-   * log lists its node id. Its fetches have no replica id, so the leader neither tracks it nor
-   * counts it towards a majority.
+   * A read replica (`quorate follow`) only copies the log. It is never a voter, even if the log
+   * lists its node id. Its fetches have no replica id, so the leader neither tracks it nor counts
+   * it towards a majority.
    */
   readonly isReadReplica?: boolean;
   readonly directoryId: Uuid;
@@ -79,8 +83,8 @@ export interface ReplicaOptions {
   /** Whether another voter is an Apache controller. By default none is. */
   readonly isApache?: (id: number) => boolean;
   /**
-   * Whether a recovery has replaced this quorum: this one has stopped working, and a newer one has
-   * elected a leader.
+   * Whether this controller has been left behind by a recovery: its own quorum has no leader, and a
+   * peer belongs to a newer quorum that has elected one. It then does not become a candidate.
    */
   readonly isReplaced?: (nowMs: number) => boolean;
   /**
@@ -128,8 +132,8 @@ interface ReachableLeader {
 export const FIRST_VERSION_WITH_NODE_ENDPOINTS = 1;
 
 /**
- * The id of an anonymous replica. It differs from every node id, every id of a bootstrap server,
- * and -1 (no leader).
+ * A read replica's ID. It differs from every node ID, every bootstrap server's ID, and -1 (no
+ * leader).
  */
 const ANONYMOUS_ID = Number.MIN_SAFE_INTEGER;
 
@@ -165,8 +169,9 @@ export class Core {
   /** Follower: the last time at which it had every record that the leader had committed. */
   lastCaughtUpMs = Number.NEGATIVE_INFINITY;
   /**
-   * Anonymous replica: set while all responses name a leader of an epoch before this replica's own.
-   * It has that epoch, and the times of the first and the last such response.
+   * Set on a read replica while the responses name a leader whose epoch is lower than this
+   * replica's. If that lasts, the quorum has lost records that this copy has. `following.ts` checks
+   * for that, using the times of the first and the last such response.
    */
   earlierLeader: { readonly epoch: number; readonly firstMs: number; lastMs: number } | null = null;
   /**
@@ -179,8 +184,8 @@ export class Core {
   /** The records below this offset may have been acknowledged to a leader. */
   acknowledgedEndOffset: number;
   /**
-   * The high watermark at the time when this replica resigned because it could not commit; null if
-   * it has not.
+   * If this replica resigned because it could not commit, its high watermark at that moment. Null
+   * again once the high watermark advances.
    */
   stalledOffset: number | null = null;
   /** Rounds of vote requests since this replica last had a leader. */
@@ -226,14 +231,14 @@ export class Core {
     this.acknowledgedEndOffset = options.log.endOffset;
     this.eligibility = new Eligibility(options.log, this.quorumState, options.timing);
     const { startWaitMs = 0, soleStartWaitMs = 0 } = options;
-    // An anonymous replica serves reads even if no leader responds, so it starts from the stored
-    // high watermark.
+    // A read replica serves reads even if no leader responds, so it starts from the stored high
+    // watermark.
     if (this.isReadReplica) this.raiseHighWatermark(this.committedEndOffset || -1);
     else if (this.peers.length > 0)
       this.eligibility.waitForVoters(this.peers, startWaitMs, this.nowMs);
-    // A voter that is fetching a lost log again (it has a floor) may only seem to be the sole
-    // voter, because its log has not reached the later voter sets yet. On a new disk it is an
-    // observer, although such a set has its id.
+    // A sole voter waits in case its disk is an old copy (see `waitAsSoleVoter`). That does not
+    // apply while it fetches a lost log again, which the floor shows. It may then only seem to be
+    // alone, because its new log has not reached the later voter sets yet.
     else if (
       soleStartWaitMs > 0 &&
       this.isVoter &&
@@ -279,8 +284,8 @@ export class Core {
   }
 
   /**
-   * Notes the leader's address from a response, unless `distrustsResponses`: a voter sends its
-   * credentials to that address. It then relies on the leader's own announcement.
+   * Remembers the leader's address from a response. A voter will send its credentials there, so if
+   * it `distrustsResponses`, it waits for the leader's own announcement instead.
    */
   onNodeEndpoints(...response: Parameters<PeerEndpoints["onNodeEndpoints"]>): void {
     if (response[0].length > 0 && !this.distrustsResponses)

@@ -95,8 +95,9 @@ function driveProspective(core: Core, role: Prospective): void {
     }
   }
   const isDue = isFirstRound || nowMs >= role.ballot.nextRoundAtMs;
-  // Do not wait for the deadline if only the address of the leader is missing: each announcement of
-  // that leader ends the election, so the deadline would never be reached.
+  // Normally we ask a bootstrap server only when the election times out. But a leader may keep
+  // announcing itself without an address. Each announcement ends the election before its deadline,
+  // so in that case we ask in every round.
   if (isLate || (isDue && lacksLeaderEndpoint(core))) askBootstrapServer(core);
   if (isLate) role.electionDeadlineMs = core.electionDeadlineMs();
   if (isDue) requestVotes(core, role);

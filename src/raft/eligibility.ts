@@ -1,6 +1,15 @@
 /**
- * Tracks the facts that limit a voter beyond Raft's rules: the waits after its start, and a batch
- * that it has rejected. `vote-rules.ts` decides about votes from these facts.
+ * Raft assumes that a voter never loses a write and can apply every record. This file tracks the
+ * three situations in which a voter cannot be sure of that:
+ * - It has just started, and may have lost its last writes. It waits for the other voters to report
+ *   where their logs end (`StartWait`).
+ * - It has just started as the only voter, but its disk may be an old copy from before other voters
+ *   were added. It listens for them for a moment (`waitAsSoleVoter`).
+ * - It could not apply a batch from the leader, and has dropped it (`Rejection`).
+ *
+ * Normally the wait ends soon after the start, and nothing here has any effect afterwards.
+ * `Replica` calls `update` as it handles events, and `vote-rules.ts` reads the getters to decide
+ * whether to withhold a vote.
  */
 
 import { majorityOf } from "./progress/high-watermark.ts";
@@ -117,7 +126,9 @@ export class Eligibility {
     return this.#mayAcknowledge;
   }
 
-  /** False for an epoch in which this voter may have cast a vote that it has lost. */
+  /**
+   * False if this voter may have voted in the current epoch before its start, and lost the vote.
+   */
   get isVoteUnused(): boolean {
     return this.#quorumState.epoch > this.#reportedEpoch;
   }
@@ -135,6 +146,7 @@ export class Eligibility {
     return this.rejection?.leaderEpoch === this.#quorumState.epoch;
   }
 
+  /** Begins the start wait. `ids` are the other voters, and `durationMs` applies to each phase. */
   waitForVoters(ids: readonly number[], durationMs: number, nowMs: number): void {
     const longest = endOf(this.#log);
     const untilMs = nowMs + durationMs;
@@ -157,12 +169,12 @@ export class Eligibility {
     this.#soleUntilMs = untilMs;
   }
 
-  /** Notes the end of the log of another controller. */
+  /** Called when a request shows where another controller's log ends. See `isOvertaken`. */
   onOtherLog(logEnd: EpochEnd): void {
     if (this.waitsAsSoleVoter && compareEnds(logEnd, this.logEnd) > 0) this.#isOvertaken = true;
   }
 
-  /** Returns false if this replica does not wait for the voter. */
+  /** Records a voter's report for the start wait. Returns false if we were not waiting for it. */
   onVoterPosition({ id, epoch, logEnd, isLogUnknown }: VoterPosition, nowMs: number): boolean {
     const wait = this.#startWait;
     if (wait?.unheard.has(id) !== true) return false;
@@ -179,7 +191,10 @@ export class Eligibility {
     this.#startWait = null;
   }
 
-  /** Ends the limits that no longer apply. */
+  /**
+   * Ends the waits that have expired, and clears the floor and the rejection once the log has
+   * caught up with them.
+   */
   update(nowMs: number): void {
     if (nowMs >= (this.#soleUntilMs ?? nowMs) && !this.isOvertaken) this.#soleUntilMs = null;
     const started = this.#startWait;
@@ -187,16 +202,15 @@ export class Eligibility {
       this.#limitVote(started, nowMs);
     if (started !== null && nowMs >= started.untilMs) this.#startWait = null;
     const { role } = this.#quorumState;
-    // The follower has sent no fetch in this time, so the time must not count towards the fetch
-    // timeout.
+    // A follower that may not acknowledge does not fetch, so keep its fetch timeout from running.
     if (!this.#mayAcknowledge && role.kind === "follower") role.fetchedAtMs = nowMs;
     const wait = this.#startWait;
     // If this voter and those with an unknown epoch are a majority, they may have elected a newer
     // leader.
     this.#mayAcknowledge =
       wait === null || wait.withoutEpoch.size + 1 < majorityOf(wait.voterCount);
-    // A batch that cannot be applied may still be dropped, so the end of the log does not count
-    // yet.
+    // The checks below ask how far the log reaches. If it contains a batch that cannot be applied,
+    // it may be about to be truncated, so they have to wait.
     if (this.#log.applyFailure != null) return;
     const { floor } = this.#quorumState;
     if (floor !== null && compareEnds(endOf(this.#log), floor) >= 0) this.#quorumState.clearFloor();

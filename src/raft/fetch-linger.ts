@@ -9,8 +9,8 @@ import type { PendingFetch } from "./progress/waiting-fetches.ts";
 import type { Leader } from "./quorum-state.ts";
 
 /**
- * Below this round trip `awaitTurn` does nothing, because a change then waits longer for its batch
- * than for a fetch.
+ * `awaitTurn` saves a change at most one round trip. On a network faster than this, the change
+ * spends longer waiting for its batch anyway, so `awaitTurn` does nothing.
  */
 const MIN_TURN_ROUND_TRIP_MS = 10;
 /** The estimated round trip is the shortest recent one, so most take a little longer. */

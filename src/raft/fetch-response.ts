@@ -1,4 +1,4 @@
-/** The responses to Fetch, and what they share with those to FetchSnapshot. */
+/** Builds Fetch responses. FetchSnapshot shares the size limits and the leader check. */
 
 import { ErrorCode } from "../base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../base/uuid.ts";

@@ -148,7 +148,8 @@ function sendFetch(core: Core, to: number): number {
 function abandonLeader(core: Core, cause: RoleCause, atOnce = false): void {
   if (core.isVoter) startElection(core, { atOnce, cause });
   else becomeUnattached(core, core.quorumState.epoch, cause);
-  // The next announcement of the leader can end the election before its first round.
+  // If we lack the leader's address, ask for it now. The election would ask in its first round, but
+  // the leader's next announcement may end the election before that.
   if (core.isVoter && lacksLeaderEndpoint(core)) askBootstrapServer(core);
 }
 
@@ -175,7 +176,7 @@ function retryLater(core: Core, role: Follower | Unattached): void {
   role.fetching.retryAtMs = core.nowMs + core.timing.retryBackoffMs;
 }
 
-/** Notes what the response of `to` tells an anonymous replica about the leader. */
+/** For a read replica, records what a response from `to` says about the leader. */
 export function noteLeader(core: Core, to: number, response: FetchResponse): void {
   const partition = response.responses[0]?.partitions[0];
   if (partition === undefined || partition.currentLeader.leaderId < 0) return;

@@ -67,8 +67,8 @@ export function driveLeaderCheck(core: Core, { check }: Follower): "leader-silen
 }
 
 /**
- * A check that lasts as long as the fetch timeout cannot start an election sooner, so it needs no
- * frequent timer.
+ * How often to wake up during a check. Short steps serve to notice a silent leader before the fetch
+ * timeout does. If the check's own timeout is just as long, one step is enough.
  */
 function stepMs({ timeouts }: Core): number {
   return timeouts.leaderCheckTimeoutMs < timeouts.fetchTimeoutMs

@@ -81,8 +81,9 @@ export interface Leader {
   readonly progress: LeaderProgress;
   readonly announcements: Map<number, Announcement>;
   /**
-   * The last progress towards a commit: the high watermark or a voter below it has advanced, or a
-   * record was appended to a fully committed log.
+   * When the leader last got closer to a commit. That happens when a voter that lacks committed
+   * records, or is needed for the next commit, fetches from a higher offset. Serving a snapshot to
+   * a voter also counts, and so does the first append to a fully committed log.
    */
   progressAtMs: number;
   /** When the remaining voters are asked to confirm the read barrier as well. */

@@ -1,7 +1,10 @@
 /**
- * Replay: applies batches of metadata records to the state. A batch becomes visible as a whole, at
- * its last offset. A record that does not fit the state is a bug in the writer and aborts the
- * object.
+ * Applies metadata records to the state, which Kafka calls replay. On every controller,
+ * `ApplyingLog` passes each batch of the log to `applyingSteps`. `APPLIERS` lists the rows that
+ * each record type changes. The whole batch becomes visible at once, at its last offset.
+ *
+ * The leader has validated each change before writing it, so a record that does not fit the state
+ * is a bug, and fails an assertion.
  */
 
 import { assert, present } from "../base/assert.ts";
@@ -51,7 +54,7 @@ interface Application {
   readonly partitions: PartitionWriter;
 }
 
-/** The rows of this number of records are read together. */
+/** We prefetch the rows for this many records at a time. */
 const RECORDS_PER_READ = 64;
 
 const TRANSACTION_MARKERS: ReadonlySet<RecordName> = new Set([
@@ -97,8 +100,8 @@ export function* applyingSteps(store: VersionedStore, batch: MetadataBatch): Ste
 }
 
 /**
- * The totals of topics and partitions are not stored, so that the creation of a healthy topic
- * writes no further row.
+ * Updates the stored counts of offline, imbalanced and other marked partitions. The totals of
+ * topics and partitions are not stored, because every new topic would then write one more row.
  */
 function addMarkedCounts(edits: RowEdits, changes: CountChanges): void {
   if (changes.keepsMarkedCounts) return;
@@ -148,7 +151,7 @@ type Appliers = {
   ) => void;
 };
 
-/** The state changes of each record type. */
+/** How each record type changes the state. */
 const APPLIERS: Appliers = {
   topic: ({ partitions }, { topicId, name }) => partitions.addTopic(topicId, name),
   partition: ({ partitions }, data) => partitions.putPartition(data),

@@ -47,7 +47,7 @@ export class PeerEndpoints {
     return this.#bootstrapServers.map((_, index) => FIRST_BOOTSTRAP_ID - index);
   }
 
-  /** Adds those that are new, up to a limit. */
+  /** Adds the addresses that are not known yet, up to `MAX_BOOTSTRAP_SERVERS`. */
   addBootstrapServers(addresses: readonly Address[]): void {
     const servers = this.#bootstrapServers;
     for (const { host, port } of addresses) {
@@ -65,8 +65,8 @@ export class PeerEndpoints {
   }
 
   /**
-   * Forgets that address, because another controller has responded at it: it has several IP
-   * addresses, or is a load balancer.
+   * Forgets the address from `onLeaderReached`, because another controller has answered there. That
+   * happens with a load balancer, or a host name with several IP addresses.
    */
   onLeaderMissed(): void {
     this.#reached = null;

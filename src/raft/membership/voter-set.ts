@@ -1,7 +1,9 @@
 /**
- * The voters: from the newest KRaftVoters record of the log, committed or not, else from the latest
- * snapshot, else the bootstrap voters. Those are the initial voters of a dynamic quorum, the voters
- * of a static quorum, or none.
+ * Tracks who the voters are. They come from the newest KRaftVoters record in the log, even if it is
+ * not committed, or else from the latest snapshot.
+ *
+ * Until there is such a record, the "bootstrap voters" apply: the initial voters of a dynamic
+ * quorum, the configured voters of a static quorum, or none.
  */
 
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
@@ -46,7 +48,7 @@ export function endpointOn(
   return voter?.endpoints.find(({ name }) => name.toUpperCase() === wanted);
 }
 
-/** More than are removed within the five minutes for which a leader remembers an observer. */
+/** A leader lists an observer for five minutes. Far fewer voters than this leave in that time. */
 const MAX_REMOVED_VOTERS = 64;
 
 export class VoterSet {
@@ -54,7 +56,7 @@ export class VoterSet {
   readonly #snapshots: Snapshots;
   #voters: readonly Voter[];
   #sourceOffset = -1;
-  /** The voters that were removed last, as far as this replica has seen that since its start. */
+  /** The most recently removed voters. Removals from before this replica's start are not known. */
   #removed: readonly Voter[] = [];
 
   constructor(bootstrap: readonly Voter[], log: RaftLog, snapshots: Snapshots) {

@@ -47,7 +47,7 @@ export class ReadBarrierIds {
     this.#completed = id;
   }
 
-  /** The requests of an earlier epoch get no responses. */
+  /** Called by a new leader, which will get no responses to requests from an earlier epoch. */
   abandonRequests(): void {
     this.#requested = this.#completed;
   }

@@ -119,8 +119,8 @@ export class BatchTable {
   }
 
   /**
-   * The key of the first row in `[offset, endOffset)` that has other bytes than `rest` after
-   * `headerBytes`. Verifies nothing.
+   * Finds the first row in `[offset, endOffset)` whose bytes after `headerBytes` differ from
+   * `rest`. Returns its base offset, or `endOffset` if all match. The rows are not verified.
    */
   firstOther(offset: number, endOffset: number, headerBytes: number, rest: Uint8Array): number {
     const [row] = this.#sql.all(
@@ -155,8 +155,8 @@ export class BatchTable {
     const lastKey = Number(rows.at(-1)?.base_offset);
     this.#sql.exec("DELETE FROM raft_batch WHERE base_offset <= ?", lastKey);
     this.#overflow.delete({ key: 0, offset: 0 }, lastKey);
-    // SQLite does not find a row whose key is out of order, and the cleaner would delete it
-    // forever.
+    // A DELETE misses a row whose damaged key is out of order. Without this check, the cleaner
+    // would retry that row forever.
     const [left] = this.#sql.all("SELECT base_offset FROM raft_batch ORDER BY base_offset LIMIT 1");
     if (left !== undefined && rows.some((row) => row.base_offset === left.base_offset))
       throw rowDamage(Number(left.base_offset), "is out of order");
@@ -170,7 +170,9 @@ export class BatchTable {
     return decodeRow(whole === bytes ? columns : { ...columns, bytes: whole });
   }
 
-  /** Queries the sizes first to limit the memory. */
+  /**
+   * Reads about `maxBytes` of rows from offset `from`. Queries their sizes first, to limit memory.
+   */
   #page(from: number, maxBytes: number): Row[] {
     return this.#sql.all(
       `SELECT * FROM raft_batch WHERE base_offset >= ? AND base_offset <= ? ORDER BY base_offset LIMIT ${PAGE_ROWS}`,
@@ -179,9 +181,7 @@ export class BatchTable {
     );
   }
 
-  /**
-   * The offsets and sizes of the rows from `from` on that fit in `maxBytes`, but of at least one.
-   */
+  /** The offsets and sizes of the next rows that fit in `maxBytes`. The first row always counts. */
   #sizes(from: number, maxBytes: number): Row[] {
     const rows = this.#sql.all(
       `SELECT base_offset, length(bytes) AS size FROM raft_batch

@@ -1,7 +1,7 @@
 /**
- * The start of the log, the start of each epoch, and the offsets of the control batches. They
- * change only with an election or a cleaning, so they stay in memory, and one checksum in
- * `raft_start` covers them all. It also reveals missing rows.
+ * An index of the log: where the log starts, where each epoch starts, and where the control batches
+ * are. It rarely changes, so `SqlLog` keeps it in memory. One checksum in `raft_start` covers the
+ * whole index, and so also reveals a missing row.
  */
 
 import { DamageError } from "../../base/damage-error.ts";
@@ -39,7 +39,7 @@ export interface EpochStart {
 class Entries {
   readonly startOffset: number;
   readonly epochs: EpochStart[] = [];
-  /** From `startOffset` on. */
+  /** The base offsets of the control batches from `startOffset` on. */
   readonly controlOffsets: number[] = [];
   #epochsChecksum = 0;
   #controlChecksum = 0;
@@ -160,7 +160,7 @@ export class LogIndex {
     this.#hasChanged = false;
   }
 
-  /** This and the following changes require a flushed index, and write at once. */
+  /** Like `advanceStart` and `reset`, this needs a flushed index, and writes immediately. */
   truncate(endOffset: number): void {
     if (this.lastOffset < endOffset) return;
     this.#sql.exec("DELETE FROM raft_epoch WHERE start_offset >= ?", endOffset);

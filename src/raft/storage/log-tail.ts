@@ -8,7 +8,7 @@ import type { Batch } from "../../protocol/record-batch.ts";
 
 const MAX_BYTES = 1_000_000;
 const MAX_BATCHES = 1024;
-/** The objects of a batch take as much memory as the records of a new topic. */
+/** The memory for a batch's JavaScript objects, which can be as much as its records need. */
 const BYTES_PER_BATCH = 200;
 
 export class LogTail implements MeasuredCache {

@@ -69,8 +69,8 @@ export interface RaftLog {
    */
   readonly committedEndOffset: number;
   /**
-   * Only for a log that applies its records: the batch at which that has stopped, until it is
-   * truncated.
+   * The first batch that could not be applied to the state, until it is truncated. Only the
+   * controller's wrapper sets this.
    */
   readonly applyFailure?: ApplyFailure | null;
   /** Appends one batch. */
@@ -111,9 +111,9 @@ export interface StoredLog extends RaftLog {
    */
   scrub(fromOffset: number): number | null;
   /**
-   * Passes stored batches after `batch` that repeat its only record, much faster than `read`, but
-   * maybe not all of them. Returns the offset after them, at most `endOffset`, which must not
-   * exceed `storedEndOffset`.
+   * Skips the batches after `batch` that repeat its only record, such as the no-ops of an idle
+   * cluster. This is much faster than `read`, but may stop early. Returns the offset at which to
+   * continue, at most `endOffset`, which must not exceed `storedEndOffset`.
    */
   skipRepetitions?(batch: Batch, endOffset: number): number;
   /**
@@ -143,7 +143,7 @@ export function assertAppendable(
   log: Pick<RaftLog, "endOffset" | "lastEpoch">,
   batch: Batch,
 ): void {
-  // Without `assert`, which would format the messages for every batch.
+  // `assert` would format these messages for every batch, so throw directly.
   if (batch.baseOffset !== log.endOffset) {
     throw new AssertionError(
       `Cannot append at ${batch.baseOffset}: the log ends at ${log.endOffset}`,

@@ -153,8 +153,8 @@ export class SqlSnapshotStore implements SnapshotStore {
       key,
       position,
     );
-    // SQLite does not find a row whose key is out of order, and the cleaner would delete it
-    // forever.
+    // A DELETE misses a row whose damaged key is out of order. Without this check, the cleaner
+    // would retry that row forever.
     if (deleted.length === 0) throw invalidBatchRow();
     if (row.size === MAX_ROW_BYTES) this.#overflow.delete({ key, offset: position });
     return Number(row.size);

@@ -27,7 +27,7 @@ export class Snapshots {
   readonly #live: Snapshot[];
   readonly #deleted: Snapshot[];
   readonly #garbage: number[];
-  /** By key. */
+  /** When a client last read each snapshot, by the snapshot's key. */
   readonly #lastReadMs = new Map<number, number>();
   readonly #changed: Snapshot[] = [];
   #lastKey: number;

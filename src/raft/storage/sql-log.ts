@@ -147,8 +147,7 @@ export class SqlLog implements StoredLog {
     const record = bytes.subarray(BATCH_OVERHEAD_BYTES);
     const end = this.#table.firstOther(from, endOffset, BATCH_OVERHEAD_BYTES, record);
     if (end <= from || end > endOffset) return from;
-    // The query does not notice a missing row. The verified positions show whether one of another
-    // size is in between.
+    // The query would not notice a missing row, so check that the byte positions add up.
     const size = this.#rowAt(end - 1).endPosition - row.endPosition;
     return size === (end - from) * bytes.length ? end : from;
   }

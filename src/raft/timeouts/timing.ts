@@ -115,7 +115,7 @@ export function drawElectionBackoffMs(timing: RaftTiming, prng: Prng, rounds: nu
   return shortest + prng.below(Math.floor(shortest * 1.5) + 1);
 }
 
-/** The interval of BeginQuorumEpoch requests to a voter that does not fetch. */
+/** How often the leader sends BeginQuorumEpoch to a voter that is not fetching. */
 export function announceIntervalMs(timing: RaftTiming): number {
   return timing.fetchTimeoutMs / 2;
 }

@@ -11,9 +11,7 @@ const MAX_REMOVED = 1000;
 const MAX_REDATED = 100;
 const MAX_REDATED_BYTES = 262_144;
 
-/**
- * One step of the removal, or null when no key has expired; `again` is true when there may be more.
- */
+/** Removes the next batch of expired keys. Returns null if none has expired. */
 export function decideRemoveExpiredIdempotencyKeys(
   view: MetadataView,
   nowMs: number,
@@ -23,16 +21,17 @@ export function decideRemoveExpiredIdempotencyKeys(
 }
 
 interface ExpiryLimit {
-  /** The expiration of a response that is stored now with the longest retention. */
+  /** The latest plausible expiration: now plus the longest retention. */
   readonly latestMs: number;
-  /** How much later the clock of another leader may have made it. */
+  /** How far beyond `latestMs` an expiration may be, because leaders' clocks differ a little. */
   readonly toleranceMs: number;
   readonly epochAt: (offset: number) => number;
 }
 
 /**
- * A clock that was ahead has stored responses that would count against the limits for too long. One
- * step stores some of them again with the expiration `latestMs`; null when there are none.
+ * If a leader's clock was ahead, the responses that it stored would expire far too late, and count
+ * against the limits until then. Each call stores some of them again, expiring at `latestMs`.
+ * Returns null if there are none.
  */
 export function decideLimitIdempotencyExpiry(
   view: MetadataView,

@@ -1,6 +1,7 @@
 /**
- * Applies the records of idempotency keys: stored responses by principal and key, an index by
- * expiration, and the number and size of the responses in total and by principal.
+ * Applies the records that store and remove the responses for idempotency keys. Besides the
+ * response itself, each record updates an index by expiration time, and the count and size of the
+ * responses, both per principal and in total.
  */
 
 import { assert, present } from "../../base/assert.ts";

@@ -22,9 +22,12 @@ export interface Decision<Response> {
    */
   readonly groups?: readonly RecordGroup[] | undefined;
   readonly response: Response;
-  /** Why the records are written, where they do not show that themselves. */
+  /** Why the records are written, if the records themselves do not make that clear. */
   readonly cause?: BatchCause | undefined;
-  /** True when none of the removed ACLs is on the cluster. Their records have only an id. */
+  /**
+   * True if none of the removed ACLs is on the cluster resource. `changesAdmission` needs to know,
+   * and cannot tell from the records, which contain only an ID.
+   */
   readonly keepsClusterAcls?: boolean;
 }
 
@@ -66,10 +69,7 @@ export function errorFields(refusal: Refusal | null): {
   return { errorCode, errorMessage: message === null ? null : clipMessage(message) };
 }
 
-/**
- * Longer than any message that quotes no client input. A string in a response has at most 32,767
- * bytes.
- */
+/** Only a message that quotes client input gets this long. The protocol allows 32,767 bytes. */
 const MAX_MESSAGE_LENGTH = 1000;
 
 /** Truncates a message that quotes client input, so that it fits into a response. */

@@ -1,7 +1,7 @@
 /**
- * Messages of Kafka that the gateway rewords for HTTP clients. Kafka's responses have no field that
- * tells these errors from others with the same code, and Apache's controllers send them too. So the
- * decisions and the gateway share the words with which they begin.
+ * Kafka's error messages that the gateway rewords for HTTP clients. These errors share their code
+ * with others, so the gateway can recognize them only by their first words. The decisions and the
+ * gateway both take those words from here. Apache's controllers send the same text.
  */
 
 export const NOT_HOSTED = "This server does not host this topic";

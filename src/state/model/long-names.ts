@@ -1,7 +1,7 @@
 /**
- * Limits the names in new ACLs, configs, credentials and quotas, which Kafka does not. They are
- * part of the keys of rows, and the steps that read, write and prune the table are sized by the
- * number of rows.
+ * Limits the length of names in new ACLs, configs, credentials and quotas. Kafka has no such limit.
+ * We need it because these names become part of row keys, and we size each step of work on the
+ * table by its number of rows.
  */
 
 import { encodeUtf8 } from "../../base/byte-writer.ts";
@@ -16,8 +16,8 @@ export function isLongName(name: string): boolean {
 }
 
 /**
- * True when the record stores a name above the limit. Imported entries with such names can still be
- * deleted.
+ * Whether the record stores a name above the limit. A deletion never does, so imported entries with
+ * long names can still be deleted.
  */
 export function hasLongName(record: NewRecord): boolean {
   return namesOf(record).some((name) => isLongName(name ?? ""));

@@ -1,6 +1,7 @@
 /**
- * The stored state of the operation that moves replicas (docs/internals/operations.md). It stays
- * until the next one starts.
+ * The stored state of an operation: a long task that moves replicas, such as a decommission or a
+ * rebalance (docs/internals/operations.md). Only one runs at a time, and its state is kept until
+ * the next one starts.
  */
 
 import type { Uuid } from "../../base/uuid.ts";
@@ -43,7 +44,7 @@ export interface ThrottledBroker {
   readonly brokerId: number;
   readonly isLeader: boolean;
   readonly value: string;
-  /** The broker's own config, never the default of the cluster. */
+  /** The value to restore: the broker's own earlier config, or null if it used the default. */
   readonly previous: string | null;
 }
 
@@ -55,45 +56,44 @@ export interface Blocker extends OfPartition {
 export interface OperationState {
   readonly operationId: Uuid;
   /**
-   * Of the request that has set the goal. It differs from `operationId` after the extension of a
-   * decommission.
+   * The ID of the request that set the current goal. It equals `operationId`, unless a later
+   * request has added brokers to a decommission.
    */
   readonly requestId: Uuid;
   readonly kind: "decommission" | "rebalance" | "repair" | "replication-factor" | "assignments";
-  /** For the history, for example "the decommission of broker 3". */
+  /** How messages name the operation, for example "the decommission of broker 3". */
   readonly description: string;
-  /** Of a decommission. */
+  /** For a decommission, the brokers to empty. */
   readonly brokerIds: readonly number[];
-  /** Both of a change of the replication factor. */
+  /** For a change of the replication factor, the topic. Its new factor is in the next field. */
   readonly topicId: Uuid;
   readonly replicationFactor: number;
-  /** The scope of the goal. An empty list sets no limit. */
+  /** These three lists limit what may move, and where. An empty list sets no limit. */
   readonly topics: readonly string[];
   readonly excludeTopics: readonly string[];
   readonly toBrokerIds: readonly number[];
-  /** A move with another risk does not start, also if a later plan has it. */
+  /** The risks that the operator has accepted. A move with any other risk does not start. */
   readonly acceptedRisks: readonly string[];
   /**
-   * The number of pages with the targets that the operator has listed. Without any, the controller
-   * plans the moves.
+   * How many pages of assignments the operator has listed. If 0, the controller plans the moves.
    */
   readonly targetPages: number;
-  /** Whether a further request has to complete that list. */
+  /** True while more of those assignments are still to come in another request. */
   readonly awaitsTargets: boolean;
   readonly principal: string;
   readonly startedMs: number;
-  /** -1 until the end. */
+  /** -1 until the operation ends. */
   readonly endedMs: number;
   readonly state: "running" | "paused" | "cancelling" | "completed" | "cancelled";
   readonly pauseReason: string | null;
   /** The last Raft epoch in which the operation ran. A large gap reveals a restore. */
   readonly epoch: number;
-  /** For each broker and direction; 0 for no throttle. */
+  /** The replication throttle for each broker and direction, or 0 for none. */
   readonly rateBytesPerSecond: number;
   readonly maxMovesPerBroker: number;
   /**
-   * The brokers that could get replicas at the start. Later plans use the same, also while one of
-   * them restarts.
+   * The brokers that could receive replicas when the operation began. Later plans keep using them,
+   * even while one is restarting.
    */
   readonly destinationIds: readonly number[];
   /**
@@ -108,7 +108,7 @@ export interface OperationState {
   readonly throttledTopics: readonly ThrottledTopic[];
   readonly throttledBrokers: readonly ThrottledBroker[];
   readonly blockedCount: number;
-  /** The first ones. */
+  /** The first few of the `blockedCount` blockers. */
   readonly blockers: readonly Blocker[];
 }
 

@@ -1,7 +1,7 @@
 /**
- * The commands and options that messages of the state machine recommend, as a message shows them.
- * A message reaches Kafka's tools and HTTP clients unchanged, so it must name its remedy itself.
- * The decisions choose a remedy, and only this file knows how the command line spells it.
+ * The `quorate` commands and options that error messages recommend. A message reaches Kafka's tools
+ * and HTTP clients unchanged, so it has to include its remedy. The decisions choose the remedy, and
+ * this file spells it, so that they need not know the command line's syntax.
  */
 
 function command(words: string): string {

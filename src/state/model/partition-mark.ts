@@ -1,6 +1,8 @@
 /**
- * Marks of partitions. The index by mark finds the few partitions that need an action, such as an
- * election, without reading all of them.
+ * A mark is a condition of a partition, such as "leaderless" (see `PartitionMark`). The state
+ * indexes partitions by mark and by broker, so that an election, for example, can find the few
+ * partitions that need it without reading all of them. This file decides which index entries a
+ * partition has.
  */
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
@@ -46,7 +48,7 @@ export function isUnderReplicated({
   return leader !== NO_LEADER && isr.length < replicas.length - addingReplicas.length;
 }
 
-/** In the order of their stored bits. */
+/** The order matters, because it determines the bit that is stored for each mark. */
 const MARKS: readonly PartitionMark[] = [
   "reassigning",
   "elr",
@@ -74,7 +76,7 @@ export function hasMark(mark: PartitionMark, partition: PartitionState): boolean
   return marks.includes(mark);
 }
 
-/** The marks of at least one of the partitions, each once. */
+/** The distinct marks that occur in any of the partitions. */
 export function marksOf(partitions: readonly (PartitionState | null)[]): PartitionMark[] {
   const marks: PartitionMark[] = [];
   for (const partition of partitions) if (partition !== null) addMarks(marks, partition);
@@ -89,7 +91,7 @@ export function isIndexedBy(brokerId: number, { replicas, elr }: PartitionState)
   return replicas.includes(brokerId) || elr.includes(brokerId);
 }
 
-/** The brokers of all the partitions. */
+/** The brokers that are a replica or an ELR member of any of the partitions. */
 export function brokersOf(partitions: readonly (PartitionState | null)[]): Set<number> {
   const brokers = new Set<number>();
   for (const partition of partitions) {

@@ -1,7 +1,9 @@
 /**
- * Which replicas of a partition still have their data, and which of them probably has the most. A
- * survivor is a replica that is not emptied. The controller sees no log ends, so the ranking uses
- * the order in which the replicas left the ISR.
+ * Tells which replicas of a partition still have their data, and which probably has the most. A
+ * replica is "emptied" if it has lost its disk, and is otherwise a "survivor".
+ *
+ * The controller cannot see where the replicas' logs end. It assumes that the later a replica left
+ * the ISR, the more it has.
  */
 
 import { NO_LEADER, type NodeConfig, type PartitionState } from "./metadata-view.ts";
@@ -57,9 +59,9 @@ export function eligibleReplicas({
 }
 
 /**
- * True when the partition is offline, an eligible replica is emptied, and another replica is not.
- * An index stores this, so it cannot depend on which brokers are registered. It includes every
- * partition that the veto keeps offline.
+ * Whether the partition is offline, an eligible replica is emptied, and some other replica is not.
+ * This covers every partition that `partitions/emptied-veto.ts` keeps offline. The result is stored
+ * in an index, so it must not depend on which brokers are registered.
  */
 export function awaitsSurvivor(partition: PartitionState): boolean {
   if (partition.leader !== NO_LEADER || partition.history === undefined) return false;

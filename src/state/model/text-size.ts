@@ -1,25 +1,25 @@
 /**
- * Measures texts whose length clients choose, so that pages and the work budget count their size
- * and not only their number.
+ * Estimates the size of items such as configs and ACLs. Clients can put very long strings in them,
+ * so counting items is not enough to bound a page of results or the work of an event.
  */
 
 import { countSteps, type Steps } from "../../base/steps.ts";
 
-/** A page ends with the item at which it has this size. */
+/** A page of results ends once its items add up to this size. */
 export const MAX_PAGE_SIZE = 1024 * 1024;
-/** The limits on the number of items cover this much text in each. */
+/** Limits on the number of items already allow for this many bytes of text in each. */
 const ORDINARY_ITEM_SIZE = 512;
 /** Parsing and serializing this much takes about one unit of the work budget. */
 export const SIZE_PER_STEP = 128;
 const NOT_PRINTABLE_ASCII = /[^ -~]/;
 /** JSON needs six bytes for a control character. */
 const MAX_CHARACTER_SIZE = 6;
-/** A number or a short name of a field, with its punctuation. */
+/** The bytes that we assume for a number or a short field name, including punctuation. */
 const SIZE_PER_VALUE = 8;
-/** About the memory of an ordinary config or ACL in a response that is not encoded yet. */
+/** The approximate memory for an ordinary config or ACL in a response, before it is encoded. */
 export const RESPONSE_ENTRY_BYTES = 256;
 
-/** About the bytes that the texts in an item take as JSON, beyond those of an ordinary item. */
+/** Estimates by how many bytes of JSON an item's strings exceed `ORDINARY_ITEM_SIZE`. */
 export function excessSize(item: unknown): number {
   return Math.max(textSize(item) - ORDINARY_ITEM_SIZE, 0);
 }
@@ -47,7 +47,7 @@ export function exceedsSize(value: unknown, maxSize: number): boolean {
   return exceeds(value);
 }
 
-/** About the bytes that the texts in a value take as JSON. */
+/** Estimates how many bytes the strings in a value take as JSON. */
 export function textSize(value: unknown): number {
   if (typeof value === "string")
     return value.length * (NOT_PRINTABLE_ASCII.test(value) ? MAX_CHARACTER_SIZE : 1);

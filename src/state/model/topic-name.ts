@@ -57,14 +57,14 @@ export function canCollide(name: string): boolean {
 }
 
 /**
- * A requested name for a message that a response repeats for each partition. No valid name is
- * shortened.
+ * Shortens an overlong name for an error message, which a response may repeat for every partition.
+ * A valid name is never shortened.
  */
 export function quotedTopicName(name: string): string {
   return name.length <= MAX_LENGTH + "...".length ? name : `${name.slice(0, MAX_LENGTH)}...`;
 }
 
-/** For the message about a partition that a topic lacks. */
+/** Says which partitions a topic has, for the error about an unknown partition. */
 export function partitionRangeText(partitionCount: number): string {
   return `The topic has ${partitionCount === 1 ? "only partition 0" : `partitions 0 to ${partitionCount - 1}`}.`;
 }

@@ -47,7 +47,7 @@ export interface TopicPolicy {
  */
 export interface TopicExemption {
   readonly topicId: Uuid;
-  /** In the time of the quorum. */
+  /** When the exemption ends, by the quorum's clock. */
   readonly expirationMs: number;
 }
 
@@ -71,21 +71,21 @@ export interface ChangedConfig {
 }
 
 /**
- * Applies the policies to the changes of one request, in their order. A decision gets none if the
- * cluster has no policy.
+ * Checks the changes of one request against the policies, in order. If the cluster has no policies,
+ * the decision does not get a guard.
  */
 export interface PolicyGuard {
   checkingCreation(name: string, shape: TopicShape, configs: ReadonlyMap<string, string>): Check;
   checkingPartitions(name: string, before: number, after: number): Check;
   checkingFactor(name: string, before: number, after: number): Check;
   checkingDeletion(name: string, topicId: Uuid): Check;
-  /** For any other change that discards messages. `problem` says which ones. */
+  /** Checks any other change that discards messages. `problem` says which messages. */
   checkingDiscard(name: string, topicId: Uuid, problem: string): Check;
-  /** For valid changes of any resource. Later checks assume that the accepted ones are made. */
+  /** Checks config changes that are otherwise valid. Later checks assume that they were made. */
   checkingConfigs(resource: ChangedResource, changes: readonly ChangedConfig[]): Check;
   /**
-   * To be called for each accepted change of the number of partitions, which is 0 for a topic that
-   * does not exist.
+   * Call this for each accepted change to a topic's partition count. The count is 0 before a
+   * creation and after a deletion.
    */
   onResized(name: string, before: number, after: number): void;
 }

@@ -39,7 +39,7 @@ function* loading(
   batches: Iterable<Batch>,
   lastOffset: number,
 ): Steps<void> {
-  // Deletes the rows of the previous state.
+  // Let the store finish deleting the rows of the previous state.
   yield* writing(store);
   const part: Entry[] = [];
   let size = 0;

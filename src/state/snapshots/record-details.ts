@@ -1,7 +1,8 @@
 /**
- * State that follows from the history of the log, and that Kafka's records in a snapshot cannot
- * express. It is stored in a tagged field of a NoOpRecord directly after the record of its broker,
- * config or partition. Other readers skip it (KIP-482).
+ * Some of our state is derived from the history of the log, such as the offset at which a broker
+ * registered. Kafka's snapshot records have no field for it. A snapshot therefore carries these
+ * details in the tagged fields of a NoOpRecord, directly after the record of the broker, config or
+ * partition. Kafka skips tags that it does not know (KIP-482).
  */
 
 import { present } from "../../base/assert.ts";
@@ -45,7 +46,7 @@ export const DETAILS = schema("NoOpRecord", "0", "0+", {
 
 export type RecordDetails = Decoded<typeof DETAILS>;
 
-/** A NoOpRecord without its body, which is the number of tagged fields. */
+/** The header of a NoOpRecord. We cut off its one-byte body, the count of tagged fields. */
 const FRAME = encodeRecord({ type: "noOp", version: NO_OP_VERSION, data: {} }).slice(0, -1);
 
 /** Encodes details as the value of a record. */
@@ -60,8 +61,8 @@ export function decodeDetails(value: Uint8Array): RecordDetails | null {
 }
 
 /**
- * A record of a snapshot as it is applied. The history of a partition decides its marks, so it
- * cannot be added afterwards.
+ * Adds the replica history to a partition record before it is applied. The history affects the
+ * partition's marks, so unlike the other details, it cannot be added afterwards.
  */
 export function withHistory(record: MetadataRecord, details: RecordDetails | null): MetadataRecord {
   if (record.type !== "partition" || details === null) return record;

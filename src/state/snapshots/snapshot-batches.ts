@@ -21,7 +21,7 @@ export interface SnapshotOptions {
   readonly nowMs: number;
 }
 
-/** Only a batch with a single record is larger. */
+/** The size limit for the records of a batch. A larger record gets a batch to itself. */
 const BATCH_BYTES = 60_000;
 
 /**

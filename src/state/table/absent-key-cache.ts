@@ -1,6 +1,7 @@
 /**
- * Caches ranges of keys without live rows. A decision looks for a name before it creates it, and
- * names that are created in sequence mostly fall into one gap between existing ones.
+ * Remembers "gaps": ranges of keys that are known to have no live row. Before a decision creates a
+ * name, it checks that the name is free. Sequential names such as `orders-1` and `orders-2` mostly
+ * fall into the same gap, so one query answers many such checks.
  */
 
 import type { KeyRange, RowKey } from "./rows/row-key.ts";
@@ -11,9 +12,9 @@ interface Limits {
   readonly keyLength: number;
 }
 
-/** A client can ask for any name, also without a permission. */
+/** The cache needs limits, because even an unauthorized client can look up any name. */
 const DEFAULT_LIMITS: Limits = { gaps: 1024, keyLength: 1024 };
-/** Of all keys that were added since the cache was empty. */
+/** The cache is cleared once the keys added to it reach this total length. */
 const MAX_CHARACTERS = 4_000_000;
 
 export class AbsentKeyCache {
@@ -40,8 +41,8 @@ export class AbsentKeyCache {
   }
 
   /**
-   * The parts of a range that are outside of the gaps, in order. Gaps may be added inside the part
-   * that was returned last.
+   * Yields the parts of a range that are not in any gap, in order. While iterating, the caller may
+   * add gaps inside the part that it has just received.
    */
   *outside({ start, end }: KeyRange): Iterable<KeyRange> {
     for (let from = start; from < end; ) {
@@ -69,8 +70,8 @@ export class AbsentKeyCache {
   }
 
   /**
-   * Removes keys that have been written, which are sorted, from the gaps. Only the part of a gap
-   * behind its last written key is kept: sequential names continue there.
+   * Shrinks the gaps after rows were written. `keys` must be sorted. We keep only the part of a gap
+   * after its last written key, because that is where sequential names continue.
    */
   invalidate(keys: readonly RowKey[]): void {
     let kept = 0;

@@ -3,10 +3,7 @@
 import type { AclScope } from "../model/metadata-view.ts";
 import { KeyRanges } from "./rows/row-key.ts";
 
-/**
- * Sorts scopes in the order of their ACLs, and drops those that are equal to another one or a part
- * of it.
- */
+/** Sorts scopes in the order of their ACLs, and drops any scope that another one covers. */
 export function disjointInOrder(scopes: Iterable<AclScope>): AclScope[] {
   const ranges = Array.from(scopes, (scope) => ({ scope, ...KeyRanges.aclsIn(scope) }));
   ranges.sort((a, b) => Number(a.start > b.start) - Number(a.start < b.start));

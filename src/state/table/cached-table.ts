@@ -1,6 +1,7 @@
 /**
- * Reads the table behind the write-behind buffer up to its end offset, and caches its newest rows
- * and the gaps between them.
+ * A read cache between `WriteBehindStore` and the SQLite table. It remembers recently read rows,
+ * and ranges of keys that have no live row. Only the table's newest state is cached, so reads at
+ * older offsets go straight to SQLite.
  */
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
@@ -10,10 +11,7 @@ import type { RowVersion } from "./row-buffer.ts";
 import { KEYS_END, type KeyRange, onlyKey, type RowKey } from "./rows/row-key.ts";
 import type { Row, VersionedStore } from "./versioned-store.ts";
 
-/**
- * Gets a range without a live row, and the number of deleted rows that a scan has stepped over in
- * it.
- */
+/** Called when a scan has skipped `count` deleted rows in a range that has no live row. */
 export type OnDeleted = (range: KeyRange, count: number) => void;
 
 /** The underlying table, which accepts versions of different offsets at once. */
@@ -42,7 +40,7 @@ export interface BulkStore
    * The first key after `key`, or null. Keys without a live row at the end offset may be omitted.
    */
   keyAfter(key: RowKey): RowKey | null;
-  /** The result of `get`, or without a row that of `keyAfter`. */
+  /** Returns the row like `get`. If there is none, returns the next key like `keyAfter`. */
   seek(key: RowKey, atOffset: number): Row | RowKey | null;
   /**
    * Writes versions beyond the end offset. `endOffset` becomes the new end when it is higher than
@@ -53,8 +51,8 @@ export interface BulkStore
   /** Lowers the end offset, and leaves the versions beyond it. */
   lowerEnd(endOffset: number): void;
   /**
-   * Deletes versions beyond the end offset from a part of the keys: those from `start` on. Returns
-   * where the rest starts.
+   * Deletes some of the versions beyond the end offset, beginning at the key `start`. Returns the
+   * key at which to continue, or null when done.
    */
   deleteBeyondEnd(start: RowKey): RowKey | null;
 }
@@ -66,9 +64,12 @@ const MAX_RECENT_KILOBYTES = 4096;
 /** Larger rows are not kept in memory. Reading them is cheap compared with decoding them. */
 const MAX_ROW_KILOBYTES = 8;
 const kilobytesOf = ({ key, value }: Row): number => 1 + ((key.length + value.length) >> 10);
-/** A scan steps over fewer deleted rows than this faster than it starts again behind them. */
+/** For a shorter run of deleted rows, stepping over them is faster than starting a new scan. */
 const MIN_SKIPPED_ROWS = 16;
-/** Enough for the deletions in the default history, half of whose records create the rows. */
+/**
+ * Enough for all deletions in a history of the default length, where at most half of the records
+ * can be deletions.
+ */
 const SKIPPED_RANGES = { gaps: 8192, keyLength: Number.POSITIVE_INFINITY };
 
 export class CachedTable {
@@ -76,7 +77,7 @@ export class CachedTable {
   /** Keys without a live row in the table. */
   readonly #absent = new AbsentKeyCache();
   /**
-   * Long runs of deleted rows in the table. Unlike in `#absent`, the lookups of clients do not
+   * Long runs of deleted rows. They are kept apart from `#absent` so that client lookups cannot
    * evict them.
    */
   readonly #deleted = new AbsentKeyCache(SKIPPED_RANGES);
@@ -111,7 +112,7 @@ export class CachedTable {
     return rows.map((row) => (row === undefined ? (read[next++] ?? null) : row));
   }
 
-  /** Skips known ranges of deleted rows: a scan of the table steps over each of them. */
+  /** Scans a range. Known runs of deleted rows are left out, as SQLite would visit each row. */
   scan(range: KeyRange, atOffset: number, limit: number): Row[] {
     if (!this.#isNewest(atOffset)) {
       return this.#table.scan(range, atOffset, limit, (_, count) => {
@@ -122,7 +123,7 @@ export class CachedTable {
     if (unknown === undefined || limit <= 0) return [];
     const { start } = unknown;
     const { end } = range;
-    // Each change of an index scans for the first list from its page on.
+    // One-row scans are worth caching, because every index change uses one to find its list.
     const known = limit === 1 ? this.#recent.get(start) : undefined;
     if (known !== undefined) return [known];
     const rows = this.#scanNewest({ start, end }, this.#tableOffset(atOffset), limit);
@@ -138,7 +139,7 @@ export class CachedTable {
     return rows;
   }
 
-  /** The end of the first part of a range that a scan for one row reads from memory. */
+  /** The key up to which a one-row scan of this range can be answered from memory. */
   cachedEnd(range: KeyRange, atOffset: number): RowKey {
     if (!this.#isNewest(atOffset)) return range.start;
     const [unknown] = this.#absent.outside(range);
@@ -151,7 +152,7 @@ export class CachedTable {
     return this.#table.lastWriteOffset(range, this.#tableOffset(atOffset));
   }
 
-  /** Forgets what is known about these keys, which are sorted, after a write of their rows. */
+  /** Forgets what is cached about keys that have just been written. `keys` must be sorted. */
   invalidate(keys: readonly RowKey[]): void {
     this.#absent.invalidate(keys);
     this.#deleted.invalidate(keys);
@@ -167,7 +168,7 @@ export class CachedTable {
     this.#recent.clear();
   }
 
-  /** The rows beyond the end of the table belong to an unfinished write. */
+  /** Caps an offset at the table's end, because later rows belong to an unfinished write. */
   #tableOffset(atOffset: number): number {
     return Math.min(atOffset, this.#table.endOffset - 1);
   }
@@ -177,14 +178,15 @@ export class CachedTable {
     return atOffset >= this.#table.endOffset - 1;
   }
 
-  /** A row of the table, or null if it does not exist; undefined when only the table knows. */
+  /** Returns the cached row, null if it is known not to exist, or undefined on a cache miss. */
   #inMemory(key: RowKey, atOffset: number): Row | null | undefined {
     if (!this.#isNewest(atOffset)) return undefined;
     return this.#recent.get(key) ?? (this.#absent.has(key) ? null : undefined);
   }
 
   /**
-   * Rows that are read together fill their slabs. A single one would retain a slab of other data.
+   * Caches a copy of a row that was read alone. The original is a view into a shared buffer
+   * (`byte-slab.ts`), and would keep all of that buffer in memory.
    */
   #keepSingle(row: Row): void {
     this.#keep({ ...row, value: withoutSlab(row.value) });
@@ -210,8 +212,8 @@ export class CachedTable {
   }
 
   /**
-   * Remembers that the table has no live row from `start` to `end`. Without deleted rows in between
-   * there is nothing to skip.
+   * Remembers that the table has no live row from `start` to `end`. If `end` is the very next key,
+   * a later scan has no deleted rows to skip, so we do not bother.
    */
   #rememberAbsent(start: RowKey, end: RowKey): void {
     if (start >= end || this.#absent.has(start)) return;

@@ -1,7 +1,9 @@
 /**
- * Counts the committed topics and partitions exactly. The first request starts a full count in
- * small steps; after that the changes of each batch keep the counts up to date. The counts are in
- * memory only, so that they cost no row and no time at startup.
+ * Keeps an exact count of the committed topics and partitions. The counts are only in memory, so
+ * they cost no row writes and no time at startup.
+ *
+ * The first request for them starts a full count, which runs in small steps. After that, the
+ * changes of each committed batch keep them up to date.
  */
 
 import { isPause } from "../../base/steps.ts";
@@ -47,7 +49,7 @@ export class ClusterCounter {
   #forgottenOffset = -1;
   #lastChanges = new CountChanges();
   #full: FullCount | null = null;
-  /** The result of the full count, without the changes that `#added` had at that time. */
+  /** The full count minus `#added` at the time. Adding `#added` gives the current counts. */
   #base: ClusterCounts | null = null;
   #nextStepMs = Number.POSITIVE_INFINITY;
 
@@ -115,8 +117,8 @@ export class ClusterCounter {
   }
 
   /**
-   * The counts at a committed offset, without reading the state. Null for an old offset, and until
-   * the full count, which this starts, is complete.
+   * The counts at a recent committed offset, without reading the state. Returns null if the offset
+   * is too old, or if the full count is not complete. Starts that count if necessary.
    */
   countsAt(offset: number, committedView: () => MetadataView, nowMs: number): ClusterCounts | null {
     if (this.#base === null) {

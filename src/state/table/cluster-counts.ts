@@ -1,6 +1,6 @@
 /**
- * The numbers of topics and partitions, of partitions without a leader or with another than the
- * preferred one, and of elections, as defined by Apache's ControllerMetricsChanges and TopicDelta.
+ * Counts topics, partitions, unhealthy partitions and elections. The definitions follow Apache's
+ * ControllerMetricsChanges and TopicDelta.
  */
 
 import {
@@ -80,7 +80,7 @@ export class CountChanges implements ClusterCounts {
     this.topics += 1;
   }
 
-  /** `removePartitions` subtracts its partitions, page by page. */
+  /** Counts only the topic itself. Call `removePartitions` for each of its pages. */
   removeTopic(): void {
     this.topics -= 1;
   }

@@ -1,4 +1,4 @@
-/** Rows with the number of other rows, so that reads need not scan them. */
+/** Maintains rows that count other rows, such as tokens, so that a read need not scan them all. */
 
 import { assert } from "../../base/assert.ts";
 import type { RowEdits } from "./row-edits.ts";

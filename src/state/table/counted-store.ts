@@ -1,5 +1,6 @@
 /**
- * Counts the reads and writes of the metadata state against the work budget of the current event.
+ * Wraps the state's store, and charges each read and write to the current event's work budget
+ * (`base/work-budget.ts`). Long tasks then pause in time without counting rows themselves.
  */
 
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
@@ -8,12 +9,13 @@ import { chunksFrom, isGrowing } from "./rows/growing-rows.ts";
 import { type KeyRange, KeyRanges, type RowKey } from "./rows/row-key.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
 
-/** Fewer rows are not worth a statement. */
+/** The fewest rows to write at a time, however small the budget is. */
 const MIN_FLUSHED_ROWS = 32;
 /**
- * Rows whose ranges are scanned without a pause, and whose deletion needs a permission on the
- * cluster: ACLs, quotas, SCRAM credentials, registrations, and configs of brokers and client
- * metrics. The history has to keep few of their tombstones, so each counts as 40 KB or more.
+ * Keys whose ranges are scanned without a pause: ACLs, quotas, SCRAM credentials, registrations,
+ * and the configs of brokers and client metrics. Many tombstones would make such a scan slow. We
+ * therefore count each as about 40 KB or more in `writtenBytes`, so that the history is pruned
+ * sooner. Deleting these rows needs a permission on the cluster.
  */
 const SCANNED_AT_ONCE =
   /^(?:acl-on|client-quota|scram-credential|broker|controller|config\/(?:4|16))\//;
@@ -23,7 +25,7 @@ const tombstoneBytes = (key: RowKey): number =>
 export class CountedStore implements VersionedStore {
   readonly #store: VersionedStore;
   readonly #budget: WorkBudget;
-  /** The keys and values of all rows that were put since the start, which limit the history. */
+  /** The size of all rows written since the start. `history-size.ts` limits the history by it. */
   writtenBytes = 0;
 
   constructor(store: VersionedStore, budget: WorkBudget) {
@@ -59,7 +61,7 @@ export class CountedStore implements VersionedStore {
     this.#store.limitMemory?.(maxBytes);
   }
 
-  /** A part takes half of the budget by default. */
+  /** Writes some of the buffered rows, by default as many as half an event's budget allows. */
   writeDue(
     maxRows = Math.max(this.#budget.units / 2 / WorkCost.FLUSH_ROW, MIN_FLUSHED_ROWS),
   ): number {
@@ -146,7 +148,7 @@ export class CountedStore implements VersionedStore {
 
   #countScan(range: KeyRange, limit: number, rows: readonly Row[], deletionsBefore: number): void {
     const deletions = (this.#store.scannedDeletions ?? 0) - deletionsBefore;
-    // The search for a list that has changed lately is answered from memory.
+    // Finding a recently changed list is answered from memory, so do not charge it as a scan.
     const isLookup = limit === 1 && this.#isBuffered(rows[0] ?? null);
     this.#budget.spend((isLookup ? 0 : WorkCost.SCAN) + WorkCost.DELETED_ROW * deletions);
     this.#countKey(range.start);
@@ -156,7 +158,7 @@ export class CountedStore implements VersionedStore {
     }
   }
 
-  /** A client can name a resource of 32 KB, whose escaped key has three times that size. */
+  /** Charges for a long key. A client can send a name of 32 KB, and escaping can triple that. */
   #countKey(key: RowKey): void {
     this.#budget.spend(WorkCost.ROW_KILOBYTE * Math.floor(key.length / 1024));
   }

@@ -1,8 +1,8 @@
 const MAX_SIZE = 64;
 
 /**
- * Groups items that are read together. The groups grow from one item to 64, because the consumer
- * may need only the first items. An item is taken from `items` when its group is.
+ * Splits items into groups of 1, 2, 4 and so on up to 64, for reading in bulk. The groups start
+ * small because the caller may need only the first few items. `items` is consumed lazily.
  */
 export function* growingGroups<T>(items: Iterable<T>): Generator<readonly T[]> {
   let size = 1;

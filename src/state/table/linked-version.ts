@@ -1,12 +1,16 @@
 /**
- * The versions in the state table form a chain in the order of key and offset: the column `link` of
- * each has the position of the next one, and checksums. One intact version therefore proves that
- * nothing exists between it and the next one, however SQLite has found it. DNSSEC proves absence in
- * the same way (RFC 4034, NSEC).
+ * Lets a read prove that a row is really absent, and not just hidden by a damaged key.
+ * docs/internals/storage.md#proving-that-a-row-is-absent has an example.
  *
- * A link is: the checksum of the rest of the link, the key and the offset; the checksum of the
- * value; the length of the value plus 1, or 0 for a tombstone; the length of the key; the next
- * offset; the next key, without the prefix that it shares.
+ * All versions in a table form a chain, sorted by key and offset. Each version's `link` column
+ * names the next version, so an intact link proves that nothing lies between the two. DNSSEC proves
+ * absence in the same way (RFC 4034, NSEC). A link contains:
+ * 1. a checksum of the rest of the link, the key and the offset;
+ * 2. a checksum of the value;
+ * 3. the value's length plus 1, or 0 for a tombstone;
+ * 4. the key's length;
+ * 5. the next version's offset;
+ * 6. the next version's key, without the prefix that both keys share.
  */
 
 import { assert } from "../../base/assert.ts";
@@ -34,7 +38,7 @@ export interface VersionSummary extends Position {
 /** A verified version of the table. */
 export interface LinkedVersion extends VersionSummary {
   readonly next: Position;
-  /** As it is stored. */
+  /** The encoded link, exactly as it is stored. */
   readonly link: Uint8Array;
   /** Null for a tombstone; undefined when it was not read. */
   readonly value: Uint8Array | null | undefined;
@@ -65,8 +69,8 @@ export function summaryOf({ key, offset }: Position, value: Uint8Array | null): 
 }
 
 /**
- * Names a position in an error. The rest of a key can be a name that the reader of the error must
- * not see.
+ * Describes a position for an error message. It gives only the kind of row, because the rest of the
+ * key may be a name that the reader is not allowed to see.
  */
 export function describePosition({ key }: Position): string {
   return key === "" ? "the first row" : `a row of kind ${key.split("/", 1)[0]}`;
@@ -102,7 +106,7 @@ export function packedVersion(hasValue: string): string {
   return `link || key || offset || iif(${hasValue}, ':' || ifnull(value, ''), ';')`;
 }
 
-/** Returns a whole value, from the bytes in its row. */
+/** Completes a large value, of which the row holds only the first `bytes`. */
 type Complete = (position: Position, bytes: Uint8Array) => Uint8Array;
 
 /** Decodes a concatenation of packed versions. Throws DamageError unless all of them are intact. */
@@ -137,7 +141,7 @@ function unpackVersion(reader: ByteReader, complete?: Complete): LinkedVersion {
   const hasValue = reader.int8() === WITH_VALUE;
   let value: Uint8Array | null | undefined = valueLength < 0 ? null : undefined;
   if (hasValue && valueLength >= 0) {
-    // A copy, because a cached row would keep the whole result in memory.
+    // Copy the value, or a cached row would keep the whole query result in memory.
     value = copyOf(reader.take(Math.min(valueLength, reader.remaining)));
     if (value.length < valueLength && complete) value = complete({ key, offset }, value);
     if (value.length !== valueLength || crc32c(value) !== valueChecksum) {

@@ -1,6 +1,6 @@
 /**
- * The rows that a batch changes. Each row is read at most once, changed in memory, and written once
- * at the last offset of the batch.
+ * Collects the row changes while one batch is applied. Each row is read at most once and changed in
+ * memory. At the end, `flushing` writes the changed rows at the batch's last offset.
  */
 
 import { complete, countSteps, type Steps } from "../../base/steps.ts";
@@ -27,7 +27,7 @@ interface Edit {
 }
 
 const KEYS_PER_SLICE = 256;
-/** A full window of deleted rows takes up to 13 ms when the table has large pages. */
+/** What scanning a full window costs. With large pages in the table, it can take 13 ms. */
 const STEPS_PER_WINDOW = 1000;
 /** Rows that one step encodes. */
 const ROWS_PER_STEP = 8;
@@ -45,7 +45,7 @@ export class RowEdits {
   /** The offset at which rows are read and written. */
   readonly offset: number;
   readonly #edits = new Map<RowKey, Edit>();
-  /** Rows that were read together and are not used yet. */
+  /** The rows that were read ahead, and have not been decoded yet. */
   #prefetched: Map<RowKey, Row | null> | null = null;
   /** The keys of edits that are not deletions, sorted; null until a range is looked up. */
   #live: RowKey[] | null = null;
@@ -179,8 +179,8 @@ export class RowEdits {
   }
 
   /**
-   * The keys of edited rows in a range. A batch that deletes 10,000 topics calls this for each,
-   * with up to 40,000 edits.
+   * The live edited keys in a range. They are kept sorted, because a batch that deletes 10,000
+   * topics calls this for each topic, with up to 40,000 edits.
    */
   #liveIn({ start, end }: KeyRange): RowKey[] {
     this.#live ??= [...this.#edits.values()]

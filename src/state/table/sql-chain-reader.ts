@@ -1,11 +1,11 @@
 /**
- * Verified reads of the state table. A damaged key can misdirect SQLite's search for any other key,
- * so no result of a statement is trusted: a version is accepted only if its link proves that it is
- * the wanted one (linked-version.ts). All functions throw DamageError otherwise.
+ * Reads versions from SQLite for `SqlVersionedStore`, and verifies them. One damaged key can
+ * misdirect SQLite's search for any other key, so we accept a version only if its link proves that
+ * it is the right one (`linked-version.ts`). Otherwise these functions throw DamageError.
  *
- * In workerd a row of a result costs about as much as a seek, so SQLite joins many versions into
- * one blob. It leaves out large keys and values, to stay below the limit of 2 MB. Whatever such a
- * blob lacks is read alone.
+ * In workerd, each result row costs about as much as a seek, so the queries concatenate many
+ * versions into one blob. They leave out large keys and values, to stay below the limit of 2 MB.
+ * `acceptOrRead` then fetches whatever is missing with a query of its own.
  */
 
 import { DamageError } from "../../base/damage-error.ts";
@@ -27,7 +27,7 @@ import { IN_ROW_BYTES, stateOverflow } from "./sql-state-end.ts";
 /** No version has a higher offset. */
 export const LAST_OFFSET = 2 ** 48;
 
-/** The most values in one blob. Without values, it has room for 1,024 versions. */
+/** How many values we read in one blob. Without values, a blob has room for 1,024 versions. */
 export const VALUES_PER_READ = 128;
 const MAX_JOINED_KEY_BYTES = 1024;
 
@@ -52,9 +52,10 @@ const MANY = perTable(
 );
 
 /**
- * For the start of a range and the following keys: the version at an offset, and the last one,
- * which links to the next key. Mostly they are the same. With a bare parameter as its limit, SQLite
- * would compile the statement again for each call.
+ * Walks the keys of a range. For each key it returns the version at the wanted offset, and the
+ * newest version, whose link names the next key. Usually they are the same.
+ *
+ * The limit is `? + 0` because a bare parameter makes SQLite recompile the statement on each call.
  */
 const BY_KEY = perTable(
   (table) => `WITH RECURSIVE keys(wanted) AS (
@@ -71,8 +72,8 @@ SELECT CAST(group_concat((
 );
 
 /**
- * One bit turns a text into a blob with the same bytes or back, which SQLite compares as another
- * value.
+ * Reads the versions after a position. It also checks the column types: one flipped bit can turn a
+ * text into a blob with the same bytes, which passes the checksum but compares differently.
  */
 const FOLLOWING = perTable(
   (table) => `SELECT CAST(group_concat(version, '') AS BLOB) AS packed FROM (
@@ -82,8 +83,8 @@ const FOLLOWING = perTable(
 );
 
 /**
- * SQLite continues a row of about this size on further pages, which makes a search among such rows
- * many times slower.
+ * From about this size, a row spills into SQLite's overflow pages, and searches among such rows
+ * become many times slower.
  */
 const LARGE_VERSION_BYTES = 900;
 const LARGE_VERSIONS_PER_WINDOW = 32;
@@ -107,8 +108,7 @@ export const WITH_VALUES: ReadOptions = { hasValues: true };
 export const WITHOUT_VALUES: ReadOptions = { hasValues: false };
 
 /**
- * The last version at or before a position. Its key is a smaller one if the row has no version
- * there.
+ * The last version at or before a position. If the row has none, this belongs to an earlier key.
  */
 export function versionAt(
   sql: ChainSql,
@@ -160,7 +160,7 @@ export function* versionsIn(
   const isInRange = (key: RowKey) => key < range.end && key < CHAIN_END.key;
   const values = Number(options.hasValues);
   let key = range.start;
-  // The start of a range is rarely a key, but counts as one.
+  // Ask for one more key, because the query counts the range's start, which is rarely a real key.
   for (let wanted = options.expected + 1; isInRange(key); wanted *= 2) {
     const count = Math.min(wanted, VALUES_PER_READ);
     const joined = query(sql, BY_KEY, key, range.end, count, atOffset, values, values, atOffset);
@@ -202,11 +202,11 @@ export function versionsFrom(
 }
 
 /**
- * Some key inside a range that follows about `count` versions, fewer if they are large, or the end
- * of the range.
+ * Returns the key that comes about `count` versions into a range, or earlier if they are large.
+ * Returns the end of the range if it has fewer versions.
  */
 export function keyAfterVersions(sql: ChainSql, { start, end }: KeyRange, count: number): RowKey {
-  // With a separate index, the size of the rows does not slow down a search.
+  // `state_page` has a separate index, so large rows do not slow down a search there.
   const measured = sql.table === "state" ? count : 0;
   const key = query(sql, NTH_IN_RANGE, start, end, measured, start, end, count)[0]?.key;
   if (key === undefined || (key > start && key < end)) return key ?? end;

@@ -1,8 +1,10 @@
 /**
- * The two tables of the state, each with its own chain of versions. Most rows are small, and
- * `state` stores them without a rowid, so that an insert writes one row. In such a table SQLite
- * loads a whole row for each comparison of its key. The growing rows have kilobytes, so they are in
- * `state_page`, which has a rowid and a separate index.
+ * The state is split over two SQLite tables, each with its own chain of versions
+ * (`linked-version.ts`). This file decides which key goes where.
+ *
+ * Most rows are small, and go in `state`. It has no rowid, so an insert writes only one row, but
+ * SQLite then loads a whole row to compare its key. That is too slow for the growing rows, which
+ * hold kilobytes. They go in `state_page`, which has a rowid and a separate index.
  */
 
 import type { Sql } from "../../base/sql.ts";
@@ -28,7 +30,7 @@ export function tableOf(key: RowKey): StateTable {
 
 const BORDERS = GROWING_RANGES.flatMap(({ start, end }) => [start, end]);
 
-/** Divides a range into consecutive parts, each of which belongs to the table of its start. */
+/** Splits a range into consecutive parts, so that each part lies in one table. */
 export function partsByTable({ start, end }: KeyRange): KeyRange[] {
   const starts = [start, ...BORDERS.filter((key) => start < key && key < end)];
   return starts.map((key, i) => ({ start: key, end: starts[i + 1] ?? end }));

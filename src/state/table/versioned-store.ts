@@ -1,7 +1,11 @@
 /**
- * The table of the metadata state: all versions of all rows, by key and offset. A read at an offset
- * returns the newest version at or below it. Keys are printable ASCII, so that text order equals
- * byte order.
+ * The interface of the table that holds the metadata state. It keeps the versions of each row by
+ * key and offset, and a read at an offset returns the newest version at or below it.
+ * docs/internals/storage.md#the-state has an example.
+ *
+ * A controller stacks three implementations: `CountedStore` charges the work budget,
+ * `WriteBehindStore` buffers new rows, and `SqlVersionedStore` stores them. Keys are printable
+ * ASCII, so that JavaScript and SQLite sort them alike.
  */
 
 import type { RowKey } from "./rows/row-key.ts";
@@ -25,7 +29,7 @@ export interface VersionedStore {
   /** The lowest offset that can be read. */
   readonly oldestOffset: number;
 
-  /** True when the store has discarded the rows of a build with another layout, or damaged ones. */
+  /** True if the store began empty because its rows were damaged or had a different layout. */
   readonly wasOutdated?: boolean;
 
   /**
@@ -119,8 +123,8 @@ export interface VersionedStore {
   setOldestOffset(offset: number): void;
 
   /**
-   * Deletes the versions that no read from `oldestOffset` on needs, from a part of the keys: those
-   * from `start` on. Returns where the rest starts; null at the end.
+   * Deletes some of the versions that are too old to be read, beginning at the key `start`. Returns
+   * the key at which to continue, or null when done.
    */
   prune(start: RowKey): RowKey | null;
 

@@ -103,14 +103,14 @@ export function targetsOf(record: MetadataRecord): readonly Target[] {
 }
 
 /**
- * The version of RememberedAnswerRecord with the offset and epoch of the change, which only
- * snapshots contain.
+ * From this version on, a RememberedAnswerRecord carries the offset and epoch of the original
+ * change. We use it when a response is written again, for example to a snapshot.
  */
 export const FIRST_VERSION_WITH_ORIGIN = 1;
 
 /**
- * The stored response in a record. Unless it comes from a snapshot, it lacks its offset, which is
- * that of the row.
+ * Decodes a stored response. If the record does not carry the offset of its change, the caller has
+ * to take it from the row.
  */
 export function storedResponseOf(record: MetadataRecord): Omit<StoredResponse, "offset"> {
   const { answer, expirationTimestamp, offset, epoch, ...change } = dataOf(

@@ -24,8 +24,8 @@ interface ConfigEntry {
   readonly name: string;
   readonly value: string;
   /**
-   * For a config from a snapshot: the offset at which it was set. Otherwise that is the offset of
-   * the row.
+   * The offset at which the config was set, if it was loaded from a snapshot. Otherwise the row's
+   * own offset tells that.
    */
   readonly offset?: number;
 }
@@ -87,10 +87,7 @@ export const responseTotalsRow = rowFormat(
 
 /** The totals of all stored responses. */
 export interface ResponseSummary extends ResponseTotals {
-  /**
-   * No response expires before this time. Scans begin here, because they would have to skip the
-   * deleted keys below.
-   */
+  /** No response expires before this time. Scans start here to avoid the deleted keys before it. */
   readonly noneExpiresBeforeMs: number;
 }
 
