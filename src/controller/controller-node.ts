@@ -1,7 +1,10 @@
 /**
- * The entry point of a controller: events in, effects out. A node is unformatted, recovering or
- * open (`node-state.ts`). This file has the course of a batch of events, which is the same in each
- * state. `part-order.ts` shows what an open node does in the steps of a batch.
+ * The entry point of a controller's logic. The host calls `handle` with a batch of events, and gets
+ * back the effects to perform, such as the responses to send.
+ *
+ * A node is unformatted, recovering or open (`node-state.ts`). This file routes each event, and
+ * runs the steps that surround a batch in all three states. `part-order.ts` shows what an open node
+ * does in those steps.
  */
 
 import type { Sql } from "../base/sql.ts";
@@ -28,8 +31,8 @@ export interface NodeWithParts extends ControllerNode {
 }
 
 /**
- * Consecutive events of these kinds are settled once, after the last one, so that a follower gets
- * all their records in one response instead of the first record alone.
+ * For a run of these events, the node settles only once, after the last. A follower then gets all
+ * the new records in one response, instead of only those of the first request.
  */
 const SETTLED_TOGETHER: ReadonlySet<NodeEvent["kind"]> = new Set(["bytes", "peer-request", "api"]);
 
@@ -121,7 +124,8 @@ export class QuorumNode implements NodeWithParts {
       isSettled = !SETTLED_TOGETHER.has(event.kind);
       if (isSettled) this.#state.settle(nowMs);
     }
-    // After all requests, because a heartbeat that has arrived renews the session of its broker.
+    // Timeouts come after all requests, so that a heartbeat in this batch renews its broker's
+    // session before the session can expire.
     const isDue = events.some(({ kind }) => kind === "tick");
     if (isDue) this.#state.onDeadline(nowMs);
     if (isDue || !isSettled) this.#state.settle(nowMs);

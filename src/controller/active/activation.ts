@@ -21,9 +21,9 @@ interface ActivationContext {
 }
 
 /**
- * The bootstrap records for a log without metadata (KIP-778), among them SCRAM credentials and the
- * first access token. None when the log has metadata, so that a revoked first token is not created
- * again.
+ * Returns the first records of a new cluster (KIP-778), including SCRAM credentials and the first
+ * access token. Returns nothing once the log has metadata, so a revoked first token never comes
+ * back.
  */
 export function missingBootstrapRecords(
   view: MetadataView,

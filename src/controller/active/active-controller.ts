@@ -46,7 +46,7 @@ interface ActiveParts extends PipelineParts {
   readonly listenerChecks: ListenerChecks;
 }
 
-/** Enough for the voters to fetch the first records of an epoch. */
+/** How long a leader counts as new: enough for the voters to fetch its first records. */
 const NEW_MS = 1000;
 
 export class ActiveController {
@@ -126,7 +126,8 @@ export class ActiveController {
   }
 
   /**
-   * Removes what has expired at the next deadline, instead of after the intervals of these tasks.
+   * Runs the tasks that remove expired data at the next deadline, without waiting for their
+   * intervals.
    */
   expireSoon(nowMs: number): void {
     this.#tasks.expireSoon(nowMs);

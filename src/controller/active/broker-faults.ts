@@ -1,7 +1,10 @@
 /**
- * Raises the faults about brokers whose problem is not visible in their own state: those that get
- * no metadata, those that are held, those with emptied replicas that must not lead, and those that
- * have the node ID of a voter.
+ * Tells operators about broker problems that a broker's registration does not show. After each
+ * batch of events, this raises or clears a fault for brokers that:
+ * - are ahead of our log, or have stopped applying metadata;
+ * - have all gone silent together, so that we are postponing their fencing;
+ * - have lost a disk, which keeps a partition offline;
+ * - use the node ID of a voter.
  */
 
 import { listedWithoutCount } from "../../base/name-list.ts";
@@ -22,12 +25,15 @@ interface BrokerFaultsParts {
   readonly replica: Pick<Replica, "isLeader">;
   readonly faults: Faults;
   readonly holdMs: number;
-  /** The findings of the active controller. */
+  /** What `BrokerMonitor` found in its last check. Undefined unless this controller is active. */
   readonly monitor: () => Findings | undefined;
 }
 
 const MAX_NAMED_BROKERS = 20;
-/** The broker exits at once, so the fault must last until its operator has had time to look. */
+/**
+ * A broker with a conflicting ID exits at once, so keep the fault long enough for an operator to
+ * see it.
+ */
 const CONFLICT_REPORT_MS = 5 * 60_000;
 
 export class BrokerFaults {
@@ -48,13 +54,17 @@ export class BrokerFaults {
     this.#conflictsMs.set(voterId, nowMs);
   }
 
-  /** A leader has periodic tasks and a follower fetches, so this needs no deadline. */
+  /**
+   * Updates the faults. This needs no timer, because periodic tasks and fetches cause regular
+   * events.
+   */
   endBatch(nowMs: number): void {
     const { guard, replica, monitor } = this.#parts;
     const { heldBrokers = [], stuckBrokers = [], emptiedBrokers = [] } = monitor() ?? {};
     const ahead = replica.isLeader ? guard.brokersAhead(nowMs) : [];
     this.#report("broker-ahead", ahead, nowMs);
-    // A broker that is ahead is stuck too, but the remedy of a restart could lose its messages.
+    // A broker that is ahead also looks stuck. Leave it out, because the remedy for a stuck broker
+    // is a restart, which could lose this broker's messages.
     this.#report("broker-stuck", without(stuckBrokers, ahead), nowMs);
     this.#report("brokers-silent", heldBrokers, nowMs, this.#holdNote);
     this.#report("replica-emptied", emptiedBrokers, nowMs);

@@ -1,7 +1,10 @@
 /**
- * Monitors the brokers for the active controller: fences those that the failure detector names, and
- * continues what one event has not finished, such as the removal of a broker from very many
- * partitions.
+ * Fences brokers that have failed. Several times per session timeout, or sooner if the failure
+ * detector asks for it, `ActiveController` queues one step of this monitor. Usually the step finds
+ * nothing to do.
+ *
+ * Later steps also finish work that was too large for one event, such as removing a broker from
+ * very many partitions, or electing leaders for leaderless partitions.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -25,7 +28,7 @@ import {
 import { firstBlockingReplicas } from "../../state/partitions/replica-problems.ts";
 import type { DecisionScope } from "./decision-scope.ts";
 
-/** Broker sessions are checked this often within one session timeout, as in Kafka. */
+/** How many times per session timeout we look for expired sessions, as in Kafka. */
 const CHECKS_PER_SESSION = 8;
 
 export class BrokerMonitor {
@@ -38,8 +41,8 @@ export class BrokerMonitor {
   /** A step is queued and has not run yet. */
   #isQueued = false;
   /**
-   * The last deadline or step. While a step waits for a long change, deadlines follow each other at
-   * once.
+   * When we last saw the process running, at a deadline or in a step. Deadlines keep coming during
+   * a long change, so a step that waits for one does not look like a pause.
    */
   #lastRunningMs = 0;
   /** The process was paused since the last check. */
@@ -93,7 +96,8 @@ export class BrokerMonitor {
   }
 
   /**
-   * Unlike after a pause, the sessions continue. After a short pause during the sleep, the waiting
+   * Notes that the timer was late on purpose, so that the delay is not mistaken for a pause, which
+   * would renew all sessions. If the process also paused briefly while it slept, the waiting
    * heartbeats are read before any broker is fenced.
    */
   onSleepEnd(nowMs: number): void {
@@ -118,7 +122,8 @@ export class BrokerMonitor {
     const view = metadata.view();
     this.#onRunning(nowMs);
     if (this.#wasPaused) {
-      // A new session would refuse the next process of a held broker, and change the order of
+      // We may have missed heartbeats, so renew the sessions, except for brokers whose fencing is
+      // on hold. A new session would block their next registration, and change the order of
       // fencing.
       const notHeld = view.brokers().filter((broker) => !detector.isHeld(broker, nowMs));
       this.#sessions.activate(notHeld, nowMs);
@@ -138,8 +143,8 @@ export class BrokerMonitor {
   }
 
   /**
-   * Checks the sessions if that is due. As in Kafka, one broker is fenced after the other: their
-   * order decides the last ISR and ELR.
+   * Looks for an expired session if a check is due. As in Kafka, brokers are fenced one at a time,
+   * because the order decides which replicas end up in the ISR and the ELR.
    */
   #check(view: MetadataView, context: DepartureContext): BrokerDecision<null> | null {
     const { detector } = this.#scope;
@@ -161,9 +166,9 @@ export class BrokerMonitor {
   }
 
   /**
-   * After a pause of this process or a step of its clock, sessions look expired although no
-   * heartbeat was missed. A shorter delay cannot end the session of a broker that sends two
-   * heartbeats within it.
+   * Detects a pause of this process or a jump of its clock, either of which makes healthy sessions
+   * look expired. A delay of up to a quarter of the timeout is harmless for a broker that sends two
+   * heartbeats per session.
    */
   #onRunning(nowMs: number): void {
     const expectedMs = Math.max(this.#nextCheckMs, this.#lastRunningMs);
@@ -173,9 +178,9 @@ export class BrokerMonitor {
 }
 
 /**
- * Fences the held brokers in the order of their last heartbeats, and then calls `register`. Kafka
- * would have fenced them long before that registration, whose effect on the ISR and the ELR depends
- * on it (KIP-966).
+ * Ends a hold (the postponed fencing of brokers that all went silent together), and then calls
+ * `register`. The brokers are fenced in the order of their last heartbeats. Kafka would have fenced
+ * them long ago, and the registration's effect on the ISR and the ELR depends on that (KIP-966).
  */
 export function* afterEndingHold<T>(
   scope: DecisionScope,

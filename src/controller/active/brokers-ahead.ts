@@ -1,4 +1,7 @@
-/** The brokers that learn of no change, because they have metadata that a restore has lost. */
+/**
+ * Finds the brokers that are ahead of the quorum: they have metadata that a restore has lost, so we
+ * send them no changes.
+ */
 
 import { isLostOffset } from "../../protocol/log-gap.ts";
 import type { ObserverGuard } from "../../raft/progress/observer-guard.ts";
@@ -6,8 +9,9 @@ import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { Leadership } from "./leadership.ts";
 
 /**
- * The brokers that have been refused metadata, or whose heartbeats report a lost offset. A stop
- * check waits only for heartbeats, which can reach a new leader before the first fetch does.
+ * Returns the brokers whose fetches we refuse, plus those whose heartbeats report a lost offset. We
+ * need both, because the check before a broker is stopped waits only for heartbeats, and these can
+ * reach a new leader before the first fetch. An ID can appear twice.
  */
 export function idsOfBrokersAhead(
   { guard, leadership }: { readonly guard: ObserverGuard; readonly leadership: Leadership },

@@ -1,6 +1,10 @@
 /**
- * The writes and linearizable reads of one epoch of leadership: appends the records of a decision,
- * and sends its response when they are committed. Knows neither sockets nor wire formats.
+ * Holds back each response until it is safe to send. For a change, the pipeline appends the
+ * decision's records to the Raft log, and responds once they are committed. For a linearizable
+ * read, it waits until a majority confirms that this controller still leads (a read barrier).
+ *
+ * A pipeline lasts for one epoch. When leadership ends, whatever is still uncommitted fails with
+ * NOT_CONTROLLER.
  */
 
 import { assert } from "../../base/assert.ts";
@@ -55,8 +59,8 @@ const TOO_LARGE_WITH_RESPONSE =
   "The operation and its response are too large for one batch: send it without an idempotency key or in parts.";
 const READ_TIMEOUT_MS = 4000;
 /**
- * Below the gateway's timeout for one attempt, so that it gets the error and can retry at another
- * controller.
+ * Shorter than the gateway's timeout for one attempt, so that the gateway receives our error and
+ * can try another controller.
  */
 const READ_BARRIER_TIMEOUT_MS = 3000;
 
@@ -68,7 +72,7 @@ export class CommitPipeline {
   readonly #propagation: Propagation;
   #appendedBytes = 0;
 
-  /** For the epoch that `parts.replica` leads now. */
+  /** `parts.replica` must be the leader. The pipeline belongs to its current epoch. */
   constructor(parts: PipelineParts) {
     this.#parts = parts;
     this.#epoch = parts.replica.epoch;
@@ -96,16 +100,17 @@ export class CommitPipeline {
   }
 
   /**
-   * Appends the records of a decision, and sends its response when the high watermark has passed
-   * them. If nothing is appended, not even a stored response, the decision may be based on an
-   * outdated state because another controller leads by now: when `linearizable`, its response waits
-   * for a read barrier.
+   * Appends a decision's records, and responds once they are committed. A change that is too large
+   * is refused with POLICY_VIOLATION.
+   *
+   * If there is nothing to append, no commit will prove that we still lead, and the decision may
+   * rest on outdated state. With `linearizable`, the response then waits for a read barrier.
    */
   write(decision: Decision<object>, responder: ResponseSender, options: WriteOptions): void {
     complete(this.writing(decision, responder, options));
   }
 
-  /** The same in steps, for a decision with many records. */
+  /** Like `write`, but yields between records, so that a large decision can span several events. */
   *writing(
     decision: Decision<object>,
     responder: ResponseSender,
@@ -133,8 +138,8 @@ export class CommitPipeline {
     this.#writes.add({
       endOffset,
       barrier: needsBarrier ? replica.requestReadBarrier(nowMs) : 0,
-      // A response after the client's timeout does not mislead the client here: nothing was
-      // written.
+      // Give the barrier its full time even if the client's timeout is shorter. Nothing was
+      // written, so a late response cannot mislead the client.
       deadlineMs: needsBarrier ? Math.max(deadlineMs, nowMs + READ_BARRIER_TIMEOUT_MS) : deadlineMs,
       onCommitted: () =>
         isDelayed ? this.#propagation.delay(endOffset, scheduler.nowMs, respond) : respond(),
@@ -206,7 +211,7 @@ export class CommitPipeline {
    */
   close(): void {
     this.#propagation.sendAll();
-    // Without the id of the new leader, as in Kafka.
+    // As in Kafka, the message does not name the new leader.
     const message = notControllerMessage(-1);
     this.#writes.failAll(ErrorCode.NOT_CONTROLLER, message);
     this.#reads.failAll(ErrorCode.NOT_CONTROLLER, message);

@@ -1,4 +1,7 @@
-/** The periodic tasks of the active controller, according to its configuration. */
+/**
+ * Defines the active controller's periodic tasks, such as balancing partition leaders and removing
+ * expired tokens. `periodic-tasks.ts` runs them.
+ */
 
 import { withCause } from "../../protocol/batch-cause.ts";
 import {
@@ -30,10 +33,11 @@ import type { PeriodicTask, TaskName } from "./periodic-tasks.ts";
 /** Expired tokens are refused immediately. The task only frees their storage. */
 const ACCESS_TOKEN_CHECK_INTERVAL_MS = 600_000;
 /**
- * Short, so that one run suffices for the responses that the gateway stores for its own retries.
+ * The gateway's own idempotency keys pile up quickly. With a short interval, one run can remove all
+ * that have expired.
  */
 const EXPIRE_RESPONSES_INTERVAL_MS = 10_000;
-/** The pause of a maintenance that waits for heartbeats or ISRs. */
+/** How soon to look again when a broker's maintenance is waiting for heartbeats or ISR changes. */
 const MAINTENANCE_RETRY_MS = 250;
 
 export function controllerTasks(scope: DecisionScope): PeriodicTask[] {
@@ -155,7 +159,8 @@ function leaderTask<G>(
       }
       const { records, next } = decide(metadata.view(), { cursor, budget });
       cursor = next;
-      // A departing broker is not elected. It may stay after all, without a change of the metadata.
+      // We skip brokers that are being fenced or shut down. Such a broker may stay after all
+      // without any metadata change, so the next pass must run regardless.
       if (sessions.departures.hasWork) seenChanges = null;
       const reason = name === "elect-preferred" ? "leader-balance" : "unclean-election";
       return withCause({ records, atomic: false, again: next !== null }, { reason });

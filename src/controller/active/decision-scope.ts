@@ -32,6 +32,6 @@ export interface DecisionScope {
   readonly detector: FailureDetector;
   readonly mutationQuotas: MutationQuotas;
   readonly policies: PolicyEnforcer;
-  /** For the earlier parts of a decision in parts. */
+  /** Lets a long decision append some of its records before it has finished. */
   readonly pipeline: Pick<CommitPipeline, "append">;
 }

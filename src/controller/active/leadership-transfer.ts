@@ -1,6 +1,7 @@
 /**
- * Hands the leadership to a named voter. A voter whose log is shorter than that of the others loses
- * the election, so the leader starts no change until the successor has the whole log.
+ * Hands the leadership to a chosen voter. That voter would lose the election if its log were
+ * shorter than the others', so we stop starting changes, wait until it has our whole log, and then
+ * resign in its favour.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
@@ -23,8 +24,8 @@ interface TransferParts {
 }
 
 /**
- * The longest pause of changes for a successor that does not catch up. Far below the session
- * timeout of brokers.
+ * The longest time that changes wait for the successor to catch up. Far below a broker's session
+ * timeout.
  */
 const TIMEOUT_MS = 1000;
 
@@ -40,14 +41,16 @@ export class LeadershipTransfer {
     this.#parts = parts;
   }
 
-  /** REQUEST_TIMED_OUT for a voter that is too far behind to pause changes for it. */
+  /**
+   * Returns REQUEST_TIMED_OUT if the voter is too far behind to pause changes for it, or else null.
+   */
   lagRefusal(successor: Voter, nowMs: number): Refusal | null {
     return this.#parts.replica.keepsUp(successor, nowMs) ? null : behind(successor);
   }
 
   /**
-   * The other voter with the longest log among those that keep up, if possible one of Quorate;
-   * undefined if there is none.
+   * Of the other voters that keep up, returns the one with the longest log, preferring Quorate
+   * voters to Apache's. Undefined if none keeps up.
    */
   bestSuccessor(nowMs: number): Voter | undefined {
     const { replica, apachePeers } = this.#parts;
@@ -58,9 +61,9 @@ export class LeadershipTransfer {
   }
 
   /**
-   * To be called in the turn of a change, so that no other change and no other transfer is in
-   * progress. `responder` gets NOT_CONTROLLER when this controller no longer leads, so that the
-   * request is repeated at the next one.
+   * Starts a transfer. Call it from a queued change, so that no other change or transfer is in
+   * progress. On success, `responder` gets NOT_CONTROLLER, which makes the sender retry the request
+   * at the new leader.
    */
   begin(successor: Voter, nowMs: number, responder: Responder): void {
     this.#pending = { successor, deadlineMs: nowMs + TIMEOUT_MS, responder };

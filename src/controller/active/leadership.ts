@@ -15,7 +15,7 @@ interface LeadershipParts {
   readonly events: EventLog;
 }
 
-/** Longer than an election among running voters. */
+/** How long `whenLeaderIsKnown` waits. An election among running voters takes less. */
 const MAX_LEADER_WAIT_MS = 2000;
 const MAX_WAITING = 100;
 /**
@@ -56,7 +56,10 @@ export class Leadership {
     return this.#controller !== this.active;
   }
 
-  /** Calls `run` when this controller knows a leader, or has waited for one in vain. */
+  /**
+   * Calls `run` once a leader is known, or the wait times out. If too many are waiting, calls it
+   * now.
+   */
   whenLeaderIsKnown(nowMs: number, run: () => void): void {
     if (this.#parts.replica.leaderId >= 0 || this.#waiting.length >= MAX_WAITING) run();
     else this.#waiting.push({ deadlineMs: nowMs + MAX_LEADER_WAIT_MS, run });

@@ -1,7 +1,10 @@
 /**
- * Executes the operation that moves replicas (docs/internals/operations.md). After a change of the
- * metadata it runs one round: a search for moves on a fixed state, during which other changes
- * continue, and a short decision on the newest state.
+ * Drives an operation that moves replicas, such as a rebalance (docs/internals/operations.md).
+ * Whenever the metadata has changed, the active controller runs one round with three phases:
+ * 1. Searching: find moves that can start. This can take seconds, so it reads the state at a fixed
+ *    offset while other changes continue.
+ * 2. Deciding: check those moves against the newest state, and append the records.
+ * 3. Resting: wait, so that searches cannot take over the controller.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -17,11 +20,10 @@ import { EPOCH_MARGIN } from "../migration/restore/takeover.ts";
 import type { PipelineParts } from "./commit-pipeline.ts";
 import type { DecisionScope } from "./decision-scope.ts";
 
-/** Moves that end within this time share a batch. */
+/** The shortest rest between rounds. Moves that finish during it are recorded in one batch. */
 const MIN_REST_MS = 100;
 /**
- * Four times the duration of a unit of work, so that searches take at most a fifth of the
- * controller's time.
+ * We rest four times as long as a unit of work takes, so searches use at most a fifth of the time.
  */
 const REST_MS_PER_UNIT = 0.032;
 
@@ -32,10 +34,10 @@ const MIXED =
 /** The phase between two rounds. It holds what the last round has seen. */
 interface Resting {
   readonly kind: "resting";
-  /** Only the request of an operator starts a round before this time. */
+  /** Before this time, only an operator's request can start a round. */
   readonly untilMs: number;
   readonly isInProgress: boolean;
-  /** A later OperationRecord is the request of an operator. */
+  /** The last offset when the round ended. An OperationRecord after it comes from an operator. */
   readonly seenOffset: number;
   /** The value of `log.changes` when the last round began. */
   readonly seenChanges: number;
@@ -65,8 +67,7 @@ export class OperationExecutor {
   readonly #scope: DecisionScope;
   readonly #epoch: number;
   /**
-   * Whether this controller has taken over the log of an Apache controller since it last
-   * registered.
+   * True if our node ID is still registered as an Apache controller, whose log we have taken over.
    */
   readonly #followsApache: boolean;
   #phase: Phase;
@@ -93,8 +94,8 @@ export class OperationExecutor {
   }
 
   /**
-   * Infinity while the metadata does not change, so that a waiting operation does not keep a
-   * cluster from parking.
+   * When the next round is due. Infinity until the metadata changes, so that a blocked operation
+   * does not keep the cluster from parking.
    */
   nextDeadlineMs(): number {
     const phase = this.#phase;
@@ -113,7 +114,7 @@ export class OperationExecutor {
     if (nowMs >= this.nextDeadlineMs()) this.#enter("searching", this.#searching());
   }
 
-  /** Queues the steps of a phase. Other tasks may run between the steps of a search only. */
+  /** Queues a phase. Other changes may interrupt a search, but not a decision. */
   #enter(kind: "searching" | "deciding", steps: Steps<void>): void {
     const { replica, scheduler } = this.#parts;
     this.#phase = { kind };
@@ -126,8 +127,8 @@ export class OperationExecutor {
     const view = metadata.view();
     const operation = view.operation();
     const seenChanges = metadata.log.changes;
-    // An extension first reverts the moves to its brokers, so that the plan of the next round
-    // includes these partitions.
+    // If more brokers were added to a decommission, skip the search. This round reverts the moves
+    // to those brokers, so that the next plan includes their partitions.
     const isExtended = this.#planned !== null && operation?.requestId !== this.#planned.requestId;
     const needsRound = isExtended || this.#hasDepartingBroker;
     if (isExtended || operation?.state !== "running" || this.#pauseReason(operation) !== null) {
@@ -150,7 +151,7 @@ export class OperationExecutor {
       }
       yield;
     }
-    // The state of the search has been pruned.
+    // The state that we were reading has been pruned, so start again.
     this.#enter("searching", this.#searching());
   }
 
@@ -181,7 +182,8 @@ export class OperationExecutor {
       timeMs: this.#scope.clock.timeMs(this.#parts.scheduler.nowMs),
       epoch: this.#epoch,
       pauseReason: this.#pauseReason(operation),
-      // The search for an earlier goal must not complete an extended one.
+      // Ignore the search if the goal has been extended since. It could wrongly report that nothing
+      // is left to do.
       selection: operation.requestId === this.#planned?.requestId ? selection : null,
     });
     this.#scope.pipeline.append(withCause(decision, decision.cause));
@@ -191,7 +193,8 @@ export class OperationExecutor {
   }
 
   /**
-   * A departing broker gets no replica. It may stay after all, without a change of the metadata.
+   * A broker that is being fenced or shut down gets no replicas. It may stay after all without any
+   * metadata change, so we then need another round.
    */
   get #hasDepartingBroker(): boolean {
     return this.#scope.sessions.departures.hasWork;
@@ -204,7 +207,8 @@ export class OperationExecutor {
       const gaps = this.#scope.metadata.view().logGaps();
       if (gaps.some(({ sourceEpoch }) => epoch <= sourceEpoch)) return RESTORED;
     }
-    // An import skips these epochs, and every other leader has stored its own.
+    // Each leader stores its epoch in a running operation, so a jump this large comes from an
+    // import.
     if (this.#epoch - epoch >= EPOCH_MARGIN) return RESTORED;
     const wasApache = this.#followsApache && isFromEarlierEpoch;
     return wasApache || this.#scope.apachePeers.isMixed ? MIXED : null;

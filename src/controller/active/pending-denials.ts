@@ -1,7 +1,8 @@
 /**
- * Holds the refusals of tokens and permissions until a read barrier confirms them: a replaced
- * leader does not know a new token or ACL, and clients take 401 and 403 as final. Strangers can
- * cause a 401, so its rate is limited.
+ * Delays each 401 and 403 until a read barrier confirms that we still lead. A leader that has been
+ * replaced does not know about new tokens and ACLs, and clients treat a denial as final.
+ *
+ * Anyone can send an invalid token, so those denials are also rate limited.
  */
 
 import { WORK } from "../../limits/limits.ts";
@@ -30,12 +31,11 @@ export class PendingDenials {
     this.#replica = replica;
   }
 
-  /**
-   * Calls `send` once: with the denial, or with a reply after which the request can be repeated.
-   */
+  /** Calls `send` once, either with the confirmed denial or with a reply that invites a retry. */
   add(denial: ApiFailure, nowMs: number, send: PendingDenial["send"]): void {
-    // The excess must not wait: it would occupy the few calls with which a gateway verifies tokens.
-    // Replaced secrets have their own rate, because the retries after a 429 would revoke the token.
+    // Refuse requests above the rate at once. If they waited, they would tie up the few calls that
+    // a gateway has for verifying tokens. Replaced secrets are counted separately, because a client
+    // that got a 429 would retry with its old secret, which can revoke the token.
     const retryAfterMs =
       denial.kind === "unauthenticated" ? this.#rate.take(denial.reason ?? "", nowMs) : 0;
     if (retryAfterMs > 0) send({ kind: "throttled", retryAfterMs });

@@ -1,7 +1,7 @@
 /**
- * Writes whose response is not sent yet. It waits until the high watermark has passed the records
- * of the write and, for a write without records, until a read barrier is complete. A write fails
- * when its deadline passes or leadership is lost.
+ * Writes that are waiting for their response. A write completes when the high watermark has passed
+ * its records, and any read barrier that it needs is complete. It fails if its deadline passes or
+ * leadership is lost first.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";

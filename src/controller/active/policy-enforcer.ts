@@ -1,6 +1,7 @@
 /**
- * Gives the decisions of the active controller their guard of policies, and logs and counts the
- * violations.
+ * Applies topic policies to the active controller's decisions. `enforcing` runs a decision with a
+ * guard that checks its changes, and then logs and counts the violations. This class also keeps the
+ * topic and partition totals that policies can cap.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -39,11 +40,11 @@ const DESCRIBE_TOPIC = { operation: AclOperation.DESCRIBE, resourceType: Resourc
 export class PolicyEnforcer {
   readonly #parts: EnforcerParts;
   readonly #throttle = new LogThrottle();
-  /** Null while there is no policy: then the decisions do not report their changes. */
+  /** Null while no policy exists, because decisions then do not keep the totals up to date. */
   #totals: TopicTotals | null = null;
   /**
-   * The count of `countAhead`, and the offset at which it reads. A decision ends it, because it can
-   * change topics.
+   * The count that `countAhead` has in progress, and the offset that it reads. Each decision
+   * discards it, because the decision may change topics.
    */
   #count: { readonly offset: number; readonly steps: Steps<void> } | null = null;
   /** The policies whose totals are all counted. */
@@ -54,8 +55,8 @@ export class PolicyEnforcer {
   }
 
   /**
-   * Does one step of counting the totals that are not known yet, and returns whether more are
-   * needed. Unlike in a decision, other changes may run between two steps.
+   * Counts one step of the missing totals before a decision needs them, and returns true if more
+   * steps remain. Other changes can run between these steps, which they cannot during a decision.
    */
   countAhead(): boolean {
     const { metadata } = this.#parts;
@@ -68,8 +69,8 @@ export class PolicyEnforcer {
   }
 
   /**
-   * Runs a decision on the newest state. Every decision that adds or removes topics or partitions
-   * must run here, for the totals.
+   * Runs a decision under the policies. Every decision that adds or removes topics or partitions
+   * must go through here, or the totals would be wrong.
    */
   enforcing<T>(view: MetadataView, requester: Requester, decide: Decide<T>): Steps<T> {
     this.#count = null;
@@ -105,7 +106,8 @@ export class PolicyEnforcer {
     const client = { principal: clipped(caller.principal), host: caller.host };
     for (const { policy, action, topic, problem } of check.violations) {
       const fields = { policy, action, topic: topic ?? "", problem: clipped(problem), ...client };
-      // A client repeats the automatic creation of a topic several times per second.
+      // Clients retry automatic topic creation several times a second, so do not log every
+      // violation.
       const admitted = this.#throttle.admitUnlessRepeated(client.principal, fields, nowMs);
       if (admitted !== null) events.add("policy-violated", admitted);
     }

@@ -13,11 +13,10 @@ interface DelayedResponse {
   send(): void;
 }
 
-/** A broker needs less for its next fetch, unless its machine is overloaded. */
+/** The longest delay. A broker fetches again sooner than this, unless its machine is overloaded. */
 const MAX_DELAY_MS = 3;
 /**
- * A broker without a fetch for this time is not waited for. The leader lets each fetch wait for
- * half of it.
+ * We do not wait for a broker that has not fetched for this long. An idle fetch takes half as long.
  */
 const LIVE_BROKER_MS = 1000;
 

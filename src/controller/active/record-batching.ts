@@ -12,13 +12,16 @@ export const MAX_RECORDS_PER_BATCH = 10_000;
 const MAX_ATOMIC_BYTES = 1_800_000;
 const MAX_BATCH_BYTES = 1_000_000;
 /**
- * The rows that a batch changes are collected in memory and buffered in one step. This is the
- * weight of 1,000 small topics.
+ * Limits the rows that one batch changes, since they are collected in memory and buffered in a
+ * single step. This is the weight of 1,000 small topics.
  */
 const MAX_BATCH_WEIGHT = 64_000;
 /** The maximum size of a record without its value. */
 const RECORD_OVERHEAD_BYTES = 24;
-/** Records that stay with the previous one: those of an idempotency key, and the cause. */
+/**
+ * Records that must share a batch with the record before them: those that store a response under an
+ * idempotency key, and the NoOpRecord that gives the cause of a change.
+ */
 const ATTACHED_RECORDS: ReadonlySet<NewRecord["type"]> = new Set([
   "rememberedAnswer",
   "forgetAnswers",
@@ -26,10 +29,11 @@ const ATTACHED_RECORDS: ReadonlySet<NewRecord["type"]> = new Set([
 ]);
 
 /**
- * The batches of a decision in order. Null when a record is too large for a batch, or an atomic
- * decision does not fit into one. The records of an idempotency key are in the same batch as the
- * last record of their change, so that both are committed or neither, and do not count towards the
- * limit on records. The same holds for the NoOpRecord with the cause.
+ * Encodes records, and splits them into batches. Returns null if one record is too large, or if
+ * `atomic` records do not fit into one batch.
+ *
+ * `ATTACHED_RECORDS` stay with the last record of their change, so that they are committed
+ * together. They do not count towards the limit on the number of records.
  */
 export function* batchRecords(
   records: readonly NewRecord[],
@@ -39,8 +43,8 @@ export function* batchRecords(
   const maxBytes = atomic ? MAX_ATOMIC_BYTES : MAX_BATCH_BYTES;
   const encoded: BatchRecord[] = [];
   /**
-   * The first record of the current batch, and of the current unit: the records that must be in the
-   * same batch.
+   * Where the current batch and the current unit begin in `encoded`. A unit is a record together
+   * with the records attached to it.
    */
   let batchStart = 0;
   let unitStart = 0;
@@ -85,9 +89,9 @@ export function batchChange(
 }
 
 /**
- * The batches of a decision with groups: a single one if possible, and no group in two of them. The
- * record that may follow the last group is the cause, which ends every batch. Null when a group is
- * too large for a batch, or all exceed `SIZE.changeBytes`.
+ * Packs groups of records into batches without splitting a group. A record after the last group
+ * gives the cause of the change, and is repeated at the end of every batch. Returns null if a group
+ * is too large for a batch, or the total exceeds `SIZE.changeBytes`.
  */
 function* batchGroups(
   records: readonly NewRecord[],

@@ -1,5 +1,6 @@
 /**
- * Passes each call of the gateway to its entry of `call-table.ts`, if this controller can serve it.
+ * Routes each call from the gateway to its handler in `call-table.ts`. If this controller cannot
+ * serve the call, for example because it is not the leader, the reply says why.
  */
 
 import { isDenial, isFailure } from "../call-data/api.ts";
@@ -13,7 +14,7 @@ type Reply = (reply: ApiReply) => void;
 
 export class CallDispatcher {
   readonly #node: CalledNode;
-  /** Time of the last check for an overdue deadline; calls at the same time need no other check. */
+  /** When we last looked for overdue Raft timeouts. Calls with the same `nowMs` share one check. */
   #lastDeadlineCheckMs = -1;
 
   constructor(node: CalledNode) {
@@ -36,7 +37,10 @@ export class CallDispatcher {
     else reply({ kind: "not-formatted" });
   }
 
-  /** Returns a `send` that passes a denial of the active controller through `PendingDenials`. */
+  /**
+   * Wraps `send` so that, on the active controller, a denial waits until a majority has confirmed
+   * that we still lead. See `PendingDenials`.
+   */
   #withConfirmedDenial(send: Reply): Reply {
     return (reply) => {
       if (!isFailure(reply) || !isDenial(reply)) return send(reply);
@@ -69,7 +73,11 @@ export class CallDispatcher {
   }
 }
 
-/** The barrier of the authentication shows that the Apache controller still leads. */
+/**
+ * Answers a call that needs a Quorate leader while an Apache controller leads, usually with a
+ * refusal. We authenticate the sender first, which also confirms that the Apache controller still
+ * leads.
+ */
 function replyForApacheLeader(parts: ControllerParts, request: ApiRequest, reply: Reply): void {
   const { apacheLeader, reads, scheduler } = parts;
   const { underApache } = callEntryOf(request);

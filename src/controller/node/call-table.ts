@@ -1,7 +1,7 @@
 /**
- * The table of the calls that the gateway makes to a controller. The types of requests and replies,
- * the schema of relayed calls and the dispatch follow from it. The reads of metadata have a table
- * of their own, `requests/gateway-calls/reads/read-table.ts`.
+ * Lists every call that the gateway can make to a controller. The request and reply types, the
+ * validation of relayed calls and the dispatch are all derived from this table. Metadata reads have
+ * their own table in `requests/gateway-calls/reads/read-table.ts`.
  */
 
 import * as v from "valibot";
@@ -44,7 +44,7 @@ const CALLS = {
 type Calls = typeof CALLS;
 export type CallKind = keyof Calls;
 export type CallInput<K extends CallKind> = InputOf<Calls[K]["input"]>;
-/** The replies to a call, with the failures. */
+/** Every reply that a call of kind `K` can get, including the failures. */
 export type CallReply<K extends CallKind> = Parameters<Parameters<Calls[K]["execute"]>[2]>[0];
 
 export type ApiRequest = { [K in CallKind]: { readonly kind: K } & CallInput<K> }[CallKind];
@@ -64,13 +64,13 @@ export function isChange(request: ApiRequest): boolean {
   return callEntryOf(request).isChange === true;
 }
 
-/** How long a controller may hold a request until it has something to reply. */
+/** How long the request may wait for new data (a long poll), in ms. 0 for most requests. */
 export function maxWaitMsOf(request: ApiRequest): number {
   if (request.kind === "write") return request.watch?.maxWaitMs ?? 0;
   return "maxWaitMs" in request ? request.maxWaitMs : 0;
 }
 
-/** The request with what is left of its wait. */
+/** Returns a copy of a long poll whose wait is shortened by `waitedMs`. */
 export function afterWaiting(request: ApiRequest, waitedMs: number): ApiRequest {
   const maxWaitMs = Math.floor(maxWaitMsOf(request) - waitedMs);
   if (request.kind === "write" && request.watch !== undefined)
@@ -79,8 +79,8 @@ export function afterWaiting(request: ApiRequest, waitedMs: number): ApiRequest 
 }
 
 /**
- * A request from the gateway of another process. The parser omits unknown fields, and can throw
- * errors other than a ValiError.
+ * Validates a request that a gateway in another process has relayed. Parsing drops unknown fields,
+ * and can throw errors other than a ValiError.
  */
 export const RELAYED_REQUEST = v.pipe(
   inputOfAny<ApiRequest>("kind", CALLS),

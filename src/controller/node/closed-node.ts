@@ -44,7 +44,10 @@ abstract class ClosedNode implements NodeState {
   endBatch(): void {}
 }
 
-/** Has an empty database, and waits for the call `format`. A snapshot can precede that call. */
+/**
+ * A node with an empty database, which waits for the `format` call. For a restore, a snapshot is
+ * uploaded first.
+ */
 export class UnformattedNode extends ClosedNode {
   readonly kind = "unformatted";
   readonly document = null;
@@ -63,7 +66,10 @@ export class UnformattedNode extends ClosedNode {
   }
 }
 
-/** Cannot trust its log or its vote, and asks the other voters whether it may discard them. */
+/**
+ * A node that cannot trust its log or its vote, and asks the other voters whether it may discard
+ * them.
+ */
 export class DamagedNode extends ClosedNode {
   readonly kind = "recovering";
   readonly recovery: Recovery;
@@ -101,7 +107,7 @@ export class DamagedNode extends ClosedNode {
   }
 }
 
-/** Has a full database, and deletes history until it has room to open. */
+/** A node whose database is full. It deletes history until it has enough room to open. */
 export class FullNode extends ClosedNode {
   readonly kind = "recovering";
   readonly isEmpty = false;

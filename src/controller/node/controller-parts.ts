@@ -49,10 +49,10 @@ export interface Opening extends ReplicaStart {
   readonly damage: Damage | null;
 }
 
-/** Only the node and tests depend on all parts. */
+/** All the parts. Code that needs only a few of them declares its own, narrower interface. */
 export type ControllerParts = ReturnType<typeof createParts>;
 
-/** Can throw a DamageError. */
+/** Throws a DamageError if the stored data fails a check while it is being opened. */
 export function createParts(
   stores: NodeStores,
   document: FormatDocument,
@@ -162,7 +162,8 @@ function createUpkeepParts(core: Core, stores: NodeStores, { damage, nowMs }: Op
     { ...core, controllerId, stores, intervalMs: config.verifyIntervalMs },
     nowMs,
   );
-  // The cleaner works on the stored log, but on the state and the snapshots that the others use.
+  // `stores` supplies the stored log for the cleaner. The state and the snapshots must be the same
+  // objects that the other parts use, so they come from `core`.
   const storageTasks = new StorageTasks(
     {
       ...core,
@@ -203,20 +204,21 @@ function settingsOf(document: FormatDocument, { controllerId, config }: NodeCont
   };
 }
 
-/** `quorate follow` never becomes active, so it needs no checks. */
+/** A read replica (`quorate follow`) never fences brokers, so it need not check their listeners. */
 function listenerChecksOf({ document, membership }: Settings, { checksListeners }: NodeContext) {
   const advertisedHost = isHosted(document) ? "localhost" : (membership.endpoints[0]?.host ?? "");
   return new ListenerChecks(checksListeners && !document.isFollower ? { advertisedHost } : null);
 }
 
 /**
- * The index passes over the whole log after each start, which Cloudflare bills. On a machine the
- * log can have periodic NoOpRecords whatever the property says: those of Apache's controllers, also
- * after a migration.
+ * Whether to build the index of idle batches (`idle-runs.ts`). That reads the whole log after each
+ * start, which costs money on Cloudflare, so a hosted quorum does it only if it writes periodic
+ * NoOpRecords. Any other log may contain such records from Apache's controllers, even after a
+ * migration.
  */
 function indexesIdleRuns({ document, config }: Settings, { damage }: Opening): boolean {
   const isPeriodic = !isHosted(document) || config.metadataMaxIdleIntervalMs > 0;
-  // A voter that has postponed its repair is needed for an election. Reading the damaged part would
-  // stop it again.
+  // A damaged voter opens only because an election needs it. Scanning its log would hit the damage
+  // and stop it again.
   return isPeriodic && damage === null;
 }

@@ -14,7 +14,7 @@ import type { NodeContext } from "./node-context.ts";
 export interface ReplicaStart {
   /** False for a controller that was just formatted. */
   readonly isRestart: boolean;
-  /** See `NodeOptions`. It holds only at the start of the node, not after a recovery. */
+  /** See `NodeOptions`. Passed only when the node starts, not when it reopens after a recovery. */
   readonly isStorageComplete?: boolean | undefined;
   readonly nowMs: number;
 }
@@ -27,7 +27,9 @@ interface ReplicaParts {
   readonly clock: QuorumClock;
 }
 
-/** Can throw a DamageError. */
+/**
+ * Creates the Raft replica, and the guard that checks brokers' fetches. Can throw a DamageError.
+ */
 export function createReplica(
   parts: ReplicaParts,
   context: NodeContext,
@@ -80,7 +82,8 @@ function createGuard({ settings, stores, log }: ReplicaParts, context: NodeConte
 }
 
 function startWaitMsOf({ document, config }: Settings, start: ReplicaStart): number {
-  // A controller that was formatted alone may replace a voter whose disk is lost.
+  // After a restart, the last writes may be missing. And a controller that was just formatted on
+  // its own may be replacing a voter that has lost its disk.
   const mayHaveLost = start.isRestart || document.node !== undefined;
   return mayHaveLost && !start.isStorageComplete ? config.startWaitMs : 0;
 }

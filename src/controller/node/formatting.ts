@@ -23,7 +23,10 @@ export interface FormatLevelsReply {
   readonly kind: "format-levels";
   readonly metadataVersion: number;
   readonly features: Readonly<Record<string, number>>;
-  /** The controller's min.insync.replicas, which eligible leader replicas make cluster-wide. */
+  /**
+   * The controller's min.insync.replicas. With eligible leader replicas (KIP-966), it becomes a
+   * cluster-wide config.
+   */
   readonly minIsr: string;
 }
 
@@ -39,8 +42,8 @@ interface FormatOptions {
 }
 
 /**
- * Formats a controller once. Accepts the same document again without a change; refuses a different
- * one.
+ * Stores the format document. Retrying with the same document succeeds and changes nothing. An
+ * invalid or different document is refused with INVALID_REQUEST.
  */
 export function formatController(
   { formats, elections }: Pick<NodeStores, "formats" | "elections">,
@@ -72,8 +75,8 @@ export function formatController(
   }
   const reason = prepare();
   if (reason !== null) return refused(reason);
-  // Every formatted controller has this row, so that its loss is detected. A restore has written
-  // its own.
+  // Always store an election row, so that a missing row later means damage. A restore has already
+  // written one in `prepare`.
   if (elections.load() === null) elections.save(NO_ELECTION);
   formats.save(document);
   return { kind: "formatted", already: false };

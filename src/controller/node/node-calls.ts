@@ -1,6 +1,6 @@
 /**
- * The calls of the gateway that must also work before the controller is formatted and while it
- * recovers.
+ * The gateway calls that a node answers in every state, even while it is unformatted or recovering:
+ * status, metrics and the calls that format it.
  */
 
 import * as v from "valibot";
@@ -43,8 +43,8 @@ export interface CalledNode {
 const level = integer(0, 2 ** 15 - 1);
 
 /**
- * Only the fields of a document that all controllers share, as those of `quorate start` do. The
- * others cannot be relayed.
+ * Validates a relayed format document. It accepts only the fields of a document that all
+ * controllers share, as they do under `quorate start`.
  */
 const FORMAT_DOCUMENT = v.object({
   clusterId: shortText,
@@ -105,7 +105,7 @@ export const nodeCalls = {
       });
     },
   }),
-  /** Idempotent for the same document; another one is refused. */
+  /** Formats the controller. See `formatController`. */
   format: gatewayCall({
     input: { document: FORMAT_DOCUMENT, usesUpload: flag },
     servedBy: "node",
@@ -120,7 +120,7 @@ export const nodeCalls = {
       reply(result);
     },
   }),
-  /** Stores a part of the snapshot for a `format` with `usesUpload`. */
+  /** Stores one chunk of the snapshot to restore. A `format` call with `usesUpload` follows. */
   "upload-snapshot": gatewayCall({
     input: { part: SNAPSHOT_CHUNK },
     servedBy: "node",
@@ -166,7 +166,7 @@ function statusOf(node: CalledNode, nowMs: number): ControllerStatus {
   };
   if (state.kind !== "open") return closed;
   const { replica, log, ownMembership, apacheLeader } = state.parts;
-  // Gateways ask for the status when the active controller does not respond.
+  // A gateway asks for our status when the leader does not respond, so check that it is alive.
   replica.checkLeader();
   return {
     ...closed,

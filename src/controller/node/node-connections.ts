@@ -1,6 +1,12 @@
 /**
- * The Kafka connections of a node: splits their bytes into frames, sends their responses, and
- * closes those that are invalid or exceed a limit.
+ * Keeps track of a node's Kafka connections. The node passes in the bytes that arrive, and this
+ * class splits them into frames and hands each frame to one of three places:
+ * - `SaslConnections`, while the client logs in;
+ * - `VoterConnections`, for Quorate's own calls between controllers;
+ * - `RequestReceiver`, for all other requests.
+ *
+ * Responses go to the outbox in the order of their requests. A connection is closed if it sends
+ * invalid bytes, exceeds a limit, or uses a token that is no longer valid.
  */
 
 import { assert } from "../../base/assert.ts";
@@ -34,8 +40,9 @@ import type { PartOutbox } from "./node-outbox.ts";
 import type { PartEvent } from "./part-event.ts";
 
 /**
- * A controller probes its connections every few seconds. After a longer silence, TCP can deliver a
- * change that the gateway has since repeated elsewhere, and whose stored response has expired.
+ * Controllers probe their connections every few seconds, so a longer silence means that the network
+ * has stalled. TCP may then deliver a change that the gateway has since retried elsewhere. If the
+ * stored response to that retry had expired, we would apply the change twice.
  */
 const MAX_GATEWAY_SILENCE_MS = GATEWAY_RETENTION_MS / 2;
 
@@ -151,7 +158,7 @@ export class NodeConnections {
   #onAuthenticated(connection: KafkaConnection, success: Success, nowMs: number): void {
     const { principal, proof, accessToken } = success;
     connection.client = { ...connection.client, principal, proof };
-    // With the offset -1 this controller validates the token itself, for each request.
+    // An offset of -1 makes this controller check the token against its own state on each request.
     connection.credentials =
       accessToken === undefined ? null : { ...accessToken, principal, offset: -1 };
     this.#connectionTokens.add(connection, nowMs);
@@ -201,8 +208,9 @@ export class NodeConnections {
   }
 
   /**
-   * A bridge is believed if it may act as a broker, and so could request the fencing in a
-   * heartbeat.
+   * Handles the result of probing a broker's ports, which can get that broker fenced. We believe a
+   * bridge only if it has a broker's permissions, since it could then ask for the fencing in a
+   * heartbeat anyway.
    */
   onListenersChecked(
     event: Extract<PartEvent, { kind: "listeners-checked" }>,
@@ -238,7 +246,8 @@ export class NodeConnections {
     const connection = this.#connections.get(connectionId);
     // Bytes that a client sent before it noticed that its connection was closed.
     if (connection === undefined) return;
-    // Its previous request may be answered, and must not make the next one look old.
+    // Nothing is buffered, so the previous request is finished. Forget its entry, or the new
+    // request would inherit its age when we choose connections to evict.
     if (connection.bufferedBytes === 0) this.#buffersOf(connection).remove(connection);
     const frames = attempt(() => connection.receive(bytes));
     if (frames instanceof MalformedError) {
@@ -281,7 +290,10 @@ export class NodeConnections {
     this.#receiver.receive(connection, frame);
   }
 
-  /** Its response takes no place in the order of the connection. */
+  /**
+   * Serves a call from another controller. Unlike a Kafka response, the reply does not wait for the
+   * connection's earlier requests.
+   */
   #onControllerCall(connection: KafkaConnection, frame: Uint8Array, nowMs: number): void {
     const call = attempt(() => decodeControllerCall(frame));
     if (call instanceof MalformedError) {

@@ -1,19 +1,16 @@
 /**
- * The interface between a controller node and its host. The host delivers a batch of events inside
- * one transaction and performs the effects after it, in order. If `handle` throws, the host rolls
- * back the batch and creates the node again from its stores, after a `DamageError` with
- * `NodeOptions.damage`.
+ * The interface between a node and its host. The host delivers a batch of events inside one
+ * transaction, and afterwards performs the effects in order. If `handle` throws, the host rolls the
+ * batch back and creates a new node on the same storage. If the exception was a `DamageError`, it
+ * passes that to the new node as `NodeOptions.damage`.
  *
- * `nowMs` is the system clock of the host, in ms since 1970. workerd has no clock for elapsed time,
- * so the node measures durations with it too.
- * - It never decreases during the life of a node. When the system clock is set back, `nowMs` stands
- *   still and no `tick` or timeout of a call comes, until the system clock has caught up. If that
- *   would take more than a second, the host kills the process within another second, and creates
- *   the node again with the earlier time.
- * - It can jump forward by any amount. The node cannot tell a step of the clock from a pause of its
- *   process.
- * - It can differ by any amount from the clocks of other controllers, and from the times that this
- *   controller has stored.
+ * `nowMs` is the host's system clock, in ms since 1970. workerd has no monotonic clock, so the node
+ * also uses `nowMs` to measure durations. It may assume the following:
+ * - The time never decreases while a node lives. If the system clock is set back, `nowMs` stands
+ *   still and no timer fires until the clock has caught up. If that would take more than a second,
+ *   the host kills the process within another second, and creates a new node with the earlier time.
+ * - It can jump forward by any amount. The node cannot tell that from a pause of its process.
+ * - It can differ by any amount from other controllers' clocks, and from stored times.
  */
 
 import type { Sql } from "../../base/sql.ts";
@@ -48,8 +45,8 @@ export interface ControllerNode {
   /** The time of the next `tick`, in ms; Infinity for never. */
   nextDeadlineMs(): number;
   /**
-   * Whether the next `tick` may wait for the next other event, for up to `MAX_SLEEP_MS`. Only a
-   * node that parks has this method.
+   * Whether the host may skip its timer, and delay the next `tick` until another event arrives, for
+   * up to `MAX_SLEEP_MS`. Only `ParkingNode` has this method.
    */
   canSleep?(nowMs: number): boolean;
 }

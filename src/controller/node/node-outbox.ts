@@ -9,7 +9,10 @@ import type { EarlyReply, PartEffect } from "./part-event.ts";
 /** The outbox as the parts use it. Only the node takes the effects. */
 export type PartOutbox = Omit<NodeOutbox<never>, "take">;
 
-/** `Effect` includes the replies to calls, whose type this file cannot import. */
+/**
+ * `Effect` stands for the replies to gateway calls. `part-event.ts` explains why their type cannot
+ * be imported here.
+ */
 export class NodeOutbox<Effect> {
   #effects: (PartEffect | Effect)[] = [];
   #beforeWrite: EarlyReply[] = [];
@@ -19,7 +22,7 @@ export class NodeOutbox<Effect> {
     this.#effects.push(effect);
   }
 
-  /** Moves the pending lines of all logs, and the changes of the quorum, to the effects. */
+  /** Turns the pending log lines and quorum changes into effects. */
   pushReports(
     events: EventLog,
     parts: { readonly denials: DenialLog; readonly audit: AuditLog } | null,

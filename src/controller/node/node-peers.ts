@@ -1,6 +1,7 @@
 /**
- * What a node exchanges with other controllers in every state: its identity, and the messages that
- * are not part of Raft. It passes those of Raft to the current state.
+ * Handles a node's traffic with other controllers, in every state. It tells peers who this
+ * controller is, passes Quorate's own messages to `PeerMessages`, and leaves Raft's messages to the
+ * current `NodeState`.
  */
 
 import { isConfirmLeaderRequest } from "../../protocol/confirm-leader.ts";
@@ -86,7 +87,10 @@ export class NodePeers implements CallHandlers {
     return this.#context.peerMessages.respondToObserver(request);
   }
 
-  /** `senderId` is null on the internal link, which only controllers reach. */
+  /**
+   * Answers one of Quorate's own messages. Returns null for any other request. `senderId` is null
+   * on the internal link, which only controllers can reach.
+   */
   respondToOwnMessage(
     request: Uint8Array,
     senderId: number | null,
@@ -109,7 +113,7 @@ export class NodePeers implements CallHandlers {
     else reply(response);
   }
 
-  /** Returns false for the result of a call of Raft. */
+  /** Delivers the result of a call made by `PeerMessages`. Returns false if Raft made the call. */
   #takeOwnResult(result: PeerResult, nowMs: number): boolean {
     const { peerMessages } = this.#context;
     return result.kind === "peer-response"

@@ -24,14 +24,11 @@ export type RaftEvent = Extract<
 
 export type PeerReply = (response: Uint8Array, sendOrder?: SendOrder) => void;
 
-/**
- * Something that follows the course of a batch of events. The node calls these methods in the
- * order of their declaration.
- */
+/** The hooks that the node calls while it handles a batch of events, in the order listed here. */
 export interface BatchSteps {
   /** Before the first event. */
   beginBatch(nowMs: number): void;
-  /** After an event, or after a series of requests: draws the consequences of what has changed. */
+  /** After an event or a run of requests. Reacts to whatever has changed. */
   settle(nowMs: number): void;
   /** After all events, if one of them was a `tick`: does the work that is due. `settle` follows. */
   onDeadline(nowMs: number): void;

@@ -1,6 +1,8 @@
 /**
- * The transitions between the states of a node: opens its storage, makes room when it is full, and
- * repairs it when it is damaged (docs/internals/damage.md).
+ * Opens a node's storage, and so decides which state the node is in. Normally `start` finds a
+ * healthy database and returns an `OpenNode`. A full database is cleaned first, and a damaged one
+ * is repaired (docs/internals/damage.md). The node calls `continueRecovery` after each batch of
+ * events until that work is done.
  */
 
 import { type Damage, DamageError, type StoragePart } from "../../base/damage-error.ts";
@@ -61,12 +63,12 @@ export class NodeStorage {
     return state instanceof DamageError ? this.#repair(state, attempt) : state;
   }
 
-  /** The state of an unformatted node that has stored its format document. */
+  /** Opens a node that has just stored its format document. */
   afterFormatting(stores: NodeStores, nowMs: number): State {
     return this.#stateOn(stores, { damage: null, isRestart: false, nowMs });
   }
 
-  /** The state after a batch of events. Only a recovering node has anything to do. */
+  /** Advances a recovery, if there is one, and returns the node's next state. */
   continueRecovery(current: State, nowMs: number): State {
     const hasRoom = current instanceof FullNode && current.recovery.settle(nowMs);
     const state = hasRoom ? this.#open({ damage: null, nowMs }) : current;
@@ -126,8 +128,8 @@ export class NodeStorage {
   }
 
   /**
-   * The stores, formatted with the document of the host if it has one. Throws a RangeError if that
-   * document does not fit the database or the properties.
+   * Opens the stores, and formats them if they are empty and the host has supplied a document.
+   * Throws a RangeError if that document conflicts with the database or the properties.
    */
   #formattedStores(): NodeStores {
     const stores = this.#database.stores();
@@ -150,7 +152,7 @@ export class NodeStorage {
     const { part, detail } = damage;
     const { nowMs } = attempt;
     const fault = FAULT_OF_PART[part];
-    // An empty state that fails again shows a bug. Another attempt would not end.
+    // We have just discarded the state, so a second failure is a bug. Retrying would loop forever.
     if (part === "state" && faults.has(fault)) throw new DamageError(part, detail);
     faults.raise(fault, `${part}: ${detail}`, nowMs);
     if (part === "state") {
@@ -158,8 +160,8 @@ export class NodeStorage {
       return this.#open(attempt);
     }
     if (this.#options.document?.isFollower) {
-      // A follower has promised nothing, so it starts anew. It keeps records that its cluster has
-      // lost, and its host stops it.
+      // No quorum relies on a read replica, so it can simply start from scratch. But if it has
+      // records that its cluster has lost, it keeps them, and its host stops it.
       if (part !== "committed-records") this.#database.discard("all");
       return this.#stateOn(this.#formattedStores(), { ...attempt, damage: null, isRestart: true });
     }
@@ -174,7 +176,8 @@ export class NodeStorage {
     const document = verified(() => database.formats().load());
     const election = verified(() => database.elections().load());
     if (document === null || document instanceof DamageError) {
-      // Once the controller has used the new database, the salvaged vote is outdated.
+      // The host may have salvaged a vote from the old database. That vote is outdated as soon as
+      // the controller has written to the new database.
       const isUnused = document === null && election === null;
       const kept = (isUnused && salvaged) || { election: null, logEnd: null };
       return { document: this.#options.document ?? null, ...kept, isEmpty: true };
@@ -198,8 +201,8 @@ function storedVoters(database: Database): readonly Voter[] {
 }
 
 /**
- * The result of `read`, or its DamageError. Opening the stores leaves them consistent at every
- * step.
+ * Runs `read`, and returns a DamageError instead of throwing it. No rollback is needed, because
+ * opening the stores leaves them consistent at every step.
  */
 function verified<T>(read: () => T): T | DamageError {
   try {

@@ -43,7 +43,7 @@ export class OpenNode implements NodeState {
   }
 
   endBatch(nowMs: number): void {
-    // The storage tasks measure the stored log.
+    // Write the log first, because the storage tasks measure its stored size.
     this.stores.log.flush();
     for (const part of this.#order) part.endBatch?.(nowMs);
   }
@@ -107,7 +107,7 @@ export class OpenNode implements NodeState {
     const { log } = this.parts;
     handleFrame(this.parts, request, {
       sender: "voter",
-      // Without unwritten batches, a response gains nothing by leaving early.
+      // Sending before the write only saves time if there are batches left to write.
       reply: (response, sendOrder) =>
         reply(response, log.storedEndOffset < log.endOffset ? sendOrder : undefined),
     });

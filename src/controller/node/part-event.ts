@@ -1,6 +1,7 @@
 /**
- * The events, effects and options of `node-event.ts`, without the calls of the gateway. The types
- * of the calls are inferred from handlers that use the parts, so a part cannot import them.
+ * A node's events, effects and options, except for gateway calls, which `node-event.ts` adds. The
+ * types of those calls are inferred from handlers that use the node's parts, so a part that
+ * imported them would create a cycle.
  */
 
 import type { Damage } from "../../base/damage-error.ts";
@@ -29,13 +30,13 @@ export type PartEvent =
   /** Bytes of a connection, in pieces of any size. The node may keep the array. */
   | { kind: "bytes"; connectionId: number; bytes: Uint8Array }
   /**
-   * The last event of a connection; not sent after a `close` effect. With `limit` the host has
-   * closed it.
+   * A connection has ended. Not sent after a `close` effect. `limit` is set if the host closed the
+   * connection for exceeding that limit.
    */
   | { kind: "disconnected"; connectionId: number; limit?: LimitName | undefined }
   /**
-   * The result of `check-listeners`. With `connectionId` it is the word of a bridge, which can also
-   * come unasked.
+   * The result of `check-listeners`. If `connectionId` is set, the report comes from the bridge on
+   * that connection, which may also send one unasked.
    */
   | { kind: "listeners-checked"; report: ListenerReport; connectionId?: number }
   /**
@@ -44,7 +45,8 @@ export type PartEvent =
    */
   | { kind: "peer-request"; callId: number; bytes: Uint8Array }
   /**
-   * `version` is that of a Kafka response, if the host has sent the request in an older version.
+   * The response to a `peer-call`. `version` is set if the host had to send the Kafka request in an
+   * older version.
    */
   | {
       kind: "peer-response";
@@ -55,31 +57,31 @@ export type PartEvent =
   /** The call failed or timed out. The peer may have handled it. */
   | { kind: "peer-failure"; correlationId: number; reason: string }
   /**
-   * A peer belongs to a newer generation that has had a leader, and `KnownQuorum.isEmpty` is true.
-   * Precedes the responses of that peer.
+   * This controller has no log, and has reached a peer from a newer generation that has elected a
+   * leader (`generation.ts`). Arrives before any response from that peer.
    */
   | { kind: "peer-origin"; origin: RestoreOrigin }
   /**
-   * An attempt to connect has failed for a reason that only an operator can remove. Null when a
-   * connection has opened.
+   * Connecting to a peer has failed for a reason that only an operator can fix. `problem` is null
+   * once a connection succeeds.
    */
   | { kind: "peer-problem"; id: number; problem: PeerProblem | null }
   /**
-   * A connection to this controller has opened. Precedes its responses. Without the event a peer
-   * counts as Quorate's.
+   * A new connection shows whether peer `id` runs Quorate or Apache Kafka. Arrives before any
+   * response on that connection.
    */
   | { kind: "peer-software"; id: number; software: PeerSoftware }
   /**
-   * The time of `nextDeadlineMs` has come. With `hasSlept` it is late because of `canSleep`, and
-   * precedes the other events.
+   * `nextDeadlineMs` has been reached. With `hasSlept`, the host delayed the tick as `canSleep`
+   * allowed, and delivers it before the other events.
    */
   | { kind: "tick"; hasSlept?: true }
   /** The host is about to stop: if the controller leads, it hands over to another one. */
   | { kind: "resign" }
   /**
-   * The result of `find-added-controllers`: every other controller that was added to the cluster
-   * and not deleted. The host keeps that list outside of the storage of this one. `wasParked` is
-   * true if this node has woken a parked controller.
+   * The result of `find-added-controllers`: the other controllers that were added to the cluster
+   * and not deleted. The host keeps this list outside our database. `wasParked` is true if this
+   * node was created to wake a parked controller.
    */
   | { kind: "added-controllers"; ids: readonly number[]; wasParked: boolean };
 
@@ -93,8 +95,8 @@ export type PartEffect =
    */
   | { kind: "rank"; connectionId: number; rank: number }
   /**
-   * Connects to the listeners of a broker (`ListenerHistory`). The event `listeners-checked`
-   * follows unless that fails.
+   * Asks the host to test a broker's ports (`ListenerHistory`). The result arrives as
+   * `listeners-checked`, unless the test itself fails.
    */
   | ({ kind: "check-listeners" } & ListenerCheck)
   | PeerCall
@@ -102,8 +104,8 @@ export type PartEffect =
   | RelayedCallEffect
   | QuorumChange
   /**
-   * Only from a node that parks, when it starts as the sole voter. The event `added-controllers`
-   * follows unless that fails.
+   * Sent by a `ParkingNode` that starts as the only voter, to learn whether others were added. The
+   * result arrives as `added-controllers`, unless the lookup fails.
    */
   | { kind: "find-added-controllers" }
   /**
@@ -141,11 +143,11 @@ export interface KnownQuorum {
   readonly isEmpty: boolean;
   /** The advertised endpoints of the voters and of the leader, by node id. */
   readonly endpoints: ReadonlyMap<number, Address>;
-  /** The end of the log that has these voters; absent while it is not open. */
+  /** Where the log that lists these voters ends. Absent unless the node is open. */
   readonly logEnd?: EpochEnd | undefined;
   /**
-   * True for `quorate follow`, which lists no endpoints: it neither relays calls nor prepares for
-   * elections.
+   * True under `quorate follow`. A read replica neither relays calls nor takes part in elections,
+   * so `endpoints` is empty.
    */
   readonly isReadReplica?: true | undefined;
 }
@@ -153,7 +155,10 @@ export interface KnownQuorum {
 export interface NodeOptions {
   /** The node id of this controller. */
   controllerId: number;
-  /** 16 random bytes for ids and timeouts. Clients can compute them from what they observe. */
+  /**
+   * 16 random bytes that seed IDs and timeouts. Not secret: clients can work them out from what
+   * they observe.
+   */
   seed: Uint8Array;
   /** 32 other random bytes, for the nonces of SCRAM. Required if a listener has SASL. */
   secretSeed?: Uint8Array | undefined;
@@ -163,10 +168,10 @@ export interface NodeOptions {
    */
   properties?: Readonly<Record<string, string>>;
   /**
-   * The document of a controller that was formatted alone, which its host keeps outside the
-   * database. The node formats an empty database with it, and knows its identity when the database
-   * is lost. A host must set `lostStorage` if the database of a controller that has run before is
-   * missing.
+   * For a controller that was formatted on its own, the copy of the format document that the host
+   * keeps outside the database. The node uses it to format an empty database, and to know who it is
+   * after losing the database. If a controller that has run before has no database, the host must
+   * also set `lostStorage`.
    */
   document?: FormatDocument | undefined;
   /** The work that one event may do, in units of `WorkBudget`; its default if absent. */
@@ -174,25 +179,25 @@ export interface NodeOptions {
   /** Absent unless the controller shares a limited memory with other controllers. */
   isolateMemory?: IsolateMemory | undefined;
   /**
-   * The bytes of the log or of a snapshot that one response to an observer should have at most. The
-   * host lowers the value as its memory for unsent responses fills, so that brokers that fetch
-   * together do not evict each other. No limit if absent.
+   * The most bytes of the log or a snapshot to send to an observer in one response. The host lowers
+   * this as unsent responses fill its memory, so that brokers that fetch at the same time do not
+   * get each other disconnected. Unlimited if absent.
    */
   observerChunkBytes?: (() => number) | undefined;
   /** The host performs `check-listeners` itself. Otherwise only bridges do. */
   checksListeners?: boolean | undefined;
   /** The counters that the node increments. The host passes the same object to each start. */
   faultCounts?: FaultCounts | undefined;
-  /** The damage that has ended the previous node on this database. This one repairs it. */
+  /** Set if the previous node stopped with a DamageError. The new node repairs that damage. */
   damage?: Damage | undefined;
   /**
-   * A full database or disk has ended the previous node. This one deletes the history before it
-   * opens.
+   * Set if the previous node stopped because the database or disk was full. The new node deletes
+   * history before it opens.
    */
   wasFull?: boolean | undefined;
   /**
-   * Why the host has replaced the database with an empty one. A controller that is not formatted
-   * then recovers from the other voters, and refuses to be formatted.
+   * Set to the reason if the host has replaced the database with an empty one. The controller then
+   * recovers from the other voters, instead of waiting to be formatted.
    */
   lostStorage?: string | undefined;
   /**
@@ -201,8 +206,8 @@ export interface NodeOptions {
    */
   isStorageComplete?: boolean | undefined;
   /**
-   * What the host has read from that database. Only valid in the first process after the
-   * replacement.
+   * With `lostStorage`: what the host could still read from the old database. Only valid in the
+   * first process after the replacement.
    */
   salvaged?: Salvaged | undefined;
 }

@@ -1,6 +1,7 @@
 /**
- * The order in which the parts of an open node act. Each step of a batch (`BatchSteps`) passes over
- * this one list, and the node's next deadline is the earliest of its entries.
+ * The order in which the parts of an open node act. For each step of a batch (`BatchSteps`),
+ * `OpenNode` calls the parts in this list from top to bottom. The node's next deadline is the
+ * earliest of their deadlines.
  */
 
 import type { ControllerParts } from "./controller-parts.ts";
@@ -19,8 +20,8 @@ export function orderParts(
     // The clock and the messages of Raft depend on which voters are Apache's.
     { settle: (nowMs) => apachePeers.update(parts, nowMs) },
 
-    // These two can make a leader resign, so they precede `leadership`: a controller with damaged
-    // storage or a wrong clock does not become active first.
+    // These two make a leader resign if its storage is damaged or its clock is wrong. They come
+    // before `leadership`, so that such a leader does not become active first.
     parts.storageMonitor,
     {
       beginBatch: (nowMs) => clock.observe(nowMs),
@@ -31,8 +32,8 @@ export function orderParts(
     // Creates or drops the active controller, which the parts below use.
     leadership,
 
-    // The first part with work at a deadline. Its slices are small, and the parts below can spend
-    // the whole budget.
+    // At a deadline, the storage tasks go first. They take only small slices of the work budget,
+    // whereas the parts below can use all of it.
     parts.storageTasks,
 
     // Before the active controller, whose responses read the committed state.
@@ -50,7 +51,7 @@ export function orderParts(
       nextDeadlineMs: () => leadership.active?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY,
     },
 
-    // The last part with work at a deadline, because it spends all that is left of the budget.
+    // At a deadline, the scheduler goes last, because it spends whatever is left of the budget.
     parts.scheduler,
 
     // After the parts that append, and before Raft sends: a record that this controller cannot
@@ -61,12 +62,12 @@ export function orderParts(
     // leader. No other part reads its results, so it can be anywhere.
     parts.ownMembership ?? {},
 
-    // After the parts that append or resign, so that one response has all new batches. Sending
-    // causes no further messages, so one call takes all of them.
+    // Raft sends after the parts that append or resign, so that one response carries all the new
+    // batches. Sending does not cause more messages, so one call is enough.
     { settle: sendRaftMessages, nextDeadlineMs: () => replica.nextDeadlineMs() },
 
-    // After Raft, because commits wait for its messages. The source comes first: under `quorate
-    // follow` it updates the age of the copy, which the replies to reads report.
+    // Reads come after Raft's messages, which commits are waiting for. `readSource` goes first,
+    // because on a read replica it updates the staleness that each reply reports.
     parts.readSource,
     parts.reads,
 

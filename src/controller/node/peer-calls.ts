@@ -1,6 +1,8 @@
 /**
- * Encodes the requests of a controller to its peers and decodes their responses. Also serves
- * ConfirmLeader requests.
+ * Connects Raft's outgoing calls to the wire. `OpenNode` passes each request to `begin` for
+ * encoding, and the response to `onResponse`, which decodes it for the replica. If the peer is an
+ * Apache controller that lacks the request, we send a substitute and translate the answer
+ * (docs/internals/mixed-quorums.md). This file also answers ConfirmLeader requests.
  */
 
 import { attempt, MalformedError } from "../../base/malformed-error.ts";
@@ -35,8 +37,8 @@ interface Caller {
 }
 
 /**
- * The format of the response to a call. `replaces` is the request of Raft for which an Apache
- * controller got a substitute.
+ * How to decode the response to a pending call. If we sent a substitute to an Apache controller,
+ * `replaces` names the request that Raft wanted to send.
  */
 type Expected =
   | {
@@ -104,9 +106,9 @@ export class PeerCalls {
   }
 
   /**
-   * The response to a ConfirmLeader request. Null if it is malformed, or neither from nor to the
-   * leader that it names: it would count as a sign of life of that leader. A null `senderId` is
-   * trusted.
+   * Answers a ConfirmLeader request, or returns null if it is invalid. The request counts as a sign
+   * of life from the leader that it names, so either the sender or we must be that leader. A null
+   * `senderId` is trusted.
    */
   confirmLeader(
     replica: Replica,
@@ -121,7 +123,9 @@ export class PeerCalls {
     return encodeConfirmLeaderResponse(replica.confirmLeader(request, nowMs));
   }
 
-  /** The request for an Apache controller that does not have that of Raft; null if it has. */
+  /**
+   * Encodes the substitute to send to an Apache controller. Null if the request has no substitute.
+   */
   #substitute(effect: Call, { replica, settings }: Caller): Uint8Array | null {
     const { to: voterId, correlationId } = effect;
     const { clusterId } = settings.document;

@@ -37,8 +37,8 @@ export class SnapshotUpload {
   }
 
   /**
-   * Stores a chunk, except for bytes that it has already. The first chunk of another snapshot
-   * replaces the current upload.
+   * Stores a chunk, skipping any bytes that have already arrived. The first chunk of a different
+   * snapshot replaces the current upload. A gap or invalid bytes are refused with INVALID_REQUEST.
    */
   append(chunk: SnapshotChunk, nowMs: number): Uploaded | ApiFailure {
     if (this.#stores.formats.load() !== null) return refused("The controller is formatted.");

@@ -1,6 +1,6 @@
 /**
- * Decides whether a running controller has nothing left to do, and describes it for the time in
- * which it is parked.
+ * Decides whether a controller is idle enough to park, and builds the summary from which it answers
+ * while it is parked.
  */
 
 import { PARKED, type ParkedState } from "../call-data/parked.ts";
@@ -11,13 +11,13 @@ import { GATEWAY } from "../requests/authorization/callers.ts";
 import { readCluster } from "../requests/queries/read-metadata.ts";
 import { isActivity } from "./activity.ts";
 
-/** The pause before the next check of a controller that has no clients, but other work. */
+/** How soon to check again when no client is active but the controller still has work. */
 export const BUSY_PAUSE_MS = 250;
 
 export class Idleness {
   /** The time of the last activity, or of the start. */
   #activeMs: number;
-  /** Whether the periodic work has been started early since then. */
+  /** Whether we have started the cleanup before parking since the last activity. */
   #hasCleanedUp = false;
 
   constructor(nowMs: number) {
@@ -48,8 +48,8 @@ export class Idleness {
     const leftMs = this.idleMs(parts) - nowMs;
     if (leftMs > 0) return leftMs;
     if (this.#hasCleanedUp) return hasWork(parts, nowMs) ? BUSY_PAUSE_MS : 0;
-    // The intervals of this work begin at each start, so a cluster that runs only briefly would
-    // never do it.
+    // Clean up before parking. The usual intervals restart at each wake, so a cluster that only
+    // runs briefly would otherwise never remove anything.
     this.#hasCleanedUp = true;
     parts.leadership.active?.expireSoon(nowMs);
     parts.storageTasks.cleanSoon(nowMs);
@@ -60,7 +60,7 @@ export class Idleness {
 function hasWork(parts: ControllerParts, nowMs: number): boolean {
   const { faults, log, storageTasks, replica, scheduler } = parts;
   return (
-    // A fault is in memory. It must stay visible, and its repair must continue.
+    // Faults exist only in memory, so parking would hide them and stop their repair.
     faults.current.length > 0 ||
     !log.isApplied ||
     storageTasks.hasWork ||
@@ -74,11 +74,14 @@ function hasWorkAsLeader(parts: ControllerParts, nowMs: number): boolean {
   if (!leadership.isActive || replica.highWatermark < log.endOffset) return true;
   const brokers = metadata.view().brokers();
   if (brokers.some(({ fenced }) => !fenced)) return true;
-  // A controller that is no voter is not asked to park, and would wake the others.
+  // Stay up while an observer fetches. Only voters are told to park, so it would wake us again.
   return Number.isFinite(replica.lowestObserverOffset(nowMs - settings.config.parkIdleMs));
 }
 
-/** The state of a controller whose log is applied, and committed by its leader. */
+/**
+ * Builds the summary for a controller that is about to park. Its whole log must be applied and
+ * committed.
+ */
 export function parkedStateOf({ settings, replica, log, metadata }: ControllerParts): ParkedState {
   const { controllerId, document } = settings;
   const { epoch, leaderId, kraftVersion } = replica;

@@ -1,6 +1,7 @@
 /**
- * A parked controller: it replies to calls that are no activity. It takes no part in Raft, and
- * changes nothing.
+ * Stands in for the node while a controller is parked, so that health checks and invalid tokens do
+ * not wake the cluster. It answers them from a stored summary, takes no part in Raft, and changes
+ * nothing.
  */
 
 import { DamageError } from "../../base/damage-error.ts";
@@ -31,15 +32,15 @@ export class ParkedController {
   }
 
   /**
-   * Null if the host has to wake the controller: it deletes the `ParkedState`, and passes the call
-   * to a new node.
+   * Answers a call, or returns null if the call must wake the controller. The host then deletes the
+   * `ParkedState`, and passes the call to a new node.
    */
   reply(request: ApiRequest, nowMs: number): ApiReply | null {
     if (this.#wakes(request, nowMs)) return null;
     const { status } = this.#options.state;
     if (request.kind === "status") return { kind: "status", status };
-    // This controller may have missed a wake, so it only proposes a reply. The gateway uses it once
-    // a majority proposes the same.
+    // The others may have woken without us, so we only propose a reply. The gateway uses it once a
+    // majority proposes the same.
     const parked = {
       voterIds: status.voters.map(({ id }) => id),
       reply: this.#proposedReply(request),
@@ -74,7 +75,10 @@ export class ParkedController {
     }
   }
 
-  /** Applies the records whose rows were still buffered at the stop, as a start does. */
+  /**
+   * Opens the state to check a token. Like a normal start, this replays the records whose rows were
+   * still buffered when the controller parked.
+   */
   #openView(): MetadataView {
     const stores = this.#options.openStores();
     const snapshots = new Snapshots(stores.snapshots);

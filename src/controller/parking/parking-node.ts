@@ -1,7 +1,9 @@
 /**
- * A node that parks: it wraps an ordinary node, and agrees with the other voters to stop when the
- * cluster is idle. The wrapped node does not learn of that. It only gets no further event, as in a
- * crash (docs/internals/parking.md).
+ * Stops an idle cluster, so that Cloudflare stops billing for it (docs/internals/parking.md).
+ *
+ * `ParkingNode` wraps an ordinary node. When the leader is idle, it asks the other voters whether
+ * they are idle too. If they agree, it tells them to stop, and each emits the `parked` effect. The
+ * wrapped node knows nothing of this. It simply gets no more events, as in a crash.
  */
 
 import * as v from "valibot";
@@ -26,11 +28,13 @@ interface ParkRequest {
   readonly epoch: number;
   /** The end of the leader's log, which is committed. */
   readonly endOffset: number;
-  /** False for the question that precedes the order to stop. */
+  /**
+   * False when the leader asks whether a voter can park, and true when it tells the voter to stop.
+   */
   readonly stops: boolean;
 }
 
-/** The response is 0 from a voter that agrees, and otherwise the time after which it may. */
+/** A voter responds with a `waitMs` of 0 to agree, or with how long to wait before asking again. */
 const PARK: MessageKind<ParkRequest, { readonly waitMs: number }> = {
   name: "park",
   request: v.object({ epoch: ID, endOffset: COUNT, stops: v.boolean() }),
@@ -57,8 +61,8 @@ export class ParkingNode implements NodeWithParts {
   /** Set when the wrapped node has got its last event. */
   #stopped: ParkedState | null = null;
   /**
-   * The voters that a stopped leader waits for. They would start an election if its connections
-   * ended before.
+   * How many voters have yet to confirm the stop. If the leader closed its connections before that,
+   * they would start an election.
    */
   #unconfirmed = 0;
   #hasParked = false;
@@ -118,7 +122,7 @@ export class ParkingNode implements NodeWithParts {
       for (const event of others) this.#observe(event, nowMs);
       this.#effects = this.#node.handle(others, nowMs, sendBeforeWrite);
     }
-    // After the others, so that a decision to park knows of all activity in the batch.
+    // Handle parking messages last, so that we have seen all the activity in this batch.
     for (const event of own) this.#onOwnEvent(event, nowMs);
     this.#settle(nowMs);
     const effects = this.#effects;
@@ -151,7 +155,10 @@ export class ParkingNode implements NodeWithParts {
     }
   }
 
-  /** Requests of peers get no response: they fail when the host ends the connections. */
+  /**
+   * Refuses a gateway call after the stop. Requests from peers need no answer, because they fail
+   * when the host closes the connections.
+   */
   #refuse(event: NodeEvent, { status }: ParkedState): void {
     if (event.kind === "api") {
       const reply = { kind: "not-controller", leaderId: -1, epoch: status.epoch } as const;
@@ -180,7 +187,10 @@ export class ParkingNode implements NodeWithParts {
     return Math.max(this.#attemptMs, this.#idleness.idleMs(parts));
   }
 
-  /** The leader asks first, because a stop without the others would only cause an election. */
+  /**
+   * Asks whether all voters can park. A leader that stopped on its own would only cause an
+   * election.
+   */
   #askVoters(parts: ControllerParts, nowMs: number): void {
     const { replica, log, settings } = parts;
     const ownWaitMs = this.#idleness.waitMs(parts, nowMs);
@@ -229,8 +239,8 @@ export class ParkingNode implements NodeWithParts {
   }
 
   /**
-   * 0 if this controller is idle, has the role in the epoch of the request, and has exactly its
-   * log.
+   * Returns 0 if we can park: we are idle, have the given role in the request's epoch, and have
+   * exactly the leader's log. Otherwise returns how long to wait, in ms.
    */
   #waitMs({ epoch, endOffset }: ParkRequest, role: "leader" | "follower", nowMs: number): number {
     const { parts } = this;

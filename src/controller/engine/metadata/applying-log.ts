@@ -1,9 +1,11 @@
 /**
- * The Raft log together with the metadata state: an append also applies the records to the state,
- * and a truncation also reverts them. Raft does not depend on the state, nor the state on Raft.
- * When an event appends more than its work budget allows to apply, the state trails the log and
- * catches up in later events. A state that ends before the start of the log is rebuilt from the
- * snapshot at that offset.
+ * Keeps the metadata state in step with the Raft log. Raft sees an ordinary `RaftLog`, but each
+ * append also applies the records to the state, and each truncation reverts them. This way, Raft
+ * and the state need not know about each other.
+ *
+ * Normally a batch is applied in the event that appends it. If the work budget runs out, the state
+ * falls behind, and the scheduler calls `apply` in later events until it has caught up. If the
+ * state is older than the start of the log, it is first rebuilt from the snapshot there.
  */
 
 import { AssertionError, present } from "../../../base/assert.ts";
@@ -31,16 +33,14 @@ import { ViewCaches } from "../../../state/table/view-caches.ts";
 import { BrokerChanges } from "./broker-changes.ts";
 import { SpanningTransactions } from "./spanning-transactions.ts";
 
-/** The size of one read when records are applied that are no longer in memory. */
+/** How much of the log to read at once when the batches to apply are no longer in memory. */
 const READ_BYTES = 65_536;
-/**
- * Appended batches that are kept in memory until they are applied; further ones are read from the
- * log again.
- */
+/** How many unapplied batches stay in memory. The rest are read back from the log. */
 const MAX_WAITING = 256;
 
 /**
- * A state that lacks more records after a start counts as being rebuilt. A full buffer has fewer.
+ * If the state lacks more records than this at a start, we treat catching up as a rebuild. Losing a
+ * full write-behind buffer in a crash stays below it.
  */
 const MAX_REPLAYED = 150_000;
 
@@ -83,10 +83,7 @@ export class ApplyingLog implements RaftLog {
   counter: ClusterCounter;
   /** Called before a snapshot replaces the log and the state, while both can still be read. */
   beforeReset: (() => void) | null = null;
-  /**
-   * The counter gets the changes of batches from here on: those that are appended after this object
-   * was created.
-   */
+  /** Batches from this offset on were appended since the start, and are reported to `counter`. */
   #firstCountedOffset: number;
   /**
    * Appended batches that are not applied, from `#appliedEndOffset` on; there may be more in the
@@ -100,8 +97,8 @@ export class ApplyingLog implements RaftLog {
   readonly #changeOffsets = new Map<RowGroup, number>();
   readonly #brokerChanges = new BrokerChanges();
   /**
-   * Batches up to this offset have not been inspected: they precede the start, or are part of a
-   * snapshot.
+   * We do not know which row groups changed up to this offset, because those batches are from
+   * before the start, or were replaced by a snapshot.
    */
   #uninspectedOffset: number;
   #assignmentEndOffset: number;
@@ -184,7 +181,9 @@ export class ApplyingLog implements RaftLog {
     return this.#isRebuilding;
   }
 
-  /** No applied record after this offset changes a row of the group. */
+  /**
+   * When a group of rows last changed, as an upper bound: no applied record after it touches them.
+   */
   changeOffset(group: RowGroup): number {
     return this.#changeOffsets.get(group) ?? this.#uninspectedOffset;
   }
@@ -216,7 +215,7 @@ export class ApplyingLog implements RaftLog {
     return this.#appliedEndOffset;
   }
 
-  /** The same without a transaction that is partly applied. */
+  /** Like `appliedEndOffset`, but stops before a transaction that is only partly applied. */
   get readableEndOffset(): number {
     return Math.min(this.#appliedEndOffset, this.#transactions?.openOffset ?? Infinity);
   }
@@ -273,13 +272,13 @@ export class ApplyingLog implements RaftLog {
     if (this.#applyFailure !== null) throw this.#applyFailure.error;
   }
 
-  /** `highWatermark` is -1 while unknown. */
+  /** Tells the log and the state what is committed. `highWatermark` is -1 while unknown. */
   onCommit(highWatermark: number): void {
     this.#log.onCommit(highWatermark);
     if (this.#appliedEndOffset < this.#log.startOffset) return;
     this.counter.onCommit(Math.min(highWatermark, this.readableEndOffset));
-    // A rebuild precedes the first high watermark. Without the stored one, its rows would pile up
-    // to one write that can fill the database.
+    // Use the stored commit offset, because a rebuild runs before the high watermark is known. Its
+    // rows would otherwise pile up into one write that could fill the database.
     this.#store.onCommit?.(Math.min(this.committedEndOffset, this.readableEndOffset));
   }
 
@@ -288,8 +287,8 @@ export class ApplyingLog implements RaftLog {
   }
 
   /**
-   * 0 when the state should flush its write-behind rows: that is done between two events, so that
-   * no response waits for it.
+   * Returns 0 when the state's buffered rows should be written. That happens at the next tick, so
+   * that no response has to wait for it.
    */
   nextDeadlineMs(): number {
     return this.#store.isWriteDue === true ? 0 : this.counter.nextDeadlineMs();
@@ -297,8 +296,8 @@ export class ApplyingLog implements RaftLog {
 
   onDeadline(nowMs: number): void {
     this.counter.onDeadline(nowMs);
-    // After a crash during a write, the store passes over its whole table. That would double the
-    // time of the replay.
+    // Postpone writes while we replay the log after a start. If a crash interrupted the last write,
+    // the store first scans its whole table, which would double the replay time.
     const isReplaying = this.hasWork && this.#appliedEndOffset < this.#firstCountedOffset;
     if (!isReplaying || this.#isRebuilding) this.#store.writeDue?.();
   }

@@ -1,12 +1,13 @@
 /**
- * Which brokers the latest records have changed. A new view reads only those again. Otherwise each
- * registration would decode all brokers, and the start of a fleet would take quadratic time.
+ * Remembers which brokers have changed recently, so that a new view of the state rereads only
+ * those. Otherwise each registration would decode every broker, and starting a large cluster would
+ * take quadratic time.
  */
 
 import type { MetadataRecord } from "../../../protocol/metadata-record.ts";
 import { changedBrokerId } from "../../../state/record-effects.ts";
 
-/** More than one event changes. */
+/** How many changes we remember. One event makes fewer than this. */
 const MAX_CHANGES = 256;
 
 export class BrokerChanges {
@@ -24,7 +25,9 @@ export class BrokerChanges {
       this.#forgottenOffset = Math.max(this.#forgottenOffset, offset);
   }
 
-  /** At least the brokers that have changed after an offset; null if they are unknown. */
+  /**
+   * The brokers that may have changed after `offset`. Null if we no longer remember that far back.
+   */
   idsAfter(offset: number): number[] | null {
     if (offset < this.#forgottenOffset) return null;
     return this.#changes.filter((one) => one.offset > offset).map(({ brokerId }) => brokerId);

@@ -1,7 +1,7 @@
 /**
- * Logs the dynamic configs that this controller ignores, although Apache would apply them: once
- * after a start, and when one changes. They cannot be refused if they also serve brokers, or are
- * already in the log.
+ * Warns about dynamic configs that an Apache controller would apply but Quorate ignores. We cannot
+ * refuse such a config if brokers also use it, or if it is already in the log. Each one is logged
+ * once after a start, and again when it changes.
  */
 
 import { ignoredConfigs } from "../../../state/configs/controller-configs.ts";
@@ -31,7 +31,7 @@ export class ConfigMonitor {
     const { settings, metadata, leadership, events } = this.#parts;
     const offset = metadata.log.changeOffset("other-configs");
     if (offset === this.#checkedOffset || settings.document.isFollower) return;
-    // A controller that catches up passes values that were deleted long ago.
+    // Wait until we have caught up, or we would warn about values that were deleted long ago.
     const isCurrent = leadership.isActive || metadata.isCaughtUp(nowMs);
     if (!isCurrent || metadata.committedEndOffset <= Math.max(offset, 0)) return;
     this.#checkedOffset = offset;

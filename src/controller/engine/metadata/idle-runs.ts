@@ -1,8 +1,9 @@
 /**
- * Apache's controllers write two idle batches a second, each with one NoOpRecord (KIP-835). This
- * index has their offsets, so that they neither slow down reads of the log nor displace the
- * history. It is in memory, and is built again after a start, which takes a few seconds for the log
- * of a week.
+ * An in-memory index of the log's idle batches. Apache's controllers write two of them a second,
+ * each with a single NoOpRecord (KIP-835). With the index, log reads can skip them, and they do not
+ * push real changes out of the history. A "run" is a range of consecutive idle batches.
+ *
+ * The index is rebuilt after each start, which takes a few seconds for a week's log.
  */
 
 import { type WorkBudget, WorkCost } from "../../../base/work-budget.ts";
@@ -11,20 +12,20 @@ import { type Batch, readBatches, readRecords } from "../../../protocol/record-b
 import type { StoredLog } from "../../../raft/storage/raft-log.ts";
 
 /**
- * A read decodes each batch, so the one after skipped batches is small: the next run is likely to
- * begin in it.
+ * Reading decodes every batch, whereas skipping does not. After a skip we read only a little,
+ * because the next run probably begins soon.
  */
 const MIN_READ_BYTES = 1024;
 const MAX_READ_BYTES = 65_536;
 const MAX_SKIPPED_BATCHES = 8192;
-/** The newest batches are in memory, where a read is cheaper than a query. */
+/** Skipping takes a query, which does not pay for the few newest batches: they are in memory. */
 const MIN_SKIPPED_BATCHES = 256;
 /** In units of the work budget. */
 const SKIPPED_BATCH_COST = 0.03;
 const READ_BATCH_COST = 0.25;
-/** The part of the work budget for one scan. */
+/** The fraction of the work budget that one `scan` may use. */
 const SLICE = 1 / 4;
-/** A longer NoOpRecord has a cause or an extension record. */
+/** The size of an empty NoOpRecord. A longer one carries a cause or an extension record. */
 const IDLE_RECORD_BYTES = encodeRecord({ type: "noOp", version: 0, data: {} }).length;
 
 interface Run {
@@ -33,7 +34,9 @@ interface Run {
 }
 
 interface CountedRun extends Run {
-  /** The records of all earlier runs, including those that the log no longer has. */
+  /**
+   * The number of records in all earlier runs, including runs that have been deleted from the log.
+   */
   readonly idleBefore: number;
 }
 
@@ -59,7 +62,9 @@ export class IdleRuns {
     this.#budget = budget;
   }
 
-  /** Whether a part of the committed log is not indexed. Until then it counts as not idle. */
+  /**
+   * Whether some committed batches are not indexed yet. They do not count as idle until they are.
+   */
   get hasWork(): boolean {
     const { startOffset, committedEndOffset } = this.#log;
     return this.isNeeded && Math.max(this.#scannedEndOffset, startOffset) < committedEndOffset;
@@ -121,16 +126,16 @@ export class IdleRuns {
   }
 
   /**
-   * Whether the log may change the state from `offset` on. The part that waits for its scan is
-   * ignored.
+   * Whether any batch from `offset` on may change the state, not counting batches yet to be
+   * scanned.
    */
   hasChangesFrom(offset: number): boolean {
     return !this.isNeeded || this.rangeFrom(offset).startOffset < this.#scannedEndOffset;
   }
 
   /**
-   * The offset from which `count` records up to `endOffset` are not idle; negative if there are
-   * fewer.
+   * Counts back `count` records from `endOffset`, skipping idle ones, and returns the offset
+   * reached. Negative if the log has fewer.
    */
   startOfLast(count: number, endOffset: number): number {
     const next = this.#runs[this.#firstAfter(endOffset)];
@@ -142,7 +147,10 @@ export class IdleRuns {
     return Math.min(skipped + (later?.idleBefore ?? this.#idleCount), endOffset);
   }
 
-  /** The first offsets from `offset` on that are not idle. The last range ends at Infinity. */
+  /**
+   * The first range without idle batches at or after `offset`. The log's last range ends at
+   * Infinity.
+   */
   rangeFrom(offset: number): Readonly<Run> {
     const index = this.#firstAfter(offset);
     const run = this.#runs[index];
@@ -154,7 +162,7 @@ export class IdleRuns {
     };
   }
 
-  /** The last offsets below `offset` that are not idle. The first range starts at 0. */
+  /** The last range without idle batches below `offset`. The log's first range starts at 0. */
   rangeBelow(offset: number): Readonly<Run> {
     const index = this.#firstAfter(offset - 1);
     const endOffset = Math.min(this.#runs[index]?.startOffset ?? offset, offset);

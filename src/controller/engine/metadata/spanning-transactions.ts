@@ -1,7 +1,8 @@
 /**
- * Metadata transactions that span batches (KIP-868), as Apache's controllers write them. The first
- * batch of such a transaction waits until the last one is committed. Its outcome is known then, so
- * each batch is applied at its own offset, and no truncation can cut an applied transaction.
+ * Lets `ApplyingLog` handle metadata transactions that span several batches (KIP-868), which only
+ * Apache's controllers write. We do not apply the first batch until the transaction's end is
+ * committed. By then we know whether it was aborted, so each batch can be applied or skipped at its
+ * own offset, and no truncation can cut an applied transaction in half.
  */
 
 import type { Steps } from "../../../base/steps.ts";
@@ -30,7 +31,7 @@ export class SpanningTransactions {
   #open: Transaction | null = null;
   /** False after a start, which may have interrupted a transaction. */
   #isOpenKnown = false;
-  /** The same after the batch that is being applied. */
+  /** What `#open` will be once the current batch is applied. */
   #next: Transaction | null = null;
   /** Where the search for the end of a transaction continues; null without a search. */
   #searchOffset: number | null = null;
@@ -45,15 +46,14 @@ export class SpanningTransactions {
     return this.#searchOffset !== null && this.#searchOffset >= this.#log.committedEndOffset;
   }
 
-  /**
-   * The offset from which on the state has only a part of a transaction; Infinity if it has none.
-   */
+  /** Where the partly applied transaction begins, or Infinity if there is none. */
   get openOffset(): number {
     return this.#open?.startOffset ?? Number.POSITIVE_INFINITY;
   }
 
   /**
-   * The records of the next batch without markers and aborted records. Pauses while `isWaiting`.
+   * Returns the batch's records, with markers and aborted records replaced by no-ops. Keeps
+   * yielding while `isWaiting`.
    */
   *resolving(batch: Batch, records: readonly MetadataRecord[]): Steps<MetadataRecord[]> {
     if (!this.#isOpenKnown) {
@@ -114,7 +114,10 @@ export class SpanningTransactions {
     }
   }
 
-  /** The stored state ends inside a transaction if the next marker ends one. */
+  /**
+   * Finds the transaction that a restart interrupted. There is one if the next marker in the log is
+   * an end or an abort.
+   */
   *#interrupted(startOffset: number): Steps<Transaction | null> {
     for (let offset = startOffset; offset < this.#log.endOffset; yield) {
       const { marker, nextOffset } = this.#search(offset, this.#log.endOffset);

@@ -1,6 +1,6 @@
 /**
- * The audit log: one line for each change that a client requests, with its principal and outcome,
- * written with the response. It has the names of resources, but no bodies, values or secrets.
+ * The audit log has an entry for each change that a client requests, saying who asked and what
+ * happened. It names the resources, but never includes request bodies, values or secrets.
  */
 
 import type { OffsetAndEpoch } from "../../call-data/offset-and-epoch.ts";
@@ -15,7 +15,7 @@ export interface AuditedRequest {
   readonly principal: string;
   readonly host: string;
   /**
-   * The connection that has sent the Envelope or relayed the HTTP request, which can name any
+   * The broker or controller that forwarded the request. We log it because it could claim any
    * principal and host.
    */
   readonly forwardedBy?: { readonly principal: string; readonly host: string } | null;
@@ -33,13 +33,13 @@ interface AuditLine {
   readonly mayHaveChanged?: boolean;
   /** The offset and epoch of the response. */
   readonly at: OffsetAndEpoch;
-  /** The resources of a line that continues another one; `end` is exclusive. */
+  /** Set on a continuation line: the slice of `resources` to print. `end` is exclusive. */
   readonly range?: { readonly start: number; readonly end: number };
 }
 
 const MAX_PER_EVENT = 1000;
 const MAX_RESOURCES = 10;
-/** As much as ten clipped names, so that a continuation is no longer than a first line. */
+/** Room for ten clipped names, so that a continuation line is no longer than a first line. */
 const MAX_CONTINUED_CHARACTERS = 3040;
 
 export class AuditLog extends EventLines<AuditLine> {
@@ -47,7 +47,11 @@ export class AuditLog extends EventLines<AuditLine> {
     super(MAX_PER_EVENT, fieldsOf);
   }
 
-  /** Never omits a change or one of its resources: a client could hide them among refused ones. */
+  /**
+   * Adds an entry. A request that may have changed something is always logged, with all its
+   * resources, on several lines if necessary. A client could otherwise hide a change in a flood of
+   * refused requests.
+   */
   override add(line: AuditLine): void {
     const isChange = line.outcome === "changed" || line.mayHaveChanged === true;
     super.add(line, isChange);

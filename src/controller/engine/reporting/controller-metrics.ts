@@ -1,7 +1,6 @@
 /**
- * The counters and latencies of one controller since its start, in memory. `observe` derives them
- * from the state of Raft after each event, for the cost of a few comparisons, so that the core
- * needs no calls for metrics.
+ * A controller's counters and latencies since its start, kept in memory. `observe` derives the Raft
+ * metrics by looking at the replica after each event, so Raft itself needs no metrics code.
  */
 
 import { LatencyHistogram } from "../../../base/latency-histogram.ts";
@@ -17,7 +16,7 @@ interface Uncommitted {
   readonly appendedMs: number;
 }
 
-/** Never reached in practice: a leader without followers resigns before. */
+/** Never reached in practice, because a leader that cannot commit resigns first. */
 const MAX_UNCOMMITTED = 10_000;
 
 export class ControllerMetrics {

@@ -1,4 +1,4 @@
-/** The denials of one event, with the fields of Kafka's authorizer log. */
+/** Collects a log line for each denied permission, with the fields of Kafka's authorizer log. */
 
 import { LogThrottle } from "../../../limits/log-throttle.ts";
 import { AclOperation, nameOf, ResourceType } from "../../../protocol/acl-vocabulary.ts";

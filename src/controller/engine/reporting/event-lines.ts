@@ -43,7 +43,7 @@ export class EventLines<Entry> {
   }
 }
 
-/** Truncates a text that comes from a client, by its length in the log. */
+/** Shortens a client's text for the log. The limit applies to its length after escaping. */
 export function clipped(text: string): string {
   const start = escapedWithin(text, MAX_TEXT_LENGTH);
   return start.length === text.length ? text : `${start}...`;

@@ -12,7 +12,9 @@ interface EventLine {
   readonly fields: LogFields;
 }
 
-/** A change of the quorum on which the host acts. `ControllerNode.knownQuorum` has its result. */
+/**
+ * Tells the host that the quorum has changed. `ControllerNode.knownQuorum` returns the new state.
+ */
 export type QuorumChange =
   /** The voters in the log or their endpoints have changed. The change need not be committed. */
   | { kind: "voters-changed" }
@@ -28,7 +30,7 @@ export class EventLog {
   readonly #throttle = new LogThrottle();
   readonly #changes: QuorumChange[] = [];
 
-  /** Adds a line, or only counts it when this turn has many lines of the same kind. */
+  /** Adds a line, or only counts it if this batch of events has already logged many of its kind. */
   add(event: string, fields: LogFields): void {
     let lines = this.#lines.get(event);
     if (lines === undefined) {

@@ -1,6 +1,6 @@
 /**
- * The current faults of a controller. The start of a fault logs an event with its name, and its end
- * logs "fault-cleared".
+ * Tracks a controller's current faults (see `call-data/faults.ts`). Raising a fault logs an event
+ * with the fault's name, and clearing it logs "fault-cleared".
  */
 
 import type { Fault, FaultCounts, FaultName, FaultReport } from "../../call-data/faults.ts";
@@ -13,8 +13,8 @@ export class Faults {
   readonly #totals: FaultCounts;
 
   /**
-   * Adds to `totals`, which the host keeps across restarts: a repair can end before the next scrape
-   * of the metrics.
+   * The host keeps `totals` across restarts, so the metrics also show a fault that was repaired
+   * between two scrapes.
    */
   constructor(events: EventLog, totals: FaultCounts = {}) {
     this.#totals = totals;

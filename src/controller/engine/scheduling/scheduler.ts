@@ -1,6 +1,8 @@
 /**
- * Spends the work budget of each event: first on applying appended records to the state, then on
- * queued tasks. What does not fit continues in later events.
+ * Keeps each event short by spreading long work over several events (docs/internals/events.md). The
+ * scheduler spends an event's work budget first on applying appended records to the state, and then
+ * on queued tasks. Usually a task finishes in the event that schedules it. If work is left over,
+ * `nextDeadlineMs` asks for an immediate tick.
  */
 
 import type { WorkBudget } from "../../../base/work-budget.ts";
@@ -21,9 +23,9 @@ export class Scheduler {
    */
   nowMs: number;
   #isWorking = false;
-  /** End (exclusive) of the last appended records on which the requests of brokers depend. */
+  /** The end offset of the last change that was reported to `onAdmissionChange`. */
   #admissionEndOffset = 0;
-  /** Small requests that wait until these records are applied. */
+  /** The callbacks of `afterAdmissionChange` that are waiting for that change to be applied. */
   readonly #unadmitted: ((nowMs: number) => void)[] = [];
   /** Tasks that join the queue at a later time. */
   readonly #delayed = new Map<Task, number>();
@@ -62,8 +64,8 @@ export class Scheduler {
   }
 
   /**
-   * Counts the work of receiving a request until the next deadline, so that requests in separate
-   * events share one budget.
+   * Counts the cost of receiving a request. The count is reset only at the next deadline, so
+   * requests that arrive in separate events share one budget.
    */
   charge(units: number): void {
     this.#tasks.charge(units);
@@ -90,16 +92,17 @@ export class Scheduler {
   }
 
   /**
-   * Notes that the records before `endOffset` change a broker, a feature, an access token or an ACL
-   * on the cluster.
+   * Notes an "admission change": records before `endOffset` that change a broker, a feature, an
+   * access token or an ACL on the cluster.
    */
   onAdmissionChange(endOffset: number): void {
     this.#admissionEndOffset = endOffset;
   }
 
   /**
-   * True while such a change is not applied. Otherwise a state that trails the log authenticates a
-   * connection, authorizes a broker and answers a heartbeat as the newest state would.
+   * True while an admission change is not applied yet. At any other time, even a state that lags
+   * behind the log is current enough to authenticate a connection, authorize a broker and answer a
+   * heartbeat.
    */
   get isAdmissionBehind(): boolean {
     return this.isStateBehind && this.#parts.log.appliedEndOffset < this.#admissionEndOffset;
@@ -131,7 +134,7 @@ export class Scheduler {
   }
 
   onDeadline(): void {
-    // Requests that are handled as soon as they arrive must not starve those that wait.
+    // New requests in this batch may have used up the budget. Do not let them starve queued tasks.
     this.#parts.budget.reserveHalf();
     this.#tasks.onDeadline();
     for (const [task, dueMs] of this.#delayed) {
@@ -151,7 +154,7 @@ export class Scheduler {
       : Math.min(...this.#delayed.values());
   }
 
-  /** Since when changes of clients wait and none of them gets a turn; null if none waits. */
+  /** See `TaskQueue.blockedSinceMs`. */
   get blockedSinceMs(): number | null {
     return this.#tasks.blockedSinceMs;
   }

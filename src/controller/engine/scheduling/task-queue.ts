@@ -1,11 +1,11 @@
 /**
- * The tasks of a controller on its metadata. Each runs in the event in which it arrives if the work
- * budget allows, and otherwise in a later one. Messages of Raft and heartbeats that change nothing
- * are handled outside of this queue, so they never wait for a task.
+ * Decides which task the scheduler runs next. Tasks wait in five lanes, and within each lane the
+ * principals take turns. Raft's messages and routine heartbeats bypass this queue, so they never
+ * wait for a task.
  *
- * Changes run one at a time: while one is interrupted, no other can append records, so it sees the
- * same state as in a single event. Reads use committed metadata and run in between. In each lane
- * the principals take turns.
+ * A long task is interrupted when the work budget runs out, and continues in a later event. Unless
+ * it is divisible, no other change starts while a change is interrupted, so it sees the same state
+ * as if it had run in one go. Reads use committed metadata, and can run in between.
  */
 
 import type { Steps } from "../../../base/steps.ts";
@@ -14,14 +14,13 @@ import { FairQueue, type Share } from "../../../limits/fair-queue.ts";
 import { WORK } from "../../../limits/limits.ts";
 
 /**
- * - `broker`: registrations and the other heartbeats, which run first because sessions depend on
- *   them. While they take much work, clients get as much.
- * - `client`: other requests that change metadata.
- * - `background`: fencing, elections and periodic tasks. They take turns with the requests of
- *   clients.
+ * - `broker`: registrations, and heartbeats that change something. These go first, because sessions
+ *   depend on them. If they take a lot of work, `client` gets an equal share.
+ * - `client`: all other requests that change metadata.
+ * - `background`: fencing, partition leader elections and periodic tasks. Alternates with `client`.
  * - `read`: reads of committed metadata.
- * - `receipt`: the decoding of a request, in one step. It takes turns with the reads, also with an
- *   interrupted one.
+ * - `receipt`: decoding a request, which takes one step. Alternates with `read`, even while a read
+ *   is interrupted.
  */
 type Lane = "broker" | "client" | "background" | "read" | "receipt";
 
@@ -32,7 +31,7 @@ export interface Task {
    * itself.
    */
   readonly owner?: string;
-  /** Called instead of `run` when the task has waited long behind expensive ones of its owner. */
+  /** Called instead of `run` if the task has waited too long behind its owner's expensive tasks. */
   readonly onOverload?: (() => void) | undefined;
   /**
    * Other changes may run whenever this one is interrupted: it appends its records in parts, and
@@ -59,7 +58,7 @@ interface Turn {
 }
 
 const QUANTUM = DEFAULT_UNITS / 4;
-/** Tasks with less work take about as long as their transport. */
+/** A task counts as expensive from this much work. Below it, the transport costs about as much. */
 const EXPENSIVE_UNITS = 100;
 /**
  * An owner is overloaded after this much work without a pause, if its tasks wait for
@@ -83,14 +82,11 @@ export class TaskQueue {
   #nextKind: Kind = "change";
   #isBackgroundNext = false;
   #isReceiptNext = true;
-  /** How much more work the lane `broker` has got than the clients, since these began to wait. */
+  /** How much more work the `broker` lane has done than `client` since clients began to wait. */
   #brokerLeadUnits = 0;
   /** The work of expensive requests since the last deadline. */
   #expensiveUnits = 0;
-  /**
-   * When the last change of a client has got its turn, or the first one of those that wait has
-   * arrived.
-   */
+  /** When the `client` lane last moved, or stopped being empty. */
   #clientTurnMs = 0;
   /** While true, no change starts. */
   holdsChanges = false;
@@ -105,25 +101,25 @@ export class TaskQueue {
   }
 
   /**
-   * True when tasks have to wait for the next deadline. If each arriving request got a budget of
-   * its own, a burst would wait in the queue of the platform, which is not fair and cannot refuse
-   * anything.
+   * True once expensive requests have used a whole budget since the last deadline. Tasks then wait
+   * for the next deadline. If each new request got a fresh budget, a burst would pile up in the
+   * platform's queue instead of ours, and that queue is neither fair nor able to refuse anything.
    */
   get isPaused(): boolean {
     return this.#expensiveUnits >= DEFAULT_UNITS;
   }
 
   /**
-   * Since when changes of clients wait and none of them gets a turn; null if none waits. A long
-   * queue that moves is recent.
+   * Since when the `client` lane has been stuck, or null if it is empty. A long queue that keeps
+   * moving gives a recent time.
    */
   get blockedSinceMs(): number | null {
     return this.#waiting.client.size === 0 ? null : this.#clientTurnMs;
   }
 
   /**
-   * Counts towards `isPaused` the work of a client that is done outside of this queue, or is too
-   * small to count by itself.
+   * Counts a client's work towards `isPaused`. For work that is done outside this queue, or is too
+   * small to count as expensive.
    */
   charge(units: number): void {
     this.#expensiveUnits += units;
@@ -178,8 +174,8 @@ export class TaskQueue {
   }
 
   /**
-   * Ends the changes that have started: this controller is no longer active. The others find that
-   * out when they run.
+   * Aborts the changes that have started, because this controller is no longer active. Changes that
+   * have not started will notice that when they run.
    */
   abortChanges(): void {
     const aborted = [this.#interrupted.change?.item.steps];
@@ -227,7 +223,7 @@ export class TaskQueue {
   #take(kind: Kind): Turn | null {
     const { broker, client, background, read } = this.#waiting;
     if (kind === "read") return read.take();
-    // The background lane must not overtake a heartbeat: it would fence its broker.
+    // Never run the background lane while a heartbeat waits, or it could fence that broker.
     const isClientDue = client.size > 0 && this.#brokerLeadUnits >= DEFAULT_UNITS;
     if (broker.size > 0) return isClientDue ? client.take() : broker.take();
     const isBackground = client.size === 0 || (this.#isBackgroundNext && background.size > 0);
