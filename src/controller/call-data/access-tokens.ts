@@ -1,7 +1,4 @@
-/**
- * Access tokens in calls of the gateway: the first one of a cluster, changes, and what the API
- * shows of a token.
- */
+/** The data about access tokens that the gateway and the controller exchange. */
 
 import * as v from "valibot";
 import { integer, sha256, shortText, withWhat } from "../../limits/call-input.ts";
@@ -15,7 +12,7 @@ export interface FirstAccessToken {
   readonly secretHash: string;
 }
 
-/** Leaves room for the current time in a safe integer. */
+/** The limit keeps the sum of a duration and the current time within a safe integer. */
 const durationMs = integer(0, 2 ** 50);
 
 export const TOKEN_CHANGE = v.variant("what", [

@@ -1,9 +1,8 @@
 import type { ApiFailure } from "./api.ts";
 
 /**
- * Refuses a request of the gateway before it is executed. Functions return `T | ApiRefusal`, as
- * those of the state return a `Refusal`; the difference is that the reply need not be a Kafka
- * error.
+ * Refuses a gateway request before it is executed. Functions return `T | ApiRefusal`, just as those
+ * in `src/state` return a `Refusal`. The difference is that this reply need not be a Kafka error.
  */
 export class ApiRefusal {
   readonly reply: ApiFailure;

@@ -1,7 +1,7 @@
 /**
- * What several calls of the gateway have in common: parts of their inputs, and the replies that
- * report a failure. The calls themselves are in `call-table.ts`. All are plain data that survives a
- * structured clone, because they cross an RPC boundary.
+ * The inputs and failure replies that several gateway calls share. The calls themselves are listed
+ * in `call-table.ts`. Everything here crosses an RPC boundary, so it must be plain data that
+ * survives a structured clone.
  */
 
 import * as v from "valibot";
@@ -77,9 +77,10 @@ export type Precondition = v.InferOutput<typeof PRECONDITION>;
 export type TaggedResource = Precondition["resource"];
 
 /**
- * The consistency of a read. `committed`: linearizable, by a read barrier of the active controller.
- * `min-offset`: any committed state that includes this offset. `at-offset`: the state at exactly
- * this offset, which must be the last one of a batch.
+ * Which state a read sees:
+ * - `committed`: the latest committed state, confirmed by a read barrier (linearizable).
+ * - `min-offset`: any committed state that includes `offset`.
+ * - `at-offset`: the state at exactly `offset`, which must be the last offset of a batch.
  */
 export const CONSISTENCY = v.variant("kind", [
   withKind("committed", {}),
@@ -105,8 +106,9 @@ export const LOG_FILTER = v.object({
 export type LogFilter = v.InferOutput<typeof LOG_FILTER>;
 
 /**
- * The reply to a `write`. `body` is the decoded response (`ResponseOf` of the API), which contains
- * Kafka's error codes. An accepted heartbeat with a `watch` also gets its part.
+ * The reply to a `write`. `body` is the decoded Kafka response (`ResponseOf` the API), including
+ * its error codes. The reply to an accepted heartbeat with a `watch` also carries the watch's next
+ * events.
  */
 export interface WrittenReply extends OffsetAndEpoch, Partial<WatchPart> {
   readonly kind: "written";
@@ -124,10 +126,10 @@ export interface ResultReply<Result> extends OffsetAndEpoch {
   readonly json?: ResultJson;
 }
 
-/** The replies that a parked controller can propose. */
+/** What a parked controller can answer without waking. See `parked.ts`. */
 export type ParkedReply = ApiFailure | ResultReply<ClusterResult>;
 
-/** The replies that any call can get in place of its own. */
+/** The failures that any call can get instead of its normal reply. */
 export type ApiFailure =
   /**
    * Not executed: credentials are missing or invalid. The message does not reveal whether the token
@@ -173,19 +175,20 @@ export type ApiFailure =
       readonly leaderId: number;
       readonly epoch: number;
       /**
-       * From a parked controller: the reply that holds if a majority of these voters gives it
+       * Set by a parked controller. `reply` is valid if a majority of `voterIds` gives it
        * (`parked.ts`).
        */
       readonly parked?: { readonly voterIds: readonly number[]; readonly reply: ParkedReply };
       /**
-       * From a controller that was woken in the last seconds. It may be waiting for a voter that is
-       * down.
+       * Set if the controller woke a few seconds ago. It may be waiting for a voter that is down.
        */
       readonly isWaking?: true;
-      /** From the transport, for an Apache controller. It serves no call. */
+      /**
+       * Set by the transport if it reached an Apache controller, which cannot serve gateway calls.
+       */
       readonly isApache?: true;
     }
-  /** Not executed: the read has `requiresProgress`, and changes make none. */
+  /** Not executed: the read has `requiresProgress`, and the controller is not making progress. */
   | { readonly kind: "stalled"; readonly reason: string }
   /** Not executed: the controller is not formatted. */
   | { readonly kind: "not-formatted" }

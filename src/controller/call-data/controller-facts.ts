@@ -25,8 +25,8 @@ export interface MemberState {
 }
 
 /**
- * The role of a controller that has closed its damaged storage. It belongs to a cluster, also
- * without a format document.
+ * The role of a controller that is repairing its storage. It belongs to a cluster, even if it has
+ * lost its format document.
  */
 export const RECOVERING = "recovering";
 
@@ -70,7 +70,7 @@ export interface OperationFacts {
   readonly remainingMoves: number;
 }
 
-/** A gateway also asks controllers of earlier builds, which lack the optional fields. */
+/** Some fields are optional because the controller may run an older build than the gateway. */
 export interface MetadataFacts {
   readonly operation?: OperationFacts | null;
   readonly brokers: readonly BrokerFacts[];
@@ -125,12 +125,10 @@ export interface RuntimeFacts {
 
 export interface ControllerFacts {
   readonly isActive: boolean;
-  /**
-   * The timestamp of the last batch in the log, which is always applied; -1 when the log is empty.
-   */
+  /** The timestamp of the last batch in the log, or -1 if the log is empty. */
   readonly lastAppliedTimestampMs: number;
   readonly nowMs: number;
-  /** See `Staleness`. Absent unless this is a follower with a copy. */
+  /** See `Staleness`. Present only on a read replica that has copied the metadata. */
   readonly stalenessMs?: number | undefined;
   readonly raft: RaftFacts;
   /** Null until the high watermark is known. */

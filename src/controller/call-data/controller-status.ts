@@ -24,7 +24,7 @@ export interface ControllerStatus {
    * records within the fetch timeout.
    */
   readonly isCaughtUp: boolean;
-  /** Absent while the controller is parked: it wakes with the properties of that time. */
+  /** Absent while the controller is parked, because its properties may change before it wakes. */
   readonly protection?: Protection;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The ids of the events of watches and feeds: an offset, and the time of its batch, which tells one
- * log from another.
+ * Event IDs in watches and log feeds have the form `<offset>-<timestamp>`. The timestamp is that of
+ * the offset's batch, and reveals an ID that comes from a different log.
  */
 
 const EVENT_ID = /^(0|[1-9]\d{0,14})(?:-(\d{1,15}))?$/;
@@ -8,7 +8,7 @@ const EVENT_ID = /^(0|[1-9]\d{0,14})(?:-(\d{1,15}))?$/;
 /** How far a client has followed the log. */
 export interface LogPosition {
   readonly endOffset: number;
-  /** The time of the batch with the offset before `endOffset`; null if it is unknown. */
+  /** The timestamp of the batch that contains `endOffset - 1`, or null if it is unknown. */
   readonly timestampMs: number | null;
 }
 
@@ -17,7 +17,7 @@ export function eventId({ endOffset, timestampMs }: LogPosition): string {
   return timestampMs === null || timestampMs < 0 ? `${lastOffset}` : `${lastOffset}-${timestampMs}`;
 }
 
-/** Returns null for a text that is no event id. */
+/** Parses an event ID. Returns null if the text is not valid. */
 export function positionOfId(id: string): LogPosition | null {
   const [, offset, time] = EVENT_ID.exec(id) ?? [];
   if (offset === undefined) return null;

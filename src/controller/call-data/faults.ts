@@ -92,15 +92,15 @@ export interface Fault {
 /** How often each fault has begun. Faults that have not occurred are absent. */
 export type FaultCounts = Partial<Record<FaultName, number>>;
 
-/** A part of every reply to the calls "member" and "metrics", also of a refusal. */
+/** Added to every reply to the "member" and "metrics" calls, even to a refusal. */
 export interface FaultReport {
   readonly faults: readonly Fault[];
   readonly faultCounts: FaultCounts;
 }
 
 /**
- * The host adds this to each reply with a `FaultReport`, and to that of a read with
- * `requiresProgress`.
+ * The host adds this to each reply that has a `FaultReport`, and to the reply to a read with
+ * `requiresProgress`. It lets the gateway notice that the controller's timers have stopped.
  */
 export interface TimerReport {
   /** The time on the controller's clock up to which its timers have fired. */
@@ -116,8 +116,8 @@ const ERROR_PATTERNS: readonly (readonly [FaultName, RegExp])[] = [
 ];
 
 /**
- * The fault that the message of an error names; null for other errors. The platform passes on
- * nothing but the message.
+ * Recognizes a fault from an error message, which is all that the platform passes on. Returns null
+ * for other errors.
  */
 export function faultOfError(message: string): FaultName | null {
   return ERROR_PATTERNS.find(([, pattern]) => pattern.test(message))?.[0] ?? null;

@@ -30,8 +30,8 @@ export interface BootstrapCredential {
 }
 
 /**
- * Takes the place of the properties for a controller that a gateway has created for a running
- * quorum.
+ * The addresses for a controller that the gateway has added to a running quorum. A self-hosted
+ * controller gets these from its properties instead.
  */
 export interface Joining {
   /** The address at which brokers reach this controller. */
@@ -45,25 +45,26 @@ export interface Joining {
 }
 
 /**
- * The parameters with which a controller is formatted, as `kafka-storage format` does. The levels,
- * the credentials and the access token are the bootstrap records: only those of the first leader
- * reach the log.
+ * The equivalent of the arguments to `kafka-storage format`. The feature levels, credentials and
+ * access token become the bootstrap records, so only the first leader's values reach the log.
  */
 export interface FormatDocument {
   /** Any string. */
   readonly clusterId: string;
   /**
-   * The identity of a controller that was formatted alone. Its listeners, static voters and
-   * bootstrap servers are in its properties. Absent when all controllers get the same document:
-   * each of them is one of `controllers`.
+   * Set if this controller was formatted on its own. Its listeners, static voters and bootstrap
+   * servers are then in its properties. Absent if all the `controllers` share one document.
    */
   readonly node?: { readonly id: number; readonly directoryId: Uuid };
   /**
-   * Only with `node`, for `quorate follow`: the controller copies the log of the quorum, and never
-   * takes part in it.
+   * Marks a read replica (`quorate follow`), which copies a quorum's log but never joins it. This
+   * is not Raft's follower role. Requires `node`.
    */
   readonly isFollower?: true;
-  /** Only with `node`. `controllers` are then the other voters at the time of the formatting. */
+  /**
+   * Set for a controller that joins a hosted quorum. Requires `node`. `controllers` then lists the
+   * other voters at the time of formatting.
+   */
   readonly joining?: Joining;
   /**
    * The initial voters, which the first leader writes to the log (kraft.version 1). Without any,
@@ -80,11 +81,11 @@ export interface FormatDocument {
   readonly scramCredentials?: readonly BootstrapCredential[];
   /** Null for a cluster without access tokens. */
   readonly accessToken: FirstAccessToken | null;
-  /** Only for a cluster that began with a snapshot. The levels in this document are unused then. */
+  /** Set if the cluster was restored from a snapshot. The feature levels above are then unused. */
   readonly restore?: RestoreOrigin;
   /**
-   * Only for an adopted controller: the highest level of each feature that its Apache release has
-   * registered.
+   * Set if this controller has taken over an Apache controller's directory: the highest level of
+   * each feature that the Apache controller had registered.
    */
   readonly apacheLevels?: Readonly<Record<string, number>>;
 }

@@ -1,6 +1,6 @@
 /**
- * The idempotency key of a change, under which the controllers store the response with the change
- * (`Idempotency-Key`).
+ * A change's idempotency key (`Idempotency-Key`). The controller stores the response under this
+ * key, so that a retry gets the same response instead of repeating the change.
  */
 
 import * as v from "valibot";
@@ -8,7 +8,7 @@ import { flag, integer, sha256, shortText } from "../../limits/call-input.ts";
 
 /** The longest time for which a response is stored. */
 export const MAX_RETENTION_MS = 3_600_000;
-/** For the gateway's own keys: longer than it retries a change. */
+/** How long a response is stored under a key that the gateway chose. This outlasts its retries. */
 export const GATEWAY_RETENTION_MS = 20_000;
 
 export const IDEMPOTENCY = v.object({
@@ -18,8 +18,9 @@ export const IDEMPOTENCY = v.object({
   /** For how long the response is stored. */
   retentionMs: integer(0, MAX_RETENTION_MS),
   /**
-   * True when no other attempt with this key can be in progress, and none follows a reply. Only the
-   * gateway knows that, for its own keys. A response without a change is then not stored.
+   * True if no other attempt with this key can be in flight, and none will follow our reply. The
+   * gateway knows this only for keys that it chose itself. If the request changes nothing, its
+   * response then need not be stored.
    */
   isOnlyAttempt: flag,
 });

@@ -18,9 +18,9 @@ export interface LogRecordJson {
   readonly topicName?: string | undefined;
   /** The cause of the whole batch, if the log records it. */
   readonly cause?: BatchCause | undefined;
-  /** Of a KRaftVoters record that follows another one. */
+  /** For a KRaftVoters record: how it differs from the previous one. */
   readonly voterChange?: VoterSetChange | undefined;
-  /** Of a PartitionChangeRecord after which every replica is on a new disk. */
+  /** Set on a PartitionChangeRecord after which every replica is on a new disk. */
   readonly emptiesLastReplica?: true;
 }
 
@@ -35,7 +35,7 @@ export interface VoterSetChange {
   readonly movedIds: readonly number[];
 }
 
-/** A voter set of the log, or that of the snapshot at its start. */
+/** A voter set from the log, or from the snapshot at which the log starts. */
 export interface VoterSetEntry {
   /** The last offset of the batch or of the snapshot. */
   readonly offset: number;
@@ -53,7 +53,7 @@ export interface BatchPosition {
   readonly timestampMs: number;
 }
 
-/** What else happened in the batch of a change. */
+/** Describes the batch that a change belongs to, including what else happened in it. */
 export interface BatchSummary extends BatchPosition {
   readonly cause: BatchCause | undefined;
   readonly partitionChanges: number;
@@ -61,7 +61,7 @@ export interface BatchSummary extends BatchPosition {
   readonly brokerRecords: readonly LogRecordJson[];
 }
 
-/** What a controller retains of the past. */
+/** How far back a controller's state and log reach. */
 export interface RetainedOffsets {
   /** The first and the last offset at which the state can be read. */
   readonly oldestOffset: number;

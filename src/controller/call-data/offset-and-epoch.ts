@@ -8,8 +8,8 @@ export interface OffsetAndEpoch {
 }
 
 /**
- * The last committed offset that a replica knows, with its current epoch: for a response that names
- * no offset itself.
+ * The replica's last committed offset and current epoch, for a response that has no offset of its
+ * own.
  */
 export function lastCommitted(replica: {
   readonly highWatermark: number;

@@ -15,7 +15,9 @@ import {
 import type { OperationStatus } from "../../state/operations/operation-status.ts";
 import { type Move, type Plan, RISKS, type Risk } from "../../state/planning/plan.ts";
 
-/** Each OperationRecord repeats the names of the scope. */
+/**
+ * Limits the topics that an operation can name, because every OperationRecord repeats the names.
+ */
 export const MAX_SCOPE_TOPICS = 100;
 const TOPIC_NAMES = v.pipe(
   listOf(v.pipe(v.string(), v.maxLength(249))),

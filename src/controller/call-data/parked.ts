@@ -1,6 +1,6 @@
 /**
- * What a parked controller keeps and replies, and when the gateway can rely on such replies
- * (docs/internals/parking.md).
+ * The summary that a parked controller answers from, and the rule by which the gateway decides
+ * whether to trust those answers (docs/internals/parking.md).
  */
 
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
@@ -18,13 +18,17 @@ export interface ParkedState {
   readonly cluster: ClusterResult;
 }
 
-/** Wakes a parked controller. It replies as soon as it has started. */
+/**
+ * A cheap call that wakes a parked controller. The controller replies as soon as it has started.
+ */
 export const WAKE = { kind: "read", sender: null, read: { what: "features" } } as const;
 
 /** The reply to any call; null if there is none. */
 type AnyReply = ApiFailure | { readonly kind: string } | null;
 
-/** What a parked controller would reply with a majority; undefined for the reply of any other. */
+/**
+ * Extracts the reply that a parked controller proposes. Undefined if the controller is not parked.
+ */
 export function parkedReplyOf(reply: AnyReply): ParkedReply | undefined {
   return isNotController(reply) ? reply.parked?.reply : undefined;
 }
@@ -36,21 +40,21 @@ function isNotController(
 }
 
 /**
- * Far longer than the voters take to park one after the other, and shorter than a check of
- * readiness.
+ * How long to wait for a majority before waking the cluster. The voters need much less to park one
+ * after another, and a readiness check allows more.
  */
 const MAJORITY_WAIT_MS = 1000;
 
 /**
- * Collects the replies of parked controllers to one request. One of them may have missed a wake.
- * But if a majority is parked in the same epoch, no later record was committed before the request,
- * so their reply is linearizable.
+ * Collects the replies of parked controllers to one request. A single reply may be stale, because
+ * the other voters may have woken. But if a majority is parked in the same epoch, nothing can have
+ * been committed since, so their reply is linearizable.
  */
 export class ParkedReplies {
-  /** The epoch of each controller whose last reply was that of a parked one. */
+  /** The epoch of each controller that was parked when it last replied. */
   readonly #epochs = new Map<number, number>();
   readonly #kinds = new Map<number, string>();
-  /** Those that were asked again, after all others. */
+  /** The parked controllers that we have asked again after trying all the others. */
   readonly #repeated = new Set<number>();
   #firstMs = Number.POSITIVE_INFINITY;
 
@@ -72,8 +76,8 @@ export class ParkedReplies {
   }
 
   /**
-   * Whether this controller has to get `WAKE`: it is parked, and no majority has agreed in time.
-   * One slow round does not suffice: a flood causes that.
+   * Whether to send `WAKE` to a parked controller, because no majority has agreed in time. We must
+   * have asked it twice, since a flood of requests can make a single round slow.
    */
   mustWake(controllerId: number, nowMs: number): boolean {
     const isStillParked = this.#epochs.has(controllerId) && this.#repeated.has(controllerId);

@@ -1,14 +1,14 @@
 /**
- * What the host of a controller measures for `quorate doctor`. The node only authorizes the call
- * "member" that asks for it.
+ * The measurements behind `quorate doctor`. The gateway requests them in a "member" call. The node
+ * only authorizes that call, and its host does the measuring.
  */
 
 import * as v from "valibot";
 
 export const PROBE_REQUEST = v.object({
   /**
-   * Whether to ask Cloudflare for the data centre. An emulator would get the one that is nearest to
-   * its machine.
+   * Whether to ask Cloudflare which data centre this is. In an emulator, the answer would just be
+   * the nearest one.
    */
   locates: v.boolean(),
 });
@@ -23,11 +23,14 @@ export interface Measurements {
   readonly roundTrips: readonly { readonly controllerId: number; readonly ms: number | null }[];
   /** The median time until a write is durable. */
   readonly flushMs: number;
-  /** How the listeners of `quorate controller` are open to the network; null on other hosts. */
+  /**
+   * Warnings about listeners that are exposed to the network. Null except under `quorate
+   * controller`.
+   */
   readonly networkWarnings: readonly string[] | null;
 }
 
-/** A part of the reply. Absent if the controller refuses the sender. */
+/** Added to the reply. `probe` is absent if the controller refuses the sender. */
 export interface ProbeReport {
   readonly probe?: Measurements & {
     /** The clock of the controller when the call arrived. */

@@ -1,4 +1,7 @@
-/** The parts of the results of metadata reads: plain data that survives a structured clone. */
+/**
+ * The types that appear in the results of metadata reads. All are plain data that survives a
+ * structured clone.
+ */
 
 import type { Uuid } from "../../base/uuid.ts";
 import type { BatchCause } from "../../protocol/batch-cause.ts";
@@ -50,9 +53,10 @@ export interface NextPage {
 }
 
 /**
- * A page of a list that omits the items that the caller may not see. If `next` differs from
- * `shown`, the page ended early because many items were hidden. The gateway then reads on, and
- * never sends such a position to the client: it would reveal hidden items.
+ * A page of a list from which we have removed the items that the caller may not see. If many items
+ * were hidden, the page ends early, and `next` differs from `shown`. The gateway then continues
+ * from `next` itself. It never gives that position to the client, because it would reveal a hidden
+ * item.
  */
 export interface VisiblePage extends NextPage {
   /** The position of the last visible item; null for a page without items. */
@@ -72,7 +76,7 @@ export interface ListedTopic extends TopicState {
 export interface DescribedPartition extends PartitionState {
   /** Absent in the image and its history. */
   readonly minIsrState?: MinIsrState;
-  /** Both are absent as well if there are none. */
+  /** These two fields are also absent when they would be empty. */
   readonly diskProblems?: readonly { readonly brokerId: number; readonly problem: DiskProblem }[];
   readonly candidates?: readonly Candidate[];
 }
@@ -83,9 +87,9 @@ export interface ReplicaCounts {
   leaders: number;
   preferredLeaders: number;
   outOfSyncReplicas: number;
-  /** Those of `outOfSyncReplicas` that a reassignment is adding. */
+  /** How many of the `outOfSyncReplicas` are being added by a reassignment. */
   copyingReplicas: number;
-  /** Absent if no replica has one. */
+  /** The number of replicas with each disk problem. Absent if there are none. */
   diskProblems?: Partial<Record<DiskProblem, number>>;
 }
 
@@ -94,7 +98,10 @@ export interface NamedRisk extends Omit<StopRisk, "minIsr">, NamedPartition {
   readonly minIsr: number | null;
 }
 
-/** A stop check names this many partitions that waiting can help, and as many others. */
+/**
+ * The check before a broker is stopped names up to this many partitions for which waiting can help,
+ * and up to this many others.
+ */
 export const MAX_NAMED_RISKS = 500;
 
 interface NamedPartition {
@@ -145,8 +152,8 @@ export type ImageItem =
   | { readonly kind: "producer-ids"; readonly nextProducerId: string };
 
 /**
- * An item in two states; null where it does not exist. `offset` is the last one of the batch that
- * wrote its row.
+ * An item before and after a change, or null where it did not exist. `offset` is the last offset of
+ * the batch that wrote its row.
  */
 export interface MetadataChange {
   readonly offset: number;

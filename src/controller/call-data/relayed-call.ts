@@ -1,7 +1,7 @@
 /**
- * A call of the gateway of another machine, from a connection with the rights of a voter. The host
- * decodes it, passes it to the node as `api` events, and writes the response
- * (`controller-call.ts`).
+ * Asks the host to serve a call that another machine's gateway has sent over a Kafka connection
+ * with a voter's rights. The host decodes the payload, passes it back to the node as `api` events,
+ * and writes the response (`controller-call.ts`).
  */
 export interface RelayedCallEffect {
   kind: "relayed-call";

@@ -16,7 +16,7 @@ export interface Credentials {
 export interface VerifiedCredentials extends Credentials {
   /** The principal of the access token, for example "User:alice". */
   readonly principal: string;
-  /** The newest offset of the metadata by which they were verified. */
+  /** The metadata offset at which the credentials were verified. */
   readonly offset: number;
 }
 
@@ -28,8 +28,8 @@ export interface RequestIdentity {
   /** Null when the request has none. */
   readonly credentials: Credentials | null;
   /**
-   * The Kafka connection that has relayed the request from another machine. It can name any id and
-   * address.
+   * Set if another machine relayed the request: who is on that Kafka connection. It could claim any
+   * request ID and client address.
    */
   readonly forwardedBy?: { readonly principal: string; readonly host: string } | undefined;
 }

@@ -9,8 +9,8 @@ export function firstErrorCode(response: object): number {
 }
 
 /**
- * False when the request as a whole was refused, or each of its entries. An election that is not
- * needed is a success. `response` is decoded, so each entry has its error code.
+ * False if the whole request was refused, or every one of its entries. ELECTION_NOT_NEEDED counts
+ * as a success. `response` must be fully decoded, so that each entry has an error code.
  */
 export function isSuccess(response: object): boolean {
   const { errorCode = ErrorCode.NONE, ...entries } = response as { errorCode?: number };

@@ -1,6 +1,6 @@
 /**
- * The data with which the gateway starts unformatted controllers from a snapshot, and reads the log
- * of a survivor.
+ * The data that a restore needs: the snapshot that the gateway uploads to unformatted controllers,
+ * and the copy of the log that it can download from a surviving controller.
  */
 
 import * as v from "valibot";
@@ -11,7 +11,9 @@ import { SNAPSHOT_ID } from "./snapshots.ts";
 
 /** Consecutive bytes of a checkpoint file. */
 export const SNAPSHOT_CHUNK = v.object({
-  /** Identifies the content of the whole file. */
+  /**
+   * Identifies the content of the whole file, so that chunks of different files cannot be mixed.
+   */
   restoreId: shortText,
   snapshotId: SNAPSHOT_ID,
   /** The position of the first byte in the file. */
@@ -21,8 +23,8 @@ export const SNAPSHOT_CHUNK = v.object({
 export type SnapshotChunk = v.InferOutput<typeof SNAPSHOT_CHUNK>;
 
 /**
- * A chunk of one controller's storage. `start` is a position in its latest snapshot, or an offset of
- * its log.
+ * Selects what to copy from a controller. `start` is a byte position in its latest snapshot, or an
+ * offset in its log.
  */
 export const COPY_RANGE = v.object({
   what: v.picklist(["facts", "snapshot", "log"]),
@@ -32,7 +34,7 @@ export type CopyRange = v.InferOutput<typeof COPY_RANGE>;
 
 export interface CopyFacts {
   readonly directoryId: string;
-  /** With the uncommitted records. */
+  /** The end of the log, including uncommitted records. */
   readonly end: EpochEnd;
   readonly highestEpoch: number;
   /** A lower bound of the high watermark. */
@@ -50,21 +52,28 @@ export interface CopyChunk {
 }
 
 /**
- * How a restored cluster began. Together with the snapshot it determines every byte of the first
- * log.
+ * How a restored cluster began. This and the snapshot determine every byte of the initial log, so
+ * all the new voters write the same log.
  */
 export interface RestoreOrigin {
   readonly restoreId: string;
   readonly snapshotId: EpochEnd;
-  /** The epoch of the batches that follow the snapshot. It has no leader. */
+  /**
+   * The epoch of the batches that the restore writes after the snapshot. No controller ever leads
+   * it.
+   */
   readonly epoch: number;
   readonly timestampMs: number;
-  /** Set if each broker has reported that it has applied no record beyond the snapshot. */
+  /** Set if every broker has confirmed that it has no records beyond the snapshot. */
   readonly isComplete?: true;
-  /** With `excludesFormerVoters`: the end of the source. If absent, `snapshotId`. */
+  /**
+   * Where the restored copy of the old log ended. Used with `excludesFormerVoters`. Defaults to
+   * `snapshotId`.
+   */
   readonly sourceEnd?: EpochEnd;
   /**
-   * Set for self-hosted controllers, which the former ones can reach (`generation.ts`).
+   * Makes the new controllers refuse the old quorum's voters. Self-hosted controllers need this,
+   * because an old voter could still reach them (`generation.ts`).
    */
   readonly excludesFormerVoters?: true;
 }

@@ -1,18 +1,16 @@
 /**
- * The cache key of everything that is derived from the result of an HTTP read. The controller
- * caches the result itself by caller and read (`result-cache.ts`). The rest is identified by the
- * JSON text of the result: the response body that a route makes of it, and the events of the log
- * feed.
+ * The key under which the gateway caches what it builds from a read's result, such as an HTTP body
+ * or the events of a log feed. The results themselves are cached by the controller, in
+ * `result-cache.ts`.
  */
 
 /**
  * The JSON text of a result.
  *
- * Guarantee: equal keys mean equal results, because the key is the whole content. A cached value is
- * therefore right for each request that gets this text, whichever caller, offset, epoch or
- * controller it comes from. Results that differ by the permissions of the caller, after a
- * truncation or after a restart are different texts, so nothing is ever invalidated. The offset and
- * the epoch of a response are not part of the key and are never taken from a cache.
+ * The key is the whole content, so a cached value is right for every request that gets the same
+ * text, and nothing ever needs invalidating. If a result differs, because of the caller's
+ * permissions or a truncation for example, so does its key. A response's offset and epoch are not
+ * part of the key, and never come from a cache.
  */
 export type ResultJson = string;
 
@@ -26,8 +24,7 @@ export function jsonOfResult({ result, json }: Result): ResultJson {
 }
 
 /**
- * The same for a part of the log, without the raw batches: only reads of decoded records share a
- * reply.
+ * The key for a log read. It leaves out the raw batches, because only decoded replies are shared.
  */
 export function jsonOfLog(reply: {
   readonly raw: Uint8Array;

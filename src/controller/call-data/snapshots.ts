@@ -11,8 +11,8 @@ export const SNAPSHOT_ACTION = v.variant("what", [
   /** The reply is `snapshots`. */
   withWhat("list", {}),
   /**
-   * Starts a snapshot unless one reaches `endOffset`, which is committed. The reply is `snapshots`,
-   * and does not wait.
+   * Starts a snapshot unless an existing one reaches `endOffset`, which must be committed. Replies
+   * with `snapshots` at once, without waiting for it.
    */
   withWhat("create", { endOffset: natural }),
   /** The reply is `snapshot-part`. `position` is in bytes. */

@@ -28,11 +28,11 @@ export interface VoterProgress {
   /** How far the voter is, or why it has no digest. */
   readonly detail: string | null;
   readonly digest: string | null;
-  /** The fault for whose repair the controller has last restarted, and the time since then. */
+  /** Set if the controller last restarted to repair a fault: which fault, and how long ago. */
   readonly repair: { readonly fault: FaultName; readonly ageMs: number } | null;
 }
 
-/** What to do about a controller that runs with another directory than the one in the voter set. */
+/** The advice for a controller whose directory ID differs from the one in the voter set. */
 export function replacementAdvice(id: number): string {
   return `Controller ${id} runs with a new directory, which is not a voter yet. Run \`quorate voter replace ${id}\`.`;
 }

@@ -1,8 +1,8 @@
 /**
- * A cluster that requires access tokens always has an administrator, like etcd's root user: the
- * principal of its first token. That principal keeps one token that does not expire, and its tokens
- * have all permissions. So neither a property, an ACL, a revocation nor an expiry leaves a cluster
- * in which no token can be created.
+ * Keeps operators from locking themselves out. A cluster that requires access tokens has an
+ * administrator, like etcd's root user: the principal of its first token. The administrator has all
+ * permissions, and must keep at least one token that never expires. Someone can therefore always
+ * create new tokens, whatever happens to the properties, ACLs and other tokens.
  */
 
 import { isPause, type Steps } from "../../base/steps.ts";
@@ -10,7 +10,7 @@ import type { AccessTokenState, MetadataView } from "../../state/model/metadata-
 import type { ControllerConfig } from "./controller-config.ts";
 import type { Settings } from "./settings.ts";
 
-/** Also the administrator of a cluster that was created without authentication. */
+/** The default administrator, also for a cluster that was created without authentication. */
 export const DEFAULT_ADMIN_PRINCIPAL = "User:admin";
 
 type AdministeredCluster = Pick<Settings, "config" | "document">;
@@ -21,9 +21,7 @@ export function administratorOf({ config, document }: AdministeredCluster): stri
   return document.accessToken?.principal ?? DEFAULT_ADMIN_PRINCIPAL;
 }
 
-/**
- * The error message for properties that take permissions from the administrator; null for others.
- */
+/** Returns an error message if `super.users` should include the administrator but does not. */
 export function superUsersProblem(config: ControllerConfig, administrator: string): string | null {
   const { httpAuthenticationRequired, authorizerEnabled, superUsers } = config;
   if (!httpAuthenticationRequired || !authorizerEnabled || superUsers.has(administrator))
@@ -31,9 +29,7 @@ export function superUsersProblem(config: ControllerConfig, administrator: strin
   return `Invalid super.users=${[...superUsers].join(";")}: it must include the administrator ${administrator}. Separate principals with ";", and quote them in a shell.`;
 }
 
-/**
- * Whether the revocation of a token would leave the administrator without one that does not expire.
- */
+/** Whether this is the administrator's last token that never expires. */
 export function* isLastAdministratorToken(
   cluster: AdministeredCluster,
   view: MetadataView,
@@ -44,7 +40,7 @@ export function* isLastAdministratorToken(
   return !(yield* hasAdministratorToken(cluster, view, tokenId));
 }
 
-/** The reason why the properties of a controller do not fit its cluster; null when they do. */
+/** Returns an error message if the controller's properties would lock the administrator out. */
 export function* administratorProblem(
   cluster: AdministeredCluster,
   view: MetadataView,

@@ -18,8 +18,8 @@ import {
 import { voterPrincipals } from "./properties/voter-principals.ts";
 
 /**
- * Names and defaults are Kafka's, except for the properties that begin with `quorate.`, and for the
- * default of `metadata.max.idle.interval.ms`: periodic NoOpRecords would put the brokers ahead of
+ * The names and defaults are Kafka's, apart from the `quorate.` properties. One default differs:
+ * `metadata.max.idle.interval.ms` is 0, because periodic NoOpRecords would put the brokers ahead of
  * every backup.
  */
 export interface ControllerConfig {
@@ -91,7 +91,7 @@ export interface ControllerConfig {
    */
   readonly idempotencyMaxAnswers: number;
   /**
-   * quorate.idempotency.max.bytes: the total size from which on no more are stored. One principal
+   * quorate.idempotency.max.bytes: the maximum total size of the stored responses. One principal
    * can use a quarter of it.
    */
   readonly idempotencyMaxBytes: number;
@@ -115,8 +115,8 @@ export interface ControllerConfig {
    */
   readonly startWaitMs: number;
   /**
-   * quorate.park.idle.ms: the time without activity after which a host that can do so parks;
-   * Infinity when switched off.
+   * quorate.park.idle.ms: how long a cluster must be idle before it parks, on hosts that support
+   * parking. Infinity when switched off.
    */
   readonly parkIdleMs: number;
   readonly snapshots: SnapshotConfig;
@@ -267,8 +267,8 @@ function authorizerEnabled(className: string): boolean {
 }
 
 /**
- * Kafka's authorizer parses its properties itself, with other rules than those for the types of
- * properties.
+ * Kafka's authorizer parses these properties itself, so the usual rules for lists and booleans do
+ * not apply.
  */
 function authorizerConfig(properties: ReadonlyMap<string, string>) {
   const isEnabled = authorizerEnabled(properties.get("authorizer.class.name") ?? "");

@@ -8,26 +8,29 @@ import type { FormatDocument, InitialVoter } from "../call-data/format-document.
 import { type Listener, type Properties, SECURITY_PROTOCOLS } from "./properties/listeners.ts";
 import { bootstrapServersOf, nodeConfig } from "./properties/node-config.ts";
 
-/** The only listener of a hosted quorum. It is PLAINTEXT. */
+/** The name of the only listener in a hosted quorum (see `hosted-quorum.ts`). It uses PLAINTEXT. */
 export const LISTENER_NAME = "CONTROLLER";
 
 export interface Membership {
   readonly directoryId: Uuid;
   /** The listener on which the controllers reach each other. */
   readonly listenerName: string;
-  /** The listeners of the properties; none in a hosted quorum. */
+  /** The listeners that the properties configure. Empty in a hosted quorum. */
   readonly listeners: readonly Listener[];
-  /** The advertised listeners; none for a controller with a shared document. */
+  /** The advertised listeners. Empty for a hosted quorum's first voters, and for a read replica. */
   readonly endpoints: readonly Endpoint[];
   /**
-   * The voters until the log has some: the initial voters, else those of controller.quorum.voters.
-   * May be empty.
+   * The voters to assume until the log names some: the initial voters from formatting, or else
+   * controller.quorum.voters. May be empty.
    */
   readonly bootstrapVoters: readonly Voter[];
   readonly bootstrapServers: readonly Address[];
 }
 
-/** Throws a RangeError if the controller was formatted alone and its properties are invalid. */
+/**
+ * Derives the membership from the format document and, if the controller was formatted on its own,
+ * from its properties. Throws a RangeError if those are invalid.
+ */
 export function membershipOf(
   controllerId: number,
   { node, joining, controllers, isFollower }: FormatDocument,
@@ -61,7 +64,8 @@ export function membershipOf(
       listeners: [],
       endpoints: [{ name: LISTENER_NAME, host: joining.host, port: joining.port }],
       bootstrapVoters: votersOf(controllers),
-      // While it catches up, the voters in its log can be ones that were removed long ago.
+      // While the new controller catches up, its log may name only voters that were removed long
+      // ago.
       bootstrapServers: controllers,
     };
   }

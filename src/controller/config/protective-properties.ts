@@ -8,8 +8,9 @@ import { staticVoters } from "./properties/node-config.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "./properties/voter-principals.ts";
 
 /**
- * By property name, JSON values that are equal if the effects are. They contain nothing that is
- * derived from a secret, because a digest would let its receiver guess the secret.
+ * Returns a normalized JSON value for each property, so that settings with the same effect compare
+ * equal. No value is derived from a secret, because a peer could use its digest to guess the
+ * secret.
  */
 export function protectiveProperties(config: ControllerConfig): ReadonlyMap<string, unknown> {
   const { properties } = config;
@@ -37,7 +38,7 @@ function* ofListeners(config: ControllerConfig): Generator<[string, unknown]> {
   const { properties } = config;
   const listeners = [...config.listenerSecurity.values()];
   yield [VOTER_PRINCIPALS_PROPERTY, [...config.voterPrincipals].sort(([a], [b]) => a - b)];
-  // Each controller may reach a voter at another address.
+  // Compare only the IDs, because controllers may reach the same voter at different addresses.
   yield ["controller.quorum.voters", staticVoters(properties).map(({ id }) => id)];
   yield [
     "listener.security.protocol.map",
@@ -51,7 +52,7 @@ function* ofListeners(config: ControllerConfig): Generator<[string, unknown]> {
     const users = options.filter((option) => option.startsWith("user_"));
     yield [`${prefix}plain.sasl.jaas.config`, users.sort()];
     if (!usesTls(securityProtocol)) continue;
-    // As in Kafka, a listener with SASL requests certificates only by a property with its prefix.
+    // As in Kafka, a SASL listener ignores ssl.client.auth unless it has the listener's prefix.
     const clientAuth = usesSasl(securityProtocol)
       ? properties.get(`${prefix}ssl.client.auth`)
       : setting("ssl.client.auth");

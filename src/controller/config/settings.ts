@@ -1,4 +1,4 @@
-/** What does not change while a formatted controller runs. */
+/** The identity and configuration of a formatted controller, which are fixed while it runs. */
 
 import type { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
 import type { FormatDocument } from "../call-data/format-document.ts";

@@ -1,6 +1,6 @@
 /**
- * Which other controllers are those of Apache Kafka (docs/internals/mixed-quorums.md). The last
- * connection to a controller tells that. Without one, its registration in the log does.
+ * Tracks which peers are Apache controllers (docs/internals/mixed-quorums.md). We go by our last
+ * connection to a peer or, if we have never connected, by its registration in the log.
  */
 
 import type { Voter } from "../../raft/membership/voter-set.ts";
@@ -29,7 +29,7 @@ export class ApachePeers {
   #isSoftwareChanged = true;
   /** The Apache voters. The quorum is mixed while there is one. */
   voterIds: readonly number[] = [];
-  /** The other voters, this controller among them. */
+  /** The Quorate voters, including this controller if it is a voter. */
   quorateVoters: readonly Voter[] = [];
   /** When the quorum was last mixed; -Infinity if it was not since the start of this controller. */
   mixedMs = Number.NEGATIVE_INFINITY;
@@ -53,7 +53,10 @@ export class ApachePeers {
     return software === undefined ? this.isRegistered(id) : software !== "quorate";
   }
 
-  /** For a controller that is no voter: there is no lasting connection to it. */
+  /**
+   * Whether `id` is registered as an Apache controller. Use this for non-voters, to which we keep
+   * no connection.
+   */
   isRegistered(id: number): boolean {
     return this.#registeredIds.includes(id);
   }
@@ -71,7 +74,7 @@ export class ApachePeers {
   update({ settings, replica, metadata }: ApachePeersParts, nowMs: number): void {
     const { controllerId: ownId, membership, document } = settings;
     const voters = replica.voters();
-    // An imported log has the registrations of the former voters.
+    // An imported log still has the old Apache voters' registrations, which must not count.
     const canBeMixed = membership.listeners.length > 0 && !document.restore?.excludesFormerVoters;
     if (canBeMixed) this.#readRegistrations(metadata);
     if (voters !== this.#voters || this.#isSoftwareChanged) {
@@ -81,7 +84,7 @@ export class ApachePeers {
       this.voterIds = voters.filter(isApache).map(({ id }) => id);
       this.quorateVoters = this.isMixed ? voters.filter((voter) => !isApache(voter)) : voters;
     }
-    // Its own registration is Apache's if it has just replaced the last Apache voter.
+    // If our own ID is still registered as Apache's, we have only just replaced an Apache voter.
     if (this.isMixed || this.isRegistered(ownId)) this.mixedMs = nowMs;
   }
 

@@ -21,8 +21,9 @@ export function bootstrapEndpointsOf(document: FormatDocument): readonly Control
 }
 
 /**
- * The document of a further controller. `source` is that of any other controller of the hosted
- * quorum. Its first access token names the administrator, and the secret that must revoke nothing.
+ * Builds the format document for a controller that joins, from any other controller's document
+ * (`source`). It keeps the first access token, which identifies the administrator, and whose secret
+ * must never trigger a revocation.
  */
 export function joiningDocument(
   source: FormatDocument,
@@ -38,8 +39,8 @@ export function joiningDocument(
 }
 
 /**
- * The id by which the host finds the receiver of a call. The bootstrap servers of a joining
- * controller are known voters.
+ * Returns the node ID to send a call to. Raft gives bootstrap servers negative IDs, but a hosted
+ * quorum routes by node ID, so we look the server up in a joining controller's document.
  */
 export function receiverId(voterId: number, document: FormatDocument | null | undefined): number {
   if (voterId >= 0 || document?.joining === undefined) return voterId;
@@ -47,8 +48,8 @@ export function receiverId(voterId: number, document: FormatDocument | null | un
 }
 
 /**
- * The document that a voter of a hosted quorum has lost, from the document and the voters of
- * another controller. Null if it is none of those voters.
+ * Reconstructs the format document that a voter has lost, from another controller's document and
+ * voter list. Null if it is not among those voters, or the quorum is not hosted.
  */
 export function documentOfVoter(
   controllerId: number,

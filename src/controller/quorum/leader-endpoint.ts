@@ -1,7 +1,7 @@
 /**
- * The address of the leader in responses. A client speaks the security protocol of one listener, so
- * it needs the address on the listener of its request. Raft itself names the listener on which this
- * controller calls the others.
+ * Puts the right leader address into responses. Raft names the leader's address on the listener
+ * that controllers use among themselves. A client may use another listener with another security
+ * protocol, so it needs the leader's address on that listener.
  */
 
 import type { ApiName, ResponseInit } from "../../protocol/apis.ts";
@@ -55,7 +55,8 @@ export function responseOnListener(
 }
 
 /**
- * A broker cannot follow a leader without an endpoint. Without the id it asks another controller.
+ * A broker cannot follow a leader whose address it lacks. If we hide the leader's ID as well, it
+ * asks another controller.
  */
 function withoutLeaderId(response: ResponseInit<"fetch">): ResponseInit<"fetch"> {
   const responses = response.responses?.map((topic) => ({

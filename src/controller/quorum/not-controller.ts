@@ -1,7 +1,7 @@
 /**
- * What a controller that is not active responds: to Kafka requests an error, to the gateway an
- * `ApiFailure`. The client is looking for the active controller, perhaps because that has stopped
- * responding, so this one checks whether it is alive.
+ * The responses of a controller that is not active: NOT_CONTROLLER for Kafka clients, and an
+ * `ApiFailure` for the gateway. The client may have come to us because the leader has stopped
+ * responding, so we also check that the leader is alive.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
@@ -31,7 +31,9 @@ export function notControllerReply(replica: LeaderHint): ApiFailure {
   return { kind: "not-controller", leaderId: replica.leaderId, epoch: replica.epoch };
 }
 
-/** Refuses a request whose steps are aborted, because this controller is no longer active. */
+/**
+ * Runs `steps`, and responds with NOT_CONTROLLER if they are aborted because leadership was lost.
+ */
 export function* refusedWhenAborted<T>(
   steps: Steps<T>,
   responder: Pick<Responder, "refuse">,

@@ -29,11 +29,12 @@ export function describeQuorumForApi(
   { settings, replica, metadata, elections, budget }: QuorumParts,
   nowMs: number,
 ): QuorumDescription {
-  // Encoded, decoded and converted.
+  // Each replica's entry is encoded, decoded and converted, hence the factor of three.
   budget.spend(3 * WorkCost.REPLICA * replica.trackedReplicaCount);
   const { topics } = describeQuorum(replica, nowMs);
   const partition = topics[0]?.partitions[0];
-  // DescribeQuorum lists a removed voter for five minutes after its last fetch, as Apache's does.
+  // Like Apache's, our DescribeQuorum lists a removed voter as an observer for five minutes after
+  // its last fetch. The HTTP API hides it.
   const observers = (partition?.observers.map(quorumReplica) ?? []).filter(
     ({ replicaId: id, directoryId }) => !replica.hasLeft({ id, directoryId }, nowMs),
   );

@@ -1,6 +1,6 @@
 /**
- * Sends the response to one request: on a Kafka connection, to a peer, inside an Envelope or to the
- * gateway.
+ * The interface through which a handler responds to a request, without knowing whether it came from
+ * a Kafka connection, a peer, an Envelope or the gateway.
  */
 
 import { assert } from "../../base/assert.ts";
@@ -10,7 +10,7 @@ import type { OffsetAndEpoch } from "../call-data/offset-and-epoch.ts";
 
 /** The state as of which a response is valid. */
 interface AsOf extends OffsetAndEpoch {
-  /** Whether the request has changed metadata. Storing its response is no such change. */
+  /** Whether the request changed metadata. Merely storing its response does not count. */
   readonly isChanged?: boolean;
 }
 

@@ -1,7 +1,8 @@
 /**
- * Notices a storm of changes, such as the shutdown or the return of a broker, and decides when the
- * buffered rows are written. A storm changes the same pages several times, so the buffer may fill.
- * At other times it stays small, for a short replay after a crash.
+ * Decides when the state's buffered rows are written to the database
+ * (docs/internals/storage.md#write-behind). Normally we keep the buffer small, so that little has
+ * to be replayed after a crash. But a "storm" of changes, such as a broker's shutdown, rewrites the
+ * same pages several times. We then let the buffer grow, to save writes.
  */
 
 import type { MemoryShare } from "../../limits/memory-budget.ts";
@@ -10,7 +11,7 @@ import type { StorageParts } from "./storage-parts.ts";
 /** A storm lasts as long as this many records are applied within each `STORM_MS`. */
 const STORM_RECORDS = 512;
 const STORM_MS = 1000;
-/** The buffered records outside of a storm. */
+/** Outside a storm, the buffer is written after this many records. */
 const MAX_CALM_RECORDS = 1024;
 /**
  * The limit while partitions are created, moved or deleted. Such records write whole pages, so a
@@ -22,7 +23,7 @@ export class ChangeStorm {
   readonly #parts: Pick<StorageParts, "metadata" | "state">;
   readonly #share: MemoryShare;
   #reportedBytes = 0;
-  /** The applied end offset from which records are counted, and its time. */
+  /** The offset and the time at which the current counting window began. */
   #counted: { readonly endOffset: number; readonly atMs: number };
   /** When the storm ends unless it continues; null without one. */
   endMs: number | null = null;

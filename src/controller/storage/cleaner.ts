@@ -1,7 +1,8 @@
 /**
- * Bounds the storage of a controller. A periodic check advances the start of the log, as Kafka's
- * KafkaRaftLog does, and the oldest readable offset of the state. What lies before them is then
- * deleted in steps.
+ * Keeps a controller's storage from growing forever. A periodic check decides what has expired. It
+ * advances the start of the log to a later snapshot, as Kafka's KafkaRaftLog does, and raises the
+ * oldest offset at which the state can be read. `StorageTasks` then calls `step` to delete the
+ * expired rows a few at a time.
  */
 
 import { spaceOf } from "../../base/sql.ts";
@@ -14,13 +15,13 @@ import { HistorySize, PRUNED_PART } from "./history-size.ts";
 import type { SnapshotGenerator } from "./snapshot-generator.ts";
 import type { StorageParts } from "./storage-parts.ts";
 
-/** The entries of all snapshots are in memory. */
+/** We keep an entry for each snapshot in memory, so their number needs a limit. */
 const MAX_SNAPSHOTS = 500;
-/** A snapshot counts as being read for this time after a request, and for one cleaning interval. */
+/** After a read, a snapshot counts as in use for one cleaning interval, but at least this long. */
 const MIN_READ_LEASE_MS = 3000;
-/** A reader cannot keep a snapshot for longer after it has a successor. */
+/** Once a newer snapshot exists, readers can keep the old one alive for at most this long. */
 const MAX_KEPT_MS = 3_600_000;
-/** Nor can it keep more than this beyond the limit on the size. */
+/** Readers also cannot keep a snapshot once the size limit is exceeded by this much. */
 const MAX_KEPT_BYTES = 1_000_000_000;
 export const LOG_BYTES_PER_STEP = 131_072;
 /** Deleting the small rows of one step, in units of the work budget. */
@@ -35,11 +36,11 @@ export class Cleaner {
   #expiryMs = Number.POSITIVE_INFINITY;
   /** The latest snapshot when the check was scheduled. */
   #scheduledSnapshot: Snapshot | null = null;
-  /** Whether a check is needed even if neither that snapshot nor the committed end changes. */
+  /** Whether we need another check even without a new snapshot or commit. */
   #needsCheck = true;
   /**
-   * The committed end offset when the check was scheduled. Newer states stay readable for clients
-   * that page through them.
+   * The committed end offset when the check was scheduled. We measure the history from there, so
+   * that newer states stay readable for clients that are paging through them.
    */
   #scheduledEndOffset = 0;
   #isQueued = false;
@@ -53,7 +54,7 @@ export class Cleaner {
     this.#parts = parts;
     this.#generator = generator;
     this.#historySize = new HistorySize(parts);
-    // The last pass may have been interrupted. If not, the store ends this one at once.
+    // A restart may have interrupted the pruning. If it did not, the store ends this pass at once.
     this.#pruneFrom = parts.state.oldestOffset > 0 ? "" : null;
   }
 
@@ -94,7 +95,8 @@ export class Cleaner {
     const snapshotEndOffset = snapshots.latest?.endOffset ?? 0;
     const historyStart = this.#historyStart(endOffset);
     if (endOffset < 0 || (snapshotEndOffset <= log.startOffset && historyStart < 0)) return;
-    // The log is needed to restore buffered rows after a crash.
+    // Have the buffered rows written first. Until then, we need the log to restore them after a
+    // crash.
     state.requestWrite?.(Math.max(snapshotEndOffset, historyStart + 1));
     this.#scheduledEndOffset = endOffset;
     this.#scheduledSnapshot = snapshots.latest;
@@ -112,7 +114,8 @@ export class Cleaner {
     this.#expiryMs = Number.POSITIVE_INFINITY;
     this.#checkMs = Number.POSITIVE_INFINITY;
     this.#isQueued = true;
-    // Reads run one at a time, so none is interrupted while this one takes their records away.
+    // Queue the check as a read. Reads run one at a time, so it cannot delete records under a read
+    // that is half finished.
     this.#parts.scheduler.schedule({
       lane: "read",
       run: (startedMs) => this.#check(startedMs),
@@ -171,8 +174,8 @@ export class Cleaner {
   }
 
   /**
-   * The time of the start of the log. If a wrong clock has written it, the time of a later snapshot
-   * takes its place.
+   * The timestamp at the start of the log. If a wrong clock put it in the future, we use a later
+   * snapshot's timestamp instead.
    */
   #startTimestampMs(oldest: Snapshot | null, nowMs: number): number {
     const { metadata, log, snapshots } = this.#parts;
@@ -205,12 +208,12 @@ export class Cleaner {
     const { metadata, state, verification } = this.#parts;
     if (wanted < 0) return true;
     if (this.#pruneFrom !== null || metadata.log.counter.isCounting) return false;
-    // A digest can take an hour, in which the history could fill the database. It gives up, and is
-    // repeated later.
+    // A digest can take an hour, during which the history could fill the database. So it cannot
+    // hold on to more than the size limit. It then gives up, and is repeated later.
     const digestOffset = Math.max(verification.pinnedOffset, this.#historySize.exceededOffset);
     const pinned = Math.min(this.#generator.pinnedOffset, digestOffset);
     const allowed = Math.min(wanted, pinned, storedEndOffset - 1);
-    // Reads inside a batch are refused, so the oldest offset is the end of one.
+    // The state cannot be read in the middle of a batch, so round down to the end of a batch.
     const offset = (metadata.log.batchAt(allowed + 1)?.baseOffset ?? allowed + 1) - 1;
     if (offset > state.oldestOffset) {
       state.setOldestOffset(offset);
@@ -219,7 +222,10 @@ export class Cleaner {
     return allowed === wanted;
   }
 
-  /** The oldest offset that has to stay readable; -1 while pruning is not worth its cost. */
+  /**
+   * The oldest offset that must stay readable. Returns -1 if too little has expired to be worth
+   * pruning.
+   */
   #historyStart(committedEndOffset: number): number {
     const { config, state, idleRuns } = this.#parts;
     const { historyRecords } = config;
@@ -233,8 +239,8 @@ export class Cleaner {
   }
 
   /**
-   * Prunes without a periodic check if there is no room to wait for one, and during a rebuild,
-   * which has none.
+   * Prunes the history right away if the database is too full to wait for the next check, or during
+   * a rebuild, when there are no checks.
    */
   #limitHistorySize(): void {
     const { metadata, scheduler, state } = this.#parts;

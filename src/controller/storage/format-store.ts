@@ -108,8 +108,8 @@ function refuseOtherVersion(sql: Sql): void {
   if (sql.all("PRAGMA table_info(format)").length === 0) return;
   const { version, document, checksum } = onlyRow(sql, TABLE) ?? {};
   if (version === undefined || version === STORAGE_VERSION) return;
-  // A flipped bit also changes the version, but fails the checksum. The first versions had no
-  // column for it.
+  // A flipped bit could also change the version, but would fail the checksum. The earliest storage
+  // versions had no checksum column.
   if (checksum !== undefined && checksum !== checksumOf([version, document])) return;
   const origin = Number(version) > STORAGE_VERSION ? OF_NEWER_BUILD : "written by an older build";
   throw new UnsupportedStorageError(

@@ -1,38 +1,38 @@
 /**
- * Limits the history in bytes, because a record of a few bytes can add a large version of a row,
- * such as a page of partitions. The limit shrinks with the room in the database, so the history
- * gives way to everything else.
+ * Tells the cleaner when the history (the old versions of the state's rows) takes too many bytes. A
+ * limit in records is not enough, because a tiny record can add a large row, such as a page of
+ * partitions. The limit shrinks as the database fills, so the history gives way to everything else.
  */
 
 import { spaceOf } from "../../base/sql.ts";
 import type { StorageParts } from "./storage-parts.ts";
 
 export const MAX_HISTORY_BYTES = 2 ** 30;
-/** Pruning reads the whole table, so it waits until this part of the history has expired. */
+/** Pruning reads the whole table, so we wait until this fraction of the history has expired. */
 export const PRUNED_PART = 1 / 4;
 /**
- * The limit as a part of the free space. In the database, versions take up to three times the size
- * of their keys and values.
+ * The history's limit as a fraction of the free space. A stored row takes up to three times the
+ * size of its key and value.
  */
 const FREE_PART = 1 / 8;
 /**
- * The log takes room while rows wait in the buffer, so the room is also measured after this many
- * bytes of rows.
+ * The log keeps growing while rows wait in the buffer, so we also measure the free space after this
+ * many bytes of rows.
  */
 const MEASURING_INTERVAL_BYTES = 262_144;
 
 export class HistorySize {
   readonly #parts: StorageParts;
   /**
-   * Committed offsets since the start, each with the bytes of rows written until then. They are a
-   * pruned part of the limit apart.
+   * Samples of a committed offset and the row bytes written up to then. We take one each time the
+   * history has grown by `PRUNED_PART` of its limit.
    */
   readonly #sizes: { readonly offset: number; readonly writtenBytes: number }[] = [];
   #roomBytes = Number.POSITIVE_INFINITY;
   /** The end of the stored state when the room was measured. */
   #measuredEndOffset: number | undefined;
   #measuredWrittenBytes = 0;
-  /** The newest offset after which more than the limit was written; -1 without one. */
+  /** The history before this offset is over the limit and should be pruned. -1 if none is. */
   exceededOffset = -1;
 
   constructor(parts: StorageParts) {

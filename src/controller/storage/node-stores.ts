@@ -43,11 +43,13 @@ export interface Database {
   formats(): FormatStore;
   elections(): ElectionStore;
   stores(): NodeStores;
-  /** Does not read the content. Stores that were created before must not be used afterwards. */
+  /**
+   * Deletes the data without reading it. Stores that were created earlier must not be used again.
+   */
   discard(what: "state" | "all"): void;
 }
 
-/** `limits` are those of the buffer of the state. */
+/** `limits` applies to the state's write-behind buffer. */
 export function sqlDatabase(sql: Sql, limits?: BufferLimits): Database {
   return {
     formats: () => new SqlFormatStore(sql),
@@ -90,17 +92,18 @@ export function sqlSourceStores(sql: Sql): Omit<NodeStores, "state"> {
 }
 
 /**
- * Throws DamageError if one store lacks data that another one depends on. A store alone cannot tell
- * that from being new.
+ * Throws a DamageError if one store lacks data that another depends on. On its own, a store that
+ * has lost its data looks just like a new store.
  */
 function verifyStores({ formats, elections, log, snapshots }: Omit<NodeStores, "state">): void {
   const hasElection = elections.load() !== null;
   const entries = snapshots.entries().filter(({ deletion }) => deletion === null);
-  // An upload stores the batches of a snapshot before the format, but its entry together with it.
+  // During a restore, a snapshot's batches arrive before the format document. Its entry is stored
+  // with the document, though, so an entry without one means damage.
   const isFormatted = formats.load() !== null;
   if (!isFormatted && (hasElection || log.endOffset > 0 || entries.length > 0))
     throw new DamageError("format", "the document is missing, but other tables have data");
-  // Also with an empty log the row can hold a vote, or the floor of a repair.
+  // The row matters even if the log is empty, because it can hold a vote or a repair's floor.
   if (isFormatted && !hasElection)
     throw new DamageError("election", "the row is missing, but the controller is formatted");
   for (const { endOffset, epoch } of entries) {

@@ -1,6 +1,7 @@
 /**
- * Creates snapshots of the committed state, with the triggers of Kafka's SnapshotGenerator. Each
- * controller has its own.
+ * Writes snapshots of the committed state. As in Kafka's SnapshotGenerator, each controller starts
+ * one on its own when enough bytes or time have passed. A client or a new broker can also cause
+ * one. `StorageTasks` calls `step` to write it record by record.
  */
 
 import { present } from "../../base/assert.ts";
@@ -126,9 +127,7 @@ export class SnapshotGenerator {
     else this.#requestedEndOffset = 0;
   }
 
-  /**
-   * The reason of a pending request that a snapshot at `endOffset` would satisfy; null without one.
-   */
+  /** Returns who is waiting for a snapshot that could end at `endOffset`, or null if nobody is. */
   #awaitedReason(endOffset: number): CreationReason | null {
     const { snapshots, guard } = this.#parts;
     const latest = snapshots.latest?.endOffset ?? 0;
@@ -147,10 +146,10 @@ export class SnapshotGenerator {
     const { config, log, idleRuns } = this.#parts;
     const { bytesBetween, intervalMs } = config;
     if (log.positionOf(endOffset) - position >= bytesBetween) return "bytes";
-    // The age of an origin in the future is unknown. The new snapshot replaces it.
+    // A timestamp in the future comes from a wrong clock. Treat it as old, so that we replace it.
     const ageMs = isInFuture(timestampMs, nowMs) ? Number.MAX_SAFE_INTEGER : nowMs - timestampMs;
-    // Hourly copies of the same state would displace the log, which shares its limit on bytes with
-    // them.
+    // Skip the snapshot if nothing has changed. Snapshots and the log share a size limit, so hourly
+    // copies of the same state would push out the log.
     return ageMs >= intervalMs && idleRuns.hasChangesFrom(snapshot?.endOffset ?? 0)
       ? "interval"
       : null;

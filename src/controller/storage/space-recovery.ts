@@ -1,7 +1,8 @@
 /**
- * Makes room in a full database before the controller opens. An open controller has to store a vote
- * and a record before it cleans anything, so it would fail at every start. Until it opens, it
- * neither votes nor fetches, like one that is down.
+ * Makes room in a full database before the node opens. An open node must store a vote and a record
+ * before it cleans anything, so it would fail at every start. We delete the state's history first,
+ * and then old log and snapshots if necessary. Meanwhile, the other voters see this controller as
+ * down.
  */
 
 import { type DatabaseSpace, spaceOf } from "../../base/sql.ts";
@@ -18,8 +19,8 @@ import { exceedsRetention, LOG_BYTES_PER_STEP } from "./cleaner.ts";
 import type { StorageParts } from "./storage-parts.ts";
 
 /**
- * Deleting gigabytes takes minutes, so the controller opens with this much room, and its cleaner
- * deletes the rest.
+ * Deleting gigabytes takes minutes, so we free at most this much, and leave the rest to the
+ * cleaner.
  */
 const MAX_WANTED_BYTES = 2 ** 28;
 
@@ -79,13 +80,15 @@ export class SpaceRecovery {
     return false;
   }
 
-  /** A crash may follow any step: what is given up is recorded before its rows are deleted. */
+  /**
+   * A crash can follow any step, so we always record that data is gone before deleting its rows.
+   */
   *#deleting(nowMs: number): Steps<void> {
     const { log, state, reserve } = this.#stores;
     reserve?.release();
     const storedEndOffset = state.replayFrom ?? log.endOffset;
-    // The table can have uncommitted versions. If a leader truncates them, the versions before them
-    // are needed again.
+    // Keep the last committed state. We will need it again if a leader truncates the later
+    // versions.
     const committedEndOffset = Math.max(
       log.committedEndOffset,
       this.#snapshots.latest?.endOffset ?? 0,
@@ -100,7 +103,7 @@ export class SpaceRecovery {
     yield* this.#cleaningLog(storedEndOffset, nowMs);
   }
 
-  /** The log from `storedEndOffset` on stays, because the start applies it again. */
+  /** Keeps the log from `storedEndOffset` on, because the node replays it when it opens. */
   *#cleaningLog(storedEndOffset: number, nowMs: number): Steps<void> {
     const { log } = this.#stores;
     const snapshots = this.#snapshots;
@@ -109,7 +112,7 @@ export class SpaceRecovery {
     for (const { endOffset } of snapshots.live.filter((one) => one.endOffset > log.startOffset)) {
       if (endOffset > storedEndOffset || !exceedsRetention(parts)) return;
       log.advanceStart(endOffset);
-      // First, because the entry of a deleted snapshot grows.
+      // Free some room first, because marking a snapshot as deleted makes its entry larger.
       log.deleteGarbage(LOG_BYTES_PER_STEP);
       snapshots.deleteBefore(endOffset, "retention-bytes", nowMs);
       events.add("log-cleaned", { startOffset: endOffset, reason: "retention-bytes" });
@@ -117,7 +120,9 @@ export class SpaceRecovery {
     }
   }
 
-  /** This includes the snapshot that the previous start has left unfinished. */
+  /**
+   * Deletes data that has already been given up, including a snapshot left unfinished by a crash.
+   */
   *#deletingGarbage(): Steps<void> {
     for (; this.#snapshots.hasGarbage; yield) this.#snapshots.deleteGarbage();
     while (this.#stores.log.deleteGarbage(LOG_BYTES_PER_STEP) > 0) yield;

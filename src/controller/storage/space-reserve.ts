@@ -1,7 +1,7 @@
 /**
- * A few pages without content, which a full database can give up first. SQLite may split a page
- * while it deletes a row of the state, so without a free page the history could not be deleted.
- * Dropping a table needs none.
+ * Reserves a few empty pages that a full database can release. SQLite may need a free page even to
+ * delete a row, so without them we could not delete the history. The reserve is a table of its own,
+ * because dropping a table needs no free page.
  */
 
 import type { Sql } from "../../base/sql.ts";

@@ -1,4 +1,4 @@
-/** What the background work of a controller works on. */
+/** The parts of the controller that the storage tasks use. */
 
 import type { Measurable } from "../../base/sql.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";

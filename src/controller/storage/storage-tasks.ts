@@ -10,34 +10,40 @@ import { Cleaner, logBytes } from "./cleaner.ts";
 import { SnapshotGenerator } from "./snapshot-generator.ts";
 import type { StorageParts } from "./storage-parts.ts";
 
-/** The part of the work budget for one slice: about 5 ms. */
+/** The fraction of an event's work budget for one slice: about 4 ms. */
 const SLICE = 1 / 4;
 /**
  * A periodic snapshot pauses after each slice, in proportion to the records that were appended
  * meanwhile.
  */
 const PAUSE_MS_PER_RECORD = 1;
-/** Long enough that the snapshot takes about 1 % of the time from a burst of changes. */
+/** The longest pause. During a burst of changes, a snapshot then takes about 1 % of the time. */
 const MAX_PAUSE_MS = 1000;
 /**
- * The limit once the next snapshot is due: under a steady load, the log cannot be cleaned before
- * this one is complete.
+ * The longest pause once the next snapshot is already due. We hurry then, because the log cannot be
+ * cleaned until the current snapshot is complete.
  */
 const MAX_OVERDUE_PAUSE_MS = 150;
 /**
  * The scrub and the digests take about 5 % of the time of an idle controller, and 2 % under load.
  */
 const MIN_VERIFY_PAUSE_MS = 100;
-/** No longer, because the history of the state cannot be pruned while a digest reads it. */
+/** We keep this short, because a digest in progress holds up the pruning of the history. */
 const MAX_VERIFY_PAUSE_MS = 250;
 /**
  * Deletions wait for the end of a storm of changes, but no longer than this: a steady load must not
  * fill the database.
  */
 const MAX_CLEANING_DELAY_MS = 30_000;
-/** If all voters rebuild their state, each hands over the leadership only this often. */
+/**
+ * A leader that is rebuilding its state resigns at most this often, since all voters may be
+ * rebuilding.
+ */
 const HANDOVER_INTERVAL_MS = 120_000;
-/** A majority has a better state than a diverged voter, but that one can be elected again. */
+/**
+ * A leader with a diverged state tries again sooner, since a majority is known to have a better
+ * one.
+ */
 const DIVERGED_HANDOVER_INTERVAL_MS = 10_000;
 
 export class StorageTasks {
@@ -177,8 +183,8 @@ export class StorageTasks {
   }
 
   /**
-   * A leader without a state cannot become active, and one with a diverged state makes wrong
-   * decisions. Once a majority has its log, another voter can win the election.
+   * Resigns if our state is being rebuilt or has diverged, since we could not serve requests
+   * correctly. We wait until a majority has our whole log, so that another voter can win.
    */
   #handOverWithoutState(nowMs: number): void {
     const { replica, metadata, verification } = this.#parts;

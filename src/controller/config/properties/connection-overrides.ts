@@ -1,4 +1,4 @@
-/** The property that gives single addresses another limit than `max.connections.per.ip`. */
+/** Parses max.connections.per.ip.overrides, which gives individual addresses their own limit. */
 
 import { canonicalIp } from "../../../base/ip-address.ts";
 import { listItems, parseInteger, trimJava } from "../../../state/java/java-text.ts";
@@ -8,7 +8,9 @@ import { integerProperty } from "./typed-property.ts";
 const PER_IP = "max.connections.per.ip";
 const OVERRIDES = "max.connections.per.ip.overrides";
 
-/** The limits by the canonical text of each address. Throws a RangeError. */
+/**
+ * Returns the limit for each IP address, in canonical form. Throws a RangeError for a bad entry.
+ */
 export function connectionOverrides(properties: Properties): ReadonlyMap<string, number> {
   const general = integerProperty(properties, PER_IP);
   const limits = new Map<string, number>();
@@ -20,7 +22,8 @@ export function connectionOverrides(properties: Properties): ReadonlyMap<string,
     if (limit === null) throw invalid("expected <address>:<connections>");
     const address = canonicalIp(host === "localhost" ? "127.0.0.1" : host);
     if (address !== null) limits.set(address, Number(limit));
-    // The host keeps the general limit, which is a problem only if that is lower.
+    // We do not resolve host names, so this host gets the general limit. Refuse the entry only if
+    // that would allow it fewer connections than it was meant to have.
     else if (limit > general)
       throw invalid("Quorate does not resolve host names here. Use the IP address.");
   }

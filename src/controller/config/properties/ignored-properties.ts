@@ -20,7 +20,7 @@ export interface IgnoredProperties {
 /** These have an effect only on Cloudflare. */
 export const OF_CLOUDFLARE: ReadonlySet<string> = new Set(Object.keys(CLOUDFLARE_PROPERTIES));
 
-/** Kafka 3.9 or 4.0 defines these, and 4.4 does not. */
+/** Properties that Kafka 3.9 or 4.0 defines, but 4.4 no longer does. */
 const REMOVED = new Set([
   "alter.config.policy.kraft.compatibility.enable",
   "auto.include.jmx.reporter",
@@ -45,7 +45,7 @@ const REMOVED = new Set([
 ]);
 const REMOVED_GROUPS = /^(zookeeper|password\.encoder)\./;
 
-/** `node` is null on the hosts whose listeners and folders do not come from properties. */
+/** Pass a null `node` on hosts that do not take their listeners and folders from properties. */
 export function ignoredProperties(
   properties: Properties,
   node: NodeConfig | null,

@@ -1,4 +1,7 @@
-/** The listeners of a controller, with the rules, defaults and messages of Kafka's KafkaConfig. */
+/**
+ * Parses a controller's listener properties. The rules, defaults and error messages are those of
+ * Kafka's KafkaConfig.
+ */
 
 import { canonicalIp, parseIpv4, parseIpv6 } from "../../../base/ip-address.ts";
 import { listItems, trimJava } from "../../../state/java/java-text.ts";
@@ -37,7 +40,7 @@ export interface ControllerListeners {
 const NAMES = "controller.listener.names";
 const PROTOCOL_MAP = "listener.security.protocol.map";
 const LISTENER = /^(.*):\/\/\[?([\w%.:-]*)\]?:(-?\d+)$/;
-/** Kafka finds a prefix only in lower case. */
+/** Kafka recognizes these prefixes only in lower case. */
 const LISTENER_PREFIX = /^listener\.name\.([^.A-Z]+)\./;
 const MECHANISM_PREFIX = /^([^.A-Z]+)\.((?:sasl\.|connections\.max\.reauth).*)$/;
 const ANY_ADDRESS = "0.0.0.0";
@@ -80,9 +83,9 @@ export function listenerPrefix(listener: string): string {
 }
 
 /**
- * Separates the prefixes from the name of a property. Listener and mechanism are in upper case, or
- * null without their prefix. A listener whose name has a dot is recognized only if it is among
- * `listeners`.
+ * Splits a name of the form `listener.name.<listener>.<mechanism>.<key>`. The listener and the
+ * mechanism are returned in upper case, or as null if that prefix is missing. A listener name that
+ * contains a dot is recognized only if it is in `listeners`.
  */
 export function splitProperty(
   name: string,
@@ -100,15 +103,15 @@ export function splitProperty(
   return { listener: listener.toUpperCase(), mechanism: mechanism?.toUpperCase() ?? null, key };
 }
 
-/** In upper case. Empty on hosts whose listeners do not come from properties. */
+/** The names in upper case. Empty on hosts that do not take their listeners from properties. */
 export function controllerListenerNames(properties: Properties): string[] {
   return [...new Set(entriesOf(properties.get(NAMES)?.toUpperCase() ?? ""))];
 }
 
 /**
- * Throws a RangeError for listeners with which an Apache controller does not start. `voter` is the
- * address of this controller in controller.quorum.voters. The first listener advertises it by
- * default if it listens on all interfaces (KAFKA-20380).
+ * Parses the listeners, and throws a RangeError wherever an Apache controller would refuse to
+ * start. `voter` is our address in controller.quorum.voters. If the first listener binds to all
+ * interfaces, it advertises that address by default (KAFKA-20380).
  */
 export function controllerListeners(
   properties: Properties,
@@ -167,7 +170,7 @@ function securityProtocols(
   const protocols = new Map<string, SecurityProtocol>(SECURITY_PROTOCOLS.map((one) => [one, one]));
   const names = listItems(listeners.toUpperCase()).map((entry) => entry.split(":")[0] ?? "");
   const isSecured = (name: string): boolean => name !== "PLAINTEXT" && protocols.has(name);
-  // Kafka does not assume PLAINTEXT beside a secured listener.
+  // If any listener is named after a secure protocol, Kafka does not default to PLAINTEXT.
   if ([...controllerNames, ...names].some(isSecured)) return protocols;
   for (const name of controllerNames) protocols.set(name, "PLAINTEXT");
   return protocols;

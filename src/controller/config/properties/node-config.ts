@@ -33,9 +33,9 @@ export interface NodeConfig extends ControllerListeners {
   readonly logDirs: readonly string[];
   /** metadata.log.dir, or else the first of `logDirs`. */
   readonly metadataLogDir: string;
-  /** controller.quorum.voters, ordered by id. Empty, or with this node. */
+  /** controller.quorum.voters, ordered by ID. Includes this node unless it is empty. */
   readonly voters: readonly StaticVoter[];
-  /** controller.quorum.bootstrap.servers. Not empty unless there are `voters`. */
+  /** controller.quorum.bootstrap.servers. Can be empty only if there are `voters`. */
   readonly bootstrapServers: readonly Address[];
   /** quorate.http.listener. An empty host means all interfaces. */
   readonly httpListener: HttpListener;

@@ -1,6 +1,7 @@
 /**
- * Which part of a controller reads a property: the core, the node, the HTTPS listener or a
- * controller listener. A property has an effect if at least one of them reads it.
+ * Works out whether a property has any effect, so that we can warn about those that do not. That
+ * depends on the host and the listeners: `ssl.keystore.location`, for example, matters only if a
+ * listener uses TLS.
  */
 
 import { CONTROLLER_DEFAULTS } from "../../../state/configs/broker-config.ts";
@@ -43,13 +44,15 @@ const OF_TLS = new Set(Object.keys(TLS_PROPERTIES));
 /** These have an effect on a listener with SASL. */
 const OF_SASL = new Set(Object.keys(SASL_LISTENER_PROPERTIES));
 
-/** These have an effect with the prefixes of such a listener and a mechanism. */
+/** These also have an effect when prefixed with a SASL listener and a mechanism. */
 const OF_MECHANISM = new Set(["connections.max.reauth.ms", "sasl.jaas.config"]);
 
 /**
- * Whether the controller reads the property `name`. `node` is null on the hosts whose listeners and
- * folders do not come from properties. A property that names a class counts as read where Kafka
- * would use the class: the classes that are not refused are those whose behaviour Quorate has.
+ * Whether the controller reads the property `name`. `node` is null on hosts that do not take their
+ * listeners and folders from properties.
+ *
+ * A property that names a Java class counts as read wherever Kafka would use the class, because we
+ * accept only the classes whose behaviour Quorate implements.
  */
 export function hasEffect(properties: Properties, name: string, node: NodeConfig | null): boolean {
   if (node === null) return OF_CONTROLLER.has(name) || CLASS_PROPERTIES.has(name);
@@ -74,8 +77,8 @@ function isReadByNode(name: string, node: NodeConfig): boolean {
 }
 
 /**
- * HTTPS requests certificates only by a property with its prefix. It maps no principals, and opens
- * no connections.
+ * The HTTPS listener ignores `ssl.client.auth` unless it has the `quorate.http.` prefix. It neither
+ * maps certificates to principals nor opens connections, so it ignores those properties too.
  */
 function isReadByHttps(name: string): boolean {
   const key = name.replace(HTTPS_PREFIX, "");

@@ -17,7 +17,9 @@ const TIMING_PROPERTIES = {
   "controller.quorum.retry.backoff.ms": "retryBackoffMs",
 } as const satisfies Partial<Record<IntegerName, keyof RaftTiming>>;
 
-/** An election timeout is drawn from up to four times its value, and the generator has 32 bits. */
+/**
+ * Random election timeouts can reach four times the configured value, and must fit into 32 bits.
+ */
 const MAX_VALUE = 2 ** 30;
 /** An idle leader answers this many fetches within the fetch timeout. */
 const FETCHES_PER_TIMEOUT = 4;
@@ -27,7 +29,7 @@ export function quorumTiming(properties: Properties): RaftTiming {
   const timing = { ...DEFAULT_TIMING };
   for (const [name, field] of Object.entries(TIMING_PROPERTIES)) {
     const value = integerProperty(properties, name as IntegerName);
-    // Without any pause, a retry would be due again in the same event.
+    // Use at least 1, because a retry with no backoff would be due again in the same event.
     timing[field] = Math.min(Math.max(value, 1), MAX_VALUE);
   }
   if (!properties.has(FETCH_TIMEOUT)) return timing;
@@ -35,8 +37,8 @@ export function quorumTiming(properties: Properties): RaftTiming {
   return {
     ...timing,
     fetchMaxWaitMs: Math.min(fetchMaxWaitMs, Math.ceil(fetchTimeoutMs / FETCHES_PER_TIMEOUT)),
-    // The property says how long a leader may be silent, so the check of the leader must not
-    // replace it earlier.
+    // The operator has chosen how long a leader may be silent, so our quicker leader check must not
+    // replace it any sooner.
     leaderCheckTimeoutMs: fetchTimeoutMs,
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The properties with which a controller does not start, because ignoring them would remove a
- * protection.
+ * Refuses properties that Quorate cannot honour, mostly Java plug-ins. Ignoring them would silently
+ * remove a protection, so the controller does not start.
  */
 
 import { trimJava } from "../../../state/java/java-text.ts";
@@ -18,9 +18,9 @@ import { HTTP_LISTENER_PROPERTY, HTTPS_PREFIX } from "./node-config.ts";
 const SECURITY = "org.apache.kafka.common.security";
 
 interface PlugIn {
-  /** The classes of Kafka or Java whose behaviour Quorate has. */
+  /** The standard classes that we accept, because Quorate behaves the same way. */
   readonly accepted: readonly string[];
-  /** What the cluster loses without another class, and what replaces it. */
+  /** For any other class: what the cluster would lose, and what to use instead. */
   readonly advice: string;
 }
 
@@ -87,7 +87,7 @@ export function unsupportedProperties(properties: Properties): Map<string, strin
   return messages;
 }
 
-/** Whether a controller with these listeners would use the class in a property without a prefix. */
+/** Whether Kafka would load the class in the unprefixed property `name`, given these listeners. */
 export function usesClass(
   name: string,
   listeners: readonly Listener[],
@@ -96,11 +96,11 @@ export function usesClass(
   const protocols = listeners.map(({ securityProtocol }) => securityProtocol);
   if (name.startsWith("ssl.")) return hasHttps || protocols.some(usesTls);
   if (name === "sasl.client.callback.handler.class") return protocols.some(usesSasl);
-  // A server reads the other classes of SASL only with the prefixes of a listener and a mechanism.
+  // Kafka reads the other SASL classes only when they are prefixed with a listener and a mechanism.
   return !name.startsWith("sasl.");
 }
 
-/** A file that brokers share also has the classes of their listeners. */
+/** A properties file that is shared with brokers can name classes that only their listeners use. */
 function isOnlyForBrokers(properties: Properties, name: string): boolean {
   const names = controllerListenerNames(properties);
   if (names.length === 0) return false;

@@ -1,4 +1,7 @@
-/** The SASL properties of the controller listeners, for both sides of a connection. */
+/**
+ * Parses the SASL properties: how clients log in to our listeners, and how we log in to other
+ * voters.
+ */
 
 import {
   isPasswordModule,
@@ -55,8 +58,8 @@ const JAAS_FILE_HINT =
   "Without that property, the entry KafkaServer of the file in KAFKA_OPTS=-Djava.security.auth.login.config=<file> applies.";
 
 /**
- * By listener name. Empty without `controller.listener.names`. Throws a RangeError that names the
- * invalid property.
+ * Returns each listener's settings by name, or nothing if `controller.listener.names` is not set.
+ * Throws a RangeError that names the invalid property.
  */
 export function listenerSecurity(properties: Properties): ReadonlyMap<string, ListenerSecurity> {
   if (!properties.has("controller.listener.names")) return new Map();
@@ -97,8 +100,8 @@ export function voterMechanism(properties: Properties): string {
 }
 
 /**
- * A sentence for each listener with PLAIN and without a JAAS configuration. Kafka does not start
- * with such a listener.
+ * Returns a warning for each listener that enables PLAIN but has no JAAS configuration. Kafka would
+ * refuse to start with such a listener.
  */
 export function missingJaasWarnings(properties: Properties): string[] {
   return [...listenerSecurity(properties).values()]

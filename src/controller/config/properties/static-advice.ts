@@ -3,7 +3,7 @@
 import { dynamicSynonymOf, isDynamicBrokerConfig } from "../../../state/configs/broker-config.ts";
 import { OF_CONTROLLER, OF_NODE } from "./property-readers.ts";
 
-/** The beginnings of the properties for decisions that the controllers make on their own. */
+/** Prefixes of the properties that need to be set only on the controllers. */
 const OF_DECISIONS = [
   "auto.leader.rebalance.",
   "broker.session.timeout.",

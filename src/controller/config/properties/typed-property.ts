@@ -29,8 +29,8 @@ export type IntegerName = NameOf<number>;
 export type BooleanName = NameOf<boolean>;
 
 /**
- * An integer within the range of its type in Kafka. Quorate's own properties have the type LONG.
- * Throws a RangeError with the limit that the value violates.
+ * Reads an integer property, which must fit its type in Kafka (INT or LONG). Quorate's own
+ * properties are LONG. Throws a RangeError that names the violated limit.
  */
 export function longProperty(properties: Properties, name: IntegerName): bigint {
   const { byDefault, min } = DEFINITIONS[name];
@@ -45,14 +45,13 @@ export function longProperty(properties: Properties, name: IntegerName): bigint 
 }
 
 /**
- * The same for durations, sizes and counts, which never reach 2^53 - 1: larger values count as
- * that.
+ * Like `longProperty`, but returns a number, capped at 2^53 - 1. For durations, sizes and counts.
  */
 export function integerProperty(properties: Properties, name: IntegerName): number {
   return Math.min(Number(longProperty(properties, name)), Number.MAX_SAFE_INTEGER);
 }
 
-/** Throws a RangeError for another value than true or false. */
+/** Throws a RangeError unless the value is true or false. */
 export function booleanProperty(properties: Properties, name: BooleanName): boolean {
   const text = properties.get(name)?.toLowerCase() ?? String(DEFINITIONS[name].byDefault);
   if (text === "true" || text === "false") return text === "true";

@@ -9,7 +9,10 @@ export const VOTER_PRINCIPALS_PROPERTY = "quorate.voter.principals";
 
 const ENTRY = /^(\d+)\s*=\s*(User:.+)$/s;
 
-/** By voter id. Entries are separated by semicolons, as in super.users. Throws a RangeError. */
+/**
+ * Returns the principal for each voter ID. Semicolons separate the entries, as in super.users.
+ * Throws a RangeError for an invalid entry.
+ */
 export function voterPrincipals(properties: Properties): ReadonlyMap<number, string> {
   const principals = new Map<number, string>();
   for (const text of (properties.get(VOTER_PRINCIPALS_PROPERTY) ?? "").split(";")) {
@@ -27,8 +30,8 @@ export function voterPrincipals(properties: Properties): ReadonlyMap<number, str
 }
 
 /**
- * Why the property forbids a principal to act as the voter `voterId`, or as any controller if that
- * is null. Null if it does not.
+ * Returns the reason why `principal` may not act as voter `voterId`, or null if it may. With a null
+ * `voterId`, checks whether it may act as any controller.
  */
 export function voterPrincipalProblem(
   principals: ReadonlyMap<number, string>,

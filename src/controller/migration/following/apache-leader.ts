@@ -1,7 +1,10 @@
 /**
- * An Apache leader serves no gateway, so its Quorate followers serve the reads
- * (docs/internals/mixed-quorums.md). A read is linearizable if it waits for the high watermark that
- * the leader has after its arrival, and a majority still follows that leader.
+ * Serves HTTP reads while an Apache controller leads (docs/internals/mixed-quorums.md). That leader
+ * cannot answer the gateway, so a Quorate follower does.
+ *
+ * To keep a read linearizable, we ask the leader for its high watermark after the read has arrived.
+ * The read then waits until our state has reached that offset, and we know that a majority still
+ * follows the leader. Reads that wait at the same time share one request, in a "round".
  */
 
 import { type Position, positionIn, positionRequest } from "../../../raft/kafka-substitutes.ts";
@@ -29,7 +32,7 @@ interface ApacheLeaderParts {
 }
 
 interface WaitingRead {
-  /** Whether the read needs `quorum`. */
+  /** Whether the read needs the leader's description of the quorum (see `quorum`). */
   readonly describes: boolean;
   /** Gets null when the committed state may be read. */
   onEnd(refusal: ApiFailure | null): void;
@@ -88,8 +91,8 @@ export class ApacheLeader {
   }
 
   /**
-   * Ends the read in a later event, when the committed state has every record that was committed
-   * before this call.
+   * Calls `read.onEnd` once our state has every record that was committed before this call, or with
+   * a refusal if that cannot be confirmed.
    */
   awaitCommitted(read: WaitingRead): void {
     if (this.#waiting.length < MAX_WAITING) this.#waiting.push(read);
@@ -97,8 +100,8 @@ export class ApacheLeader {
   }
 
   /**
-   * The quorum as the leader has described it for a read with `describes`; null unless that leader
-   * is still followed.
+   * The description that was fetched for the last read with `describes`. Null if it is from another
+   * epoch.
    */
   quorum(): QuorumDescription | null {
     const { replica, metadata, elections } = this.#parts;
@@ -134,9 +137,9 @@ export class ApacheLeader {
   }
 
   /**
-   * The leader and this controller were in the epoch after the reads had arrived. If they are no
-   * majority, the commit of a later record shows that one was. An idle Apache leader appends a
-   * record twice a second.
+   * Whether the round's reads may run. We know that the leader and this controller were both in the
+   * epoch after the reads arrived. If those two are not a majority, we wait for a later record to
+   * be committed, which takes one. Even an idle Apache leader appends two records a second.
    */
   #isConfirmed({ leading }: Round): boolean {
     const { replica, metadata } = this.#parts;

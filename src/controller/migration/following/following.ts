@@ -1,7 +1,7 @@
 /**
- * The part of a controller that `quorate follow` runs. A follower copies the log of a quorum to
- * which it does not belong, and serves reads from that copy. This part knows how old the copy is,
- * and asks the leader for the state of the quorum.
+ * The extra part of a read replica (`quorate follow`), which copies the log of a quorum that it
+ * does not belong to, and serves reads from the copy. This part refuses changes, tracks how stale
+ * the copy is, and asks the leader once a second to describe the quorum.
  */
 
 import { DamageError } from "../../../base/damage-error.ts";
@@ -31,10 +31,13 @@ interface FollowingParts {
 }
 
 const DESCRIBE_INTERVAL_MS = 1000;
-/** A replaced leader resigns sooner: after 1.5 times the fetch timeout, which is 2 s by default. */
+/**
+ * If a leader of an older epoch than ours keeps answering for this long, the cluster has lost
+ * records. A leader that was merely replaced resigns after 1.5 fetch timeouts (3 s by default).
+ */
 const MAX_REPLACED_MS = 30_000;
 
-/** The fields of a call that matter to a follower. */
+/** The fields of a gateway call that matter to a read replica. */
 export interface ReadReplicaCall {
   readonly kind: string;
   readonly read?: { readonly what: string };
@@ -43,18 +46,14 @@ export interface ReadReplicaCall {
 
 export class Following {
   readonly #parts: FollowingParts;
-  /**
-   * The last time at which the readable state had every committed record; null until the first one.
-   */
+  /** When our state last had every committed record. Null until it first catches up. */
   #completeMs: number | null = null;
   /**
    * The next value of `#completeMs`, which is due when the records before `endOffset` are applied.
    */
   #fetched: { readonly endOffset: number; readonly timeMs: number } | null = null;
   #described: { readonly quorum: Described; readonly timeMs: number } | null = null;
-  /**
-   * Infinity during a request. A follower has an event for each fetch, so this needs no deadline.
-   */
+  /** Infinity during a request. This needs no timer, because each fetch causes an event. */
   #nextDescribeMs = 0;
 
   constructor(parts: FollowingParts) {
@@ -90,8 +89,8 @@ export class Following {
   }
 
   /**
-   * Returns a `reply` that adds the age of the result. A read may take several events, so its start
-   * counts.
+   * Wraps `reply` to add `stalenessMs`. A read can span several events, so we go by the state that
+   * the copy had when the read began.
    */
   withStaleness<Reply extends object>(
     request: ReadReplicaCall,
@@ -108,7 +107,7 @@ export class Following {
     };
   }
 
-  /** The reply to a call that the copy cannot serve; else null. */
+  /** Returns a refusal if the copy cannot serve the call, or else null. */
   refusalOf(request: ReadReplicaCall, needsLeader: boolean, nowMs: number): ApiFailure | null {
     if (request.kind === "member") return null;
     if (needsLeader)
@@ -122,7 +121,9 @@ export class Following {
     return { kind: "refused", error: "BROKER_NOT_AVAILABLE", message };
   }
 
-  /** The quorum as its leader has last described it. It has no voters until then. */
+  /**
+   * The leader's last description of the quorum. Until the first one arrives, no voters are listed.
+   */
   quorum(): QuorumDescription {
     const { replica, metadata, elections } = this.#parts;
     const { leaderId, epoch: leaderEpoch, highWatermark } = replica;
@@ -139,12 +140,14 @@ export class Following {
     return {
       ...described,
       elections: elections.upTo(highWatermark, metadata.log),
-      // The follower sees only when it has found the leader, not when and why that was elected.
+      // We know only when we found the leader, not when or why it was elected.
       lastLeaderChange: null,
     };
   }
 
-  /** Until the follower has caught up for the first time, the time of its last record counts. */
+  /**
+   * When the copy was last complete. Until it first catches up, we use its last record's timestamp.
+   */
   #sinceMs(): number | null {
     const { log, committedEndOffset } = this.#parts.metadata;
     if (committedEndOffset <= 0) return null;
@@ -178,8 +181,8 @@ export class Following {
       this.#nextDescribeMs = nowMs + DESCRIBE_INTERVAL_MS;
       if (quorum === null) return;
       this.#described = { quorum, timeMs: sentMs };
-      // The log of a static quorum has no voters, and the follower needs them when its bootstrap
-      // servers have failed.
+      // A static quorum's log does not list the voters. Remember their addresses, in case our
+      // bootstrap servers fail.
       replica.fetchState.endpoints.addBootstrapServers(quorum.endpoints);
     });
   }

@@ -21,8 +21,8 @@ interface DescribingParts {
 }
 
 /**
- * Calls `onResult` once, in a later event. Without a description, `isDenied` tells whether this
- * controller lacks DESCRIBE.
+ * Sends DescribeQuorum, and calls `onResult` once in a later event. On failure `quorum` is null,
+ * and `isDenied` says whether we lack the DESCRIBE permission.
  */
 export function describeAtLeader(
   { settings, replica, peerMessages }: DescribingParts,
@@ -33,7 +33,8 @@ export function describeAtLeader(
   peerMessages.requestKafka(replica.leaderId, "describeQuorum", request, (response, nowMs) => {
     if (response?.topics[0]?.partitions[0]?.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER)
       replica.fetchState.endpoints.onLeaderMissed();
-    // `quorate follow` knows only addresses, and not the name of their listener.
+    // A read replica does not know the name of the listener that it uses, so find it by its
+    // address.
     const endpoints = response?.nodes.flatMap(({ listeners }) => listeners);
     const used = endpoints?.find((endpoint) => isSameAddress(endpoint, called));
     const quorum = response && quorumIn(response, used?.name ?? settings.membership.listenerName);

@@ -1,7 +1,9 @@
 /**
- * Separates the controllers that a recovery or a restore has created from the former ones. Both
- * have the same cluster id, and can have the same node ids and addresses. Former voters that
- * learned the new epoch would elect a leader in the next one.
+ * Keeps a restored or recovered quorum apart from the quorum that it replaces. Both have the same
+ * cluster ID, and may have the same node IDs and addresses. If the old voters came back and learned
+ * the new epoch, they would elect their own leader in the next epoch.
+ *
+ * Each such quorum therefore has a generation number, which controllers compare when they connect.
  */
 
 import type { ControllerIdentity } from "../../../protocol/controller-call.ts";
@@ -9,14 +11,16 @@ import type { EpochEnd } from "../../../raft/storage/raft-log.ts";
 import type { FormatDocument } from "../../call-data/format-document.ts";
 import type { RestoreOrigin } from "../../call-data/restore.ts";
 
-/** The first epoch of a quorum that excludes its former voters; 0 for any other. */
+/**
+ * The generation is the quorum's first epoch, or 0 if the quorum does not exclude former voters.
+ */
 export function generationOf(origin: RestoreOrigin | undefined): number {
   return origin?.excludesFormerVoters === true ? origin.epoch : 0;
 }
 
 /**
- * Whether a log shows that its generation has elected a leader. The first epoch of a generation has
- * none.
+ * Whether a log shows that its generation has elected a leader. The first epoch has no leader, so
+ * it takes a record from a later epoch.
  */
 export function hasHadLeader(generation: number, logEnd: EpochEnd | undefined): boolean {
   return logEnd !== undefined && logEnd.epoch > generation;
@@ -29,8 +33,8 @@ interface OwnState {
 }
 
 /**
- * What a controller tells a peer that connects. An empty one that has not learned a generation
- * names none.
+ * What we tell a peer that connects. The generation is null if we have no log and have not learned
+ * one yet.
  */
 export function identityOf(
   nodeId: number,
@@ -50,8 +54,8 @@ export function identityOf(
 }
 
 /**
- * The origin of this controller's quorum. A controller that was formatted later learns it from its
- * first peer.
+ * Remembers which restore created this quorum. A controller that was formatted after the restore
+ * learns that from a peer.
  */
 export class QuorumOrigin {
   #learned: RestoreOrigin | undefined;
@@ -60,7 +64,9 @@ export class QuorumOrigin {
     return this.#learned ?? document?.restore;
   }
 
-  /** Only for a controller without a log. Ignores an origin that is not newer than its own. */
+  /**
+   * Adopts a peer's origin if it is newer than ours. Only a controller without a log may do this.
+   */
   learn(origin: RestoreOrigin, document: FormatDocument | null): void {
     if (generationOf(origin) > generationOf(this.of(document))) this.#learned = origin;
   }

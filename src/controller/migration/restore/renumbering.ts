@@ -1,12 +1,12 @@
 /**
- * Renumbers the snapshot of a restore or a recovery. The lost quorum has handed out numbers that
- * the snapshot does not know, and others have stored them: leader epochs are in the logs of
- * partitions and in committed offsets, producer ids in messages, and offsets in broker epochs,
- * topic ids and the positions of watchers.
+ * Rewrites a snapshot so that a restored cluster never reuses a number. After the backup was taken,
+ * the lost quorum kept handing out numbers, and others have stored them. Leader epochs are in
+ * partition logs and committed offsets, producer IDs are in messages, and metadata offsets are in
+ * broker epochs, topic IDs and watch positions.
  *
- * All new numbers follow from one epoch, and that follows from the clock, because nothing else
- * distinguishes two restores of one backup. The new log starts beyond the log of every broker, so
- * running brokers load the snapshot too.
+ * We derive all the new numbers from one epoch, and that epoch from the clock, because nothing else
+ * distinguishes two restores of the same backup. The new log starts beyond every broker's log, so
+ * running brokers load the snapshot too. See docs/internals/storage.md#renumbering.
  */
 
 import { gapRecord, OFFSETS_PER_EPOCH } from "../../../protocol/log-gap.ts";
@@ -28,19 +28,21 @@ export interface SourceSnapshot {
   batches(): Iterable<Batch>;
 }
 
-/** With the highest epoch, producer ids stay below 2^53, the limit of numbers in JSON. */
+/**
+ * Small enough that even at the highest epoch, producer IDs stay below 2^53 and are exact in JSON.
+ */
 const PRODUCER_IDS_PER_EPOCH = 1_000_000n;
 /**
- * It is small, because the clock must pass the result before the restore of an older backup can
- * rely on the clock.
+ * How far to jump past the known epochs. We keep this small, because a later restore of an older
+ * backup can rely on the clock only after the clock has passed the epoch that we choose now.
  */
 const MARGIN = 100;
 
 /**
- * The epoch at which the quorum and all partitions continue. It is above `highestSeenEpoch`, the
- * highest epoch of any kind outside the snapshot. It is above the unknown ones if they have grown
- * by at most one a second since the previous restore. The caller refuses a result above
- * `MAX_SOURCE_EPOCH`.
+ * Chooses the epoch at which the quorum and all partitions continue. `highestSeenEpoch` is the
+ * highest epoch of any kind that was found outside the snapshot. The result also exceeds the epochs
+ * that nobody has seen, provided that they grew by at most one a second since the previous restore.
+ * The caller must refuse a result above `MAX_SOURCE_EPOCH`.
  */
 export function renumberedEpoch(
   source: { readonly timestampMs: number; readonly highestEpoch: number },
@@ -48,12 +50,16 @@ export function renumberedEpoch(
   nowMs: number,
 ): number {
   const byClock = epochByClock(nowMs);
-  // The result must also grow with the time if the epochs of the snapshot are ahead of the clock.
+  // If the snapshot's epochs are ahead of the clock, add its age, so that a later restore still
+  // gets a higher epoch.
   const age = Math.max(byClock - epochByClock(source.timestampMs), 0);
   return Math.max(byClock, source.highestEpoch + age + MARGIN, highestSeenEpoch + MARGIN);
 }
 
-/** The highest epoch to which a number in the snapshot belongs. Decodes every record. */
+/**
+ * The highest epoch that the snapshot's epochs, offsets and producer IDs correspond to. Decodes
+ * every record.
+ */
 export function highestEpochIn({ id, batches }: Pick<SourceSnapshot, "id" | "batches">): number {
   let highest = Math.max(id.epoch, Math.ceil(id.endOffset / OFFSETS_PER_EPOCH));
   for (const batch of batches()) {

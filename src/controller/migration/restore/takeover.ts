@@ -1,4 +1,7 @@
-/** How new voters continue the log of another quorum, so that running brokers follow them. */
+/**
+ * Builds the first batches with which new voters take over another quorum's log. The batches have a
+ * higher epoch and name the new voters, so that running brokers follow them.
+ */
 
 import { present } from "../../../base/assert.ts";
 import { encodeControlRecord } from "../../../protocol/control-record.ts";
@@ -18,8 +21,9 @@ const CLOCK_START_MS = 1_767_225_600_000;
 export const MS_PER_EPOCH = 1000;
 
 /**
- * A broker that truncates its log does not read voter records at the offsets that it has truncated.
- * This many records precede the new voters, more than the uncommitted tail of a broker has.
+ * A broker that truncates its log ignores voter records at the offsets that it has truncated. We
+ * therefore put this many records before the new voters, which is more than a broker's uncommitted
+ * tail.
  */
 const PADDING_RECORDS = 1000;
 /** The padding, KRaftVersion and KRaftVoters. */
@@ -31,8 +35,9 @@ export function epochByClock(timeMs: number): number {
 }
 
 /**
- * The first epoch of voters that continue a log without renumbering it. The source knows nothing of
- * an earlier attempt, so a margin alone would reuse the epochs of that attempt for other records.
+ * Chooses the first epoch for voters that continue a log without renumbering it. We also use the
+ * clock, because the source shows no trace of an earlier attempt. A fixed margin would reuse that
+ * attempt's epochs for different records.
  */
 export function takeoverEpoch(highestEpoch: number, nowMs: number): number {
   return Math.max(highestEpoch + EPOCH_MARGIN, Math.min(epochByClock(nowMs), MAX_SOURCE_EPOCH));

@@ -1,6 +1,6 @@
 /**
- * Asks controllers which replica they are, before the leader counts on them or writes their address
- * to the log.
+ * Asks a controller who it is. Before the leader changes the voters, it uses this to check that the
+ * expected controller really responds at each address.
  */
 
 import * as v from "valibot";
@@ -59,9 +59,9 @@ export function serveIdentity({ settings, peerMessages }: IdentityParts): void {
 }
 
 /**
- * Calls `onResult` in a later event: with the controller at an endpoint or at the address of a
- * voter, or with null if none of this cluster responds. Takes at most half of the request timeout,
- * because the sender of a change may be a controller that waits for the whole one.
+ * Asks who is at `to`, and calls `onResult` in a later event, with null if no controller of this
+ * cluster responds. We wait only half the request timeout, because the controller that requested
+ * the change may give up after the full timeout.
  */
 export function askIdentity(
   { settings, peerMessages }: IdentityParts,
@@ -75,7 +75,8 @@ export function askIdentity(
 }
 
 /**
- * Leader only: whether `expected` responds at `endpoint`, or without one at its address as a voter.
+ * Checks that `expected` responds at `endpoint`, which defaults to its address in the voter set.
+ * Only the leader may call this.
  */
 export function checkIdentity(
   parts: LeaderParts,
@@ -100,8 +101,8 @@ export function checkIdentity(
 }
 
 /**
- * An Apache controller names neither of its ids, but refuses the announcement of a leader that is
- * meant for other ones.
+ * An Apache controller does not tell us its node ID or directory ID. But it refuses a
+ * BeginQuorumEpoch that is addressed to different IDs, so we send it one.
  */
 function checkApache(
   { settings, replica, peerMessages }: LeaderParts,

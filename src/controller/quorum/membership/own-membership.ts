@@ -1,7 +1,11 @@
 /**
- * What a controller asks of the leader for itself. It registers (KIP-919). With listeners, a voter
- * also reports changed endpoints, and with controller.quorum.auto.join.enable an observer becomes a
- * voter (KIP-853). Changes of the voters are logged.
+ * Keeps this controller's own entries in the log up to date. Once it has caught up as a follower,
+ * it sends the leader whichever of these requests is needed, one at a time:
+ * - ControllerRegistration, if its registration is missing or outdated (KIP-919);
+ * - UpdateRaftVoter, if its advertised listeners have changed (KIP-853);
+ * - RemoveRaftVoter and AddRaftVoter, to join with controller.quorum.auto.join.enable.
+ *
+ * It also logs each change of the voter set, and reports it to the host.
  */
 
 import { ErrorCode, errorName } from "../../../base/error-code.ts";
@@ -31,7 +35,7 @@ interface OwnMembershipParts {
 
 type OwnApi = "controllerRegistration" | "addRaftVoter" | "removeRaftVoter" | "updateRaftVoter";
 
-/** The log has the effect of a successful request by then. */
+/** After a successful request, wait this long for its record to reach our log. */
 const SUCCESS_PAUSE_MS = 250;
 
 export class OwnMembership {
@@ -42,9 +46,7 @@ export class OwnMembership {
   readonly #loggedRefusals = new Map<OwnApi, number>();
   #lastRegistrationCheck = { epoch: -1, nowMs: 0 };
   #wasVoter: boolean;
-  /**
-   * Infinity during a request. A follower has an event for each fetch, so this needs no deadline.
-   */
+  /** Infinity during a request. This needs no timer, because each fetch causes an event. */
   #nextRequestMs = 0;
 
   constructor(parts: OwnMembershipParts) {
@@ -56,8 +58,8 @@ export class OwnMembership {
   }
 
   /**
-   * Whether this controller was a voter, and the newest voters are committed without it. An added
-   * one forgets that at a restart.
+   * Whether this controller was a voter, and its removal is committed. Except for a hosted quorum's
+   * first voters, a controller forgets at a restart that it was one.
    */
   isRemoved(nowMs: number): boolean {
     const { replica } = this.#parts;
@@ -76,14 +78,15 @@ export class OwnMembership {
     if (listed === undefined) {
       if (hasListeners) this.#join(nowMs);
     } else if (!replica.isVoter) {
-      // The registration with this id belongs to the voter, which may still run.
+      // A voter has our ID but another directory. It may still run, so leave its registration
+      // alone.
       if (hasListeners) this.#replace(listed);
     } else if (!this.#registerIfDue(nowMs) && hasListeners) this.#updateEndpoints(listed);
   }
 
   /**
-   * Returns whether a request was sent. A new leader gets it at once, because its predecessor may
-   * have lost the record.
+   * Registers if necessary, and returns whether a request was sent. After an election we check at
+   * once, because the previous leader may have lost our record.
    */
   #registerIfDue(nowMs: number): boolean {
     const { epoch } = this.#parts.replica;
@@ -108,12 +111,14 @@ export class OwnMembership {
     const { settings, replica } = this.#parts;
     if (!settings.config.autoJoinEnable || replica.kraftVersion === 0) this.#registerIfDue(nowMs);
     else if (!this.#register()) {
-      // As in Kafka (KIP-1186), the log tells this controller the result.
+      // As in Kafka (KIP-1186), we do not wait for the commit. We will see the result in the log.
       this.#send("addRaftVoter", { ...this.#identity(), ackWhenCommitted: false });
     }
   }
 
-  /** `previous` has the id of this controller and another directory: the disk was replaced. */
+  /**
+   * Removes the voter that has our node ID but another directory ID, which is our replaced disk.
+   */
   #replace(previous: Voter): void {
     if (!this.#parts.settings.config.autoJoinEnable) return;
     this.#send("removeRaftVoter", { ...this.#identity(), voterDirectoryId: previous.directoryId });

@@ -13,10 +13,7 @@ import type { MetadataView } from "../../../state/model/metadata-view.ts";
 import { securityProtocolId } from "../../config/membership.ts";
 import type { Settings } from "../../config/settings.ts";
 
-/**
- * How often a controller compares its registration with the log, in which a client can replace or
- * remove it.
- */
+/** How often a controller checks its registration, since a client can replace or remove it. */
 export const REGISTRATION_CHECK_INTERVAL_MS = 5000;
 
 interface RegistrationParts {
@@ -25,10 +22,7 @@ interface RegistrationParts {
   readonly voters: () => readonly Voter[];
 }
 
-/**
- * The fields of the RegisterControllerRecord of this controller; null if `view` has an equal
- * registration.
- */
+/** Returns the fields of our RegisterControllerRecord, or null if `view` is already up to date. */
 export function missingRegistration(view: MetadataView, parts: RegistrationParts) {
   const { controllerId } = parts.settings;
   const endPoints = ownEndpoints(parts);
@@ -47,7 +41,9 @@ export function missingRegistration(view: MetadataView, parts: RegistrationParts
   return { controllerId, incarnationId, zkMigrationReady: false, endPoints, features };
 }
 
-/** The same as a record, for the active controller. */
+/**
+ * Like `missingRegistration`, but returns the record for the active controller to append itself.
+ */
 export function missingRegistrationRecords(
   view: MetadataView,
   parts: RegistrationParts,
@@ -57,7 +53,7 @@ export function missingRegistrationRecords(
   return version === null || data === null ? [] : [{ type: "registerController", version, data }];
 }
 
-/** The advertised listeners. A controller without listeners has its endpoints as a voter. */
+/** Our advertised listeners or, if we have none, our endpoints in the voter set. */
 function ownEndpoints({ settings: { controllerId, membership }, voters }: RegistrationParts) {
   const listed = voters().find(({ id }) => id === controllerId)?.endpoints ?? [];
   const endpoints = membership.endpoints.length > 0 ? membership.endpoints : listed;

@@ -22,7 +22,7 @@ export function identifyStaticVoters(
     onResult(`${apachePeers.description}. Upgrade it before or after their replacement.`);
     return;
   }
-  // The followers fetch from the address that the leader has announced.
+  // For ourselves, use the address that we have announced, since the followers fetch from there.
   const listed = replica
     .voters()
     .map((one) =>
@@ -45,8 +45,9 @@ export function identifyStaticVoters(
 }
 
 /**
- * The known address stays, because the quorum is known to work with it. A voter that advertises
- * another one reports that afterwards. Brokers may use any of the further listeners.
+ * Adds a voter's directory ID, and its other listeners, which brokers may use. We keep the known
+ * address because it demonstrably works. A voter that advertises a different address will report it
+ * after the upgrade.
  */
 function withIdentity(voter: Voter, { directoryId, endpoints }: Identity): Voter {
   const further = endpoints.filter(({ name }) => endpointOn(name, voter) === undefined);

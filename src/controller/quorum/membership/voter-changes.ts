@@ -1,8 +1,7 @@
 /**
- * Changes of the voters at the active controller. Raft checks what its safety needs
- * (`src/raft/voter-change.ts`). These checks keep a mistake from stopping the quorum: only a
- * registered controller becomes a voter, it must respond at its address, and so must a majority of
- * the new voters.
+ * Checks a request to add, remove or move a voter. Raft has its own safety rules for such a change.
+ * The checks here keep an operator's mistake from stopping the quorum: a new voter must be
+ * registered and respond at its address, and a majority of the new voter set must respond too.
  */
 
 import { ErrorCode } from "../../../base/error-code.ts";
@@ -40,7 +39,8 @@ export function completedChange(
   const { replica, metadata } = parts;
   const { kind, voter: given } = change;
   const { id } = given;
-  // An election or an earlier change can still decide whether this node is a voter.
+  // Raft refuses the change in these cases, so return its reason. We must not say "not a voter"
+  // while an election or an earlier change could still alter that.
   if (replica.kraftVersion === 0 || !replica.hasCommittedVoters)
     return replica.votersAfter(change, nowMs) as Refusal;
   const listed = replica.voters().find((voter) => voter.id === id);
@@ -77,10 +77,12 @@ export function plannedVoters(
 }
 
 /**
- * The leader will send its credentials to the address of the new voter, and a broker can forward
- * this request in any name. The address must therefore be one that the new controller has
- * registered. If `quorate.voter.principals` is set, a broker can neither register a controller nor
- * fetch as one.
+ * Returns the reason why `voter` cannot be added, or null.
+ *
+ * The leader will send its credentials to the new voter's address, and a broker can forward this
+ * request in anyone's name. We therefore accept only an address that the new controller has
+ * registered. With `quorate.voter.principals`, a broker can neither register nor fetch as a
+ * controller.
  */
 function candidateRefusal(parts: VoterChangeParts, voter: Voter): Refusal | null {
   const { settings, metadata } = parts;
@@ -111,8 +113,8 @@ function candidateRefusal(parts: VoterChangeParts, voter: Voter): Refusal | null
 }
 
 /**
- * The gateway has created the controller. A registration with another address is that of an earlier
- * one with this id.
+ * The checks for a hosted quorum, where the gateway has just created the controller. A registration
+ * with a different address is left over from an earlier controller with the same ID.
  */
 function hostedRefusal(
   { replica }: VoterChangeParts,
@@ -127,8 +129,9 @@ function hostedRefusal(
 }
 
 /**
- * Calls `onResult` once, with null when a new or moved voter and a majority of `next` have
- * responded. Their last fetches do not show that: a voter may have stopped since.
+ * Checks that a majority of `next` responds, including any new or moved voter. Calls `onResult`
+ * once, with null or a REQUEST_TIMED_OUT refusal. A recent fetch is not proof enough, because the
+ * voter may have stopped since.
  */
 export function confirmVoters(
   parts: VoterChangeParts,

@@ -1,11 +1,14 @@
-/** Judges the clock of a controller by the clocks that the other voters have reported. */
+/**
+ * The rules by which `QuorumClock` decides whether our clock is right, given the times that the
+ * other voters have reported.
+ */
 
 import { majorityOf } from "../../../raft/progress/high-watermark.ts";
 
 /**
- * Clocks that differ by no more agree. The gateway ends the retries of a change this long before
- * its idempotency key expires, so a new leader with a larger difference could execute a change
- * twice.
+ * Two clocks agree if they differ by at most this much. The gateway stops retrying a change this
+ * long before its idempotency key expires, so a new leader with a larger skew could apply the
+ * change twice.
  */
 export const MAX_CLOCK_SKEW_MS = 5000;
 
@@ -13,10 +16,7 @@ export const MAX_CLOCK_SKEW_MS = 5000;
 export interface ClockSample {
   readonly voterId: number;
   readonly offsetMs: number;
-  /**
-   * The offset of the time of the quorum, as that voter knows it from an earlier comparison; null
-   * if it does not.
-   */
+  /** The quorum's time relative to our clock, if that voter knows it from an earlier comparison. */
   readonly quorumOffsetMs: number | null;
   /** Half of the round trip. */
   readonly errorMs: number;
@@ -24,18 +24,17 @@ export interface ClockSample {
 
 export interface Verdict {
   /**
-   * - `agreed`: a majority has the time of this controller.
-   * - `attested`: no majority has answered, but a voter that knows the time of the quorum confirms
-   *   it.
-   * - `skewed`: the quorum has another time.
-   * - `disputed`: the clocks differ, and none of them has a majority.
+   * - `agreed`: a majority agrees with our clock.
+   * - `attested`: there is no majority yet, but a voter that knows the quorum's time confirms ours.
+   * - `skewed`: the quorum has a different time.
+   * - `disputed`: the clocks differ, and no time has a majority.
    */
   readonly kind: "agreed" | "attested" | "skewed" | "disputed";
   /** What to add to the clock of this controller to get the time of the quorum. */
   readonly offsetMs: number;
 }
 
-/** Null if no clock has a majority among the samples. `voters` is the size of the quorum. */
+/** Looks for a time that a majority shares, or returns null. `voters` is the size of the quorum. */
 export function judgeByMajority(samples: readonly ClockSample[], voters: number): Verdict | null {
   const majority = majorityOf(voters);
   const countNear = (offsetMs: number): number =>
@@ -45,7 +44,7 @@ export function judgeByMajority(samples: readonly ClockSample[], voters: number)
   return common === undefined ? null : { kind: "skewed", offsetMs: common.offsetMs };
 }
 
-/** Null if none of the voters knows the time of the quorum. */
+/** Trusts the first voter that already knows the quorum's time. Returns null if none does. */
 export function judgeByWitness(samples: readonly ClockSample[]): Verdict | null {
   for (const sample of samples) {
     const { quorumOffsetMs: offsetMs } = sample;
@@ -57,8 +56,8 @@ export function judgeByWitness(samples: readonly ClockSample[]): Verdict | null 
 }
 
 /**
- * The median, and of two clocks the earlier one: by its time nothing expires early, and no new
- * token lives too long. Null if no clock differs.
+ * Settles a dispute by taking the median. Of two clocks we take the earlier, so that nothing
+ * expires too soon and no new token lives too long. Returns null if all the clocks agree.
  */
 export function judgeByMedian(samples: readonly ClockSample[]): Verdict | null {
   if (samples.every((sample) => isNear(sample.offsetMs, sample))) return null;

@@ -1,7 +1,9 @@
 /**
- * Finds out whether this controller is the clone of a running voter, which would vote twice and
- * acknowledge records for the original. Of two processes with one identity, the voter is the one
- * that responds at the address in the voter set.
+ * Detects that this controller is a clone: a copy of a voter that is still running. Together, the
+ * two could vote twice, and the clone could acknowledge records that the original lacks.
+ *
+ * The controller calls its own address in the voter set, and normally reaches itself. If a process
+ * with the same identity but another start time answers, that process is the real voter.
  */
 
 import * as v from "valibot";
@@ -33,7 +35,7 @@ const INCARNATION: MessageKind<object, Incarnation> = {
   }),
 };
 
-/** The pause before the next request, unless this controller has reached itself. */
+/** How soon to call again if we did not reach ourselves. */
 const RETRY_MS = 2000;
 
 export class CloneMonitor {
@@ -46,7 +48,7 @@ export class CloneMonitor {
   #nextRequestMs = 0;
   #result: "unknown" | "alone" | "moved" | "clone" = "alone";
 
-  /** Without `document` the host itself runs only one instance of each controller. */
+  /** If the host supplies no `document`, it guarantees a single instance, and we check nothing. */
   constructor(
     peerMessages: PeerMessages,
     document: FormatDocument | undefined,
@@ -71,12 +73,12 @@ export class CloneMonitor {
     return this.#result === "alone" || this.hasMoved;
   }
 
-  /** Whether no process has responded as this voter at its address in the voter set. */
+  /** True if nothing responds as this voter at its address in the voter set. */
   get hasMoved(): boolean {
     return this.#result === "moved";
   }
 
-  /** What is wrong with this controller if it is a clone; else null. */
+  /** The error to stop with if this controller is a clone, or else null. */
   get damage(): DamageError | null {
     if (this.#result !== "clone") return null;
     return new DamageError("copy", `the original of this controller runs at ${this.#address}`);
@@ -89,7 +91,7 @@ export class CloneMonitor {
   check(voters: readonly Voter[], nowMs: number): void {
     const own = this.#own;
     if (own === null) return;
-    // A sole voter and its clone form no quorum together.
+    // A sole voter needs no check, because it never shares a quorum with its clone.
     const listed = voters.length > 1 ? voters.find((one) => isReplicaOf(one, own)) : undefined;
     const endpoint = endpointOn(this.#listenerName, listed);
     const address = endpoint === undefined ? "" : `${endpoint.host}:${endpoint.port}`;

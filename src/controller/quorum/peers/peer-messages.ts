@@ -1,11 +1,12 @@
 /**
- * Rare requests between controllers that are not part of Raft. They also work while a controller
- * has no usable log. A request begins with the API key -2, which is none of Kafka's. On a Kafka
- * connection it is the payload of a ControllerCall.
+ * Carries Quorate's own messages between controllers, such as clock comparisons and recovery
+ * reports. They are rare, are not part of Raft, and work even while a controller has no usable log.
+ * A part defines a `MessageKind`, answers it with `serve`, and sends it with `request`.
  *
- *     request: API key int16 | JSON { kind, body, attachment }
- *     response: JSON { ...body, attachment }, or no bytes if the receiver does not serve this
- *               kind or refuses the request
+ * The format is:
+ * - Request: the int16 -2, which is not a Kafka API key, then JSON `{ kind, body, attachment }`. On
+ *   a Kafka connection, this is the payload of a ControllerCall.
+ * - Response: JSON `{ ...body, attachment }`, or no bytes if the request is unknown or refused.
  */
 
 import * as v from "valibot";
@@ -33,15 +34,14 @@ export interface PeerCall {
   bytes: Uint8Array;
   timeoutMs: number;
   /**
-   * True for a request that the receiver answers at once, although it may be a fetch. It must not
-   * queue behind a waiting one.
+   * True if the receiver will answer at once, even though the request may be a Fetch. The host must
+   * not queue it behind a fetch that is waiting for records.
    */
   isImmediate?: boolean;
 }
 
 /**
- * A call before the node has added the endpoint of its receiver. One to an address has that
- * already.
+ * A call whose endpoint the node still has to look up, unless the caller gave an explicit address.
  */
 export type UnaddressedCall = Omit<PeerCall, "endpoint"> & { readonly endpoint?: Endpoint };
 
@@ -49,8 +49,8 @@ export type UnaddressedCall = Omit<PeerCall, "endpoint"> & { readonly endpoint?:
 export type Receiver = number | { readonly voterId: number; readonly endpoint: Endpoint };
 
 /**
- * A message, with the schemas of its two bodies. They can come from the network, and handlers rely
- * on their types.
+ * A kind of message. Its bodies can come from the network, so we validate them with these schemas
+ * before a handler sees them.
  */
 export interface MessageKind<Request extends object, Response extends object> {
   readonly name: string;
@@ -66,7 +66,7 @@ export const ENDPOINT = v.object({ name: v.string(), host: v.string(), port: ID 
 
 const ENVELOPE = v.object({ kind: v.string(), body: v.unknown() });
 const KEY = [0xff, 0xfe] as const;
-/** Messages are parsed outside the work budget. */
+/** Parsing is not charged to the work budget, so messages must be small. */
 const MAX_MESSAGE_BYTES = 262_144;
 const MAX_OBSERVER_REQUEST_BYTES = 8192;
 /** Raft's correlation ids are below this one. */
@@ -74,17 +74,19 @@ const FIRST_CORRELATION_ID = 2 ** 31;
 const NO_RESPONSE = new Uint8Array(0);
 
 type Handler<Body, Result> = (body: Body, nowMs: number) => Result;
-/** `version` is that of a Kafka response, if it is not that of the request. */
+/**
+ * `version` is set if a Kafka response has a different version from the request that we encoded.
+ */
 type OnResponse = (response: Uint8Array | null, nowMs: number, version?: number) => void;
 type Server = (body: unknown, senderId: number | null, nowMs: number) => object | null;
 
-/** Whether a request of a peer is such a message. */
+/** Whether a peer's request is one of Quorate's own messages. */
 export function isPeerMessage(bytes: Uint8Array): boolean {
   return bytes[0] === KEY[0] && bytes[1] === KEY[1];
 }
 
 export class PeerMessages {
-  /** The receivers that serve none of these messages. */
+  /** The Apache controllers, which understand none of these messages. */
   readonly apachePeers = new ApachePeers();
   readonly #send: (call: UnaddressedCall) => void;
   readonly #timeoutMs: number;
@@ -121,8 +123,8 @@ export class PeerMessages {
   }
 
   /**
-   * Sets the response to a client that may read the log, but not act as a voter. The body of its
-   * request is ignored.
+   * Also answers `kind` for observers, which may read the log but not act as voters. The request
+   * body is ignored.
    */
   serveObservers<Response extends object>(
     kind: MessageKind<object, Response>,
@@ -131,7 +133,9 @@ export class PeerMessages {
     this.#forObservers.set(kind.name, response);
   }
 
-  /** The response to such a client, without the attachment; null for any other request. */
+  /**
+   * Answers an observer, without our attachment. Null unless `serveObservers` covers the request.
+   */
   respondToObserver(request: Uint8Array): Uint8Array | null {
     if (request.length > MAX_OBSERVER_REQUEST_BYTES) return null;
     const message =
@@ -173,8 +177,8 @@ export class PeerMessages {
   }
 
   /**
-   * The same for a request without a body. It joins an equal one that is pending, so clients cannot
-   * multiply the calls.
+   * Like `request`, for a message without a body. If the same request is already pending, we share
+   * its response, so that clients cannot make us flood a peer.
    */
   requestShared<Response extends object>(
     to: Receiver,
@@ -195,8 +199,8 @@ export class PeerMessages {
   }
 
   /**
-   * Like `request`, for a request of Kafka's protocol that is not part of Raft, and gets its
-   * response at once.
+   * Like `request`, but sends a Kafka request. It must be one that the receiver answers without a
+   * long poll.
    */
   requestKafka<N extends ApiName>(
     to: Receiver,
@@ -242,7 +246,7 @@ export class PeerMessages {
   }
 
   /**
-   * The response to a request of the controller `senderId`. A null `senderId` may send any request.
+   * Answers a request from controller `senderId`. A null `senderId` is trusted to send anything.
    */
   respond(request: Uint8Array, senderId: number | null, nowMs: number): Uint8Array {
     const message = checked(ENVELOPE, this.#decode(request.subarray(KEY.length), senderId, nowMs));
@@ -250,7 +254,7 @@ export class PeerMessages {
     return response == null ? NO_RESPONSE : this.#encode(response);
   }
 
-  /** Handles a response, or with null a failure. False if the call is not one of these messages. */
+  /** Delivers a response, or null for a failed call. Returns false if the call was not ours. */
   onResult(
     correlationId: number,
     response: Uint8Array | null,

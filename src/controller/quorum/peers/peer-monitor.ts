@@ -1,7 +1,7 @@
 /**
- * Reports running controllers with which this one cannot work, as the faults `quorum-conflict` and
- * `peer-refused`. Each report is the word of one peer, so nothing is stored, and the report expires
- * when the peer has stopped.
+ * Tells the operator about peers that are running but that we cannot work with, by raising the
+ * faults `quorum-conflict` and `peer-refused`. Each report rests on what a single peer says, so we
+ * store nothing, and let the report expire once that peer has stopped.
  */
 
 import { SeededMap } from "../../../base/seeded-keys.ts";
@@ -33,9 +33,9 @@ interface Report {
   readonly expiryMs: number;
 }
 
-/** A controller repeats a failed attempt to connect every second. */
+/** How long a report lasts. Failed connections are retried every second, which renews it. */
 const REPORT_MS = 10_000;
-/** More than a quorum has voters. A caller chooses its id. */
+/** A peer can claim any ID, so we limit the reports. No quorum has this many voters. */
 const MAX_REPORTS = 16;
 /** Far longer than an election. A quorum without a leader for this time has stopped working. */
 const MAX_LEADERLESS_MS = 30_000;
@@ -82,7 +82,7 @@ export class PeerMonitor {
    */
   onFormerVoter(id: number, nowMs: number): void {
     const known = this.#reports.get(id)?.problem;
-    // A request must not replace what a response has shown.
+    // An incoming request must not overwrite what we learned by connecting to that peer ourselves.
     const isAccepted = known ? known.kind === "former-voter" : this.#reports.size < MAX_REPORTS;
     if (isAccepted) this.onDialed(id, { kind: "former-voter" }, nowMs);
   }
@@ -105,7 +105,7 @@ export class PeerMonitor {
   #updateFaults(nowMs: number): void {
     const conflicts: string[] = [];
     const refusals: string[] = [];
-    // An observer works without the rights of a voter.
+    // An observer does not need a voter's rights, so being refused them is not a fault.
     const isObserver = this.#open?.replica.isVoter === false;
     for (const [id, { problem }] of [...this.#reports].sort(([a], [b]) => a - b)) {
       if (problem.kind !== "refused") conflicts.push(`controller ${id} ${this.#describe(problem)}`);
@@ -130,8 +130,8 @@ export class PeerMonitor {
   #describeLoss(sourceEnd: EpochEnd): string {
     const log = this.#open?.log;
     const own = log?.endOffsetForEpoch(sourceEnd.epoch);
-    // The source can end with uncommitted records that this log has replaced. Epoch 0 stands for a
-    // part that is cleaned.
+    // Find where the two logs diverge. The restored copy may end with uncommitted records that our
+    // log has replaced. Epoch 0 means that we have already deleted that part of our log.
     const ownEndOffset = own === undefined || own.epoch === 0 ? sourceEnd.endOffset : own.endOffset;
     const firstOffset = Math.min(sourceEnd.endOffset, ownEndOffset);
     const endOffset = Math.max(

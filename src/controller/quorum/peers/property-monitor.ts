@@ -1,7 +1,8 @@
 /**
- * Reports other controllers whose protective properties differ from those of this one: after an
- * election the cluster would follow other rules. Digests travel with the messages that controllers
- * exchange after a start and after an election, so the comparison causes no messages of its own.
+ * Warns when the voters disagree on a protective property, such as `super.users`. The cluster would
+ * then follow different rules after an election. We attach digests of our values to the messages
+ * that controllers exchange anyway after a start or an election, and compare the digests that we
+ * receive.
  */
 
 import { hmac } from "@noble/hashes/hmac.js";
@@ -31,8 +32,8 @@ interface PropertyMonitorParts {
 const DIGEST_BYTES = 8;
 const SECRET_NAME = "the value of delegation.token.secret.key";
 /**
- * Misses one difference in 65,536, and that share of all wrong guesses of the secret has the same
- * fingerprint.
+ * The secret's fingerprint is short so that it cannot confirm a guess: one in 65,536 wrong guesses
+ * matches too. In return, we miss one difference in 65,536.
  */
 const FINGERPRINT_BYTES = 2;
 
@@ -47,15 +48,15 @@ export function monitorProperties({
   peerMessages,
 }: PropertyMonitorParts): void {
   const { controllerId, document, config, membership } = settings;
-  // Such a controller takes the voters from the log, where an upgrade may have put those of the
-  // others' properties.
+  // A controller that takes its voters from the log does not compare controller.quorum.voters. The
+  // others may still have that property from before an upgrade to a dynamic quorum.
   const learnsVoters = membership.bootstrapVoters.length === 0;
   const values = [...protectiveProperties(config)].filter(
     ([name]) => !learnsVoters || name !== "controller.quorum.voters",
   );
   const digests = Object.fromEntries(values.map(([name, value]) => [name, digestOf(value)]));
   const secret = config.delegationTokenSecretKey;
-  // Only controllers with listeners read their secrets from files of their own.
+  // The secret can differ only between self-hosted controllers, which each read their own file.
   if (secret !== null && config.listenerSecurity.size > 0) {
     digests[SECRET_NAME] = fingerprintOf(secret, document.clusterId);
   }
@@ -65,7 +66,7 @@ export function monitorProperties({
     const voterIds = replica.voters().map(({ id }) => id);
     const senderId = voterIds.find((id) => id === other.controllerId);
     if (other.clusterId !== own.clusterId || senderId === undefined) return;
-    // Another build may compare other properties.
+    // Skip properties that the peer did not send, since it may run a different build.
     const differing = Object.keys(digests).filter(
       (name) => (other.digests?.[name] ?? digests[name]) !== digests[name],
     );

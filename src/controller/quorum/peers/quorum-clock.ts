@@ -1,8 +1,11 @@
 /**
- * The time of the quorum, for everything that is stored or compared with a stored time. Durations
- * use `nowMs` directly. The controller compares its clock with those of the other voters after its
- * start, after a jump of its clock, when it is elected, and before it deletes by time. An idle
- * quorum whose clocks agree sends no messages.
+ * Protects the cluster from a controller with a wrong clock, which could otherwise delete all
+ * tokens and history as expired (docs/internals/clocks.md#comparing-clocks). Use `timeMs` for any
+ * time that is stored or compared with a stored time, and plain `nowMs` for durations.
+ *
+ * We compare our clock with the other voters' after a start, after a jump in time, when elected,
+ * and before deleting expired data. Normally they agree, and `timeMs` equals `nowMs`. If a majority
+ * has another time, we use that time and avoid leading.
  */
 
 import * as v from "valibot";
@@ -41,31 +44,27 @@ const CLOCK: MessageKind<ClockRequest, ClockResponse> = {
   response: v.object({ clockMs: TIME, quorumTimeMs: v.nullable(TIME) }),
 };
 
-/**
- * The pause before a comparison without agreement is repeated, and before a deletion that waits for
- * one is tried again.
- */
+/** How soon to repeat a comparison that found no agreement, or retry a deletion that needs one. */
 export const CLOCK_RETRY_MS = 1000;
-/**
- * A voter fetches or is fetched from twice a second. A longer gap between events is a pause or a
- * step of the clock.
- */
+/** Fetches cause two events a second, so a gap this long means a paused process or a clock jump. */
 const MAX_GAP_MS = 3000;
-/** A clock that is slewed at the highest rate of NTP moves by 0.3 s in this time. */
+/**
+ * How long we rely on an agreement. Even NTP's fastest slewing moves a clock only 0.3 s meanwhile.
+ */
 const AGREEMENT_VALID_MS = 600_000;
 /**
- * A skewed voter stands after this time without a leader: no other voter can win, for example
- * because its log is shorter.
+ * After this long without a leader, even a voter with a wrong clock campaigns. The others evidently
+ * cannot win, perhaps because their logs are shorter.
  */
 const MAX_LEADERLESS_MS = 3000;
-/** A skewed leader that is elected again tries the next handover after this time. */
+/** A leader with a wrong clock resigns at most this often, since it may be elected again. */
 const HANDOVER_INTERVAL_MS = 60_000;
 
 interface ClockParts {
   readonly controllerId: number;
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
-  /** A follower has no voters to ask, and relies on its own clock. */
+  /** A read replica cannot ask the voters, and relies on its own clock. */
   readonly isReadReplica?: boolean;
 }
 
@@ -86,7 +85,7 @@ export class QuorumClock {
   /** How far the latest clock of the last comparison is ahead of this one. */
   #latestOffsetMs = 0;
   #lastEventMs: number;
-  /** When a majority last had the time of this controller. */
+  /** When a majority last agreed with our clock. */
   #agreedMs = Number.NEGATIVE_INFINITY;
   /** The comparison in progress. */
   #round: Round | null = null;
@@ -112,7 +111,7 @@ export class QuorumClock {
   /** Sets the voters whose clocks count. A change of their ids starts a comparison. */
   setVoters(voters: readonly Voter[], nowMs: number): void {
     if (voters === this.#voters || this.#parts.isReadReplica === true) return;
-    // The previous voters have judged this clock. One new voter must not overrule them.
+    // If the previous voters agreed with our clock, a single new voter must not overrule them.
     const isAgreed = this.#state === "agreed" && this.#peers.length > 0;
     this.#voters = voters;
     const peers = voters.map(({ id }) => id).filter((id) => id !== this.#parts.controllerId);
@@ -133,8 +132,8 @@ export class QuorumClock {
   }
 
   /**
-   * Like `timeMs`, but the latest of the clocks while none has a majority. For deadlines that must
-   * not pass too early.
+   * Like `timeMs`, but uses the clock that is furthest ahead while no time has a majority. For
+   * deadlines that must not pass too early.
    */
   latestTimeMs(nowMs: number): number {
     return this.#state === "disputed" ? nowMs + this.#latestOffsetMs : this.timeMs(nowMs);
@@ -156,7 +155,7 @@ export class QuorumClock {
     return this.#state !== "skewed" || nowMs - this.#ledMs >= MAX_LEADERLESS_MS;
   }
 
-  /** To be called before each batch of events, so that none of them uses the time after a jump. */
+  /** Detects a jump in time. Call it before each batch, so that no event trusts the new time. */
   observe(nowMs: number): void {
     const gapMs = nowMs - this.#lastEventMs;
     this.#lastEventMs = nowMs;
@@ -174,8 +173,8 @@ export class QuorumClock {
     const { role } = replica;
     // Apache's controllers do not report their clocks.
     this.setVoters(this.#parts.peerMessages.apachePeers.quorateVoters, nowMs);
-    // The request precedes those of the new role, so it is answered before this controller leads or
-    // has caught up.
+    // Our request leaves before the new role's Raft messages, so the answer arrives before we act
+    // as leader or have caught up.
     const isNeeded = role !== this.#role && (role === "leader" || this.#state === "unknown");
     if (isNeeded || nowMs >= this.nextDeadlineMs()) this.#compare(nowMs);
     this.#role = role;
@@ -183,7 +182,8 @@ export class QuorumClock {
       this.#ledMs = nowMs;
     }
     if (this.#state !== "skewed" || role !== "leader" || nowMs < this.#nextHandoverMs) return;
-    // Without all voters, a successor needs the vote of this one, and therefore its whole log.
+    // If a voter is missing, a successor needs our vote, and therefore our whole log. Wait for
+    // that.
     if (!this.#haveAllAnswered && replica.highWatermark < logEndOffset) return;
     this.#nextHandoverMs = nowMs + HANDOVER_INTERVAL_MS;
     replica.resign(nowMs);
@@ -201,7 +201,8 @@ export class QuorumClock {
   }
 
   #compareSoon(nowMs: number): void {
-    // A sole voter gets the requests of observers, and no comparison would end this deadline.
+    // An observer's request can bring a sole voter here. It has nobody to compare with, so the
+    // deadline would stay due forever.
     if (this.#peers.length === 0) return;
     const soonMs = Math.max(nowMs, this.#lastRoundMs + CLOCK_RETRY_MS);
     this.#nextRoundMs = Math.min(this.#nextRoundMs, soonMs);

@@ -1,7 +1,7 @@
 /**
- * How much of the committed log each voter is known to have stored. Raft never truncates committed
- * records, so a voter with a shorter log was set back to an older copy of its storage. The offsets
- * are in memory, and the voters pass them on in their reports.
+ * Tracks how much of the committed log each voter has stored, to detect a disk that was restored
+ * from an older copy. Raft never truncates committed records, so a voter whose log is shorter than
+ * this has lost data. The offsets are kept in memory, and travel in the voters' reports.
  */
 
 import { isReplicaOf, type ReplicaKey } from "../../../raft/membership/voter-set.ts";
@@ -28,7 +28,7 @@ export class AcknowledgedOffsets {
     return [...this.#known.values()];
   }
 
-  /** Notes what the fetches of the voters have shown to this leader. */
+  /** On the leader, updates the offsets from the voters' fetches. */
   observeProgress(): void {
     const replica = this.#replica;
     for (const voter of replica.voters()) {
@@ -38,7 +38,7 @@ export class AcknowledgedOffsets {
     }
   }
 
-  /** Adds the offsets of another voter, up to `maxOffset`. */
+  /** Takes in the offsets that another voter has reported, capped at `maxOffset`. */
   merge(reported: readonly Acknowledged[], maxOffset: number): void {
     for (const voter of this.#replica.voters()) {
       this.#raise(voter, Math.min(endOffsetOf(voter, reported), maxOffset));
@@ -53,7 +53,7 @@ export class AcknowledgedOffsets {
   }
 }
 
-/** The offset of a replica; 0 if it has none. */
+/** Looks up a replica in `offsets`. Returns 0 if it is not listed. */
 export function endOffsetOf(replica: ReplicaKey, offsets: readonly Acknowledged[] = []): number {
   return offsets.find((one) => isReplicaOf(one, replica))?.endOffset ?? 0;
 }

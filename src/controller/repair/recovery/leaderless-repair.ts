@@ -1,7 +1,11 @@
 /**
- * Decides whether a recovering voter may rejoin although there is no leader, because the election
- * needs its vote. It needs a floor that covers its acknowledgements, and an epoch after all its
- * votes. docs/internals/damage.md#repair-without-a-leader has the argument.
+ * Breaks a deadlock: a recovering voter normally waits for a leader, but no leader can be elected
+ * without its vote. `decideRecovery` then asks here whether the voter may discard its log anyway.
+ *
+ * That is safe if the "source", the longest intact log of another voter, has every committed record
+ * that we acknowledged, and if we cannot vote twice in an epoch. The end of the source becomes our
+ * "floor": we vote as if our log ended there. The full argument is in
+ * docs/internals/damage.md#repair-without-a-leader.
  */
 
 import { ZERO_UUID } from "../../../base/uuid.ts";
@@ -34,8 +38,8 @@ interface Survey {
   readonly open: readonly VoterReport[];
   readonly recovering: readonly LossReport[];
   /**
-   * Those of `open` that lack what they have acknowledged. They respond as intact until their start
-   * wait shows that.
+   * The `open` voters that lack records that they once acknowledged. They report themselves as
+   * intact until they find that out during their start wait.
    */
   readonly unnoticedCopies: readonly VoterReport[];
   readonly isComplete: boolean;
@@ -44,7 +48,10 @@ interface Survey {
   readonly highestEpoch: number;
 }
 
-/** `election` is the stored state of this voter, or null if it has lost its vote. */
+/**
+ * Decides whether to rejoin, and with which election state. `election` is our stored state, or null
+ * if we have lost our vote.
+ */
 export function decideRejoin(
   own: LossReport,
   election: ElectionState | null,
@@ -79,7 +86,10 @@ export function decideRejoin(
   return election === null ? decideWithoutVote(survey) : decideWithVote(survey, election);
 }
 
-/** A voter that was added later does not know that it is one until it has fetched its log again. */
+/**
+ * Whether `report` counts as this voter's. We also accept a matching directory ID, because a voter
+ * that was added later does not know that it is a voter until it has fetched its log again.
+ */
 function speaksFor(voter: ReplicaKey, report: VoterReport): boolean {
   const { node } = report.document;
   const hasSameDisk = node != null && isReplicaOf(voter, node) && report.logEnd.epoch > 0;
@@ -94,7 +104,7 @@ export function longestIntact(reports: readonly VoterReport[]): VoterReport | un
 }
 
 /**
- * The state of a voter that cannot vote in `epoch`: it has voted for a replica that does not exist.
+ * An election state that cannot vote in `epoch`, because it has voted for a nonexistent replica.
  */
 export function withUsedVote(ownId: number, epoch: number, floor: EpochEnd): ElectionState {
   return { ...NO_ELECTION, leaderEpoch: epoch, votedId: ownId, votedDirectoryId: ZERO_UUID, floor };
@@ -104,14 +114,16 @@ function decideWithVote(survey: Survey, election: ElectionState): Verdict {
   const { own, source, open, recovering, highestEpoch } = survey;
   if (open.length + recovering.length < survey.majority) return wait("no majority responds");
   const { leaderId, leaderEpoch, floor } = election;
-  // A voter stores the leader of an epoch before it fetches from it.
+  // A voter stores an epoch's leader before fetching from it. With no stored leader, we cannot have
+  // acknowledged anything in this epoch.
   const acknowledgedEpoch = leaderId >= 0 ? leaderEpoch : leaderEpoch - 1;
   const reaches = (end: EpochEnd): boolean => compareEnds(source.logEnd, end) >= 0;
   const isCovered =
     own.logEnd === null ? acknowledgedEpoch <= completeEpoch(survey) : reaches(own.logEnd);
   if (!isCovered || (floor !== null && !reaches(floor)))
     return wait(`controller ${source.id} may lack records that this one has acknowledged`);
-  // As after any start, the last vote may be lost without a trace.
+  // As after any start, our last vote may have been lost unnoticed, so cast no new vote in the
+  // highest epoch.
   const isUsed = leaderEpoch === highestEpoch && (leaderId >= 0 || election.votedId >= 0);
   if (isUsed) return { kind: "rejoin", election: { ...election, floor: source.logEnd } };
   return { kind: "rejoin", election: withUsedVote(own.id, highestEpoch, source.logEnd) };
@@ -138,9 +150,8 @@ function decideWithoutVote(survey: Survey): Verdict {
 }
 
 /**
- * The source has every record that the leaders up to this epoch have committed. Raft guarantees
- * that for the epochs before the last one in its log. For the last one, only its leader knows where
- * it ends.
+ * Returns the last epoch for which the source certainly has every committed record. Raft guarantees
+ * that for all but the last epoch in its log. Only that epoch's leader knows where the epoch ends.
  */
 function completeEpoch(survey: Survey): number {
   const { logEnd } = survey.source;

@@ -1,6 +1,8 @@
 /**
- * Reacts to records that cannot be applied or committed. Either this controller's state or the
- * leader's may be wrong, or this build too old.
+ * Reacts when a record cannot be applied or committed. Our state may be wrong, the leader's state
+ * may be wrong, or this build may be too old for the record. We raise a fault and, unless the build
+ * is the cause, start a rebuild or a verification
+ * (docs/internals/damage.md#records-that-cannot-be-applied).
  */
 
 import { DamageError } from "../../../base/damage-error.ts";
@@ -29,8 +31,8 @@ export class RecordMonitor {
     const { replica, metadata, faults } = this.#parts;
     const { rejection, stalledOffset } = replica;
     const { applyFailure: failure, startOffset, storedEndOffset } = metadata.log;
-    // The abort discards a record of this leader, so one bad decision does not stop the controller
-    // for good.
+    // We have just appended this record ourselves. Throwing rolls it back, so that one bad decision
+    // does not stop the controller for good.
     if (failure !== null && replica.isLeader && failure.baseOffset >= storedEndOffset)
       throw failure.error;
 
@@ -53,7 +55,10 @@ export class RecordMonitor {
     else this.#suspect("commit-stalled", `no majority accepts offset ${stalledOffset}`, nowMs);
   }
 
-  /** Throws a DamageError to rebuild the state, once. */
+  /**
+   * Handles a record that does not fit our state. The first time that such a record is already in
+   * our log, throws a DamageError to rebuild the state.
+   */
   #reportMisfit(nowMs: number): void {
     const { replica, metadata, faults } = this.#parts;
     const { rejection } = replica;

@@ -1,6 +1,6 @@
 /**
- * The identity of a recovering controller, and the controllers that it asks. It learns both from
- * its remains and from reports.
+ * Works out who a recovering controller is, and which peers it should ask. It starts from whatever
+ * is left of its storage, and learns the rest from their reports.
  */
 
 import { PeerEndpoints } from "../../../raft/membership/peer-endpoints.ts";
@@ -47,8 +47,8 @@ export class RecoveryPeers {
   }
 
   /**
-   * The other voters and further bootstrap servers. Without a document the leader that has
-   * announced itself.
+   * The peers to ask: the other voters and any extra bootstrap servers. If the format document is
+   * lost, only the leader that has announced itself.
    */
   get ids(): readonly number[] {
     return this.#ids;
@@ -74,8 +74,8 @@ export class RecoveryPeers {
   }
 
   /**
-   * Only in a hosted quorum can a controller lose its document. Its identity is the one that it has
-   * among the voters.
+   * Reconstructs a lost format document from a peer's report. Only a hosted quorum needs this,
+   * since other hosts keep a copy of the document.
    */
   learnDocument([report]: readonly VoterReport[]): void {
     if (this.#identity !== null || report === undefined) return;
@@ -83,7 +83,10 @@ export class RecoveryPeers {
     if (own != null) this.#setDocument(own);
   }
 
-  /** The voters of the leader count. Those of the longest other log serve to find the leader. */
+  /**
+   * Adopts the leader's voter set. Without a leader, uses the voters in the longest log to find
+   * one.
+   */
   learnVoters(reports: readonly VoterReport[], isRoundComplete: boolean): void {
     const leader = intactLeader(reports);
     const [longest] = reports.toSorted((a, b) => compareEnds(b.logEnd, a.logEnd));
@@ -105,8 +108,8 @@ export class RecoveryPeers {
   }
 
   /**
-   * Until a leader has reported, all voters may have been replaced, and the bootstrap servers are
-   * asked too.
+   * Until a leader has reported, we also ask the bootstrap servers, because all the voters that we
+   * know may have been replaced.
    */
   #setVoters(voters: readonly Voter[], { isOfLeader }: { readonly isOfLeader: boolean }): void {
     this.#voters = voters;

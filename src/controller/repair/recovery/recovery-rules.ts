@@ -1,7 +1,8 @@
 /**
- * The rules for ending a recovery. `decideRecovery` is the only place that allows a voter to
- * discard its log. Waiting can delay a recovery, but never makes one unsafe.
- * docs/internals/damage.md#recovery has the argument.
+ * Decides when a recovering voter may discard its log. `Recovery` calls `decideRecovery` as reports
+ * arrive, and no other code makes this decision. Normally an intact leader responds, and the voter
+ * fetches the log from it again. When in doubt we wait, which is always safe. The argument is in
+ * docs/internals/damage.md#recovery.
  */
 
 import { isReplicaOf, type ReplicaKey, type Voter } from "../../../raft/membership/voter-set.ts";
@@ -19,10 +20,10 @@ import type { LossReport, VoterReport } from "./voter-reports.ts";
  */
 export const MAX_ELECTION_WAIT_MS = 5000;
 
-/** What has survived. */
+/** What can still be read from the damaged storage. */
 export interface Remains {
   readonly document: FormatDocument | null;
-  /** True if `document` is that of the host, because the database has none. */
+  /** True if the database has no format document, so that any `document` comes from the host. */
   readonly isEmpty?: boolean;
   /** Null if it cannot be read. */
   readonly election: ElectionState | null;
@@ -40,8 +41,8 @@ export interface Remains {
   /** True if this recovery has already tried to reopen the storage. */
   readonly wasReopened?: boolean;
   /**
-   * The voters of the log, if it can be read. The format and the bootstrap servers may lack those
-   * that were added.
+   * The voters in the log, if it is readable. They can include voters that were added after
+   * formatting.
    */
   readonly voters?: readonly Voter[];
 }
@@ -64,9 +65,8 @@ export interface Situation {
    */
   readonly isAlone: boolean | null;
   /**
-   * True if the round began during the start wait, and the voters differ from the bootstrap voters.
-   * With an empty log a replica waits only for its bootstrap voters, so the recovery has to wait
-   * for the others.
+   * True if the recovery must serve the start wait itself. Once its log is empty, the replica will
+   * wait only for its bootstrap voters. If the real voters are different, we wait for them here.
    */
   readonly owesStartWait: boolean;
 }
@@ -79,8 +79,8 @@ type Step =
       readonly election: ElectionState;
     }
   /**
-   * No intact leader is available. Reads verify the log, so the voter can take part with the
-   * storage that it has.
+   * Rejoin with the damaged log, because there is no intact leader. Every read is verified, so this
+   * is safe.
    */
   | { readonly kind: "reopen" }
   | {
@@ -92,7 +92,7 @@ type Step =
         | "start-wait"
         | "repair-unsafe";
     }
-  /** The step depends on `isAlone`. */
+  /** The caller must find out `isAlone`, and ask again. */
   | { readonly kind: "check-for-clone" };
 
 export type RecoveryDecision = Step & {
@@ -116,8 +116,8 @@ export function decideRecovery(
   const canElect = round.reports.length >= majorityOf(round.voters.length);
   if (canElect && situation.elapsedMs < MAX_ELECTION_WAIT_MS)
     return { kind: "wait", reason: "election-possible" };
-  // A log that can still be used is a further copy, and has the credentials and ACLs of the other
-  // voters.
+  // Prefer to keep a usable log. It is one more copy of the records, and holds the credentials and
+  // ACLs that we need to accept the other voters.
   if (mayReopen(remains) && remains.isRepeated !== true) return { kind: "reopen" };
   if (!isOlderCopy(lossOf(situation.self, remains), round))
     return decideWithoutLeader(remains, round, situation);
@@ -164,19 +164,19 @@ function decideWithoutLeader(
 function replacementVote(self: Self, leader: VoterReport, round: Round): ElectionState | null {
   const voterCount = round.voters.length;
   const reported = round.reports.filter(({ remembersVotes }) => remembersVotes).length;
-  // Each majority must include a voter that has reported. A newer leader could otherwise count on
-  // this controller.
+  // Every possible majority must include a voter that has reported. Otherwise there could be a
+  // newer leader that we have not heard of, and that relies on us.
   if (reported <= voterCount - majorityOf(voterCount)) return null;
   const isObserver = !round.voters.some((voter) => isReplicaOf(voter, self));
   if (isObserver || reported === voterCount - 1) {
     return { ...NO_ELECTION, floor: leader.logEnd, leaderEpoch: leader.epoch, leaderId: leader.id };
   }
-  // A silent voter may be a candidate with the lost vote. It has needed the pre-votes of a
-  // majority, so its epoch is at most the next one.
+  // A silent voter may be a candidate that already has our lost vote. It needed pre-votes from a
+  // majority, so it is at most one epoch ahead. Give up our vote in that epoch.
   return withUsedVote(self.id, leader.epoch + 1, leader.logEnd);
 }
 
-/** A damaged log can be outdated too. */
+/** Whether a peer knows that we once stored more. A damaged log can be an outdated copy as well. */
 function isOlderCopy(own: LossReport, { reports }: Round): boolean {
   const endOffset = own.logEnd?.endOffset ?? Number.POSITIVE_INFINITY;
   return reports.some(({ acknowledged }) => endOffsetOf(own, acknowledged) > endOffset);

@@ -1,8 +1,8 @@
 /**
- * The recovery of a voter that cannot trust its log or its vote, after the recovery protocol of
- * Viewstamped Replication (Liskov and Cowling, 2012, section 4.3). The voter takes no part in Raft,
- * and asks the other voters for their reports, in rounds. `recovery-rules.ts` decides from each
- * round whether the storage may be discarded.
+ * Runs the recovery of a voter that cannot trust its log or its vote, following Viewstamped
+ * Replication (Liskov and Cowling, 2012, section 4.3). The voter stays out of Raft, and asks the
+ * other voters for reports, round after round. `recovery-rules.ts` decides when it is safe to
+ * discard the storage, and `NodeStorage` carries out the outcome.
  */
 
 import { attempt } from "../../../base/malformed-error.ts";
@@ -54,7 +54,7 @@ interface RecoveryParts {
   readonly clones: CloneMonitor;
 }
 
-/** When a round began, and the revision of the peers that it has asked. */
+/** When a round began, and the `RecoveryPeers.revision` at that time. */
 interface RoundStart {
   readonly atMs: number;
   readonly revision: number;
@@ -98,7 +98,9 @@ export class Recovery {
     return this.#blockedReason;
   }
 
-  /** Why the lost vote cannot be replaced although all voters run; null without such a reason. */
+  /**
+   * An explanation for the operator if Apache voters keep us from replacing a lost vote, or null.
+   */
   get unconfirmedVoteReason(): string | null {
     const { apachePeers } = this.#parts.peerMessages;
     const ids = this.#peers.ids.filter((id) => apachePeers.has(id));
@@ -120,8 +122,8 @@ export class Recovery {
   }
 
   /**
-   * Learns of the leader from its BeginQuorumEpoch requests: a hosted quorum may have replaced all
-   * voters of the document.
+   * Learns who leads from a BeginQuorumEpoch request. In a hosted quorum this may be our only clue,
+   * because all the voters in our document may have been replaced.
    */
   onPeerRequest(bytes: Uint8Array): void {
     if (this.document !== null && !isHosted(this.document)) return;
@@ -162,7 +164,7 @@ export class Recovery {
     const reports = this.#rounds.reports.filter((one) => one.document.clusterId === self.clusterId);
     const losses = this.#rounds.losses.filter((one) => one.clusterId === self.clusterId);
     peers.learnVoters(reports, !this.#rounds.isRunning);
-    // The round may not have asked the voters that count now.
+    // Our list of peers has changed since the round began, so it may have asked the wrong voters.
     if (start.revision !== peers.revision) return null;
     const round = { voters: peers.voters, reports, losses };
     const decision = this.#decide(self, round, start, nowMs);
@@ -192,7 +194,8 @@ export class Recovery {
   }
 
   #block(reason: string, round: Round, nowMs: number): void {
-    // A controller that fails after each reopening never waits that long.
+    // Report repeated damage at once. A controller that fails after each reopening never runs long
+    // enough to reach the delay.
     if (nowMs < this.#startedMs + BLOCKED_AFTER_MS && this.#remains.isRepeated !== true) return;
     this.#blockedReason = `${reason}. ${remedy(this.#parts.controllerId, this.document, round)}`;
   }

@@ -1,7 +1,11 @@
 /**
- * The part of an open controller that deals with lost and damaged logs: it exchanges the ends of
- * the logs after a start, recognizes an older copy of its storage, requests a postponed repair once
- * it is possible, and ends the faults of a completed repair.
+ * Watches an open controller for lost or damaged storage (docs/internals/damage.md). Normally it
+ * only exchanges reports with the other voters: after a start, and while it leads. It also:
+ * - starts a recovery if the disk turns out to be an older copy or a clone;
+ * - resumes a postponed repair once there is an intact leader;
+ * - clears the faults when a repair is complete.
+ *
+ * It starts a repair by throwing a DamageError, which restarts the node.
  */
 
 import { type Damage, DamageError } from "../../../base/damage-error.ts";
@@ -30,7 +34,7 @@ const START_PAUSE_MS = 250;
 const REPAIR_PAUSE_MS = 1000;
 /** A damaged leader hands over only this often, because it may be elected again. */
 const HANDOVER_INTERVAL_MS = 10_000;
-/** The leader passes new acknowledged offsets on this often, so that they outlast it. */
+/** How often the leader shares new acknowledged offsets, so that they survive its failure. */
 const SHARE_INTERVAL_MS = 5000;
 /** The faults that explain why a controller fetches its log again. */
 const REPAIR_FAULTS = [
@@ -80,17 +84,18 @@ export class StorageMonitor {
     }
     const senderOf = ({ report }: { readonly report: VoterReport | null }) => report?.id ?? null;
     peerMessages.serve(VOTER_REPORT, senderOf, ({ report }, receivedMs) => {
-      // As in Raft, a voter that is far behind learns the epoch from the responses to its own
-      // requests.
+      // As in Raft, ignore a request whose epoch is implausibly high. If we really are that far
+      // behind, the responses to our own requests will tell us.
       const isUsable = report != null && isPlausibleEpoch(report.epoch, replica.epoch);
-      // A broker can have the rights of a voter, so only a response starts a repair. A majority has
-      // the log up to the high watermark, so forged offsets below it cannot put a majority in
-      // doubt.
+      // A broker may have a voter's rights and could forge this request, so only a response can
+      // start a repair. We also cap the offsets at the high watermark. A majority has the log up to
+      // there, so forged offsets cannot make a majority look outdated.
       if (isUsable && this.#setBackReason(report) === null)
         this.#onReport(report, replica.highWatermark, receivedMs);
       return { report: this.#report() };
     });
-    // An observer needs the reports to recover. It gets no credentials that the log may lack.
+    // An observer needs our report for its own recovery. Leave out the bootstrap credentials, which
+    // it might not be able to read from the log.
     peerMessages.serveObservers(VOTER_REPORT, () => {
       const report = this.#report();
       const document = { ...report.document, accessToken: null, scramCredentials: [] };
@@ -103,8 +108,8 @@ export class StorageMonitor {
   }
 
   /**
-   * To be called after each event. Throws a DamageError for a copy, and the postponed damage when
-   * its repair can begin.
+   * Call after each event. Throws a DamageError if our storage is an older copy or a clone, or if a
+   * postponed repair can begin.
    */
   settle(nowMs: number): void {
     const { replica, metadata, faults, clones } = this.#parts;
@@ -135,9 +140,9 @@ export class StorageMonitor {
   }
 
   /**
-   * Tells a sole voter which other controllers its host has. They may be parked and silent, so it
-   * asks them for their reports. Without any, no voter was added after this log. A controller that
-   * was parked then leads at once, because a request is waiting.
+   * Tells a sole voter which other controllers were added to its cluster. They may be parked and
+   * silent, so it asks them for reports. If there are none, our log cannot have missed a new voter.
+   * A controller that has just woken then leads at once, because a request is waiting.
    */
   onAddedControllers(ids: readonly number[], wasParked: boolean, nowMs: number): void {
     this.#addedIds = ids;
@@ -194,7 +199,7 @@ export class StorageMonitor {
     return replica.voters().flatMap(({ id }) => (id === settings.controllerId ? [] : [id]));
   }
 
-  /** What a report shows that this controller has lost; null if nothing. */
+  /** Returns an explanation if the report shows that our storage is an older copy, or else null. */
   #setBackReason(report: VoterReport): string | null {
     const { replica, settings } = this.#parts;
     const { controllerId: id, membership, document } = settings;
@@ -219,9 +224,10 @@ export class StorageMonitor {
     const { epoch, logEnd, isLeader, lastLeader } = replica;
     const isIntact = this.#damage === null && !replica.isRefetching;
     const { controllerId: id, document } = settings;
-    // With an empty log, a controller with a new disk takes itself for a voter.
+    // Require a log too, because a controller with a new, empty disk also believes that it is a
+    // voter.
     const isKnownVoter = replica.isVoter && logEnd.epoch > 0;
-    // Only the start wait shows whether the disk is an older copy.
+    // Until the start wait is over, we cannot rule out that our disk is an older copy.
     const remembersVotes = isKnownVoter && replica.unheardVoters.length === 0;
     const voters = replica.voters();
     const isDynamic = replica.kraftVersion > 0;

@@ -1,4 +1,8 @@
-/** What voters tell each other about their storage: after a start, and during a recovery. */
+/**
+ * The reports in which voters describe their storage to each other. A voter collects them after
+ * each start, to notice lost writes, and during a recovery, to learn whether it may discard its
+ * log. An open voter answers with a `VoterReport`, and a recovering voter with a `LossReport`.
+ */
 
 import * as v from "valibot";
 import type { VoterPosition } from "../../../raft/eligibility.ts";
@@ -27,8 +31,8 @@ export interface VoterReport extends VoterPosition {
    */
   readonly remembersVotes: boolean;
   /**
-   * True while the voters, or the sender's own election, may be uncommitted. Other voters may then
-   * elect the next leader.
+   * True while the voter set, or the sender's own election, may be uncommitted. A different set of
+   * voters could then elect the next leader.
    */
   readonly mayChangeVoters: boolean;
   readonly lastLeader?: EpochLeader | undefined;
@@ -42,7 +46,9 @@ export interface VoterReport extends VoterPosition {
 /** What is left of the storage of a recovering controller. */
 export interface LossReport extends ReplicaKey {
   readonly clusterId: string;
-  /** False if it may have voted after `epoch`, and acknowledged records after `logEnd`. */
+  /**
+   * False if the controller may have voted after `epoch`, or acknowledged records after `logEnd`.
+   */
   readonly hasVote: boolean;
   readonly epoch: number;
   /** Null if it cannot be read. */
@@ -57,9 +63,9 @@ interface Body {
 }
 
 /**
- * Validates only the ids. A controller reads the other fields only after it has lost its own format
- * document, and `quorate controller`, whose listeners accept these messages from the network, keeps
- * that document in a file.
+ * We validate only the IDs in a peer's format document. The rest is used only to replace a lost
+ * document. That never happens under `quorate controller`, the host that accepts these messages
+ * from the network, because it keeps its document in a file.
  */
 const DOCUMENT = v.object({ clusterId: v.string(), controllers: v.array(v.object({ id: ID })) });
 
@@ -95,7 +101,7 @@ const BODY = v.object({
   ),
 });
 
-/** The request and the response both have the report of their sender. */
+/** Both the request and the response carry their sender's report. */
 export const VOTER_REPORT: MessageKind<Body, Body> = {
   name: "voter-report",
   request: BODY,
@@ -133,7 +139,9 @@ export class ReportRounds {
     return this.isRunning ? Number.POSITIVE_INFINITY : this.#nextRoundMs;
   }
 
-  /** The next round is due at `nextRoundMs`, or when this one ends if that is later. */
+  /**
+   * Starts a round. The next round is due at `nextRoundMs`, but not before this round has ended.
+   */
   begin(
     voterIds: readonly number[],
     { report: own, document }: { report: VoterReport | null; document: FormatDocument | null },
@@ -157,15 +165,16 @@ export class ReportRounds {
       if (askIfApache()) continue;
       this.#messages.request(id, VOTER_REPORT, { report: own }, (response) => {
         if (response?.loss?.id === id) this.#losses.push(response.loss);
-        // The first request after a start has opened the connection that reveals an Apache
-        // controller.
+        // We may only have learned from this failed call that the peer is an Apache controller. If
+        // so, ask again in a way that it understands.
         if (response !== null || !askIfApache()) onReport(response?.report ?? null);
       });
     }
   }
 
   /**
-   * An Apache controller does not tell whether it has kept its votes, or is changing the voters.
+   * Builds a report for an Apache controller from a Fetch response. That does not show whether it
+   * has kept its votes or is changing the voters, so we assume the worst.
    */
   #askApache(
     asked: Pick<VoterReport, "id" | "document" | "epoch">,
@@ -177,7 +186,7 @@ export class ReportRounds {
       const position = response && positionIn(response);
       if (position === null) return onReport(null);
       const { epoch, leaderId, leading } = position;
-      // A leader reveals its log only to a request of its own epoch.
+      // A leader tells us where its log ends only if our request has its epoch, so ask again.
       if (leaderId === id && epoch !== asked.epoch)
         return this.#askApache({ id, document, epoch }, onReport);
       onReport({

@@ -1,6 +1,7 @@
 /**
- * One comparison at the leader: collects the digests of all voters at one offset, and finds that of
- * the majority.
+ * One round of comparing the voters' states. The leader polls each voter until it has a digest of
+ * its state at the chosen offset, or gives up on that voter. The verdict is the digest that a
+ * majority shares.
  */
 
 import type {
@@ -22,17 +23,14 @@ interface Participant {
   /** Infinity while a call is pending, and once the voter has finished. */
   nextPollMs: number;
   lastResponseMs: number;
-  /** The last time at which the voter had the records of the round. */
+  /** When the voter last reported anything other than waiting for the round's records. */
   lastWorkedMs: number;
 }
 
-/**
- * The interval between two requests grows with the age of the round, so that a small state is
- * compared at once.
- */
+/** We poll quickly at first, so that a small state is compared at once, and then slow down. */
 const MIN_POLL_MS = 20;
 const MAX_POLL_MS = 1000;
-/** Long enough for the restart of a voter that has found damage. */
+/** When to give up on a silent voter. This allows for a restart after it has found damage. */
 const MAX_SILENCE_MS = 3000;
 const MAX_BEHIND_MS = 30_000;
 const WORKING: readonly VoterState[] = ["waiting", "scrubbing", "computing"];
@@ -66,7 +64,7 @@ export class ComparisonRound {
     return this.#request;
   }
 
-  /** Null until every voter has finished or is given up. */
+  /** Null until every voter has finished, or we have given up on it. */
   get verdict(): Verdict | null {
     const voters = [...this.#participants.keys()];
     if (voters.some((id) => this.awaits(id))) return null;

@@ -1,6 +1,7 @@
 /**
- * The leader's side of the comparison of states: starts one round at a time, and sends its verdict
- * to the voters.
+ * The leader's side of comparing the voters' states, which finds a state that passes its checksums
+ * but is wrong. When a voter or a client asks, the leader runs a `ComparisonRound`, and sends the
+ * verdict to the voters. Their side is in `participation.ts`.
  */
 
 import { DIGEST_VERSION } from "../../../state/snapshots/state-digest.ts";
@@ -23,7 +24,7 @@ export class Comparisons {
   #round: ComparisonRound | null = null;
   /** The last round that a client has asked for in this epoch. */
   #requested: ComparisonRound | null = null;
-  /** The round that starts next. */
+  /** Set while a voter has asked for a round that has not started yet. */
   #wanted: { readonly isUrgent: boolean } | null = null;
   #roundCount = 0;
 

@@ -1,6 +1,6 @@
 /**
- * The work of one voter for one round: computes the digest of its state in steps, once it has the
- * records of the round.
+ * Computes this voter's digest for one comparison round. The job waits until the state has reached
+ * the round's offset, and then reads it in small steps.
  */
 
 import { AssertionError } from "../../../base/assert.ts";
@@ -38,7 +38,7 @@ export class DigestJob {
     this.#check = check;
   }
 
-  /** Null until the job has ended, and if the state at its offset was no longer readable. */
+  /** Null until the job has ended. Stays null if the state at its offset has been pruned. */
   get digest(): string | null {
     return this.#digest;
   }
@@ -72,8 +72,8 @@ export class DigestJob {
   step(): void {
     const { budget, metadata, state } = this.#parts;
     const { truncations } = metadata.log;
-    // The installation of a snapshot replaces the rows that were read so far, and a history that is
-    // too large loses them.
+    // Start again if the rows have changed under us: a snapshot can replace them, and an oversized
+    // history is pruned even while we read it.
     if (this.#computation?.truncations !== truncations || this.#readOffset < state.oldestOffset) {
       this.#computation = { steps: this.#computing(), truncations };
     }
@@ -84,8 +84,8 @@ export class DigestJob {
       if (done === true) this.#end(value);
     } catch (error) {
       if (!(error instanceof AssertionError || error instanceof MalformedError)) throw error;
-      // An abort would repeat after each start. A digest that no other voter has leads to a repair
-      // instead.
+      // If we threw, the controller would crash here after every start. Report a digest that no
+      // other voter can have, which leads to a repair.
       this.#end(`unreadable-${this.#parts.controllerId}`);
     }
   }

@@ -5,14 +5,14 @@ import { FAULT_NAMES } from "../../call-data/faults.ts";
 import { FINAL_STATES, PENDING_STATES, type VoterProgress } from "../../call-data/verification.ts";
 import { COUNT, ID, type MessageKind } from "../../quorum/peers/peer-messages.ts";
 
-/** Identifies a round: the epoch of its leader, which counts its rounds. */
+/** Identifies a round by the leader's epoch and a number that the leader counts up. */
 export interface RoundId {
   readonly epoch: number;
   readonly number: number;
 }
 
 export interface DigestRequest extends RoundId {
-  /** The voters compute their digests at the offset before this one. It is committed. */
+  /** The digests cover the records below this offset, all of which are committed. */
   readonly endOffset: number;
   readonly digestVersion: number;
   /** Whether the voter scrubs its storage first. */

@@ -1,8 +1,9 @@
 /**
- * A voter's side of the comparison of states: computes digests for the leader, and repairs a state
- * that differs from that of the majority. The first repair rebuilds the state. The second fetches
- * the log and the snapshot again, because the snapshot may have been written from a damaged state.
- * A state that still differs comes from a build that applies records differently.
+ * A voter's side of comparing states. It computes a digest when the leader asks, and normally
+ * learns that the majority has the same one. If its digest differs, it escalates:
+ * 1. It rebuilds its state from its own snapshot and log.
+ * 2. It fetches both again, because the snapshot may have been written from a damaged state.
+ * 3. It raises `state-diverged`. At this point, its build must be applying records differently.
  */
 
 import { DamageError } from "../../../base/damage-error.ts";
@@ -22,8 +23,8 @@ export class Participation {
   /** The job of the last round in this epoch. */
   #job: DigestJob | null = null;
   /**
-   * The latest snapshot at the start, until it is compared with the state. Its checksums do not
-   * show what it was written from.
+   * Our latest snapshot from before the start, until we have compared it with the state. It would
+   * pass its checksums even if it had been written from a damaged state.
    */
   #uncheckedSnapshot: Snapshot | null;
   /**
@@ -33,7 +34,7 @@ export class Participation {
   #isConfirmed = false;
   #isDiverged = false;
   #judgedEndOffset = 0;
-  /** True until a verdict judges a digest of this voter. */
+  /** True while this voter is waiting to have its state compared. */
   needsVerdict = false;
 
   constructor(parts: VerificationParts, scrub: Scrub) {
@@ -58,7 +59,7 @@ export class Participation {
     return this.#judgedEndOffset;
   }
 
-  /** The fault for whose repair this controller was created; null after an ordinary start. */
+  /** The fault that this controller restarted to repair, or null after an ordinary start. */
   get repairedFault(): FaultName | null {
     return REPAIRED_FAULTS.find((fault) => this.#parts.faults.wasRaised(fault)) ?? null;
   }
@@ -96,8 +97,8 @@ export class Participation {
   #progress(request: DigestRequest, nowMs: number): Omit<VoterProgress, "repair"> {
     const id = this.#parts.controllerId;
     const { directoryId } = this.#parts.settings.membership;
-    // The leader reaches a voter by its address, where a controller with a new directory also
-    // responds. That one has no vote.
+    // The leader calls a voter by its address, so it may reach a controller with a new directory
+    // there. That controller is not the voter, and its digest must not count.
     const voter = { id, directoryId: request.directoryId ?? directoryId };
     if (!isReplicaOf(voter, { id, directoryId }))
       return { state: "unavailable", detail: replacementAdvice(id), digest: null };
@@ -113,7 +114,8 @@ export class Participation {
     }
     const isCurrent = request.epoch === this.#parts.replica.epoch;
     const last = this.job?.request;
-    // After a forged request, the leader must not get the digest of another offset.
+    // A forged request may have started this round at another offset. Start again, or the leader
+    // would get the wrong digest.
     const isMoved = isSameRound(request, last) && request.endOffset !== last?.endOffset;
     if (isCurrent && (isMoved || request.number > (last?.number ?? 0))) {
       this.#job = new DigestJob(this.#parts, request, this.#snapshotCheck());
@@ -141,8 +143,8 @@ export class Participation {
   }
 
   /**
-   * Each repair restarts the controller, so the fault for which it was created tells which one was
-   * tried last.
+   * Tries the next repair. Each repair restarts the controller, so `repairedFault` tells us which
+   * one was tried last.
    */
   #repair(detail: string, nowMs: number): void {
     const tried = this.#isConfirmed ? null : this.repairedFault;

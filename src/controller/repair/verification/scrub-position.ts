@@ -6,15 +6,15 @@ import { checksumOf } from "../../../base/verified-table.ts";
 /** The next part of the storage to verify. */
 export type ScrubPosition =
   | { readonly part: "state"; readonly key: string }
-  /**
-   * Ends at the end of the log as it was at the beginning, because the log can grow faster than the
-   * scrub reads it.
-   */
+  /** `endOffset` is fixed when we begin reading the log, which can grow faster than we read it. */
   | { readonly part: "log"; readonly offset: number; readonly endOffset: number }
   | { readonly part: "snapshots"; readonly position: number };
 
 export interface ScrubPositionStore {
-  /** Null without a position. A damaged one counts as none: the scrub then begins again. */
+  /**
+   * Returns null if no position is stored or it is damaged. The scrub then starts from the
+   * beginning.
+   */
   load(): ScrubPosition | null;
   save(position: ScrubPosition | null): void;
 }

@@ -1,6 +1,7 @@
 /**
- * A pass that reads everything in the storage of a controller, so that damage in rarely read data
- * is found while it can be repaired.
+ * The scrub reads all of a controller's storage in small steps: the state, the log and then the
+ * snapshots. It finds damage in rarely used data while a repair is still possible. `Verification`
+ * decides when it runs.
  */
 
 import { WorkCost } from "../../../base/work-budget.ts";
@@ -12,7 +13,7 @@ export type ScrubbedStores = Pick<VerificationParts, "stores" | "state" | "snaps
 
 export const FIRST_POSITION: ScrubPosition = { part: "state", key: "" };
 
-/** A pass over a small store ends earlier, and writes nothing. */
+/** How often to store our position. A small database is finished sooner, so nothing is written. */
 const SAVE_INTERVAL_MS = 5000;
 
 interface Pass {

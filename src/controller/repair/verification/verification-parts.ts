@@ -1,4 +1,4 @@
-/** What the scrub and the comparison of states work on. */
+/** The parts of the controller that the scrub and the state comparison use. */
 
 import type { Uuid } from "../../../base/uuid.ts";
 import type { WorkBudget } from "../../../base/work-budget.ts";
@@ -20,8 +20,7 @@ export interface VerificationParts {
   readonly controllerId: number;
   readonly settings: { readonly membership: { readonly directoryId: Uuid } };
   /**
-   * The time between two periodic verifications; Infinity switches them off, and the one after a
-   * start.
+   * The time between periodic verifications. Infinity also disables the verification after a start.
    */
   readonly intervalMs: number;
   readonly stores: {
@@ -46,7 +45,7 @@ export interface VerificationParts {
   readonly peerMessages: PeerMessages;
 }
 
-/** The faults with which a controller is created for a repair, the most thorough repair first. */
+/** The faults that a controller restarts to repair, starting with the most thorough repair. */
 export const REPAIRED_FAULTS = [
   "storage-lost",
   "storage-copied",
@@ -55,8 +54,8 @@ export const REPAIRED_FAULTS = [
 ] as const;
 
 /**
- * Damage that is known and not repaired yet; null without any. To find it again would only restart
- * the repair.
+ * Returns the damage that is being repaired, or null. Verification pauses meanwhile, because
+ * finding the same damage again would only restart the repair.
  */
 export function knownDamage(faults: Faults): Fault | null {
   const name = REPAIRED_FAULTS.find((fault) => faults.has(fault));

@@ -1,7 +1,11 @@
 /**
- * Decides when a controller scrubs its storage and has its state compared: soon after a start,
- * after a repair, periodically, and on request. Only the verification after a start has a deadline.
- * The periodic ones begin in an event that occurs anyway, so they never wake an idle controller.
+ * Schedules the two checks that find hidden damage: the scrub, which reads all our storage, and the
+ * comparison of our state with the other voters' (docs/internals/storage.md#scrub-and-digest). We
+ * verify soon after a start, after a repair, periodically, and on request. `StorageTasks` calls
+ * `step` to do the work.
+ *
+ * A periodic verification sets no timer. It begins in the next event, so it never wakes an idle
+ * controller.
  */
 
 import { isReplicaOf } from "../../../raft/membership/voter-set.ts";
@@ -17,9 +21,9 @@ import { Participation } from "./participation.ts";
 import { Scrub } from "./scrub.ts";
 import { knownDamage, type VerificationParts } from "./verification-parts.ts";
 
-/** Brokers and clients that have waited for a restart are served first. */
+/** After a start, first serve the brokers and clients that have been waiting. */
 const START_DELAY_MS = 5000;
-/** Doubles with each request for a round that brings no verdict. */
+/** How long to wait for a verdict before asking for a round again. Doubles each time. */
 const FIRST_RETRY_MS = 10_000;
 
 export class Verification {
@@ -30,8 +34,8 @@ export class Verification {
   /** Infinity once the verification after the start has begun. */
   #startMs = Number.POSITIVE_INFINITY;
   /**
-   * The last judged offset when `#startMs` was set. A round that another voter has asked for since
-   * then suffices.
+   * The last compared offset when `#startMs` was set. If it has changed by then, a round has
+   * already checked us, and we need not ask for another.
    */
   #judgedBeforeStart = 0;
   #periodicMs: number;
@@ -50,7 +54,8 @@ export class Verification {
     this.#periodicMs = nowMs + parts.intervalMs;
     if (parts.stores.log.storedEndOffset > 0) this.scheduleStart(nowMs);
     const { peerMessages, replica } = parts;
-    // A round of another epoch has no effect.
+    // Only the leader may send these messages. For another epoch we accept any sender, because the
+    // message then has no effect.
     const leaderOf = ({ epoch }: RoundId) => (epoch === replica.epoch ? replica.leaderId : null);
     const voterOf = ({ voterId }: RoundRequest) => voterId;
     peerMessages.serve(COMPUTE_DIGEST, leaderOf, (request, atMs) =>
@@ -88,7 +93,8 @@ export class Verification {
   }
 
   /**
-   * Schedules the verification of data that this controller has not written itself since its start.
+   * Schedules a verification of data that we did not write in this run: the storage that we started
+   * with, or a snapshot from the leader.
    */
   scheduleStart(nowMs: number): void {
     if (Number.isFinite(this.#parts.intervalMs)) this.#startMs = nowMs + START_DELAY_MS;
@@ -104,7 +110,7 @@ export class Verification {
   /** To be called once after each batch of events. Does not access the storage. */
   settle(nowMs: number): void {
     const { replica, metadata, intervalMs } = this.#parts;
-    // A repaired state is served at once, although the repair may not have helped.
+    // We serve a repaired state right away, so find out quickly whether the repair has helped.
     if (this.#epoch === -1 && this.#self.repairedFault !== null) this.#needRound(true);
     if (this.#epoch !== replica.epoch) {
       this.#epoch = replica.epoch;
@@ -123,7 +129,8 @@ export class Verification {
     }
     if (!this.#self.needsVerdict) {
       this.#isRoundUrgent = false;
-      // A voter that the leader includes in a round asks only if the verdict does not arrive.
+      // If the leader includes us in a round, give its verdict time to arrive before we ask for
+      // one.
       this.#resetRetries(nowMs + FIRST_RETRY_MS);
     } else if (nowMs >= this.#requestMs) this.#requestRound(nowMs);
     this.comparisons.settle(nowMs);

@@ -4,11 +4,13 @@
  */
 
 export interface Definition {
-  /** Its type is that of the property. Null for a text without a default. */
+  /**
+   * The default, which also determines the property's type. Null for a string without a default.
+   */
   readonly byDefault: number | boolean | string | null;
   /** The lowest value of an integer. */
   readonly min?: number;
-  /** Where the default differs: in Kafka, or on some hosts. */
+  /** Says where the default is different, for example in Kafka or on some hosts. */
   readonly note?: string;
   /** Markdown, with links relative to docs/reference. */
   readonly doc: string;

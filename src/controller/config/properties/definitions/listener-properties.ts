@@ -157,7 +157,7 @@ export const SASL_LISTENER_PROPERTIES = {
   },
 } as const satisfies Definitions;
 
-/** These have rules of their own for prefixes. */
+/** These are listed separately because the usual listener prefix rules do not apply to them. */
 export const SASL_LOGIN_PROPERTIES = {
   "sasl.mechanism.controller.protocol": {
     byDefault: null,
