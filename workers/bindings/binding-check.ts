@@ -1,19 +1,22 @@
-// Names the mistakes in the configuration of a Worker that runs Quorate on Cloudflare or under
-// Miniflare.
+// Detects mistakes in the Worker's configuration on Cloudflare or under Miniflare, such as a
+// missing binding, and describes how to fix them.
 
 import type { Env } from "./env.ts";
 
-// Without it, a later module fails while it loads.
+// An old compatibility date has no WeakRef. `workers/index.ts` imports this file first, so that the
+// user sees this message instead of a ReferenceError from a later module.
 if (typeof WeakRef === "undefined")
   throw new Error("Quorate needs a compatibility_date of 2025-05-05 or later.");
 
 const CLASSES = { CONTROLLER: "ControllerObject", REGISTRY: "RegistryObject" } as const;
-/** Each link of a response repeats it. */
+/** The length is limited because every link in a response repeats the base path. */
 const BASE_PATH = /^(?:\/[\w-]{1,63}){0,8}$/;
 
 type ObjectBinding = keyof typeof CLASSES;
 
-/** The first mistake that shows without a call to a Durable Object; null if there is none. */
+/**
+ * Describes the first mistake that can be found without calling a Durable Object, or returns null.
+ */
 export function bindingProblem(env: Env): string | null {
   if (!isNamespace(env.REGISTRY)) return missing("REGISTRY");
   if (!isNamespace(env.CONTROLLER)) return missing("CONTROLLER");
@@ -22,8 +25,9 @@ export function bindingProblem(env: Env): string | null {
 }
 
 /**
- * The mistake that the error of a call reveals; null for any other error. The runtime's errors have
- * no codes.
+ * If a call to a Durable Object failed because its class is configured wrongly, describes the fix.
+ * Returns null for any other error. We match on the text because the runtime's errors have no
+ * codes.
  */
 export function classProblem(binding: ObjectBinding, errorText: string): string | null {
   const name = CLASSES[binding];

@@ -1,5 +1,7 @@
-// The bindings as one cluster sees them. Code that gets them can address only the objects of that
-// cluster.
+// One deployment can serve many clusters. To keep them apart, the gateway and the controllers work
+// with a copy of the Worker's `env` that is restricted to one cluster. It contains that cluster's
+// settings, and the stubs created from it lead only to that cluster's controllers. This file builds
+// that copy, and also creates the stubs for the registry.
 
 import {
   type ClusterRecord,
@@ -12,18 +14,20 @@ import { controllerIds, stubOptions } from "./placement.ts";
 import { realTimers, withDeadline } from "./timers.ts";
 
 /**
- * Above the time for two deliveries of a record, and below the 10 s after which the client repeats
- * a request.
+ * Long enough for the registry to deliver a record to the controllers twice, but shorter than the
+ * 10 s after which the client retries its request.
  */
 const REGISTRY_TIMEOUT_MS = 9000;
 
 /**
- * `deployment` are the bindings of the Worker. Without a record, the result reaches no controller.
+ * Restricts the Worker's bindings (`deployment`) to the cluster in `record`. If the record is null,
+ * the result cannot reach any controller.
  */
 export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
   const CLUSTER = { deployment, record, isStale: false };
   if (record === null) return { ...deployment, CLUSTER };
-  // Brokers know the secret of delegation tokens, so clusters must not share it.
+  // A cluster's brokers know its delegation token secret, so clusters must not share that secret.
+  // Only the default cluster inherits it from the deployment.
   const { DELEGATION_TOKEN_SECRET_KEY: _, ...shared } = deployment;
   const isDefault = record.name === DEFAULT_CLUSTER;
   return {
@@ -40,8 +44,8 @@ export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
 }
 
 /**
- * A new stub of the registry. The first call creates its object, in the region of the first
- * controller. Calls reject after a timeout.
+ * Creates a stub for the registry, whose calls reject after `REGISTRY_TIMEOUT_MS`. The very first
+ * call creates the Durable Object, in the region of the deployment's first controller.
  */
 export function registryOf(env: Env): RegistryRpc {
   const stub = registryObject(env, "registry", 0);
@@ -55,8 +59,8 @@ export function registryOf(env: Env): RegistryRpc {
 }
 
 /**
- * The copy is in the region of the second controller, so that clusters stay reachable while any one
- * region is down.
+ * Creates a stub for the registry's copy. The copy is placed in the second controller's region, so
+ * that clusters can still be looked up while the registry's region is down.
  */
 export function registryCopyOf(env: Env): RegistryCopyRpc {
   return registryObject(env, "registry-copy", 1);

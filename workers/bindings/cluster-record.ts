@@ -1,9 +1,10 @@
-// What the registry of a deployment knows about each of its clusters, and the requests that change
-// it.
+// The registry is the Durable Object that lists a deployment's clusters. This file defines the
+// record that it keeps for each cluster, and its RPC interface. The implementation is in
+// `workers/gateway/registry`.
 
 import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 
-/** The cluster at the base URL of the gateway. Every cluster is also below `/clusters/<name>`. */
+/** The cluster at the gateway's base URL. Every cluster is also served under `/clusters/<name>`. */
 export const DEFAULT_CLUSTER = "default";
 export const CLUSTER_NAME_PATTERN = /^[a-z0-9][a-z0-9-]{0,62}$/;
 export const JURISDICTIONS = ["eu", "us", "fedramp"] as const;
@@ -12,31 +13,42 @@ export const RECORD_KEY = "cluster-record";
 
 export interface ClusterRecord {
   readonly name: string;
-  /** The random prefix of the names of its objects. */
+  /** A random prefix for the names of the cluster's Durable Objects. */
   readonly key: string;
-  /** Grows with each change in the registry, also across clusters with the same name. */
+  /**
+   * Taken from a counter that grows with every change in the registry. A new cluster therefore has
+   * a higher version than an earlier cluster with the same name.
+   */
   readonly version: number;
-  /** The controllers of a deleted cluster do not run. Those of a purged one have no storage. */
+  /** A deleted cluster is stopped but keeps its storage. Purging it erases the storage too. */
   readonly state: "active" | "deleted" | "purged";
-  /** The first voters. */
+  /** The node IDs of the initial voters. */
   readonly controllerIds: readonly number[];
-  /** The location hints of the first voters, in the same order; empty without hints. */
+  /** The location hint for each of `controllerIds`, or an empty list if there are no hints. */
   readonly regions: readonly string[];
   readonly jurisdiction: (typeof JURISDICTIONS)[number] | null;
-  /** They take precedence over those of the deployment. */
+  /** Controller properties, which override the deployment's properties. */
   readonly properties: Readonly<Record<string, string>>;
-  /** The other ids that have had an object. */
+  /** The IDs of the controllers that were added later, including any that were removed again. */
   readonly addedIds: readonly number[];
-  /** Those of them that have neither become voters nor been deleted since their last request. */
+  /**
+   * The added controllers that have neither become voters nor been deleted yet, each with the time
+   * of the latest request to add it.
+   */
   readonly joining: readonly { readonly id: number; readonly requestedMs: number }[];
-  /** Where a gateway begins its search after a change of the voters; empty before. */
+  /**
+   * The last reported voters, where a gateway begins its search for the leader. Empty if the voters
+   * have never changed.
+   */
   readonly voters: readonly ControllerEndpoint[];
   readonly createdMs: number;
-  /** When an active cluster is deleted, or a deleted one is purged; null for never. */
+  /** When an active cluster will be deleted, or a deleted cluster purged. Null means never. */
   readonly dueMs: number | null;
 }
 
-/** Absent fields get the defaults of the deployment, or stay as they are. */
+/**
+ * Omitted fields get the deployment's defaults in a new cluster, and are unchanged by an update.
+ */
 export interface ClusterSettings {
   readonly size?: number | undefined;
   readonly controllerIds?: readonly number[] | undefined;
@@ -50,7 +62,7 @@ export type RegistryChange =
   /** Creates empty controllers, unless the cluster exists with these settings. */
   | { readonly kind: "register"; readonly settings: ClusterSettings }
   | { readonly kind: "update"; readonly settings: ClusterSettings }
-  /** With `createdMs`, it spares a later cluster of the same name. */
+  /** `createdMs` protects a newer cluster with the same name from being deleted by mistake. */
   | { readonly kind: "delete"; readonly purges: boolean; readonly createdMs?: number | undefined }
   | { readonly kind: "undelete" }
   /**
@@ -71,12 +83,12 @@ export interface RegistryRefusal {
   readonly message: string;
 }
 
-/** The record of one cluster, and the names of all active ones. */
+/** The record of one cluster, and the names of all active clusters. */
 export interface Lookup {
   readonly record: ClusterRecord | null;
-  /** That of the last change of any cluster. */
+  /** The version of the latest change to any cluster. */
   readonly version: number;
-  /** Null if the caller has those of this version. */
+  /** Null if the caller already has the names as of this version. */
   readonly names: readonly string[] | null;
 }
 
@@ -94,7 +106,7 @@ export interface RegistryRpc {
  * registry is down.
  */
 export interface RegistryCopyRpc extends Pick<RegistryRpc, "lookUp"> {
-  /** Stores an active record, and removes any other. */
+  /** Stores the record if its cluster is active, and otherwise removes it from the copy. */
   copy(record: ClusterRecord): Promise<void>;
 }
 

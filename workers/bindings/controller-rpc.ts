@@ -12,7 +12,7 @@ export type GatewayReply = ApiReply &
   TimerReport &
   ProbeReport &
   WithView & {
-    /** From an object whose cluster is deleted or does not exist. */
+    /** Set if the object's cluster was deleted or does not exist. */
     readonly isAbsent?: true;
   };
 
@@ -20,8 +20,8 @@ export type GatewayReply = ApiReply &
 export interface ControllerRpc {
   api(request: ApiRequest): Promise<GatewayReply>;
   /**
-   * Several reads in one call. Replies that exceed the size of a call are missing at the end
-   * (`batched-reads.ts`).
+   * Serves several reads in one call. If the replies are too large for one call, the last ones are
+   * left out (see `batched-reads.ts`).
    */
   reads(requests: readonly ApiRequest[]): Promise<readonly GatewayReply[]>;
   fetch(request: Request): Promise<Response>;
@@ -45,38 +45,48 @@ export type RelayedCall<Request = ApiRequest> =
   | { readonly method: "api"; readonly request: Request }
   | { readonly method: "reads"; readonly requests: readonly Request[] };
 
-/** A list for "reads". */
+/** A single reply for the method "api", and a list for "reads". */
 export type RelayedReply = GatewayReply | readonly GatewayReply[];
 
 /**
- * A request on its way to another process. For another machine it has the secret of its token in
- * place of the hash (`withSecret`), and only `decodeCall` makes it an `ApiRequest` again.
+ * A request on its way to another process. If it goes to another machine, it carries the token's
+ * secret instead of the hash (see `withSecret`). The receiver's `decodeCall` turns it back into an
+ * `ApiRequest`.
  */
 export type SentRequest = ApiRequest | (Pick<ApiRequest, "kind"> & { readonly sender: object });
 export type SentCall = RelayedCall<SentRequest>;
 
-/** The only controller of a process, which owns the Kafka connections to the others. */
+/**
+ * Forwards a gateway call to another self-hosted controller, over the local controller's Kafka
+ * connections.
+ */
 export interface Relay {
   relay(controllerId: number, call: SentCall): Promise<RelayedReply>;
 }
 
 /**
- * The result of `encodeReply` or the message of an error, with the controllers that can be called
- * by now.
+ * The outcome of a `ProcessCall`: the bytes from `encodeReply`, or an error message. It also lists
+ * the controllers that can currently be called.
  */
 export type CallResult = { readonly controllerIds: readonly number[] } & (
   | { readonly reply: Uint8Array }
   | { readonly error: string }
 );
 
-/** A call for the controller of a process, or for another one to which the process relays it. */
+/**
+ * A call from a self-hosted gateway to its workerd process. If `controllerId` is not the local
+ * controller, the process relays the call.
+ */
 export interface ProcessCall {
   readonly controllerId: number;
   readonly call: SentCall;
 }
 
-/** The process with the controller, for a gateway outside it (`machine/call-entrypoint.ts`). */
+/**
+ * A self-hosted controller's workerd process, as its gateway in Node sees it. The other end is
+ * `machine/call-entrypoint.ts`.
+ */
 export interface ControllerProcess {
-  /** Null asks only for the ids of the controllers. Rejects if the process does not run. */
+  /** Pass null to ask only for the controller IDs. Rejects if the process is not running. */
   call(call: ProcessCall | null): Promise<CallResult>;
 }

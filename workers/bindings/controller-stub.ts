@@ -76,18 +76,20 @@ export function controllerStub(env: Env, controllerId: number): ControllerStub |
 }
 
 /**
- * A stub of a local controller that reports failed calls: only a caller learns that a commit has
- * failed.
+ * Wraps a local controller's stub so that failed calls are recorded in `HostFaults`. If the
+ * platform cannot commit an object's writes, only the callers see the error, and not the object
+ * itself.
  */
 function observedStub(env: Env, controllerId: number): ControllerStub {
   const stub = localController(env, controllerId);
   const onError = (error: unknown): never => {
     const reason = error instanceof Error ? error.message : "";
-    // Calls also fail when a controller parks, which must leave no entry.
+    // Calls also fail when a controller parks. That must not create a `HostFaults` entry, because
+    // the isolate has just forgotten that controller.
     if (faultOfError(reason) !== null)
       hostFaultsOf(controllerId, clusterKeyOf(env)).onCallFailed(reason, Date.now());
-    // If workerd cannot open the database, no code of the object runs. A local host looks the
-    // reference up.
+    // If workerd cannot open the database, the object never runs, and all we get is "internal
+    // error" with a reference. Log it, so that the local host can look up that reference.
     if (!isCloudflare(env) && reason.startsWith("internal error"))
       console.log(logJson({ event: "internal-error", controllerId, reason }));
     throw error;

@@ -1,5 +1,5 @@
-// The bindings of the Worker. The documented ones are in `worker.d.ts`, and the variables of the
-// local hosts in `host.ts`.
+// The type of the Worker's `env`, and functions that read it. The public bindings are documented in
+// `worker.d.ts`. The variables that local hosts set are in `host.ts`.
 
 import type { ClusterRecord, RegistryCopyRpc, RegistryRpc } from "./cluster-record.ts";
 import type { ControllerObjectRpc } from "./controller-rpc.ts";
@@ -25,11 +25,11 @@ export interface ObjectNamespace<Methods> extends DurableObjectNamespace {
   jurisdiction(jurisdiction: DurableObjectJurisdiction): ObjectNamespace<Methods>;
 }
 
-/** Local hosts have one cluster, and no REGISTRY. */
+/** The Worker's bindings. A local host has only one cluster, and therefore no REGISTRY. */
 export interface Env extends Partial<Omit<QuorateEnv, "CONTROLLER" | "REGISTRY">> {
   CONTROLLER?: ObjectNamespace<ControllerObjectRpc>;
   REGISTRY?: ObjectNamespace<RegistryRpc & RegistryCopyRpc>;
-  /** No binding: `clusterEnv` adds it. */
+  /** Not a real binding. `clusterEnv` adds this field. */
   CLUSTER?: ClusterScope;
   /** More properties, as a JSON object that may contain secrets. The gateway does not read them. */
   SECRET_PROPERTIES?: string;
@@ -65,8 +65,9 @@ export function isControllerId(value: number): boolean {
 }
 
 /**
- * Brokers reach Cloudflare over the internet, so the silence of all of them is more likely a lost
- * link than a failure. `quorate dev` has no such link.
+ * Brokers reach Cloudflare over the internet. If they all go quiet at once, the network is the
+ * likely cause, so we wait 15 minutes before fencing them. This does not apply to `quorate dev`,
+ * which runs locally.
  */
 const CLOUDFLARE_DEFAULTS = { "quorate.broker.silence.hold.ms": "900000" };
 

@@ -1,7 +1,11 @@
 /**
- * The faults of a controller that its node cannot see, because they end the object. The isolate
- * outlives the object and remembers them. A write that fails when the platform commits the turn
- * resets the object without an exception: only the pending calls get the error.
+ * Tracks the faults that a controller cannot report itself because they reset its Durable Object,
+ * such as a failing disk or a restart loop. They are kept in a module-level map, because the
+ * isolate outlives the object.
+ *
+ * The object reports its starts and aborts here, and its callers report failed calls
+ * (`controller-stub.ts`). We need the callers because a write can fail after the object's code has
+ * returned, when the platform commits it. Only the pending calls then get the error.
  */
 
 import { BoundedCache } from "../../src/base/bounded-cache.ts";
@@ -16,8 +20,9 @@ import { EventLog } from "../../src/controller/engine/reporting/event-log.ts";
 import { Faults } from "../../src/controller/engine/reporting/faults.ts";
 
 /**
- * So many failures within the window are a loop. The platform evicts an idle object after 10 s at
- * the earliest.
+ * This many failures within the window count as a restart loop. An eviction looks like a failure
+ * too, but cannot happen that often: the platform waits at least 10 s before it evicts an idle
+ * object.
  */
 const LOOP_FAILURES = 5;
 const LOOP_WINDOW_MS = 30_000;
@@ -37,7 +42,7 @@ export class HostFaults {
   readonly #faults = new Faults(this.#events, this.counts);
   #failuresMs: number[] = [];
   #damage: Damage | undefined;
-  /** The latest object of the controller. It counts as running until a failure of it is known. */
+  /** The state of the object's latest instance. It counts as running until we hear of a failure. */
   #object: "none" | "running" | "failed" = "none";
 
   constructor(controllerId: number, writeLine: (line: string) => void = console.log) {
@@ -84,7 +89,7 @@ export class HostFaults {
     this.#damage = { part, detail };
   }
 
-  /** The damage that has aborted the previous object, once. */
+  /** Returns the damage that aborted the previous instance, if any, and forgets it. */
   takeDamage(): Damage | undefined {
     const damage = this.#damage;
     this.#damage = undefined;
@@ -104,7 +109,7 @@ export class HostFaults {
     return true;
   }
 
-  /** Ends the faults of the disk: a write of the object is durable. */
+  /** Called when a write has reached the disk. Clears every fault except a restart loop. */
   onWritten(nowMs: number): void {
     for (const { name } of this.#faults.current) {
       if (name !== "restart-loop") this.#faults.clear(name, nowMs);
@@ -113,7 +118,8 @@ export class HostFaults {
   }
 
   /**
-   * Adds a restart loop to a reply that reports faults. An object that can reply can also write.
+   * Adds the `restart-loop` fault, if it is raised, to a reply that lists faults. Disk faults are
+   * not added, because an object that can reply can also write.
    */
   addTo<Reply extends Partial<FaultReport>>(reply: Reply, nowMs: number): Reply {
     if (reply.faults === undefined) return reply;
@@ -136,10 +142,13 @@ export class HostFaults {
   }
 }
 
-/** By cluster key and controller id. An isolate can meet any number of clusters. */
+/**
+ * Keyed by cluster key and controller ID. Bounded, because an isolate can serve any number of
+ * clusters.
+ */
 const byController = new BoundedCache<string, HostFaults>(1000);
 
-/** Forgets a controller that is parked or deleted, so that its next start is no restart. */
+/** Forgets a parked or deleted controller, so that its next start does not count as a restart. */
 export function forgetHostFaults(controllerId: number, clusterKey: string): void {
   byController.delete(`${clusterKey}/${controllerId}`);
 }

@@ -7,10 +7,7 @@ import type { FormatDocument } from "../../src/controller/call-data/format-docum
 import type { Salvaged } from "../../src/controller/node/part-event.ts";
 
 export type Host =
-  /**
-   * The hosted platform, or Miniflare in its place. Only here do controllers park, and do clusters
-   * have a registry.
-   */
+  /** Cloudflare, or Miniflare in its place. Only this host has a registry and parks controllers. */
   | { readonly kind: "cloudflare" }
   /** `quorate start`: one local process runs all controllers and the gateway. */
   | { readonly kind: "single-process"; readonly storage: LocalStorage }
@@ -26,19 +23,22 @@ export interface MachineHost {
   readonly dialer: Dialer;
   /** See `NodeOptions.document`. */
   readonly document: FormatDocument | undefined;
-  /** How the listeners are open to the network, for `quorate doctor`. */
+  /** Warnings about listeners that are exposed to the network, for `quorate doctor`. */
   readonly networkWarnings: readonly string[];
 }
 
-/** The gateway of the same commands, which runs in Node and has no Durable Object. */
+/**
+ * The gateway of `quorate controller` or `quorate follow`. It runs in Node, without Durable
+ * Objects.
+ */
 interface MachineGatewayHost {
   readonly kind: "machine-gateway";
   readonly isReadReplica: boolean;
 }
 
 /**
- * What a local host has done to the databases before it started this process. The records are by
- * controller id.
+ * What a local host did to the databases before it started this process. The maps are keyed by
+ * controller ID.
  */
 export interface LocalStorage {
   /** Why a database was replaced with an empty one. */
@@ -52,21 +52,21 @@ export interface LocalStorage {
 }
 
 /**
- * The service of a local host that answers a `ListenerRequest` with a `ListenerReport`. Undefined
- * where only bridges check.
+ * Returns the local host's service for checking a broker's listeners. It answers a
+ * `ListenerRequest` with a `ListenerReport`. Undefined on hosts that leave these checks to the
+ * bridges.
  */
 export function listenerCheckerOf(env: object): HostVariables["LISTENER_CHECKER"] {
   return (env as HostVariables).LISTENER_CHECKER;
 }
 
-/** It ignores the address: workerd connects to the one in its configuration. */
+/** Connects to the host's dialer. workerd ignores `address`, and uses its configured socket. */
 export interface Dialer {
   connect(address: string): Socket;
 }
 
 /**
- * The bindings that the local hosts set. Texts are JSON unless they are an id or "true". Unset ones
- * can be null.
+ * The bindings that local hosts set. Structured values are JSON text. An unset binding can be null.
  */
 interface HostVariables {
   readonly IS_QUORATE_DEV?: string;
@@ -101,14 +101,14 @@ export function isDev(env: object): boolean {
   return (env as HostVariables).IS_QUORATE_DEV === "true";
 }
 
-/** For code that only the controller of a machine runs. */
+/** Like `hostOf`, but asserts that this is the workerd process of a self-hosted controller. */
 export function machineOf(env: object): MachineHost {
   const host = hostOf(env);
   assert(host.kind === "machine", "this code runs only in the controller of a machine");
   return host;
 }
 
-/** Undefined where the platform keeps the databases, and in a process without any. */
+/** Returns undefined on Cloudflare, and in a gateway process, which has no databases. */
 export function localStorageOf(env: object): LocalStorage | undefined {
   const host = hostOf(env);
   return "storage" in host ? host.storage : undefined;

@@ -1,6 +1,6 @@
-// The controllers that the gateway can call on a host with a dialer. No binding lists them: the
-// local controller knows them from its log or its properties. It keeps this up to date for the
-// entry points in its isolate.
+// The controllers that a self-hosted gateway can call. They are not listed in a binding. Instead,
+// the local controller learns them from its log or its properties, and `KafkaTransport` copies them
+// here every second for the entry points in the same isolate.
 
 import type { KnownQuorum } from "../../src/controller/node/part-event.ts";
 
@@ -16,8 +16,9 @@ export function knownQuorum(): KnownQuorum {
 }
 
 /**
- * A controller that makes room in a full database has a log, but has not read its voters. The
- * endpoints from before its restart then apply, so that its gateway still reaches the leader.
+ * Fills in the last known endpoints if the controller cannot tell them right now. That happens
+ * while it frees space in a full database: it has a log, but has not read the voters from it. With
+ * the endpoints from before its restart, its gateway can still reach the leader.
  */
 export function withLastEndpoints(quorum: KnownQuorum): KnownQuorum {
   const isLogClosed = !quorum.isEmpty && quorum.logEnd === undefined;
@@ -25,7 +26,7 @@ export function withLastEndpoints(quorum: KnownQuorum): KnownQuorum {
   return { ...quorum, endpoints: known.endpoints };
 }
 
-/** In ascending order. */
+/** The IDs of all known controllers, including `ownId`, in ascending order. */
 export function knownControllers(ownId: number): readonly number[] {
   return [...new Set([ownId, ...known.endpoints.keys()])].sort((a, b) => a - b);
 }

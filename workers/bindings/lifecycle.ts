@@ -12,11 +12,14 @@ export type LifecycleRequest =
       readonly region?: string | undefined;
     }
   /**
-   * Deletes the storage of a controller that is no voter. It then answers every call with `view`.
+   * Deletes the storage of a controller that is not a voter. From then on, the object answers every
+   * call with `view`, which points the caller to the voters.
    */
   | {
       readonly kind: "delete";
-      /** The directory that the sender has removed or rejected, if it knows that. */
+      /**
+       * The directory ID that the sender has removed from the voters or failed to add, if known.
+       */
       readonly directoryId?: Uuid | undefined;
       readonly view: VoterView | undefined;
     };
@@ -36,13 +39,14 @@ export type LifecycleReply =
   | { readonly kind: "refused"; readonly message: string };
 
 /**
- * Begins the reason of an abort that is no failure. Only an abort ends all sockets, timers and
- * calls of an object, and the runtime reports each abort as an uncaught error.
+ * The prefix for the reason of an intentional abort. Aborting is the only way to end all of an
+ * object's sockets, timers and calls, but the runtime logs every abort as an uncaught error. The
+ * prefix tells readers of the log that nothing has failed.
  */
 export const EXPECTED_RESTART = "Expected restart";
 
 /**
- * Longer than a gateway tries to add the directory that it has got from "create". It must not be
- * deleted meanwhile.
+ * How long a controller is protected from deletion by other requests after "create". This is longer
+ * than a gateway spends trying to add it to the voters.
  */
 export const HOLD_MS = 10_000;

@@ -1,5 +1,6 @@
-// The ids of the first voters of a deployment, and where Cloudflare creates the Durable Objects. An
-// object stays where it was created; without a hint that is near its first caller.
+// Reads the IDs and regions of a deployment's initial voters from the variables in wrangler.toml.
+// The regions become location hints, which tell Cloudflare where to create each Durable Object.
+// Without a hint, an object is created near its first caller. Either way, it then stays there.
 
 import { controllerConfig } from "../../src/controller/config/controller-config.ts";
 import { type Env, isControllerId } from "./env.ts";
@@ -38,19 +39,19 @@ export function defaultControllerIds(count = DEFAULT_COUNT): number[] {
   return Array.from({ length: count }, (_, index) => FIRST_CONTROLLER_ID + index);
 }
 
-/** The ids in the order of the text; null unless it is an `ID_LIST`. */
+/** Parses a list such as "1,2,3", keeping its order. Returns null unless it matches `ID_LIST`. */
 export function parseControllerIds(text: string): number[] | null {
   const ids = text.split(",").map((item) => (/^\s*\d+\s*$/.test(item) ? Number(item) : Number.NaN));
   const isDistinct = new Set(ids).size === ids.length;
   return isDistinct && ids.length <= MAX_CONTROLLERS && ids.every(isControllerId) ? ids : null;
 }
 
-/** The ids of the first voters of a deployment, ascending. None if CONTROLLER_IDS is invalid. */
+/** The IDs of the initial voters, in ascending order. Empty if CONTROLLER_IDS is invalid. */
 export function controllerIds(vars: DeploymentVars): number[] {
   return listedIds(vars).sort((a, b) => a - b);
 }
 
-/** In the order of CONTROLLER_LOCATIONS. */
+/** The IDs of the initial voters in their configured order, which matches CONTROLLER_LOCATIONS. */
 export function listedIds({ CONTROLLER_IDS, CONTROLLER_COUNT }: DeploymentVars): number[] {
   if (CONTROLLER_IDS !== undefined) return parseControllerIds(String(CONTROLLER_IDS)) ?? [];
   const count = Number(CONTROLLER_COUNT);
@@ -62,8 +63,9 @@ function isCount(count: number): boolean {
 }
 
 /**
- * The first voter whose default region a controller has. Later ids take the regions in turn: with
- * 3000, 3001 and 3002, controller 3003 has that of 3000.
+ * Returns the initial voter whose region a controller gets by default. Added controllers take the
+ * regions in turn: with the initial voters 3000, 3001 and 3002, controller 3003 is placed like
+ * 3000.
  */
 function homeOf(vars: DeploymentVars, controllerId: number): number {
   const ids = controllerIds(vars);
@@ -72,8 +74,8 @@ function homeOf(vars: DeploymentVars, controllerId: number): number {
 }
 
 /**
- * Ignores an invalid hint: no cluster is created with one, and an existing cluster must not fail
- * because of it.
+ * Returns a controller's location hint: `region` if given, and otherwise its default. An invalid
+ * hint is ignored here, so that it cannot break an existing cluster. Creating a cluster rejects it.
  */
 export function placementOf(
   vars: DeploymentVars,
@@ -86,15 +88,15 @@ export function placementOf(
 }
 
 /**
- * The options of every stub. Any call can create an object, so each has a placement. Callers retry
- * themselves, or turn to another object: the platform's five attempts would multiply their calls,
- * and hide a failure.
+ * The options for every stub. They always include the location hint, because any call can create
+ * the object. The platform's retries are turned off, because our callers retry or move on to
+ * another controller themselves. Its five attempts would multiply their calls and hide failures.
  */
 export function stubOptions(vars: DeploymentVars, controllerId: number, region?: string) {
   return { ...placementOf(vars, controllerId, region), retry: { maxRetries: 0 } };
 }
 
-/** The error message for variables with which no cluster must be created; null for valid ones. */
+/** Validates the variables before a cluster is created. Returns an error message, or null. */
 export function deploymentProblem(vars: DeploymentVars): string | null {
   if (!isCount(Number(vars.CONTROLLER_COUNT ?? DEFAULT_COUNT))) {
     return `Invalid CONTROLLER_COUNT=${vars.CONTROLLER_COUNT}: expected 1 to ${MAX_CONTROLLERS}, usually 1, 3 or 5`;

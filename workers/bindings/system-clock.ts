@@ -1,7 +1,9 @@
-// Detects that the system clock was set back. workerd has no clock for elapsed time. Inside a
-// Durable Object, `Date.now()` then stands still and timers wait until the system clock has caught
-// up. Other requests see the real time, and in workerd they share this module with the objects, so
-// they can measure the standstill without waking one.
+// Detects that the system clock was set back (docs/internals/clocks.md). When that happens,
+// `Date.now()` stands still inside a Durable Object, and its timers wait until the system clock has
+// caught up. workerd has no monotonic clock that we could use instead.
+//
+// Requests outside an object do see the real time, and they share this module with the objects.
+// They can therefore compare it with the highest time seen so far, without waking an object.
 
 /** The path at which a local host reports `clockSetBackMs` to `quorate start`. */
 export const CLOCK_PATH = "/.quorate/clock";

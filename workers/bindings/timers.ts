@@ -6,8 +6,9 @@ export interface Timers {
   /** The system clock. It jumps when it is set, and after a pause of the process. */
   nowMs(): number;
   /**
-   * Calls `run` once after `delayMs`, rounded up: on Cloudflare the clock advances by exactly the
-   * delay, and a fraction would count as none. Returns a function that cancels the timer.
+   * Calls `run` once after `delayMs`, and returns a function that cancels the timer. The delay is
+   * rounded up, because Cloudflare would drop a fraction of a millisecond, and its clock advances
+   * only by the delay.
    */
   after(delayMs: number, run: () => void): () => void;
 }

@@ -1,6 +1,7 @@
-// The voters of a hosted quorum as this isolate knows them. Each controller adds the voters of its
-// log to its replies, and the object of a removed one names its successors. The ids in the bindings
-// are only where the search begins.
+// Tracks the current voters of each cluster on Cloudflare or under `quorate start`. The bindings
+// name only the initial voters, and voters can be added and removed later. Each controller
+// therefore attaches its view of the voters to its replies, as does the object of a removed
+// controller. The isolate keeps the newest view that it has seen.
 
 import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 import type { KnownQuorum } from "../../src/controller/node/part-event.ts";
@@ -11,7 +12,7 @@ export interface VoterView {
   /** The voters and the leader, by ascending id. */
   readonly endpoints: readonly ControllerEndpoint[];
   /**
-   * The end of the log that has these voters. As in an election, the longer log is the newer one.
+   * The end of the log that these voters come from. Views are compared as logs are in an election.
    */
   readonly logEnd: EpochEnd;
 }
@@ -25,18 +26,18 @@ type Known = { readonly view: VoterView; readonly ids: readonly number[] };
 /** The part of `Env` that identifies the cluster. */
 type Scope = { readonly CLUSTER?: { readonly record: Pick<ClusterRecord, "voters"> | null } };
 
-/** By the scope of each cluster, so that a view ends with the bindings that use it. */
+/** Keyed by each cluster's `env.CLUSTER`, so that a view is freed together with those bindings. */
 const newest = new WeakMap<object, Known>();
 const ONLY_CLUSTER = {};
 
-/** Undefined for a controller without records. */
+/** Builds a controller's view of the voters. Returns undefined if its log is empty or not open. */
 export function viewOf({ endpoints, logEnd }: KnownQuorum): VoterView | undefined {
   if (logEnd === undefined || logEnd.endOffset === 0) return undefined;
   const listed = [...endpoints].map(([id, { host, port }]) => ({ id, host, port }));
   return { endpoints: listed.sort((a, b) => a.id - b.id), logEnd };
 }
 
-/** Ignores a view that is older than the known one. */
+/** Remembers `view` for the cluster, unless a newer view is already known. */
 export function learnVoters(view: VoterView | undefined, env: Scope): void {
   if (view === undefined) return;
   const known = newestView(env);
@@ -53,8 +54,8 @@ export function newestVoterIds(env: Scope): readonly number[] | undefined {
 }
 
 /**
- * Until a controller has replied, the voters are those that the registry has stored, if they have
- * ever changed.
+ * Returns the newest view. Until a controller has replied, it falls back on the voters in the
+ * registry's record, which lists them only if they have ever changed.
  */
 function knownOf({ CLUSTER: cluster }: Scope): Known | undefined {
   const known = newest.get(cluster ?? ONLY_CLUSTER);

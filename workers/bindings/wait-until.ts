@@ -4,7 +4,8 @@
 
 interface ExecutionContext {
   /**
-   * Set by the Worker when it starts. Null in tests, where no request ends the work that it began.
+   * Set by `workers/index.ts`, or by the host when the gateway runs in Node. Unit tests leave it
+   * null, because nothing cancels their work at the end of a request.
    */
   waitUntil: ((work: Promise<unknown>) => void) | null;
 }

@@ -17,11 +17,11 @@ export type QuorateEnv = {
    * required. At least 32 characters.
    */
   BOOTSTRAP_TOKEN?: string;
-  /** The number of the first voters. Default: 3. */
+  /** The number of initial voters. Default: 3. */
   CONTROLLER_COUNT?: string;
   /**
-   * Their node ids, separated by commas. Replaces CONTROLLER_COUNT, which stands for the IDs from
-   * 3000 upwards.
+   * The node IDs of the initial voters, separated by commas. Overrides CONTROLLER_COUNT, which
+   * numbers them from 3000.
    */
   CONTROLLER_IDS?: string;
   /** Cloudflare's location hints in the order of the controller ids, separated by commas. */

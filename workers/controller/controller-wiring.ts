@@ -48,8 +48,9 @@ export interface RunningController {
 }
 
 /**
- * Opens the node, but sends it no event. A part refers to a later one only in a callback, which no
- * constructor calls. For `isStorageComplete`, see `NodeOptions`.
+ * Creates the node and the parts around it, but does not send it any event yet. Some parts depend
+ * on each other, so they get callbacks that refer to constants declared further down. That is safe
+ * because no constructor calls them. For `isStorageComplete`, see `NodeOptions`.
  */
 export function wireController(
   context: ControllerContext,

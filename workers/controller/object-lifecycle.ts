@@ -1,6 +1,11 @@
-// Creates, starts and deletes the controller in a Durable Object. A deleted one keeps a tombstone
-// with the voters at that time: it leads gateways to them, and keeps the object from being
-// formatted by anything but a new request to add its id.
+// Creates, starts and deletes the controller inside a Durable Object. Normally `ControllerObject`
+// just calls `ensureRunning`, which starts the controller on first use, or wakes it if it is
+// parked.
+//
+// The rest of this file serves voter changes on Cloudflare. The gateway sends "create" to format a
+// new controller before adding it, and "delete" to erase a controller after removing it. A deleted
+// controller leaves a tombstone that lists the voters at that time. The tombstone points gateways
+// to those voters, and keeps the object stopped until a new "create" request arrives.
 
 import type { Uuid } from "../../src/base/uuid.ts";
 import type { ControllerStatus } from "../../src/controller/call-data/controller-status.ts";
@@ -38,8 +43,8 @@ type State =
 const TOMBSTONE_KEY = "tombstone";
 const REGION_KEY = "region";
 /**
- * The time after which a gateway would give up a call that came with the wake. Later calls have
- * enough time of their own.
+ * How long after a wake our replies tell the gateway to keep retrying for longer. It equals the
+ * gateway's normal retry time. Calls that arrive later do not need the extension.
  */
 const WAKING_MS = 5000;
 
@@ -68,8 +73,8 @@ export class ObjectLifecycle {
   }
 
   /**
-   * Starts or wakes the controller unless it runs. Returns null for a deleted one. The constructor
-   * does not call this, so that a controller that cannot start can still be deleted.
+   * Starts or wakes the controller if it is not running. Returns null if it was deleted. The
+   * constructor does not call this, so that a controller that cannot start can still be deleted.
    */
   ensureRunning(): RunningController | null {
     switch (this.#state.kind) {
@@ -90,7 +95,10 @@ export class ObjectLifecycle {
     return Date.now() - this.#wokenMs < WAKING_MS;
   }
 
-  /** The replies of a parked controller; null if it has to handle the calls as a running one. */
+  /**
+   * Answers calls without waking a parked controller. Returns null if it has to be running for
+   * them.
+   */
   parkedReplies(requests: readonly ApiRequest[]): Promise<GatewayReply[] | null> {
     return this.#parked.replies(requests);
   }
@@ -105,7 +113,10 @@ export class ObjectLifecycle {
     return request.kind === "create" ? this.#create(request) : this.#delete(request);
   }
 
-  /** Completes a removal whose request was interrupted, or came from Kafka's tool. */
+  /**
+   * Deletes this controller if it has been removed from the voters. Normally the gateway does that,
+   * but its request may have been interrupted, or the removal may have come from Kafka's own tool.
+   */
   async deleteIfRemoved(controller: RunningController): Promise<void> {
     const { view } = controller.voters;
     if (view === undefined || hostOf(this.#env).kind === "machine") return;
@@ -145,7 +156,8 @@ export class ObjectLifecycle {
       this.#state = { kind: "stopped" };
     }
     const controller = this.#state.kind === "running" ? this.#state.controller : this.#start();
-    // A controller that is formatted or recovers refuses this.
+    // A controller that is already formatted, or is recovering, refuses to be formatted. We ignore
+    // the reply, because the status tells us whether the controller is ready to join.
     await controller.calls.api({ kind: "format", document });
     const { document: own, isRemoved } = await statusOf(controller);
     if (own?.node === undefined || own.joining === undefined || isRemoved)
@@ -155,7 +167,10 @@ export class ObjectLifecycle {
     return { kind: "joining", directoryId, host: own.joining.host, port: own.joining.port };
   }
 
-  /** Aborts a controller that runs, so its sender has to repeat the request. */
+  /**
+   * Erases the storage and leaves a tombstone. If the controller is running, this aborts the
+   * object, so the call fails and the sender has to retry it to get a reply.
+   */
   async #delete({ directoryId, view }: RequestOf<"delete">): Promise<LifecycleReply> {
     if (this.#state.kind === "deleted") return { kind: "deleted", hadStorage: false };
     const hold = this.#hold;
@@ -192,7 +207,7 @@ export class ObjectLifecycle {
     try {
       return this.#ctx.storage.kv.get<T>(key);
     } catch {
-      // The runtime reports a damaged database.
+      // The database may be damaged. Starting the controller will run into that and report it.
       return undefined;
     }
   }

@@ -1,4 +1,5 @@
-// The record of its cluster that a Durable Object stores, so that it starts without the registry.
+// Each Durable Object keeps a copy of its cluster's record from the registry. It can therefore
+// start with the right settings even while the registry is down.
 
 import { clusterEnv } from "../bindings/cluster-env.ts";
 import { type ClusterRecord, RECORD_KEY } from "../bindings/cluster-record.ts";
@@ -9,20 +10,22 @@ import { forgetHostFaults } from "../bindings/host-faults.ts";
 import { EXPECTED_RESTART } from "../bindings/lifecycle.ts";
 
 /**
- * The bindings of the object's controller. Null if it must not run: its cluster is deleted, or the
- * registry has not created it.
+ * Returns the `env` for this object's controller. Returns null if the controller must not run,
+ * because its cluster is deleted or the registry has never sent it a record.
  */
 export function objectEnv(ctx: DurableObjectState, env: Env): Env | null {
-  // Local hosts have one cluster, and their runtime must be the first to read a database that may
-  // be damaged.
+  // A local host has only one cluster, so there is no record. Do not even look for one: the
+  // database may be damaged, and the controller must be the first to read it so that it reports the
+  // damage.
   if (!isCloudflare(env)) return env;
   const record = ctx.storage.kv.get<ClusterRecord>(RECORD_KEY);
   return record?.state === "active" ? clusterEnv(env, record) : null;
 }
 
 /**
- * Stores a newer record, or deletes the storage for a purged one. Aborts a controller that
- * `hasStarted` with other properties or must stop, so the sender has to repeat the call.
+ * Stores the record if it is newer than ours, or erases the storage if the cluster was purged. If
+ * the controller `hasStarted`, and its properties have changed or its cluster is no longer active,
+ * this aborts the object. The call then fails, and the registry has to retry it.
  */
 export async function storeRecord(
   ctx: DurableObjectState,

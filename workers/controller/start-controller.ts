@@ -11,9 +11,11 @@ import { writeProbe } from "./platform/durable-sql.ts";
 import { controllerLog, errorText, logLine } from "./platform/log.ts";
 
 /**
- * A restart begins with a write. If the disk accepts none, every call to the controller fails with
- * the error of the disk. Otherwise the controller would reply to each call, and fail only at its
- * next record.
+ * Starts the controller in this object, or aborts the object if that fails.
+ *
+ * A restart begins with a test write. If the disk is still broken, every call to the controller
+ * then fails with the disk's error. Without that write, the controller would look healthy until it
+ * had to store its next record.
  */
 export function startController(
   ctx: DurableObjectState,

@@ -1,4 +1,5 @@
-// Creates the node of a controller on the database of its object, with what the host knows.
+// Creates a controller's node on its object's database. It also passes on what the host knows about
+// that database, such as damage found before the restart.
 
 import type { ControllerNode, NodeFactory } from "../../src/controller/node/node-event.ts";
 import type { NodeOptions } from "../../src/controller/node/part-event.ts";
@@ -7,7 +8,7 @@ import type { ControllerContext } from "./platform/controller-context.ts";
 import { durableSql } from "./platform/durable-sql.ts";
 import { MAX_DATABASE_BYTES } from "./platform/sql-limits.ts";
 
-/** The options that the node shares with other parts of the controller, or with its start. */
+/** The node's options that `wireController` supplies. */
 type SharedOptions = Pick<
   NodeOptions,
   "nowMs" | "properties" | "isolateMemory" | "observerChunkBytes" | "isStorageComplete"

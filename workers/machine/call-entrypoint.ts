@@ -1,5 +1,6 @@
-// What the gateway of `quorate controller` asks of the process with the controller, through a
-// private socket.
+// Under `quorate controller`, the gateway runs in Node and the controller in workerd. This entry
+// point receives the gateway's calls on a private socket, and passes each to the local controller
+// or relays it to another machine. The gateway's side is `controller-link.ts`.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
 import type {
@@ -19,7 +20,8 @@ import { KafkaTransport } from "./kafka-transport.ts";
 
 export class CallEntrypoint extends WorkerEntrypoint<Env> {
   /**
-   * Accepts the WebSocket of the gateway. A request for each call would cost more than most reads.
+   * Accepts the gateway's WebSocket, which carries all its calls. A separate HTTP request per call
+   * would cost more than most reads do.
    */
   override fetch(): Response {
     const { 0: client, 1: server } = new WebSocketPair();
@@ -43,21 +45,21 @@ async function execute(env: Env, processCall: ProcessCall | null): Promise<Uint8
   const { controllerId, call } = processCall;
   const stub = controllerStub(env, controllerId);
   if (stub === null) return encodeReply(await relay(env, controllerId, call));
-  // The gateway replaces no hash by a secret in a call for its own controller.
+  // The cast is safe: the gateway applies `withSecret` only to calls for other machines.
   const own = call as RelayedCall;
   const reply = await (own.method === "api" ? stub.api(own.request) : stub.reads(own.requests));
   return encodeReply(reply);
 }
 
 /**
- * Calls a controller on another machine over the connections of the local one, because those of a
- * request end with it.
+ * Calls a controller on another machine. We borrow the local controller's connections, because a
+ * connection opened here would be closed when this request ends.
  */
 async function relay(env: Env, controllerId: number, call: SentCall): Promise<RelayedReply> {
   const { controllerId: ownId, dialer } = machineOf(env);
   if (!hostFaultsOf(ownId).isFailing) return localController(env, ownId).relay(controllerId, call);
-  // A connection for each call is slow, but keeps the API available beside a controller with a full
-  // or damaged disk.
+  // The local controller is failing, perhaps with a full or damaged disk. Opening a connection for
+  // each call is slow, but keeps this machine's HTTP API available.
   const transport = new KafkaTransport({ dialer, ownId, quorum: knownQuorum, log: () => {} });
   try {
     return await transport.relay(controllerId, call);

@@ -7,7 +7,7 @@ import type { ConnectPeers } from "../controller/peers/peer-transport.ts";
 import { KafkaTransport } from "./kafka-transport.ts";
 import { RelayedCalls } from "./relayed-calls.ts";
 
-/** The same connections carry the calls of gateways to the leader, in both directions. */
+/** Creates the connections. Besides Raft's messages, they carry the calls that gateways relay. */
 export const dialPeers: ConnectPeers = (env, { quorum, onEvent, log, controller, write }) => {
   const host = machineOf(env);
   const transport = new KafkaTransport({

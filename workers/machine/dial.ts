@@ -1,12 +1,13 @@
-// The headers (`stream-header.ts`) with which the Worker opens a connection through its host
-// (`host/network/dialer`). Each side sends one. After a success, the connection carries the bytes
-// of the other controller.
+// A self-hosted Worker has no network access, so it asks the dialer in its Node process
+// (`host/network/dialer`) to connect to other controllers. The Worker sends a `DialRequest` and
+// gets a `DialResult`, both encoded by `stream-header.ts`. After a success, the same connection
+// carries the bytes to and from the other controller.
 
 import { CONTROLLER_SOFTWARE_NAME } from "../../src/protocol/controller-call.ts";
 
 /**
- * The first request on a connection to another controller. Every KRaft controller has its version,
- * the first with a software name.
+ * The first request on a connection to another controller. Version 3 is the first to include the
+ * software name, and every KRaft controller supports it.
  */
 export const API_VERSIONS_REQUEST = {
   api: "apiVersions",
@@ -20,11 +21,11 @@ export interface DialRequest {
   /** The controller that is expected there; absent for a bootstrap server. */
   readonly nodeId?: number | undefined;
   /**
-   * Counts the connections to a bootstrap server. If its name has several addresses, each turn
-   * begins with the next one.
+   * Counts the connections to a bootstrap server. If its name resolves to several addresses, the
+   * dialer uses this count to start with a different address each time.
    */
   readonly turn?: number | undefined;
-  /** With true, the connection fails if the address of its turn does not accept it. */
+  /** If true, the dialer tries only the address that `turn` selects. */
   readonly isExact?: boolean | undefined;
 }
 
@@ -69,8 +70,9 @@ export class PeerFailure extends Error {
 }
 
 /**
- * Whether only an operator can end the failure, so that requests need not repeat the handshakes.
- * After any other failure the peer may just have started, and may already lead.
+ * Whether the failure will last until an operator acts, so that reconnecting for each request is
+ * pointless. After any other failure, the peer may have just started, and may already be the
+ * leader.
  */
 export function isLasting({ cause }: PeerFailure): boolean {
   return cause !== "unreachable" && cause !== "handshake-failed";

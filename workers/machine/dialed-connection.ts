@@ -1,6 +1,6 @@
-// One Kafka connection to another controller, through the dialer of the host. It assigns the
-// correlation ids and matches the responses by them, because those of ControllerCall arrive in any
-// order.
+// One Kafka connection to another controller, opened through the host's dialer. It assigns
+// correlation IDs and uses them to match responses to requests, because ControllerCall responses
+// can arrive in any order.
 
 import { copyOf } from "../../src/base/byte-slab.ts";
 import { SIZE } from "../../src/limits/limits.ts";
@@ -30,7 +30,7 @@ export class DialedConnection {
    * Resolves when requests can be sent. Rejects with a PeerFailure, or with the reason of `close`.
    */
   readonly opened: Promise<void>;
-  /** Set to zero by each received byte, and increased by the owner. */
+  /** Seconds of silence. `PeerChannel` counts them, and any received byte resets the count. */
   silentTicks = 0;
   readonly #socket: Socket;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
@@ -91,8 +91,9 @@ export class DialedConnection {
   close(error: Error): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    // Alone, `socket.close` waits for pending writes, which a silent peer never accepts. After
-    // `writer.abort` it leaves the socket open until a garbage collection.
+    // Close the writer first. On its own, `socket.close` waits for pending writes, which a silent
+    // peer never accepts. And `writer.abort` would leave the socket open until a garbage
+    // collection.
     this.#writer.close().catch(() => undefined);
     this.#socket.close().catch(() => undefined);
     this.#opening.reject(error);

@@ -1,5 +1,6 @@
-// What a local host asks of one of its processes. Only the host can reach this entry point, through
-// a private socket.
+// The entry point through which `quorate controller` manages its workerd process. It starts the
+// controller, reads its status, checks the clock, and asks for a handover before a shutdown. Only
+// the host can reach it, through a private socket.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
 import type { ControllerStatus } from "../../src/controller/call-data/controller-status.ts";
@@ -22,8 +23,8 @@ const POLL_MS = 10;
 
 export class HostEntrypoint extends WorkerEntrypoint<Env> {
   /**
-   * Any other path starts the controller, and responds when what it has written at its start is on
-   * disk.
+   * Serves `CLOCK_PATH`, `STATUS_PATH` and `RESIGN_PATH`. Any other path starts the controller, and
+   * responds once its initial writes are on disk.
    */
   override async fetch(request: Request): Promise<Response> {
     const { pathname } = new URL(request.url);
@@ -34,7 +35,7 @@ export class HostEntrypoint extends WorkerEntrypoint<Env> {
     try {
       if (pathname === STATUS_PATH)
         return Response.json({ ...(await this.#status()), document: null });
-      // The host completes the body when it stops.
+      // The host can open a request in advance, and finishes the body only when it shuts down.
       await request.text();
       await (pathname === RESIGN_PATH ? this.#handOver() : this.#status());
       return new Response(null, { status: 204 });
@@ -44,8 +45,9 @@ export class HostEntrypoint extends WorkerEntrypoint<Env> {
   }
 
   /**
-   * An object that aborts before its first alarm starts again only with a call, and no voter calls
-   * an observer or a clone.
+   * Uses the host's regular clock check to restart an aborted controller. An object that aborts
+   * before it has set an alarm restarts only when it is called, and the voters never call an
+   * observer or a clone.
    */
   #restartIfAborted(): void {
     if (!hostFaultsOf(machineOf(this.env).controllerId).isFailing) return;
@@ -53,7 +55,8 @@ export class HostEntrypoint extends WorkerEntrypoint<Env> {
   }
 
   /**
-   * The successor may need the vote of this controller, so the process must run until there is one.
+   * Resigns, and waits for a new leader. The process must keep running until then, because the
+   * successor may need this controller's vote.
    */
   async #handOver(): Promise<void> {
     const { role, controllerId, voters } = await this.#status();

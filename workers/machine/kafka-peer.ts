@@ -1,4 +1,6 @@
-// The Kafka connections to one other controller, and the log lines about their failures.
+// The three Kafka connections to one other controller. `KafkaTransport` keeps a `KafkaPeer` for
+// each controller that it talks to. This class opens the connections, checks who has answered
+// (`peer-identification.ts`), and logs each cause of failure once.
 
 import type { RestoreOrigin } from "../../src/controller/call-data/restore.ts";
 import { clipped, type LogFields } from "../../src/controller/engine/reporting/event-lines.ts";
@@ -31,8 +33,7 @@ export interface PeerOptions {
   /** Called for each new connection to a controller with a known id, before it carries a call. */
   onSoftware?(id: number, software: PeerSoftware): void;
   /**
-   * Called for each attempt that fails until an operator acts, and with null for each new
-   * connection.
+   * Called after each failed attempt whose cause needs an operator, and with null after a success.
    */
   onProblem?(id: number, problem: PeerProblem | null): void;
   log(event: string, fields: LogFields): void;
@@ -41,7 +42,10 @@ export interface PeerOptions {
 /** As many as a controller accepts from all gateways. */
 const MAX_PENDING_GATEWAY_CALLS = 4096;
 const IDENTIFY_TIMEOUT_MS = 10_000;
-/** A peer that starts can refuse connections until it has loaded its credentials and ACLs. */
+/**
+ * We report a refusal only after this many seconds, because a starting peer can refuse connections
+ * until it has loaded its credentials and ACLs.
+ */
 const MIN_REFUSED_TICKS = 5;
 
 export class KafkaPeer {
@@ -54,8 +58,8 @@ export class KafkaPeer {
   readonly #id: number;
   readonly #options: PeerOptions;
   /**
-   * The causes that were logged since the last success. A bootstrap server keeps them: its
-   * addresses can fail and work in turn.
+   * The causes logged since the last success. For a bootstrap server we never clear them, because
+   * its addresses may alternate between failing and working.
    */
   readonly #loggedCauses = new Set<PeerFailure["cause"]>();
   #isFailureLogged = false;
@@ -85,10 +89,7 @@ export class KafkaPeer {
     };
   }
 
-  /**
-   * Its address can stand for several controllers: a name with several addresses, or a load
-   * balancer.
-   */
+  /** A bootstrap address can lead to several controllers, through DNS or a load balancer. */
   get isBootstrapServer(): boolean {
     return this.#id <= FIRST_BOOTSTRAP_ID;
   }
@@ -109,8 +110,8 @@ export class KafkaPeer {
   }
 
   /**
-   * Opens the missing connections, so that an election waits for no handshake. After a failure it
-   * tries only one.
+   * Opens any missing connections, so that an election does not have to wait for a handshake. While
+   * the peer is failing, we try only one connection at a time.
    */
   warm(): void {
     for (const channel of Object.values(this.channels)) {
@@ -143,7 +144,7 @@ export class KafkaPeer {
       const failure = refusal === null ? null : new PeerFailure("not-authorized", refusal);
       const software = softwareOf(connection);
       this.isApache = software !== "quorate";
-      // The controllers of a followed cluster are not its voters.
+      // `quorate follow` is not part of the quorum, so it does not track what the voters run.
       if (nodeId !== undefined && !this.#options.quorum().isReadReplica)
         this.#options.onSoftware?.(nodeId, software);
       // An observer may fetch without the rights of a voter.
@@ -165,8 +166,8 @@ export class KafkaPeer {
     try {
       await identify(connection, () => this.#expectation());
     } catch (error) {
-      // An empty peer has joined another generation. After other errors the connection closes
-      // itself.
+      // A conflict means that a peer that was empty has since joined another generation. After
+      // other errors, the connection closes itself.
       if (error instanceof ConflictFailure) connection.close(error);
     }
   }
@@ -186,7 +187,8 @@ export class KafkaPeer {
     if (failure instanceof ConflictFailure) this.#report(failure.nodeId, failure.conflict);
     else if (isLasting(failure) && this.#ticks >= this.#failing.tick + MIN_REFUSED_TICKS)
       this.#report(this.#id, { kind: "refused", reason: `${cause}, ${clipped(message)}` });
-    // A peer that starts or stops also breaks off handshakes, and the advice would mislead.
+    // A peer that is starting or stopping also breaks off handshakes. Wait two ticks before
+    // logging, or the advice about the security protocol would mislead.
     if (cause === "handshake-failed" && this.#ticks < this.#failing.tick + 2) return;
     if (this.#loggedCauses.has(cause)) return;
     this.#loggedCauses.add(cause);
@@ -195,7 +197,7 @@ export class KafkaPeer {
   }
 
   #report(id: number, problem: PeerProblem | null): void {
-    // An address that a client has named is no part of the quorum.
+    // The ID -1 marks an address that a client has named, which is not part of the quorum.
     if (!this.#isClosed && this.#id !== -1 && id >= 0) this.#options.onProblem?.(id, problem);
   }
 

@@ -1,5 +1,7 @@
-// Reaches the other controllers on their controller listeners, as an Apache controller does
-// (docs/internals/transport.md).
+// The transport between self-hosted controllers. Like an Apache controller, it sends Kafka requests
+// to the others' controller listeners (docs/internals/transport.md). It keeps a `KafkaPeer` for
+// each of them, and chooses the right connection for each request. A tick every second opens
+// missing connections and closes unused ones.
 
 import { attempt } from "../../src/base/malformed-error.ts";
 import type { RestoreOrigin } from "../../src/controller/call-data/restore.ts";
@@ -80,8 +82,8 @@ export class KafkaTransport implements PeerTransport {
     const send = (connection: DialedConnection): void => {
       if (apiKeyOf(bytes) < 0) this.#sendOwn(connection, "peer", bytes, resolvers);
       else sendRaft(connection, bytes, resolvers);
-      // A further request means that this one has not led to the leader. A new connection may reach
-      // another controller.
+      // If we ask a bootstrap server again, this request did not lead us to the leader. Use a new
+      // connection next time, which may reach another controller.
       if (peer.isBootstrapServer) channel.retire();
     };
     if (!channel.isOpen) this.#delayed.add(call);
@@ -92,10 +94,11 @@ export class KafkaTransport implements PeerTransport {
     const peer = this.#peers.get(keyOf(call.voterId, call.endpoint));
     if (peer === undefined) return;
     const error = new Error("a request timed out");
-    // If handshakes take nearly as long as the timeout, closing their connection would repeat this
-    // forever.
+    // A call that had to wait for its connection does not prove that the connection is bad. If
+    // handshakes take nearly as long as the timeout, closing it would make every retry time out
+    // too.
     if (this.#delayed.has(call)) channelOf(peer, call).rejectWaiting(error);
-    // The other connections take the same route.
+    // Otherwise reset all connections to the peer, because they take the same network path.
     else for (const channel of Object.values(peer.channels)) channel.reset(error);
   }
 
@@ -115,7 +118,8 @@ export class KafkaTransport implements PeerTransport {
       return decodeReply(call.method, reply);
     } catch (error) {
       if (error === NO_GATEWAY && call.method === "api") return { ...NOT_EXECUTED, isApache: true };
-      // A mixed quorum refuses the repetition of a change whose outcome is unknown.
+      // Tell the gateway that the change was definitely not executed. A mixed quorum would refuse
+      // the retry if the outcome were unknown.
       if (!isSent && isChange(call)) return NOT_EXECUTED;
       throw error;
     }
@@ -130,7 +134,8 @@ export class KafkaTransport implements PeerTransport {
     const endpoint = this.#options.quorum().endpoints.get(controllerId) ?? null;
     const { channels, isApache } = this.#peer(controllerId, endpoint);
     const { gateway } = channels;
-    // The gateway would wait for a connection that cannot carry its call. The next tick opens one.
+    // Do not make the gateway wait for a connection to an Apache controller, which could not serve
+    // the call anyway. The next tick reconnects.
     if (isApache && !gateway.isOpen) throw new Error("the Apache controller does not respond");
     return new Promise((resolve, reject) => {
       const send = (connection: DialedConnection): void => {
@@ -152,12 +157,16 @@ export class KafkaTransport implements PeerTransport {
     const onOrigin = (origin: RestoreOrigin): void => this.#join(origin, key);
     const peer = new KafkaPeer(id, endpoint, { ...this.#options, onOrigin });
     this.#peers.set(key, peer);
-    // Later, because its calls must not fail while the node's effects are performed.
+    // Close the old peer later. Its calls must not fail while the node's effects are being
+    // performed.
     if (known !== undefined) queueMicrotask(() => known.close("the endpoint has changed"));
     return peer;
   }
 
-  /** The connections to the other peers may lead to former voters. */
+  /**
+   * Joins a newer generation, and closes the connections to all other peers, which may be former
+   * voters.
+   */
   #join(origin: RestoreOrigin, peerKey: number | string): void {
     this.#options.onOrigin?.(origin);
     for (const [key, peer] of [...this.#peers]) {
@@ -217,7 +226,8 @@ function apiKeyOf(request: Uint8Array): number {
 
 function channelOf({ channels, isRefusing }: KafkaPeer, call: PeerCall): PeerChannel {
   const { bytes: request, isImmediate = false } = call;
-  // An observer that recovers needs the reports of the voters.
+  // A peer that denies us a voter's rights leaves only the fetch connection open. Use that, because
+  // a recovering observer needs the voters' reports.
   if (isRefusing && isPeerMessage(request)) return channels.fetch;
   if (isImmediate) return channels.control;
   const apiKey = apiKeyOf(request);

@@ -1,4 +1,6 @@
-// One of the connections to a peer, through all its replacements. Requests wait while it is opened.
+// A channel keeps one connection to a peer available, and replaces it when it breaks, falls silent
+// or nears the end of its SASL session. Requests wait while a connection is being opened.
+// `KafkaPeer` has three channels, and calls `tick` every second, so the times below are in seconds.
 
 import { asError } from "../controller/peers/peer-transport.ts";
 import { isLasting, type PeerFailure } from "./dial.ts";
@@ -16,37 +18,37 @@ export interface ChannelOptions {
   /** Sends a request that the peer answers at once. */
   probe(connection: DialedConnection): void;
   readonly maxPending: number;
-  /** Whether each request has a timeout. Only an idle connection then needs probes. */
+  /**
+   * Whether every request has its own timeout. If so, we probe the connection only while it is
+   * idle.
+   */
   readonly hasTimeouts: boolean;
 }
 
 /**
- * A silent connection gets a probe, which also keeps it open at firewalls and beyond
- * connections.max.idle.ms.
+ * We probe a connection after this much silence. That also keeps firewalls and
+ * connections.max.idle.ms from closing it.
  */
 const PROBE_TICKS = 2;
 /** A connection that stays silent after its probe is closed. */
 const MAX_SILENT_TICKS = 7;
 /**
- * Longer than a leader lets a fetch wait, and than an idle connection waits for the response to its
- * probe.
+ * A healthy connection is never silent for longer than this, even while a fetch waits at the leader
+ * or a probe is under way.
  */
 const MAX_USUAL_TICKS = 4;
-/** Longer than any request waits for its response. */
+/** How long a replaced connection may stay silent. This is longer than any request waits. */
 const MAX_DRAIN_TICKS = 120;
 /**
- * Without a leader, a controller asks a bootstrap server every few ms. Each new connection costs
- * handshakes.
+ * While it knows no leader, a controller asks a bootstrap server every few milliseconds. We limit
+ * how often that gets a new connection, because handshakes are expensive.
  */
 const MAX_RETIRED_PER_TICK = 3;
 
 export class PeerChannel {
   readonly #options: ChannelOptions;
   #connection: DialedConnection | null = null;
-  /**
-   * Connections that are retired or whose SASL session ends, until their last responses have
-   * arrived.
-   */
+  /** Old connections that take no new requests, and stay open until their last responses arrive. */
   #replaced: DialedConnection[] = [];
   #waiting: ChannelRequest[] = [];
   #turn = 0;
@@ -82,15 +84,18 @@ export class PeerChannel {
     void this.#open();
   }
 
-  /** Opens a connection before a request needs it, at most once between two ticks if that fails. */
+  /**
+   * Opens a connection before a request needs it. After a failure, does nothing until the next
+   * tick.
+   */
   warm(): void {
     const isNeeded = !this.isOpen || this.#connection?.isExpiring === true;
     if (isNeeded && this.#failure === null) void this.#open();
   }
 
   /**
-   * Lets the next request use a new connection, a few times between two ticks. Pending requests get
-   * their responses.
+   * Makes the next request use a new connection, at most `MAX_RETIRED_PER_TICK` times per tick.
+   * Pending requests still get their responses.
    */
   retire(): void {
     if (this.#connection === null || this.#retiredInTick >= MAX_RETIRED_PER_TICK) return;
@@ -131,9 +136,9 @@ export class PeerChannel {
   }
 
   /**
-   * To be called when the peer has responded on a new connection. If this one is silent, the peer
-   * is not slow: the connection has lost its route. Its requests could otherwise wait for a minute,
-   * because their timeouts adapt to slow leaders.
+   * Called when the peer has responded on a new connection. If this channel's connection is silent
+   * even so, it must have lost its route, and we reset it. Its requests could otherwise wait for a
+   * minute, because their timeouts adapt to slow leaders.
    */
   resetIfSilent(): void {
     if (this.isOpen && (this.#connection?.silentTicks ?? 0) > MAX_USUAL_TICKS)

@@ -75,16 +75,17 @@ const IDENTITY = v.object({
 });
 
 /**
- * Resolves to the reason why the peer does not let this controller act as a voter, or to null.
- * Rejects with a PeerFailure for the wrong node, cluster or generation. Has no effect on the peer,
- * so it also tests idle connections.
+ * Checks that the peer is the expected node, in the expected cluster and generation, and rejects
+ * with a PeerFailure otherwise. Resolves to null if the peer accepts us as a voter, or else to its
+ * reason for refusing. This changes nothing at the peer, so it also serves to probe idle
+ * connections.
  */
 export async function identify(
   connection: DialedConnection,
   expectation: () => Expectation,
 ): Promise<string | null> {
   const expected = expectation();
-  // Its host passes on no Vote request. A Fetch request gets the same checks.
+  // The host of `quorate follow` blocks Vote requests. The peer checks a Fetch in the same way.
   if (expected.isReadReplica)
     return await sendWithoutPartition(connection, "fetch", expected.clusterId);
   if (!servesControllerCall(connection)) return await identifyByVote(connection, expected);
@@ -114,8 +115,8 @@ function requireGeneration(
   if (generation === null || generation === expected.generation) return;
   if (generation < expected.generation || origin === undefined)
     throw new ConflictFailure(nodeId, { kind: "former-voter" });
-  // Joining is permanent. Neither an address that a client has named, nor one restored voter of
-  // several may cause it.
+  // Joining a generation is permanent, so be careful. We do not join through an address that a
+  // client has named, or before the restored voters have elected a leader.
   const mayJoin = expected.isEmpty && expected.peerId !== -1 && hasHadLeader;
   if (!mayJoin)
     throw new ConflictFailure(nodeId, {
@@ -138,9 +139,9 @@ export function softwareOf(connection: DialedConnection): PeerSoftware {
 }
 
 /**
- * An Apache controller checks the permission and the cluster id of a Vote request before it finds
- * that the request has no partition. It does not reveal its node id, but refuses votes that are
- * meant for another one.
+ * Identifies an Apache controller by sending it a Vote request without a partition. It checks our
+ * permission and the cluster ID before it notices that the request is empty. It does not reveal its
+ * node ID, but it will refuse real votes that are meant for another node.
  */
 async function identifyByVote(
   connection: DialedConnection,

@@ -1,5 +1,6 @@
-// Executes the calls that the gateways of other machines send over Kafka connections. The node has
-// checked the rights of a voter, which a broker has too unless voters are bound to principals.
+// Executes the calls that gateways on other machines send over Kafka connections. The node has
+// already checked that the sender has a voter's rights. We still validate each call, because
+// brokers have those rights too unless `quorate.voter.principals` is set.
 
 import { ErrorCode } from "../../src/base/error-code.ts";
 import type { RelayedCallEffect } from "../../src/controller/call-data/relayed-call.ts";

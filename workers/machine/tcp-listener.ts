@@ -1,5 +1,5 @@
-// Forwards the Kafka connections of a local host to the controller that the configuration of their
-// socket names.
+// Accepts Kafka connections over TCP on a local host, and forwards each to a controller's Durable
+// Object. workerd's configuration says which controller a socket belongs to.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
 import { localController } from "../bindings/controller-stub.ts";
@@ -9,8 +9,8 @@ import { FRONT_ADDRESS, pipe } from "../controller/connections/kafka-socket.ts";
 const UNKNOWN_ADDRESS = "unknown:1";
 
 /**
- * Serves the Kafka sockets only. As a handler of the default entry point, it would also get the
- * CONNECT requests of the HTTP port, which have passed no authentication.
+ * A separate entry point for the Kafka sockets. On the default entry point, `connect` would also
+ * receive unauthenticated CONNECT requests from the HTTP port.
  */
 export class KafkaEntrypoint extends WorkerEntrypoint<Env, KafkaSocketProps> {
   override async connect(socket: Socket): Promise<void> {

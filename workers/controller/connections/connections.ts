@@ -1,5 +1,9 @@
-// The Kafka connections of one controller, by id. Limits their number and their unsent bytes, for
-// TCP and WebSocket alike.
+// Holds a controller's open Kafka connections, over both TCP and WebSocket. The node knows a
+// connection only by its ID, and the runtime looks it up here to write to it or close it.
+//
+// This is also where we limit the number of connections and the bytes that wait to be sent on them.
+// When a limit is exceeded, a connection is evicted. Voters have separate limits, so that clients
+// cannot cut the quorum's own connections.
 
 import type { ControllerConfig } from "../../../src/controller/config/controller-config.ts";
 import { BufferLimit, UNCOUNTED_BYTES } from "../../../src/limits/buffer-limit.ts";
@@ -57,8 +61,9 @@ const SHARE_OF_CHUNKS = 1 / 2;
 /** One chunk takes this much of what is left of that. */
 const SHARE_OF_ONE_CHUNK = 1 / 8;
 /**
- * A broker gives up a fetch after 2 s. Older unsent bytes do not slow down other clients: they are
- * the first to be evicted.
+ * A client that has not read its last response after this time counts as stalled, since a broker
+ * gives up on a fetch after 2 s. We do not shrink other clients' responses on its account, because
+ * it will be the first to be evicted.
  */
 const STALLED_AFTER_MS = 5000;
 
@@ -120,7 +125,7 @@ export class Connections {
     this.#admit(entry);
   }
 
-  /** The `ConnectionRank` of a connection; the lowest one after its removal. */
+  /** The `ConnectionRank` of a connection. A removed connection has the lowest rank. */
   rankOf(connectionId: number): number {
     return this.#entries.get(connectionId)?.rank ?? ConnectionRank.UNAUTHENTICATED;
   }
@@ -171,8 +176,8 @@ export class Connections {
   }
 
   /**
-   * Asks each waiting request to wake the controller. Returns false, and asks none, if some
-   * connection needs it awake.
+   * Before the controller sleeps, asks the bridge of each waiting request to wake it later. If any
+   * connection needs the controller to stay awake, returns false without asking.
    */
   askForWakes(): boolean {
     const wakes = Array.from(this.#entries.values(), ({ connection }) => connection.wake);
@@ -192,7 +197,8 @@ export class Connections {
       this.#evict(entry, "unsent-bytes");
       return;
     }
-    // A client that has read its responses starts again as the youngest.
+    // The oldest backlog is evicted first. This client has caught up, so send it to the back of
+    // that line.
     if (bufferedBytes <= UNCOUNTED_BYTES) unsent.remove(entry);
     entry.connection.write(bytes);
     for (const slow of unsent.update(entry)) this.#evict(slow, "unsent-bytes");

@@ -1,43 +1,48 @@
-// Lets a sole voter sleep between the messages of its bridges. Cloudflare does not bill an object
-// that has no timer, no pending call and only hibernatable sockets. Without a timer the controller
-// could not end a waiting fetch, so it asks the bridge of each waiting request for a message when
-// the wait is over (docs/internals/parking.md).
+// Lets a sole voter sleep between the messages from its bridges, which saves money. Cloudflare does
+// not bill an object that has no timer, no pending call and only hibernatable WebSockets.
+//
+// The difficulty is that a broker's fetch waits 500 ms for records, and without a timer the
+// controller cannot end that wait. So it uses the bridge as its timer: it sends the text `WAKE`,
+// and the bridge sends it back when the time is up. `runtime/sleep.ts` decides when to sleep, and
+// docs/internals/parking.md describes the whole scheme.
 
 /** A client sends this header, with any value, if it answers the text `WAKE`. */
 export const WAKE_HEADER = "Quorate-Wake";
 /**
- * From the controller: asks for the same text `WAKE_AFTER_MS` after the waiting request was sent,
- * unless its response comes first.
+ * The controller sends this text to ask for a wake-up. The bridge sends it back `WAKE_AFTER_MS`
+ * after it sent its current request, unless the response has arrived by then.
  */
 export const WAKE = "wake";
-/**
- * The time for which the fetch of a stock broker waits for records, and a little more for the
- * jitter of the network.
- */
+/** The 500 ms that a stock broker's fetch waits for records, plus a margin for network jitter. */
 export const WAKE_AFTER_MS = 505;
 
 /** A close code of RFC 6455's registry. */
 const SERVICE_RESTART = 1012;
 /**
- * Twice the messages of the largest request, which can be on its way when its connection is closed.
+ * How many messages we tolerate on a socket after closing it. A whole request may still be in
+ * flight, so this is twice the number of messages in the largest request.
  */
 const MAX_LATE_MESSAGES = 4096;
 
 /**
- * Whether the request on one connection can wake the controller. A bridge sends one request at a
- * time.
+ * Tracks the wake-up for the current request on one connection. A bridge sends one request at a
+ * time. The state is "waiting" when a request has arrived, "asked" once we have sent `WAKE`, and
+ * "spent" once the bridge has sent it back. The response returns the state to "idle".
  */
 export class WakeRequest {
   readonly #send: (text: string) => void;
   #state: "idle" | "waiting" | "asked" | "spent" = "idle";
-  /** Stays true after the response, which the answer of the bridge can cross. */
+  /** Stays true after we respond, because the bridge's `WAKE` may already be on its way. */
   #expectsAnswer = false;
 
   constructor(send: (text: string) => void) {
     this.#send = send;
   }
 
-  /** True while a request outlasts its wake. Only a timer can end its wait. */
+  /**
+   * Whether the request is still waiting after its one wake-up. The controller then needs a real
+   * timer.
+   */
   get isSpent(): boolean {
     return this.#state === "spent";
   }
@@ -50,7 +55,7 @@ export class WakeRequest {
     this.#state = "idle";
   }
 
-  /** Asks the bridge, once for each request. */
+  /** Asks the bridge for a wake-up, at most once per request. */
   ask(): void {
     if (this.#state !== "waiting") return;
     this.#state = "asked";
@@ -58,7 +63,7 @@ export class WakeRequest {
     this.#send(WAKE);
   }
 
-  /** Handles the answer of the bridge. Returns false if none was asked for. */
+  /** Handles a `WAKE` from the bridge. Returns false if we did not ask for it. */
   onAnswer(): boolean {
     if (!this.#expectsAnswer) return false;
     this.#expectsAnswer = false;
@@ -83,8 +88,8 @@ export class HibernatableSockets {
   readonly #lateMessages = new WeakMap<WebSocket, number>();
 
   /**
-   * Closes the sockets of an earlier instance. Their state was in its memory, so for their brokers
-   * an eviction is a restart.
+   * Closes any sockets that have outlived an earlier instance of the object. Their connection state
+   * was lost with its memory, so the brokers have to reconnect as after a restart.
    */
   constructor(ctx: DurableObjectState) {
     this.#ctx = ctx;
@@ -107,8 +112,8 @@ export class HibernatableSockets {
       this.#listeners.get(socket)?.onMessage(data);
       return;
     }
-    // The platform reads a closed socket until its client closes it too, even after the client's
-    // token is revoked. Only the end of the object stops that.
+    // The platform keeps delivering messages until the client closes its side too, even if we
+    // closed the socket because its token was revoked. Only aborting the object stops that.
     const count = (this.#lateMessages.get(socket) ?? 0) + 1;
     this.#lateMessages.set(socket, count);
     if (count > MAX_LATE_MESSAGES) this.#ctx.abort("A client keeps sending on a closed WebSocket");

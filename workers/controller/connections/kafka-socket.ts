@@ -1,7 +1,10 @@
-// Kafka connections over TCP and over WebSocket. Both are byte streams for the node; WebSocket
-// message boundaries have no meaning. Over TCP, received bytes reach the node one chunk at a time,
-// so that a client that floods a controller only slows its own connection. Over WebSocket
-// `message-limits.ts` applies instead. `connections.ts` limits the unsent bytes of both.
+// Serves Kafka connections over TCP and over WebSocket. `ControllerObject` passes each new socket
+// here, and the received bytes go to a `ConnectionHandler`. The node sees both kinds as byte
+// streams, so the boundaries of WebSocket messages have no meaning.
+//
+// Over TCP, we wait for the node before reading the next chunk, so a client that floods the
+// controller only slows down its own connection. A WebSocket cannot be paused, so
+// `message-limits.ts` applies instead. For both kinds, `connections.ts` limits the unsent bytes.
 
 import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import { copyOf } from "../../../src/base/byte-slab.ts";
@@ -17,7 +20,7 @@ import { firstBuffer, nextBuffer } from "./read-buffer.ts";
 import { CHECKS_HEADER, readReport, WebSocketConnection } from "./websocket-connection.ts";
 
 const CLOSE_TIMEOUT_MS = 10_000;
-/** Messages that can be on their way when the controller closes a WebSocket. */
+/** How many messages we tolerate after closing a WebSocket, since some may still be in flight. */
 const MAX_LATE_MESSAGES = 16;
 /** A close code of RFC 6455. */
 const UNSUPPORTED_DATA = 1003;
@@ -36,8 +39,9 @@ export const CREDENTIALS_HEADER = "Quorate-Credentials";
 export const HOST_HEADER = "Quorate-Client-Host";
 
 /**
- * Stands for the client's address if the connection begins with a `ConnectionHeader`. No TCP client
- * has a name as its address.
+ * `tcp-listener.ts` passes this instead of the client's address when a connection comes through the
+ * host's front, and so begins with a `ConnectionHeader`. A real client cannot be mistaken for it,
+ * because real addresses are numeric.
  */
 export const FRONT_ADDRESS = "front:1";
 
@@ -89,8 +93,8 @@ export async function serveTcp(socket: Socket, handler: ConnectionHandler): Prom
 export async function pipe(socket: Socket, controller: Socket): Promise<void> {
   const toController = socket.readable.pipeTo(controller.writable);
   const toClient = controller.readable.pipeTo(socket.writable);
-  // The client still gets its responses after it has closed its side, but cannot keep a connection
-  // that the controller ends.
+  // If the client closes its side first, keep sending its responses. If the controller closes
+  // first, end the connection without waiting for the client.
   await Promise.race([toClient, toController.then(() => toClient)]);
 }
 
@@ -149,8 +153,8 @@ function listenerOf(
   return {
     onMessage(data) {
       if (connection.isClosed) {
-        // The platform reads until the client closes its side too. Only an exception of a listener
-        // stops it.
+        // The platform keeps delivering messages until the client closes its side too. Throwing
+        // from the event listener is the only way to stop it.
         if (++lateMessages > MAX_LATE_MESSAGES)
           throw new Error("A client sends on a closed WebSocket");
         return;
@@ -163,7 +167,7 @@ function listenerOf(
   };
 }
 
-/** Rejects if the connection ends within its header. */
+/** Identifies the client of a TCP connection. Rejects if the connection ends within its header. */
 async function tcpSourceOf(
   socket: Socket,
   reader: ReadableStreamBYOBReader,
@@ -248,8 +252,8 @@ class TcpConnection implements Connection {
   }
 
   /**
-   * Resolves when all bytes are sent. As in Kafka's server, the connection is not read before,
-   * which applies backpressure.
+   * Resolves when all queued bytes are sent. Like Kafka's server, we do not read from the
+   * connection until then, which applies backpressure.
    */
   whenWritten(): Promise<void> | undefined {
     if (!this.#isWriting) return undefined;

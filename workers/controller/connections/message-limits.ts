@@ -4,20 +4,24 @@
 
 /** The bridge sends at most 64 KiB in a message. */
 export const MAX_MESSAGE_BYTES = 1024 * 1024;
-/** Twice a full batch of events with the messages of the bridge. */
+/** Twice the size of a full batch of events in which each event is a 64 KiB bridge message. */
 export const MAX_UNHANDLED_BYTES = 16 * 1024 * 1024;
-/** A shorter message is small. */
+/** Shorter messages count towards `MAX_SMALL_MESSAGES`. */
 const MIN_MESSAGE_BYTES = 256;
-/** More than the requests that a connection can have in flight. */
+/**
+ * Stops a flood of tiny messages. Responses and larger messages lower the count again, and the
+ * limit is higher than the number of requests that a connection can have in flight.
+ */
 export const MAX_SMALL_MESSAGES = 256;
-/** A request can arrive in this many small pieces without counting. */
+/** Each response lowers the count by this much, since a request may arrive in several pieces. */
 export const SMALL_MESSAGES_PER_RESPONSE = 4;
 /**
- * workerd runs no timer and reads no message of a voter while a connection has more messages. The
- * largest request needs fewer.
+ * Limits an uninterrupted burst of messages. While a connection has more messages to deliver,
+ * workerd runs no timers and reads nothing from the other voters. Even the largest request fits
+ * within this limit.
  */
 export const MAX_MESSAGES_PER_TURN = 2048;
-/** Only one in this many messages starts a timer. */
+/** After this many messages we set a timer. When it fires, we know that the burst has ended. */
 const MESSAGES_PER_TIMER = 64;
 
 /** The counters of one connection. */

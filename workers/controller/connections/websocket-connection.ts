@@ -1,7 +1,9 @@
-// The sending side of a Kafka connection over WebSocket. The platform queues messages without a
-// limit and does not tell how many are sent: `bufferedAmount` exists in its types only. So bytes
-// count as unsent until the client confirms them. The controller sends a random text message after
-// them, which the client can echo only when it has read that far.
+// The sending side of a Kafka connection over WebSocket. We have to know how many bytes are still
+// unsent, or a client that stops reading could fill our memory. But the platform queues messages
+// without a limit, and `bufferedAmount` exists only in its types.
+//
+// So bytes count as unsent until the client confirms them. The controller follows them with a
+// random text message, called a receipt, which the client can echo only once it has read that far.
 
 import { UNCOUNTED_BYTES } from "../../../src/limits/buffer-limit.ts";
 import { PREFIX_BYTES } from "../../../src/protocol/frame-splitter.ts";
@@ -15,19 +17,20 @@ import { WakeRequest } from "./hibernation.ts";
 import { MessageLimits } from "./message-limits.ts";
 
 /**
- * A client sends this header, with any value, if it echoes text messages. Other clients get none,
- * and confirm nothing.
+ * A client sends this header, with any value, if it echoes receipts. Other clients get no receipts,
+ * so their bytes are never confirmed.
  */
 export const ECHO_HEADER = "Quorate-Echo";
 /**
- * A client with this header, with any value, also gets the text `VOTERS_CHANGED`. It must not echo
- * that one.
+ * A client sends this header, with any value, to be told when the voters change. It then receives
+ * the text `VOTERS_CHANGED`, which it must not echo.
  */
 export const VOTERS_HEADER = "Quorate-Voters";
 export const VOTERS_CHANGED = "voters-changed";
 /**
- * A client with this header, with any value, also gets texts of `CHECK_PREFIX` and a
- * `ListenerRequest`, and answers with `reportText`.
+ * A bridge sends this header, with any value, if it can check a broker's listeners. The controller
+ * asks for a check with `CHECK_PREFIX` followed by a `ListenerRequest` as JSON, and the bridge
+ * answers with `reportText`.
  */
 export const CHECKS_HEADER = "Quorate-Checks";
 export const CHECK_PREFIX = "check ";
@@ -36,7 +39,7 @@ export function reportText({ brokerId, epoch, state }: ListenerReport): string {
   return `listeners ${brokerId} ${epoch} ${state}`;
 }
 
-/** Null for any other text. */
+/** Parses the result of `reportText`. Returns null for any other text. */
 export function readReport(text: string): ListenerReport | null {
   const match = /^listeners (\d{1,10}) (\d{1,15}) (open|closed|unknown)$/.exec(text);
   if (match === null) return null;
@@ -85,8 +88,8 @@ export class WebSocketConnection implements Connection {
   }
 
   /**
-   * Answers an empty message, by which a bridge checks that the controller runs. A text that is
-   * still on its way is answer enough.
+   * A bridge sends an empty message to check that the controller is running. We answer with a
+   * receipt, unless an earlier receipt is still on its way.
    */
   answerProbe(): void {
     if (this.#receipts.length === 0) this.#sendReceipt();
@@ -138,7 +141,7 @@ export class WebSocketConnection implements Connection {
     try {
       this.#socket.send(message);
     } catch {
-      // The close event of a broken socket reports it.
+      // The socket is broken, and its close event will report that.
     }
   }
 }

@@ -17,7 +17,7 @@ export function abortObject(context: ControllerContext, error: unknown): never {
   throw error;
 }
 
-/** The next node reports the damage as a fault, and repairs it. */
+/** Remembers the damage, so that the restarted node can report and repair it. */
 function recordDamage(context: ControllerContext, damage: DamageError): void {
   const { env, controllerId, faults, log } = context;
   faults.onDamage(damage);

@@ -1,5 +1,6 @@
-// Completes the replies of a node with what it cannot observe itself: that it restarts in a loop,
-// and how far its timer has come. From the latter the gateway concludes `timers-stopped`.
+// Adds two things to a node's replies that the node cannot observe itself. One is the
+// `restart-loop` fault. The other is the time that the controller's timer has reached. If that time
+// stops advancing, the gateway reports `timers-stopped`.
 
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { GatewayReply } from "../../bindings/controller-rpc.ts";
@@ -15,7 +16,7 @@ export class FaultReports {
     this.#timer = timer;
   }
 
-  /** Adds the host's faults and the `TimerReport` to a reply, if it is one that has them. */
+  /** Adds the host's faults and the `TimerReport` to the kinds of reply that carry them. */
   addTo(reply: ApiReply, call: ApiRequest): GatewayReply {
     return this.addTimersTo(this.#faults.addTo(reply, Date.now()), call);
   }

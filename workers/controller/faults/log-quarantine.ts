@@ -1,6 +1,8 @@
-// A voter repairs a log with committed records that its leader lacks by discarding it. That log may
-// be their only copy, so on a local host the repair waits: the host ends the process, copies the
-// database, and passes the damage to the next process (`host/workerd/storage-guard.ts`).
+// Preserves a log before a repair discards it. If a voter has committed records that its leader
+// lacks, it repairs itself by discarding its log. But that log may be the only copy of those
+// records. On a local host, the repair therefore waits until the host has stopped the process and
+// copied the database into quarantine (`host/workerd/storage-guard.ts`). The host then tells the
+// next process about the damage, and the repair goes ahead.
 
 import type { Damage } from "../../../src/base/damage-error.ts";
 import type { Env } from "../../bindings/env.ts";
@@ -21,7 +23,8 @@ export function needsQuarantine(env: Env, controllerId: number, damage: Damage):
   if (damage.part !== "committed-records" || host.kind === "cloudflare") return false;
   // `quorate follow` keeps its log in place.
   if (host.kind === "machine" && host.document?.isFollower) return false;
-  // While no intact leader is available, the voter opens its log again, and finds the same loss.
+  // Until an intact leader is available, the voter keeps reopening its log and finding the same
+  // loss. One copy is enough.
   const copied = quarantinedDamage(env, controllerId);
   return copied === undefined || !isSameLoss(copied, damage);
 }

@@ -1,6 +1,7 @@
-// The ids of all controllers that were ever added to the cluster. A sole voter cannot tell from its
-// own storage whether that is an older copy from before others were added, so the list is in an
-// object of its own.
+// Keeps the IDs of all controllers that were ever added to a cluster. A sole voter consults this
+// list before it leads. Its storage could be an old copy from before other voters were added, and
+// it cannot tell that from the storage itself. The list is therefore kept in a separate Durable
+// Object (docs/internals/parking.md).
 
 import { UNFORMATTED_MEMBER } from "../../../src/controller/call-data/controller-facts.ts";
 import type { ControllerObjectRpc } from "../../bindings/controller-rpc.ts";
@@ -19,14 +20,15 @@ export function updateAddedIds({ kv }: DurableObjectStorage, newId?: number): re
   return [...ids, newId];
 }
 
-/** Must succeed before the controller is formatted. */
+/** Adds a controller to the list. This must succeed before the controller is formatted. */
 export async function listAsAdded(env: Env, controllerId: number): Promise<void> {
   await listOf(env).addedIds(controllerId);
 }
 
 /**
- * The added controllers besides `ownId`, without those that reply that they are deleted or empty.
- * Null without the list.
+ * Finds the other controllers that may be voters. It asks each listed controller for its status,
+ * and leaves out those that are deleted or unformatted. A controller that does not reply is
+ * included. Returns null if the list cannot be read.
  */
 export async function findAddedControllers(
   env: Env,
@@ -45,7 +47,7 @@ export async function findAddedControllers(
   return (await Promise.all(ids.filter((id) => id !== ownId).map(find))).flat();
 }
 
-/** The object is beside the first controller of the configuration, which never changes. */
+/** Returns a stub for the list's object, which is placed like the cluster's first initial voter. */
 export function listOf(env: Env): Pick<ControllerObjectRpc, "addedIds" | "configure"> {
   const [firstId = 0] = controllerIds(env);
   return namespaceOf(env).getByName(objectName(env, OBJECT_NAME), stubOptions(env, firstId));

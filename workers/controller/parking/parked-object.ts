@@ -1,5 +1,7 @@
-// The Durable Object of a controller while it is parked. It has one stored value, and no timer,
-// alarm or socket.
+// Stands in for a controller while it is parked (docs/internals/parking.md). When a controller
+// parks, `ObjectLifecycle` stores a summary of its state here. Calls such as health checks and
+// metrics scrapes are then answered from that summary, so that they do not wake the cluster.
+// Meanwhile the object has no timer, alarm or socket.
 
 import type { ParkedState } from "../../../src/controller/call-data/parked.ts";
 import { controllerConfig } from "../../../src/controller/config/controller-config.ts";
@@ -23,7 +25,10 @@ interface Stored extends WithView {
 export class ParkedObject {
   readonly #ctx: DurableObjectState;
   readonly #env: Env;
-  /** The controller of the stored state, once a call has shown that this state can be used. */
+  /**
+   * Answers from the summary. It is kept here once `replies` has checked that the summary is
+   * usable.
+   */
   #verified: ParkedController | null = null;
 
   constructor(ctx: DurableObjectState, env: Env) {
@@ -39,7 +44,10 @@ export class ParkedObject {
     this.#ctx.storage.kv.put(KEY, { state, view } satisfies Stored);
   }
 
-  /** To be called in the turn that starts the controller. Returns whether it was parked. */
+  /**
+   * Deletes the summary, and returns whether there was one. Start the controller right afterwards,
+   * without an `await` in between.
+   */
   wake(): boolean {
     const status = this.#load()?.state.status;
     if (status === undefined) return false;
@@ -50,7 +58,10 @@ export class ParkedObject {
     return true;
   }
 
-  /** Null if one of the calls wakes the controller, or if it is not parked any more. */
+  /**
+   * Answers the calls from the summary. Returns null if the controller has to wake up for any of
+   * them, or is no longer parked.
+   */
   async replies(requests: readonly ApiRequest[]): Promise<GatewayReply[] | null> {
     const stored = this.#load();
     if (stored === undefined) return null;
@@ -64,8 +75,10 @@ export class ParkedObject {
     }
     const { controllerId, voters, epoch } = state.status;
     const isVerified = controller === this.#verified;
-    // A sole voter is a majority, so no other reply would reveal an older copy. A status must not
-    // wait: that check asks for it.
+    // Our storage could be an old copy. Normally the gateway would notice, because it compares the
+    // replies of a majority, but a sole voter is a majority by itself. So check first that no other
+    // controller was added. Status calls skip the check: the check itself makes status calls, so
+    // two controllers could otherwise wait for each other.
     if (!isVerified && voters.length === 1) {
       if (replies.every(({ kind }) => kind === "status")) return replies;
       if ((await findAddedControllers(this.#env, controllerId))?.length !== 0) return null;
@@ -83,12 +96,15 @@ export class ParkedObject {
     return new ParkedController({ state, requiresToken, openStores: () => sqlStores(sql) });
   }
 
-  /** Reads the storage each time, so that the platform stops an instance that it has replaced. */
+  /**
+   * Reads the summary. It is not cached, because a storage access is what makes the platform stop
+   * an instance that it has already replaced.
+   */
   #load(): Stored | undefined {
     try {
       return isCloudflare(this.#env) ? this.#ctx.storage.kv.get<Stored>(KEY) : undefined;
     } catch {
-      // The runtime reports a damaged database.
+      // The database may be damaged. Starting the controller will run into that and report it.
       return undefined;
     }
   }

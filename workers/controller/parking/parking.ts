@@ -47,7 +47,10 @@ export class Parking {
     this.#parts.runtime().enqueue({ kind: "added-controllers", ids, wasParked });
   }
 
-  /** Ends everything that keeps the object in memory. Callers retry, and so wake the controller. */
+  /**
+   * Closes everything that keeps the object in memory. Pending calls fail, and their retries wake
+   * the controller again.
+   */
   park(state: ParkedState): void {
     const { runtime, timer, peers, connections, pendingCalls, voters } = this.#parts;
     runtime().stop();

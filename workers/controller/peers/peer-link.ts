@@ -67,7 +67,7 @@ class LinkTransport implements PeerTransport {
         throw new Error(`${pendingCount} requests are pending`);
       return open;
     }
-    // With a new stub: the stub of an object that was reset never works again.
+    // Always use a new stub. Once an object has been reset, its old stubs never work again.
     const stub = controllerStub(this.#env, voterId);
     if (stub === null) throw new Error(`no controller ${voterId} in this deployment`);
     const link = new PeerLink(stub);
@@ -220,6 +220,6 @@ function quietly(useSocket: () => void): void {
   try {
     useSocket();
   } catch {
-    // The link is closed; the peer's side reports it there.
+    // The link is closed. The peer will notice that and fail its request.
   }
 }

@@ -17,10 +17,7 @@ export interface Resolvers<T = Uint8Array> {
 }
 
 export interface CallResolvers {
-  /**
-   * `version` is that of the response, if the transport has negotiated an older one than that of
-   * the request.
-   */
+  /** `version` is the response's API version. The transport may have downgraded the request. */
   resolve(response: Uint8Array, version?: number): void;
   reject(error: Error): void;
 }

@@ -29,8 +29,8 @@ export class Peers {
   /** By correlation id. */
   readonly #pending = new Map<number, PendingCall>();
   /**
-   * The time of the one timer for all requests. It is not moved when the request for which it was
-   * set completes.
+   * When the timer fires. All requests share one timer, and it keeps running when the request that
+   * it was set for completes.
    */
   #timerMs = Number.POSITIVE_INFINITY;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -78,8 +78,8 @@ export class Peers {
   #startTimer(atMs: number): void {
     clearTimeout(this.#timer);
     this.#timerMs = atMs;
-    // Rounded up: on Cloudflare a timer that fires early is set again for the same time, for ever
-    // (`controller-timer.ts`).
+    // Round up. On Cloudflare, a timer that fires early would be set for the same time again and
+    // again (see `controller-timer.ts`).
     this.#timer = setTimeout(() => this.#onTimer(), Math.ceil(Math.max(atMs - this.#nowMs(), 0)));
   }
 
@@ -88,7 +88,7 @@ export class Peers {
     const nowMs = this.#nowMs();
     let nextMs = Number.POSITIVE_INFINITY;
     for (const [correlationId, { call, timeoutMs, deadlineMs }] of [...this.#pending]) {
-      // An earlier timeout has closed its connection.
+      // An earlier timeout in this loop may have closed the connection, and failed this call too.
       if (!this.#pending.has(correlationId)) continue;
       if (deadlineMs > nowMs) {
         nextMs = Math.min(nextMs, deadlineMs);

@@ -49,8 +49,9 @@ export function durableSql(
 }
 
 /**
- * Resolves when a write is durable that leaves nothing behind, and needs no new page in a database
- * that has reached its size limit. Throws at once if the database refuses it.
+ * Tests the disk with a write, and resolves when it is durable. The write leaves nothing behind and
+ * needs no new page, so it also works in a database at its size limit. Throws synchronously if the
+ * database refuses it.
  */
 export function writeProbe(storage: DurableObjectStorage, controllerId: number): Promise<void> {
   const sql = durableSql(storage.sql, controllerId);

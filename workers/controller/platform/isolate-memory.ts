@@ -1,5 +1,6 @@
-// Divides the shares in `MEMORY` among the controllers of an isolate. On Cloudflare those of many
-// clusters can share its 128 MB.
+// On Cloudflare, the controllers of many clusters can run in one isolate and share its 128 MB.
+// `MEMORY` splits that into shares, for example for unsent responses. This file divides each share
+// among the controllers, and limits the total size of their caches (docs/internals/isolates.md).
 
 import { assert } from "../../../src/base/assert.ts";
 import { type MeasuredCache, observeCaches } from "../../../src/base/cache-memory.ts";
@@ -20,8 +21,8 @@ assert(
 );
 
 /**
- * The platform evicts an object without notice, so its last report expires. Longer than any long
- * poll.
+ * The platform evicts objects without notice, so we forget a controller's reported usage after this
+ * time. It is longer than any long poll.
  */
 const REPORT_LIFETIME_MS = 60_000;
 
@@ -31,9 +32,10 @@ interface Report {
 }
 
 /**
- * A controller can use what the others leave free, and always an equal part of the share. One
- * object cannot close the connections of another, so a controller that has more than its part frees
- * the excess itself, in its next event.
+ * Each controller reports how much of a share it uses, and is told how much it may use. That is
+ * whatever the others leave free, but at least the share divided by the number of its users. One
+ * object cannot close another's connections, so a controller that is over its allowance frees the
+ * excess itself, in its next event.
  */
 export class IsolateShares {
   readonly #reports = new Map<ShareName, Map<string, Report>>();
@@ -43,7 +45,9 @@ export class IsolateShares {
     this.#nowMs = nowMs;
   }
 
-  /** `objectId` identifies a controller across its restarts. */
+  /**
+   * Returns the function through which one controller reports. `objectId` survives its restarts.
+   */
   of(objectId: string): IsolateMemory {
     return (name, usedBytes, maxBytes) => {
       const reports = this.#reports.get(name) ?? new Map<string, Report>();

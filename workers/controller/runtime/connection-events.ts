@@ -38,8 +38,8 @@ export class ConnectionEvents implements ConnectionHandler {
   received(connectionId: number, bytes: Uint8Array): Promise<void> {
     const { runtime, connections } = this.#parts;
     const event = { kind: "bytes", connectionId, bytes } as const;
-    // The bytes of a voter are as urgent as a message over the internal link, but must not overtake
-    // earlier events of their connection.
+    // Bytes from a voter skip the batching, like all messages between controllers. But they must
+    // not overtake an event from the same connection that is still queued.
     const isOfVoter = connections.rankOf(connectionId) === ConnectionRank.VOTER;
     if (!isOfVoter || runtime.hasQueuedEventOf(connectionId)) return runtime.enqueueAndWait(event);
     runtime.enqueueUrgent([event]);
@@ -62,7 +62,10 @@ export class ConnectionEvents implements ConnectionHandler {
     this.#parts.runtime.turn();
   }
 
-  /** Sends a response that the host has created. It counts towards the limit on unsent bytes. */
+  /**
+   * Sends a response that was created outside the node. It counts towards the limit on unsent
+   * bytes.
+   */
   write(connectionId: number, frame: Uint8Array): void {
     const { connections, clock } = this.#parts;
     connections.write(connectionId, frame, clock.nowMs());

@@ -1,13 +1,13 @@
-// Decides when a controller handles the queued requests of its clients. The requests of a batch
-// share one transaction, one flush to disk and one round trip to the followers, which cost far more
-// than a single change. A batch therefore waits until as many requests have arrived as there were
-// concurrent ones lately, but only for a few milliseconds. A single client never waits.
+// Decides when the runtime handles the queued client requests. The requests in a batch share one
+// transaction, one flush to disk and one round trip to the followers, which cost far more than the
+// changes themselves. So we estimate how many requests have recently been in flight together, and
+// wait up to a few milliseconds for that many to arrive. A single client never waits.
 
 import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
 
-// More concurrent requests than this form two batches that alternate: one is written to disk while
-// the followers write the other.
+// Above this many concurrent requests, we split them into two alternating batches. The leader can
+// then write one batch while the followers write the other.
 const MIN_ALTERNATING_BATCH = 16;
 /**
  * The maximum number of events in one transaction. This many small changes fit into the work
@@ -15,8 +15,8 @@ const MIN_ALTERNATING_BATCH = 16;
  */
 export const MAX_BATCH_SIZE = 128;
 /**
- * The wait while a round trip to the followers is in flight, which cannot commit the queued changes
- * anyway.
+ * A batch may wait longer while earlier changes are being committed. It has missed the current
+ * round trip to the followers anyway.
  */
 const MAX_WAIT_DURING_COMMIT_MS = 10;
 const MAX_WAIT_MS = 2;
@@ -26,8 +26,8 @@ const MAX_WAIT_MS = 2;
  */
 const DECAY = 7 / 8;
 /**
- * The gateway has batched its reads already. The others report faults, which must not depend on a
- * timer.
+ * The calls that never wait for a batch. The gateway has already batched the reads. The other two
+ * report faults, so they must be answered even if the timer has stopped.
  */
 const URGENT_CALLS: ReadonlySet<ApiRequest["kind"]> = new Set(["read", "member", "metrics"]);
 

@@ -1,7 +1,10 @@
-// The heartbeats of an HTTP broker over WebSocket, which Cloudflare bills at a fraction of plain
-// requests. For the node, the socket is a Kafka connection without requests: it has the limits of
-// one and ends with its token, but its end says nothing about a broker. Each message becomes a call
-// like that of the gateway, which the node authenticates and authorizes.
+// Receives an HTTP broker's heartbeats over a WebSocket, because Cloudflare bills messages at a
+// fraction of the price of requests. Each message is turned into the same call that the gateway
+// would make, and the node authenticates and authorizes it as usual.
+//
+// The socket itself is registered as a Kafka connection that never sends a request. It is therefore
+// subject to the connection limits, and is closed when its token becomes invalid. But the node does
+// not link it to a broker, so closing it does not get the broker fenced.
 
 import type { RequestIdentity } from "../../../src/controller/call-data/request-identity.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
@@ -20,8 +23,9 @@ export interface HeartbeatSource extends Pick<RequestIdentity, "host" | "credent
 }
 
 /**
- * Resolves to the JSON response. After null or a rejection, the broker must repeat the heartbeat as
- * a plain request, which explains the problem.
+ * Handles one heartbeat, and resolves to the JSON response. If it resolves to null or rejects, the
+ * socket is closed. The broker then retries with an ordinary HTTP request, whose response explains
+ * the problem.
  */
 export type AnswerHeartbeat = (
   body: Uint8Array,
@@ -47,7 +51,8 @@ export function serveHeartbeats(
   const handler: ConnectionHandler = {
     opened: (connection, client) => sockets.opened(connection, client),
     async received(connectionId, body) {
-      // The body is parsed in the thread of the controller, and no share of memory counts it.
+      // Accept only one small body at a time. It is parsed in the controller's thread, and is not
+      // charged to any memory budget.
       if (isBusy || body.length > UNCOUNTED_BYTES) return close(connectionId);
       isBusy = true;
       const json = await answer(body, source).catch(() => null);

@@ -19,7 +19,8 @@ const MAX_PENDING_CALLS = 4096;
 // Lower than the total, so that gateway calls leave capacity for peers: controllers that cannot
 // reach the leader elect another one.
 const MAX_PENDING_API_CALLS = 2048;
-// Higher, so that changes that wait for a long one cannot keep out the heartbeats of brokers.
+// Heartbeats get extra room. Changes can pile up behind a slow change and reach the limit above,
+// and that must not keep brokers from renewing their sessions.
 const MAX_PENDING_WITH_HEARTBEATS = 3072;
 
 export type GatewayCalls = Pick<ControllerRpc, "api" | "reads">;

@@ -1,4 +1,5 @@
-// The calls of the gateway and of peers that wait for a response of the node, by id.
+// Holds the calls from the gateway and from peers until the node replies. `IncomingCalls` adds each
+// call and passes its ID to the node, and the runtime resolves it when an effect names that ID.
 
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { WORK } from "../../../src/limits/limits.ts";
@@ -7,10 +8,15 @@ import type { Resolvers } from "../peers/peer-transport.ts";
 // Longer than any long poll. Without this limit, a call to which the node never responds would
 // occupy memory forever.
 const MAX_CALL_MS = 120_000;
-/** As many as the node lets wait. They must not keep out the calls that have work. */
+/**
+ * The number of long polls that the node allows to wait. They are exempt from the limits on pending
+ * calls, so that idle polls cannot crowd out other calls.
+ */
 const MAX_POLLS = WORK.waitingLogReads + WORK.waitingBrokerReads;
 
-/** Bytes for a peer. Only the id of a call tells which of the two it expects. */
+/**
+ * The gateway gets an `ApiReply`, and a peer gets bytes. The node must reply with the right kind.
+ */
 type Reply = ApiReply | Uint8Array;
 
 interface PendingCall {
@@ -42,7 +48,7 @@ export class PendingCalls {
     }
   }
 
-  /** Returns the id of the call. A poll may wait for a change. */
+  /** Adds a call and returns its ID. `isPoll` marks a long poll, which may wait for a change. */
   add(resolvers: Resolvers<ApiReply> | Resolvers, nowMs: number, isPoll: boolean): number {
     const callId = this.#nextId++;
     this.#calls.set(callId, { startedMs: nowMs, resolvers, isPoll });

@@ -1,5 +1,7 @@
-// Adds the measurements for `quorate doctor` to the replies of a controller. They change neither
-// the log nor the state.
+// Takes the measurements for `quorate doctor`: the controller's location, its round trips to the
+// other voters, and the time to flush a write. All gateway calls pass through this wrapper, but it
+// acts only on a "member" call that asks for a probe. Measuring changes neither the log nor the
+// metadata.
 
 import type { Measurements, ProbeRequest } from "../../../src/controller/call-data/probe.ts";
 import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
@@ -12,7 +14,10 @@ import { writeProbe } from "../platform/durable-sql.ts";
 import type { GatewayCalls } from "./incoming-calls.ts";
 
 const SAMPLES = 5;
-/** For the location, and for all samples of one kind. The gateway waits for the sum. */
+/**
+ * The time limit for each kind of measurement. The flushes follow the other kinds, so the gateway
+ * has to allow for more than this.
+ */
 const TIMEOUT_MS = 2000;
 /**
  * Callers share a result for this time, so that a client with DESCRIBE cannot keep the disk busy.
@@ -24,7 +29,7 @@ const SHARED_MS = 1000;
  */
 const TRACE_URL = "https://cloudflare.com/cdn-cgi/trace";
 
-/** Drawn at its first use, because the platform has no random source while it loads a module. */
+/** Generated on first use, because the platform offers no randomness while it loads a module. */
 let isolateId: string | undefined;
 
 export class ProbedCalls implements GatewayCalls {
@@ -72,7 +77,8 @@ export class ProbedCalls implements GatewayCalls {
       locates ? readLocation() : null,
       Promise.all(others.map(async (id) => ({ controllerId: id, ms: await this.#roundTrip(id) }))),
     ]);
-    // Afterwards, because the output gate holds a call until earlier writes are durable.
+    // Measure this last. The output gate holds calls until earlier writes are durable, so these
+    // writes would inflate the round trips.
     const flushMs = await this.#flush();
     isolateId ??= crypto.randomUUID();
     const host = hostOf(this.#context.env);
@@ -80,7 +86,10 @@ export class ProbedCalls implements GatewayCalls {
     return { isolateId, location, roundTrips, flushMs, networkWarnings };
   }
 
-  /** Sends empty batches of reads, which are no events for the node of the other voter. */
+  /**
+   * Returns the fastest round trip to a voter in ms, or null if it does not reply. We send empty
+   * batches of reads, which cause no work for its node.
+   */
   async #roundTrip(id: number): Promise<number | null> {
     const durations: number[] = [];
     const { env } = this.#context;
@@ -90,7 +99,7 @@ export class ProbedCalls implements GatewayCalls {
         stub === null ? this.#peers.relay(id, { method: "reads", requests: [] }) : stub.reads([]),
       );
     };
-    // The calls before a failure count, and without any the result is the failure.
+    // If a call fails or times out, use the samples that we already have.
     await withDeadline(realTimers, TIMEOUT_MS, sampleCalls()).catch(() => undefined);
     return durations.length === 0 ? null : Math.min(...durations);
   }
@@ -104,7 +113,7 @@ export class ProbedCalls implements GatewayCalls {
   }
 }
 
-/** Repeats an action and appends its durations in ms. It begins none after the timeout. */
+/** Runs an action up to `SAMPLES` times or until the timeout, and appends each duration in ms. */
 async function sample(durations: number[], run: () => Promise<unknown>): Promise<void> {
   const endMs = Date.now() + TIMEOUT_MS;
   do {

@@ -1,11 +1,14 @@
-// Decides whether a controller sleeps until its next event, which Cloudflare does not bill. It then
-// has no timer, and relies on its bridges and its alarm to wake it (docs/internals/parking.md).
+// Decides whether a controller can sleep until its next event. A sleeping controller has no timer,
+// so Cloudflare does not bill the time, and it relies on its bridges and its alarm to wake it
+// (docs/internals/parking.md). `Ticks` asks here whenever the event queue is empty.
 
 import type { ControllerNode } from "../../../src/controller/node/node-event.ts";
 import type { Connections } from "../connections/connections.ts";
 import type { PendingCalls } from "./pending-calls.ts";
 
-/** A nearer deadline gets a timer, which costs little: it is that of work in progress. */
+/**
+ * A deadline this close means that work is in progress. We set a timer for it, which costs little.
+ */
 const MIN_SLEEP_MS = 5;
 
 export class Sleep {

@@ -1,4 +1,6 @@
-// Decides when a node gets the event `tick`: at its deadline, or after a sleep with the next event.
+// The node has no timers. It names its next deadline, and expects a `tick` event at that time. The
+// runtime uses this class to arrange that. Normally it sets the timer. But a sleeping controller
+// has no timer, and gets the overdue tick just before the event that wakes it.
 
 import type { ControllerNode, NodeEvent } from "../../../src/controller/node/node-event.ts";
 import type { ControllerTimer } from "../platform/controller-timer.ts";
@@ -17,7 +19,10 @@ export class Ticks {
     this.#sleep = sleep;
   }
 
-  /** To be called at the end of each transaction, because the node may throw. */
+  /**
+   * Asks the node for its next deadline. The runtime calls this inside each transaction, so that an
+   * exception from the node aborts the object like any other.
+   */
   onTransaction(nowMs: number): void {
     this.#tickMs = this.#node.nextDeadlineMs();
     this.#sleep.onTransaction(this.#tickMs, nowMs);
@@ -29,8 +34,9 @@ export class Ticks {
   }
 
   /**
-   * The tick that became due during a sleep, or null. It must precede the event that ends the
-   * sleep: a broker that returns first must not hide that all of them were silent.
+   * Returns the tick that became due during a sleep, or null. It must be handled before the event
+   * that ends the sleep. Otherwise, if all brokers were silent, the first broker to return would
+   * hide that fact.
    */
   missedTick(nowMs: number): NodeEvent | null {
     const isMissed = nowMs >= this.#tickMs && this.#timer.isAsleep;
