@@ -1,6 +1,7 @@
 /**
- * What the gateway keeps for each cluster between requests. Nothing in it is shared with another
- * cluster.
+ * What the gateway keeps for each cluster between requests: the transport to its controllers, its
+ * last known leader and its metrics. The first middleware in `app.ts` looks this up by the
+ * request's `env`, so that one cluster never sees another's state.
  */
 
 import type { LimitName } from "../../src/limits/limit-counts.ts";
@@ -24,7 +25,9 @@ export interface BoundCluster extends ClusterState, QuorumClientOptions {}
 interface BindingOptions<E> {
   readonly transportOf: (env: E) => ControllerTransport;
   readonly accessOf: (env: E) => Access;
-  /** Undefined where all bindings lead to the same cluster. */
+  /**
+   * Returns the name of the cluster that an `env` belongs to. Undefined on a host with one cluster.
+   */
   readonly clusterOf: ((env: E) => string | undefined) | undefined;
   readonly timers: Timers;
   readonly writeLine: (line: string) => void;
@@ -40,7 +43,10 @@ export class ClusterBindings<E extends object> {
     this.#options = options;
   }
 
-  /** Each request of a cluster comes with the same `env` object, so this is built once. */
+  /**
+   * Returns the state for a request's cluster, and creates it on first use. All requests for a
+   * cluster come with the same `env` object.
+   */
   of(env: E): BoundCluster {
     const { clusterOf } = this.#options;
     if (clusterOf === undefined) {

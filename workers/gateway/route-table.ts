@@ -40,7 +40,7 @@ import { topicConfigRoutes } from "./routes/topic-configs.ts";
 import { topicRoutes } from "./routes/topics.ts";
 import type { Route } from "./routing/route.ts";
 
-/** Without those that document the API. */
+/** All routes except the one that serves the OpenAPI document. */
 export const CLUSTER_ROUTES: readonly Route[] = [
   ...clusterRoutes,
   ...quorumRoutes,

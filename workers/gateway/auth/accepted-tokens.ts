@@ -1,6 +1,7 @@
 /**
- * The access tokens that a controller has accepted lately. They bypass the limits that anonymous
- * clients can exhaust. This grants no access: a controller still verifies the token of every call.
+ * Remembers which access tokens a controller has recently accepted, so that their requests can
+ * bypass the limits that anonymous clients could exhaust. This grants no access: a controller still
+ * verifies the token on every call.
  */
 
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
@@ -8,7 +9,8 @@ import type { Credentials } from "../../../src/controller/call-data/request-iden
 
 export class AcceptedTokens {
   /**
-   * Whether a token is known to be that of a broker. Each of a thousand brokers can have its own.
+   * The value says whether the token is known to have a broker's permission. The cache is large
+   * enough for a thousand brokers with a token each.
    */
   readonly #keys = new BoundedCache<string, boolean>(4000);
 

@@ -21,8 +21,8 @@ export interface Access {
    */
   readonly bootstrapToken: string | null;
   /**
-   * Makes the first access token differ between clusters with the same id; empty or absent where
-   * there is one cluster.
+   * Mixed into the first access token, so that two clusters with the same ID get different tokens.
+   * Empty or absent on a host with only one cluster.
    */
   readonly clusterKey?: string;
   /** Absent without a registry, and for a request that names no active cluster. */
@@ -64,10 +64,11 @@ export function addressHeaderIn(properties: Readonly<Record<string, string>>): s
 }
 
 /**
- * Throws 403 unless the host name of the URL is a loopback name. This protects a gateway without
- * authentication from DNS rebinding: a web page can point a name of its own site to this machine
- * and would then have the same origin. Clients of a proxy can send any host name, so requests with
- * the header of a proxy are refused too, and so are those of pages on other origins.
+ * Protects a gateway that runs without authentication. Throws 403 if the request:
+ * - came through a proxy, whose clients could send any host name;
+ * - comes from a web page with another origin;
+ * - is not addressed to a loopback name. This stops DNS rebinding, in which a web page points its
+ *   own domain at this machine so that it has the same origin.
  */
 export function requireLocalClient({
   url,
@@ -95,8 +96,8 @@ export function requireLocalClient({
 function isCrossOrigin(url: string, headers: Headers): boolean {
   const origin = headers.get("Origin");
   if (origin === null || origin === originOf(url)) return false;
-  // Under `Referrer-Policy: no-referrer`, the gateway's own pages may send the origin "null". A
-  // page cannot set this header.
+  // Under `Referrer-Policy: no-referrer`, the gateway's own pages may send the origin "null". We
+  // recognize them by Sec-Fetch-Site, which a page cannot forge.
   return headers.get("Sec-Fetch-Site") !== "same-origin";
 }
 

@@ -31,9 +31,9 @@ export function basicPassword(header: string): string | null {
 }
 
 /**
- * A browser that has once sent Basic credentials adds them to requests that other sites cause, so
- * none with one of these headers may use them. A request of another site has neither only if it is
- * a GET whose response that site cannot read.
+ * These headers reveal a browser, and we refuse Basic authentication from browsers. Once a browser
+ * has sent Basic credentials, it adds them to requests from other sites too. The only cross-site
+ * requests without either header are GETs whose response the other site cannot read.
  */
 export const BROWSER_HEADERS = ["origin", "sec-fetch-site"];
 
@@ -68,8 +68,8 @@ export function bearerText(headers: Headers): string | null {
     if (password !== null) return password;
     throw unauthenticated(`Malformed Basic credentials: the password must be the token. ${FORM}`);
   }
-  // A shell variable that is not set. It may be that of the bootstrap token, which has another
-  // form.
+  // This usually comes from an unset shell variable. Do not describe the form of an access token
+  // here, because the user may have meant the bootstrap token.
   if (/^Bearer\s*$/i.test(header))
     throw unauthenticated("The bearer token in the Authorization header is empty.");
   const isBearer = /^Bearer\s/i.test(header);
@@ -81,13 +81,14 @@ export function bearerText(headers: Headers): string | null {
 }
 
 /**
- * By the array of the hash. No request contains a secret, so none can be logged or sent by mistake.
+ * Maps each hash back to its secret, for `withSecret`. Keeping secrets out of the request objects
+ * means that they cannot be logged or sent by mistake.
  */
 const secrets = new WeakMap<Uint8Array, string>();
 
 /**
- * The SHA-256 of a secret. Controllers get this hash instead of the secret, except on other
- * machines.
+ * Returns the SHA-256 hash of a secret. Controllers get this hash instead of the secret, unless the
+ * call is relayed to another machine.
  */
 export async function secretHash(secret: string): Promise<Uint8Array> {
   const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(secret));
@@ -97,8 +98,8 @@ export async function secretHash(secret: string): Promise<Uint8Array> {
 }
 
 /**
- * A request as it is relayed to another machine: with the secret of its access token instead of the
- * hash. The hash would prove nothing there, because brokers read it in the log.
+ * Prepares a request for another machine, by replacing the token's hash with its secret. The hash
+ * would prove nothing there, because any broker can read it from the log.
  */
 export function withSecret(request: ApiRequest): SentRequest {
   const sender = "sender" in request ? request.sender : null;

@@ -22,15 +22,14 @@ export async function isBootstrapToken(text: string, access: Access): Promise<bo
 }
 
 /**
- * The 401 response to a request that needs the bootstrap token, and has none or an access token.
+ * The 401 response when the bootstrap token is required, but the request has no token or an access
+ * token.
  */
 export function bootstrapTokenError(access: Access): HttpError {
   return tokenError(access, "The bootstrap token is required to create the cluster.");
 }
 
-/**
- * The 401 response to a request whose bearer token is neither an access token nor the right one.
- */
+/** The 401 response when the bearer token is neither an access token nor the bootstrap token. */
 export function wrongBootstrapTokenError(access: Access): HttpError {
   return tokenError(access, "The token is not the bootstrap token of this deployment.");
 }

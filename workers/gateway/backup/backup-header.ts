@@ -5,14 +5,17 @@ import { crc32c } from "../../../src/base/crc32c.ts";
 import { count } from "../schemas/common-schemas.ts";
 
 /**
- * The highest offset at which a restored log may start. Topic ids begin with an offset below 2^47,
- * so half of them remain.
+ * The highest offset at which a restored log may start. A topic ID embeds an offset below 2^47, and
+ * this limit leaves half of that range for the future.
  */
 export const MAX_END_OFFSET = 2 ** 46;
 /** The last time that a Date can represent. */
 const MAX_TIMESTAMP_MS = 8.64e15;
 
-/** Strict, so that a damaged name of the checksum does not pass as a header without one. */
+/**
+ * Unknown fields are rejected. Otherwise a flipped bit in the name "checksum" would make a damaged
+ * header pass as one without a checksum.
+ */
 export const BACKUP_HEADER = v.strictObject({
   format: v.literal("quorate-backup"),
   version: v.literal(1),
@@ -24,7 +27,10 @@ export const BACKUP_HEADER = v.strictObject({
   size_bytes: count,
   timestamp_ms: v.pipe(count, v.maxValue(MAX_TIMESTAMP_MS)),
   is_authentication_required: v.boolean(),
-  /** See `headerChecksum`. Earlier builds wrote none and ignore it, so the version is the same. */
+  /**
+   * See `headerChecksum`. Earlier builds neither write nor read it, so adding it needed no new
+   * version.
+   */
   checksum: v.optional(count),
 });
 
@@ -48,8 +54,8 @@ const ANY_HEADER = v.pipe(
 );
 
 /**
- * Whether the line has a later version or an unknown field. Its checksum tells that from a flipped
- * bit.
+ * Whether a newer Quorate wrote this header: it has a later version or an unknown field, and a
+ * valid checksum rules out damage.
  */
 export function isNewerHeader(line: string): boolean {
   const parsed = v.safeParse(ANY_HEADER, line);

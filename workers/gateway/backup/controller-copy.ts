@@ -1,6 +1,7 @@
 /**
- * The copy of one controller's log: one line of JSON, its latest snapshot as a checkpoint file, and
- * the batches after it.
+ * Downloads the log of one particular controller, which need not be the leader. The copy consists
+ * of one line of JSON, the latest snapshot as a checkpoint file, and the batches after that
+ * snapshot.
  */
 
 import * as v from "valibot";
@@ -34,8 +35,9 @@ export const COPY_HEADER = v.object({
 const TIMEOUT_MS = 10_000;
 
 /**
- * Throws the refusal of the controller, or 503. The chunks throw if its log changes, unless it only
- * grows in one epoch.
+ * Starts a download, and returns the function that reads its chunks. Throws the controller's
+ * refusal, or 503. Reading a chunk throws if the log has changed in any way other than growing
+ * within one epoch.
  */
 export async function openCopy(
   quorumClient: QuorumClient,

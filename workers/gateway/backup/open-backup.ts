@@ -10,7 +10,7 @@ import { encodeBackupHeader } from "./backup-header.ts";
 export interface Backup {
   /** The size of the whole file. */
   readonly sizeBytes: number;
-  /** The end of the log that the file has. */
+  /** The point in the log up to which the backup is complete. */
   readonly logEnd: SnapshotId;
   /** Throws if the active controller changes. */
   readonly nextChunk: NextChunk;
@@ -19,8 +19,9 @@ export interface Backup {
 const MAX_WAIT_MS = 300_000;
 
 /**
- * The backup has every record that was committed before the call. The caller has to authorize the
- * request; the controller checks its identity again for each chunk. A scheduled backup has none.
+ * Starts a backup that contains every record committed before this call. The caller must authorize
+ * the request first. The controller checks the client again for each chunk, except in a scheduled
+ * backup, which has no client.
  */
 export async function openBackup(quorumClient: QuorumClient): Promise<Backup> {
   const { clusterId } = await quorumClient.readAsGateway({ what: "cluster" });

@@ -1,7 +1,10 @@
 /**
- * Creates the cluster from a snapshot. All controllers receive the whole snapshot before the first
- * one is formatted. The same requests finish an interrupted restore, with the format document that
- * some controllers already have.
+ * Creates a cluster from a snapshot, for the restore routes in `routes/backups.ts`. The client
+ * uploads the snapshot in chunks, and we pass each chunk to every empty controller. Only when they
+ * all have the whole snapshot does `finishRestore` format them.
+ *
+ * If a restore is interrupted, the client sends the same requests again. We then reuse the format
+ * document that some of the controllers already have.
  */
 
 import type { FirstAccessToken } from "../../../src/controller/call-data/access-tokens.ts";
@@ -31,10 +34,7 @@ type Deployment = Pick<QuorumClient, "transport" | "timers">;
 interface RestoreRequest extends Pick<RestoreOrigin, "restoreId" | "snapshotId"> {
   readonly clusterId: string;
   readonly sizeBytes: number;
-  /**
-   * The epoch of the records that follow the snapshot, unless the restore has begun with another
-   * one.
-   */
+  /** The epoch for the records after the snapshot. A resumed restore keeps its original epoch. */
   readonly firstEpoch: number;
   readonly isComplete: boolean;
   readonly controllers: readonly ControllerEndpoint[];
@@ -45,14 +45,14 @@ interface RestoreRequest extends Pick<RestoreOrigin, "restoreId" | "snapshotId">
 interface RestoreProgress {
   /** The controllers that are not formatted. */
   readonly emptyIds: readonly number[];
-  /** The document of the others; null if all are empty. */
+  /** The document of the formatted controllers, or null if all are empty. */
   readonly document: FormatDocument | null;
   readonly hadLeader: boolean;
 }
 
 /**
- * Throws 409 if a controller belongs to a cluster with another origin, and 503 if one does not
- * respond.
+ * Asks all controllers how far this restore has got. Throws 409 if one of them belongs to a cluster
+ * that this restore did not create, and 503 if one does not respond.
  */
 export async function readProgress(
   { transport, timers }: Deployment,
@@ -62,8 +62,7 @@ export async function readProgress(
   const read = async (id: number): Promise<void> => {
     const reply = await timedCall(transport, timers)(id, { kind: "status" }).catch(() => null);
     if (reply === null) throw noResponse(id);
-    // Other replies come from the gateway before the controllers exist, and from removed
-    // controllers.
+    // There is no status if the controller does not exist yet, or has been removed.
     if (reply.kind === "status") statuses.push(reply.status);
   };
   await askVoters(transport, read);
@@ -115,8 +114,8 @@ function sendChunk(
 }
 
 /**
- * Formats all controllers with the uploaded snapshot; returns the epoch that follows the snapshot,
- * and whether the cluster ran before.
+ * Formats all controllers with the uploaded snapshot. Returns the first epoch after the snapshot,
+ * and whether the cluster has already had a leader, which is possible on a retry.
  */
 export async function finishRestore(
   deployment: Deployment,

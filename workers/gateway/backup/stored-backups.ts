@@ -4,7 +4,7 @@ import { Prng } from "../../../src/base/prng.ts";
 import { clusterParameter } from "../http/cluster-parameter.ts";
 import type { ControllerTransport } from "../quorum/controller-transport.ts";
 
-/** Other objects in the bucket are no backups. */
+/** Tells our backups from other objects in the bucket. */
 const BACKUP_KEY = /^[^/]+\/\d{8}T\d{6}Z\.backup$/;
 
 /** The key of the backup that is scheduled at this time, in ms since 1970. */
@@ -14,14 +14,14 @@ export function backupKey(folder: string, scheduledMs: number): string {
 }
 
 /**
- * The key of an empty object. Its time is that of the last run that has found the whole log in the
- * newest backup.
+ * The key of an empty marker object. A scheduled run rewrites it when it skips the backup because
+ * nothing has changed, so its timestamp shows when the newest backup was last up to date.
  */
 export function unchangedKey(folder: string): string {
   return `${folder}/unchanged`;
 }
 
-/** `backups` begins with the oldest. Reads one page of R2's list, which has up to 1,000 keys. */
+/** Lists a cluster's backups, oldest first. Reads only one page of R2's list, or 1,000 keys. */
 export async function storedBackups(bucket: R2Bucket, folder: string) {
   const { objects } = await bucket.list({ prefix: `${folder}/` });
   return {
@@ -31,8 +31,8 @@ export async function storedBackups(bucket: R2Bucket, folder: string) {
 }
 
 /**
- * The clusters in another order for each run. Cloudflare ends a run at its limit on subrequests or
- * time, which must not always leave out the same ones.
+ * Shuffles the clusters differently for each run. If Cloudflare cuts a run short at its limit on
+ * subrequests or time, it should not always be the same clusters that miss their backup.
  */
 export function backupOrder<T>(clusters: readonly T[], scheduledMs: number): T[] {
   const shuffled = [...clusters];

@@ -1,6 +1,6 @@
 /**
- * The error codes of each operation: those that its route declares, and those that follow from the
- * rest of the declaration.
+ * Lists each operation's error codes for the API reference. A route declares only its own errors.
+ * We add the common ones here, such as 401 for a route that needs a permission.
  */
 
 import { IF_MATCH } from "../routing/etags.ts";

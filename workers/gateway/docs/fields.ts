@@ -1,6 +1,6 @@
 /**
- * What the OpenAPI document says about a field or parameter by its name, unless its schema has a
- * description or a maximum.
+ * Default descriptions and integer widths for the OpenAPI document, by the name of the field or
+ * parameter. They apply where a schema has no description or maximum of its own.
  */
 
 /** The integers that have 32 bits in Kafka's protocol, and the lists of them. */
@@ -14,8 +14,8 @@ export const INT32_FIELDS: ReadonlySet<string> = new Set(
 );
 
 /**
- * `path` has the name of a schema or operation, and the fields that lead to the one in question.
- * Empty for an unknown field.
+ * Looks up a field's description. `path` is the name of a schema or operation, followed by the
+ * field names that lead to this field. Returns an empty object for an unknown field.
  */
 export function describeField(path: readonly string[]): { description?: string } {
   const known = DESCRIPTIONS[path.at(-1) ?? ""] ?? {};
@@ -27,8 +27,8 @@ export function describeField(path: readonly string[]): { description?: string }
 }
 
 /**
- * A name with several meanings has a description for each place: the first key that is a part of
- * the path applies, or else "*".
+ * A name with several meanings has several descriptions. We use the first whose key occurs in the
+ * field's path, or else "*".
  */
 const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, string>>>> = {
   active_brokers: "The number of brokers that are neither fenced nor shutting down.",

@@ -75,7 +75,10 @@ const CONVERSION: ConversionConfig & { definitions: Record<string, v.GenericSche
 
 const NAMES = new Map(Object.entries(DEFINITIONS).map(([name, schema]) => [schema, name]));
 
-/** With `definitions`, the library would convert all of them again in each call. */
+/**
+ * Refers to the named schemas by `$ref`. If we passed them as `definitions`, the library would
+ * convert them all again on every call.
+ */
 const WITH_REFERENCES: ConversionConfig = {
   ...CONVERSION,
   definitions: {},
@@ -94,7 +97,10 @@ export class SchemaComponents {
     for (const [name, schema] of Object.entries(this.schemas)) this.#complete(schema, [name]);
   }
 
-  /** Converts a body or a parameter. `path` has the operation id, and the name of a parameter. */
+  /**
+   * Converts a body or a parameter. `path` is the operation ID, followed by the parameter's name if
+   * any.
+   */
   convert(schema: v.GenericSchema, ...path: string[]): JsonSchema {
     if (NAMES.has(schema)) return { $ref: COMPONENT + NAMES.get(schema) };
     const { $schema: _, $defs: __, ...converted } = toJsonSchema(schema, WITH_REFERENCES);
@@ -124,8 +130,8 @@ export class SchemaComponents {
   }
 
   /**
-   * A generated client tells alternatives apart only if each has a name, and none is a union
-   * itself.
+   * Flattens a union, and turns each alternative into a named schema. Generated clients cannot tell
+   * the alternatives apart otherwise.
    */
   #nameAlternatives(union: JsonSchema, path: readonly string[]): void {
     const alternatives = (schema: JsonSchema): JsonSchema[] =>
@@ -147,7 +153,10 @@ export class SchemaComponents {
     union.discriminator = { propertyName, mapping };
   }
 
-  /** A generated client refuses null in place of a union unless the union itself allows it. */
+  /**
+   * Turns "this union or null" into one union that includes null. Generated clients would reject
+   * the null otherwise.
+   */
   #mergeNullIntoUnion(schema: JsonSchema): void {
     const [{ $ref } = {}, ...others] = schema.anyOf ?? [];
     const name = $ref?.slice(COMPONENT.length) ?? "";

@@ -61,9 +61,9 @@ function headersOf(own: RouteResponse["headers"] = {}): JsonObject {
 }
 
 /**
- * A generated client would decode a string as text, and take the first item of a stream for the
- * whole body. So both are declared as binary, and the schema of the items is in an extension,
- * because only OpenAPI 3.2 has a field for it.
+ * Describes a response body. Files and streams are declared as binary, because a generated client
+ * would otherwise decode a file as text, or stop after a stream's first item. The items' schema
+ * goes in an extension, since only OpenAPI 3.2 has a field for it.
  */
 function mediaOf(mediaType: string, schema: JsonSchema): JsonObject {
   if (mediaType === JSON_TYPE || mediaType === "text/plain") return { schema };
@@ -113,7 +113,8 @@ function parametersOf(route: Route, components: SchemaComponents): JsonObject[] 
     Object.entries(entries).map(([name, declared]) => {
       const path = [route.operationId, name];
       const { description, ...schema } = components.convert(declared as v.GenericSchema, ...path);
-      // Some generated clients send defaults, and would get only the first page.
+      // Omitting page_size returns the whole list. Some generated clients send every default
+      // explicitly, and would then get only the first page.
       if (name === "page_size") delete schema.default;
       // Query parameters are strings, but the default must have the type of the schema.
       if (typeof schema.default === "string" && schema.type !== "string")

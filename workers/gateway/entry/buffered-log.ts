@@ -1,7 +1,7 @@
 /**
- * Buffers the request lines on local hosts, where a write to the log takes a fifth of the time of a
- * read. They are written up to 20 ms late, and those in the buffer are lost when the process is
- * killed. Audit lines must therefore not pass through it.
+ * Buffers the request log on local hosts, where writing each line separately takes a fifth of the
+ * time of a read. Lines are written up to 20 ms late, and are lost if the process is killed first.
+ * Audit lines must therefore not go through this buffer.
  */
 
 import { realTimers, wait } from "../../bindings/timers.ts";

@@ -23,7 +23,9 @@ const DEFAULT_COUNT = "168";
 const PAGE_SIZE = 1000;
 const CONCURRENT_BACKUPS = 4;
 
-/** Backs up each active cluster. A failure of one fails the invocation after the others. */
+/**
+ * Backs up each active cluster. If a backup fails, finishes the others and then throws its error.
+ */
 export async function storeBackups(
   { scheduledTime }: ScheduledController,
   env: Env,
@@ -50,8 +52,9 @@ async function clustersOf(env: Env): Promise<Env[]> {
 }
 
 /**
- * Does nothing before the cluster exists. Logs `backup-stored`, or `backup-skipped` if the newest
- * backup has the whole log, or logs `backup-failed` and fails the invocation.
+ * Backs up one cluster, unless it has not been formatted yet. Logs `backup-stored`, or
+ * `backup-skipped` if nothing has changed since the last backup. On failure, logs `backup-failed`
+ * and throws.
  */
 async function storeBackup(scheduledTime: number, env: Env): Promise<void> {
   try {

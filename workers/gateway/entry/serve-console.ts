@@ -9,7 +9,7 @@ import { SECURITY_HEADERS } from "../http/security-headers.ts";
 import { PublicFile } from "../routing/public-file.ts";
 
 const SCREEN = "/(?:log|compare|tour|docs|(?:topics|brokers)(?:/[^?]*)?)?";
-/** Every request is tested, and a pattern costs less than parsing its URL. */
+/** We test every request against this pattern, which is cheaper than parsing its URL. */
 const CONSOLE_URL = urlPattern(SCREEN);
 /** With a registry, there are also the list of the clusters and the screens of each one. */
 const DEPLOYMENT_URL = urlPattern(
@@ -30,8 +30,8 @@ const MEDIA_TYPES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns a function that finds the page, for the path of any screen, or one of its files; null for
- * all other requests.
+ * Returns a function that finds the console's file for a request, or null if the request is not for
+ * the console. All screens share one HTML page.
  */
 export function consoleOf(
   texts: Readonly<Record<string, string>>,
@@ -60,8 +60,8 @@ export function consoleOf(
 }
 
 /**
- * Such a client has mistaken a screen such as /topics for a path of the API, and needs an error
- * instead of HTML.
+ * An API client that mistakes a screen such as /topics for an API path should get an error, not
+ * HTML.
  */
 function isApiClient(headers: Headers): boolean {
   return headers.has("Authorization") && !headers.get("Accept")?.includes("text/html");

@@ -1,4 +1,8 @@
-/** In a deployment with a registry, the whole API of each cluster is below `/clusters/<name>`. */
+/**
+ * Two prefixes can precede an API path. The base path, `/clusters/<name>`, selects a cluster in a
+ * deployment with a registry. Before that comes the root path, QUORATE_BASE_PATH, if Quorate is
+ * mounted inside another Worker.
+ */
 
 import type { Env } from "../../bindings/env.ts";
 
@@ -14,18 +18,12 @@ export function basePathOf(name: string | null): string {
   return name === null ? "" : `/clusters/${name}`;
 }
 
-/**
- * The path below which another Worker serves the whole deployment; empty by default. Only links
- * contain it.
- */
+/** The root path, which is empty by default. It is removed from requests, and added to links. */
 export function rootPathOf(env: unknown): string {
   return (env as Env | undefined)?.QUORATE_BASE_PATH ?? "";
 }
 
-/**
- * The request as if the deployment were at the root. The caller, such as a router, may have removed
- * the path already.
- */
+/** Removes the root path from a request's URL, unless the caller's router has already done so. */
 export function withoutRootPath(request: Request, env: Env): Request {
   const rootPath = rootPathOf(env);
   if (rootPath === "") return request;

@@ -4,7 +4,10 @@ import { classProblem } from "../../bindings/binding-check.ts";
 import { errorText, logLine } from "../../controller/platform/log.ts";
 import { HttpError } from "./kafka-error.ts";
 
-/** Logs the problem. Its status is 500, because a retry cannot succeed. */
+/**
+ * Logs the problem, and returns its error. The status is 500 rather than 503, because retrying
+ * cannot help.
+ */
 export function bindingError(problem: string): HttpError {
   logLine("configuration-warning", { reason: problem });
   return new HttpError(500, 50002, problem);

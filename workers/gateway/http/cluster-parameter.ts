@@ -3,8 +3,9 @@
 const MAX_PARAMETER_LENGTH = 100;
 
 /**
- * The value of `{cluster_id}`, before percent-encoding. `~` stands for an id that is long, or that
- * URL normalization would remove. The client has the same rule.
+ * Returns the text that stands for a cluster ID in a path, before percent-encoding. That is the ID
+ * itself, or `~` if it is very long or URL normalization would remove it. The client applies the
+ * same rule.
  */
 export function clusterParameter(clusterId: string): string {
   return /^\.{0,2}$/.test(clusterId) || clusterId.length > MAX_PARAMETER_LENGTH ? "~" : clusterId;

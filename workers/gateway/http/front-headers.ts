@@ -1,6 +1,6 @@
 /**
- * The headers between the HTTP front of a host and the gateway. The front overwrites those of the
- * client.
+ * The headers that a self-hosted HTTP listener (the front) adds for the gateway. It overwrites any
+ * values that the client has sent for them.
  */
 
 /**
@@ -10,12 +10,12 @@
 export const CLIENT_ADDRESS_HEADER = "Quorate-Client-Address";
 
 /**
- * On requests for `/metrics`: a JSON array of `CertificateExpiry`. It needs no trust: without a
- * front, a client that forges it only changes its own response.
+ * Set on requests for `/metrics`, as a JSON array of `CertificateExpiry`. Without a front, a client
+ * can forge this header, but that changes only its own response.
  */
 export const CERTIFICATES_HEADER = "Quorate-Certificates";
 
-/** When a store of a listener stops working. */
+/** When the first certificate in a listener's key store or trust store expires. */
 export interface CertificateExpiry {
   readonly listener: string;
   readonly store: "keystore" | "truststore";
@@ -23,7 +23,7 @@ export interface CertificateExpiry {
   readonly expiryMs: number;
 }
 
-/** The response of the gateway without the process of its controller. */
+/** The gateway's response while its controller's process is down. */
 export const NOT_RUNNING = {
   status: 503,
   headers: { "Content-Type": "application/json", "Retry-After": "1" },

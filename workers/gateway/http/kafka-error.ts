@@ -137,7 +137,10 @@ export function errorFacts(name: ErrorName, message: string | null) {
 export const NO_USABLE_BROKER =
   "No broker can take a replica: none is active, or all their log directories are cordoned.";
 
-/** The controller uses Kafka's messages, of which some mislead an HTTP client. */
+/**
+ * Replaces those of Kafka's messages that would mislead an HTTP client. Empty means "use the
+ * default".
+ */
 function plainMessage(message: string): string {
   if (message.startsWith(NOT_HOSTED)) return "";
   const reason = placementReason(message);
@@ -154,8 +157,8 @@ export function kafkaError(name: ErrorName, message: string | null): HttpError {
 }
 
 /**
- * The error response for a Kafka error with a message of Quorate, which neither the gateway nor a
- * command rewords.
+ * Like `kafkaError`, for a message that Quorate wrote. The error is not marked as a `KafkaDenial`
+ * or an unknown topic, so the gateway and the CLI do not try to improve it.
  */
 export function explainedError(name: ErrorName, message: string): HttpError {
   const { status, errorCode, message: text } = errorFacts(name, message);

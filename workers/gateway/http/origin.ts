@@ -6,12 +6,12 @@
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import { badRequest, type HttpError } from "./kafka-error.ts";
 
-/** Not a URL, whose getters are calls of the platform. */
+/** We cache plain strings rather than a URL object, whose getters call into the platform. */
 type Root = Pick<URL, "origin" | "hostname">;
 
 /**
- * A name of DNS or an IP address, and a port. Responses repeat it in each link, thousands of times
- * in a page.
+ * A DNS name or IP address, with an optional port. The length is limited because every link repeats
+ * it, and a page can have thousands of links.
  */
 const HOST = /^[\w.:[\]-]{1,260}$/;
 

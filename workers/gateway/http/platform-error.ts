@@ -14,15 +14,17 @@ export function messageOfCause(cause: unknown): string {
   return cause instanceof Error ? cause.message : String(cause);
 }
 
-/** The sentence for an error that lasts until the account's limit ends; null for any other. */
+/**
+ * If the error was caused by a limit of the Cloudflare account, returns our advice. Otherwise null.
+ */
 export function accountLimitOf(cause: unknown): string | null {
   const message = messageOfCause(cause);
   return ACCOUNT_LIMITS.find(([part]) => message.includes(part))?.[1] ?? null;
 }
 
 /**
- * Names a limit of the account. Other causes belong only in the log, because the client may not be
- * authenticated.
+ * Adds that advice to an error response. Any other cause goes only to the log, because the client
+ * may not be authenticated.
  */
 export function withAccountLimit(error: HttpError, cause: unknown): HttpError {
   const sentence = accountLimitOf(cause);

@@ -1,13 +1,18 @@
 /**
- * The memory of the large responses of an isolate. A response reserves it before it computes a
- * part, and keeps it until the part is sent.
+ * Limits the memory that large responses take in an isolate. A response is produced in chunks.
+ * Through its `Reservation`, it waits for memory before it computes a chunk, and frees that memory
+ * once the chunk is sent. If its client stops reading, a waiting response can take the memory away.
+ * `routing/bodies.ts` makes the reservations, and `transfers.ts` sends the chunks.
  */
 
 import { CONNECTIONS, MEMORY } from "../../../src/limits/limits.ts";
 import type { Timers } from "../../bindings/timers.ts";
 import { type Permit, Semaphore } from "./semaphore.ts";
 
-/** A request renews its lease with a timer, which ends when the platform drops the request. */
+/**
+ * A request renews its lease this often. If the platform drops the request, its timer stops and the
+ * lease expires.
+ */
 const RENEW_MS = 1000;
 const LEASE_MS = 2000;
 const QUARTER_BYTES = MEMORY.httpResponseBytes / 4;
@@ -16,8 +21,8 @@ export class ResponseMemory {
   readonly admitted: Semaphore;
   readonly brokers: Semaphore;
   /**
-   * For parts that can neither wait nor be computed again, such as the response to a change. They
-   * displace only each other.
+   * For chunks that can neither wait nor be computed again, such as the response to a change. They
+   * can displace only each other.
    */
   readonly overflow: Semaphore;
 
@@ -28,11 +33,11 @@ export class ResponseMemory {
   }
 }
 
-/** The memory of one response, for one part at a time. */
+/** The memory that one response holds for its current chunk. */
 export class Reservation {
   /**
-   * Called when the current part has to be freed. It runs in the context of another request, so it
-   * must not do IO.
+   * Called when the current chunk has to be freed. It may run in the context of another request, so
+   * it must not do IO.
    */
   onLost = (): void => {};
   readonly #memory: ResponseMemory;
@@ -47,7 +52,8 @@ export class Reservation {
   }
 
   /**
-   * Sets the size of the current part. False if the part has no memory yet, and would have to wait.
+   * Reserves memory for the current chunk, or resizes the reservation. Returns false if that would
+   * mean waiting.
    */
   tryHold(sizeBytes: number, owner = this.#owner): boolean {
     if (this.#held === null) return this.#keep(this.#memory.admitted.tryAcquire(sizeBytes, owner));
@@ -56,7 +62,7 @@ export class Reservation {
     return true;
   }
 
-  /** Like `tryHold`, for a part that cannot wait. */
+  /** Like `tryHold`, but falls back on the overflow share, so it always succeeds. */
   hold(sizeBytes: number): void {
     if (this.tryHold(sizeBytes)) return;
     const semaphore = this.#memory.overflow;
@@ -64,7 +70,9 @@ export class Reservation {
     this.#held.permit.onRevoked = () => this.onLost();
   }
 
-  /** Waits for the memory of the next part. False after `maxWaitMs`. */
+  /**
+   * Frees the current chunk, and waits for memory for the next. Returns false after `maxWaitMs`.
+   */
   async awaitTurn(
     owner: string,
     sizeBytes: number,
@@ -92,7 +100,8 @@ export class Reservation {
     this.#held = { semaphore, permit };
     this.#stalledMs = 0;
     const isStalled = () => this.#stalledMs + LEASE_MS > CONNECTIONS.httpStallMs;
-    // A lease also expires while the process is busy. The next renewal then counts the part again.
+    // A lease can also expire just because the process was busy. Unless the client has stalled,
+    // keep the chunk. The next renewal will count it again.
     permit.onRevoked = () => {
       if (isStalled()) this.onLost();
     };
@@ -100,7 +109,7 @@ export class Reservation {
       this.#stalledMs += RENEW_MS;
       if (!isStalled()) semaphore.renew(permit);
       if (this.#stalledMs <= 2 * CONNECTIONS.httpSendTimeoutMs) return;
-      // The platform has never asked for the body.
+      // The send timeout has not ended this response, so the platform never began to read its body.
       this.onLost();
       this.release();
     }, RENEW_MS);

@@ -1,9 +1,11 @@
 /**
- * A weighted semaphore whose waiting owners take turns. It implements the gateway's limits on calls
- * and on memory.
+ * A weighted semaphore, which implements the gateway's limits on calls and on memory. Each request
+ * has an owner, such as an access token. Waiting owners take turns, so that one client with many
+ * requests cannot starve the others.
  *
- * The platform can drop a request without notice, and a client can stall. A permit is therefore a
- * lease: once it has expired, a waiting request can take its place.
+ * A permit might never be released, because the platform can drop a request without notice and a
+ * client can stall. Each permit is therefore a lease: once it has expired, a waiting request can
+ * take its place.
  */
 
 import { WORK } from "../../../src/limits/limits.ts";
@@ -12,19 +14,19 @@ import type { Timers } from "../../bindings/timers.ts";
 /** How often a waiting request looks for expired leases. */
 const CHECK_MS = 1000;
 /**
- * A waiting request that has not looked for this long gets no turn, because the platform has
- * probably dropped it.
+ * A waiting request that has not checked for this long is skipped. The platform has probably
+ * dropped it.
  */
 const SILENT_MS = 2 * CHECK_MS;
 
 /** Identifies the holder of a part of the capacity. */
 export interface Permit {
   readonly owner: string;
-  /** A change takes effect with `renew`. */
+  /** The holder may change this, and then calls `renew` to apply the change. */
   amount: number;
   /**
-   * Called when another request takes that part. It runs in the context of the other request, so it
-   * must not do IO.
+   * Called when the permit is revoked to make room. It runs in the context of another request, so
+   * it must not do IO.
    */
   onRevoked?: () => void;
 }
@@ -49,8 +51,8 @@ export class Semaphore {
   #used = 0;
 
   /**
-   * A request starts while any capacity is free, so the last one can exceed both capacities by its
-   * own amount.
+   * `capacity` limits the total, and `ownerCapacity` each owner. A permit is granted while any
+   * capacity is free, so the last permit can exceed the limits by up to its own amount.
    */
   constructor(capacity: number, leaseMs: number, timers: Timers, ownerCapacity = capacity) {
     this.#capacity = capacity;
@@ -82,8 +84,8 @@ export class Semaphore {
   }
 
   /**
-   * Restarts a lease, also one that was revoked. It displaces no other holder, even beyond the
-   * capacity.
+   * Restarts a lease, even if it was revoked. This may exceed the capacity rather than displace
+   * others.
    */
   renew(permit: Permit): void {
     this.#remove(permit);
@@ -101,8 +103,9 @@ export class Semaphore {
     const waiter: Waiter = { permit, seenMs: 0, isGranted: false };
     this.#enqueue(waiter);
     for (let waitedMs = 0; waitedMs < maxWaitMs; waitedMs += CHECK_MS) {
-      // A wake by another request arrives later. If it had used up the timer's promise, the timer
-      // could fire without effect before, and the platform would end this request as hung.
+      // These must be two promises. When another request resolves a promise of ours, the platform
+      // delivers that with a delay. With one shared promise, our timer could fire in between and
+      // have no effect, and the platform would then cancel this request as hung.
       const woken = Promise.withResolvers<void>();
       const due = Promise.withResolvers<void>();
       waiter.wake = woken.resolve;
@@ -118,14 +121,17 @@ export class Semaphore {
     return null;
   }
 
-  /** A waiter that is in the queue keeps its place. */
+  /** Adds a waiter to the queue, or marks it as alive if it is already there. */
   #enqueue(waiter: Waiter): void {
     const { owner } = waiter.permit;
     waiter.seenMs = this.#timers.nowMs();
     this.#waiting.set(owner, (this.#waiting.get(owner) ?? new Set<Waiter>()).add(waiter));
   }
 
-  /** An owner that has had its turn moves to the end, where the loop visits it again. */
+  /**
+   * Grants permits to the waiting owners in turn. An owner with more waiters moves to the end of
+   * the map, where this loop visits it again.
+   */
   #advance(): void {
     for (const [owner, waiters] of this.#waiting) {
       if (!this.#makeRoom(this.#leaseMs)) return;
@@ -151,7 +157,7 @@ export class Semaphore {
     return true;
   }
 
-  /** The same for the capacity and the expired permits of one owner. */
+  /** Revokes an owner's expired permits until it is below its own limit. Returns whether it is. */
   #makeRoomOf(owner: string): boolean {
     for (const [permit, { sinceMs }] of this.#held) {
       if ((this.#usedByOwner.get(owner) ?? 0) < this.#ownerCapacity) break;
@@ -161,7 +167,7 @@ export class Semaphore {
     return true;
   }
 
-  /** The clock can be set back. */
+  /** Uses the absolute difference, so that leases still expire after the clock is set back. */
   #ageMs(sinceMs: number): number {
     return Math.abs(this.#timers.nowMs() - sinceMs);
   }

@@ -1,6 +1,8 @@
 /**
- * Keeps the large request bodies and responses of an isolate within their shares of its memory.
- * Only authenticated clients use these shares.
+ * Receives request bodies and sends large responses without exhausting the isolate's memory. Most
+ * bodies are small, and `receive` simply reads them. For a large body, it authenticates the client
+ * and waits for memory first. `send` streams a response only as fast as the client reads it, and
+ * drops a client that stalls. Only authenticated clients get any of this memory.
  */
 
 import { ByteWriter } from "../../../src/base/byte-writer.ts";
@@ -21,7 +23,9 @@ const SMALL_BODY_BYTES = 8192;
  * 400 KB for each connection.
  */
 export const PIECE_BYTES = 65_536;
-/** A client that needs longer for a request body loses its memory to a waiting request. */
+/**
+ * If a client takes longer than this to send a body, a waiting request can take over its memory.
+ */
 const LEASE_MS = 2000;
 /** How often a response checks that its client reads. */
 const CHECK_MS = 5000;
@@ -38,7 +42,9 @@ interface Sender {
 export type NextChunk = () => Promise<Uint8Array | null> | Uint8Array | null;
 
 export class Transfers {
-  /** By the operation id of a list, the size of its latest first page. */
+  /**
+   * The size of the most recent first page of each list, by operation ID. It predicts the next one.
+   */
   readonly pageBytes = new Map<string, number>();
   readonly #requests: Semaphore;
   readonly #responses: ResponseMemory;
@@ -65,7 +71,8 @@ export class Transfers {
     const body = new IncomingBody(request);
     if (await body.readUpTo(SMALL_BODY_BYTES)) return use(body.finish());
     const permit = await this.#admit(sender, declaredBytes).catch(async (error: unknown) => {
-      // A client that is still sending would get a reset in place of the response.
+      // Read the rest of the body. A client that is still sending would otherwise get a connection
+      // reset instead of our response.
       body.discard();
       await body.readUpTo(SIZE.httpBodyBytes);
       throw error;
@@ -89,9 +96,9 @@ export class Transfers {
   }
 
   /**
-   * Returns a response body that requests each chunk when the client has read the previous one. It
-   * fails if it loses its memory. `disconnect` ends the request of a client that does not read,
-   * which an error of a stalled stream does not.
+   * Returns a response body that calls `nextChunk` whenever the client has read the previous chunk.
+   * The stream fails if its memory is taken away. If the client stops reading, we call
+   * `disconnect`, because failing a stalled stream would not end the request.
    */
   send(
     nextChunk: NextChunk,
@@ -175,8 +182,8 @@ const NO_BYTES = new Uint8Array(0);
 class IncomingBody {
   readonly #reader: ReadableStreamDefaultReader<Uint8Array> | undefined;
   /**
-   * A copy of the bytes: each chunk of the platform keeps a buffer of several KB, even for a single
-   * byte.
+   * We copy the bytes, because each chunk from the platform holds on to a buffer of several KB,
+   * even for a single byte.
    */
   #buffer: ByteWriter | null = new ByteWriter();
   #sizeBytes = 0;
@@ -220,7 +227,7 @@ class IncomingBody {
 class SendWatchdog {
   readonly #onTimeout: () => void;
   #timer: ReturnType<typeof setInterval> | undefined;
-  /** For how long the client has not taken the last piece; null while it waits for the next one. */
+  /** How long we have been waiting for the client to read. Null while we produce the next piece. */
   #stalledMs: number | null = null;
 
   constructor(onTimeout: () => void) {

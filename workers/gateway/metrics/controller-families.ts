@@ -63,8 +63,8 @@ const KAFKA_CONTROLLER: readonly ControllerFamily[] = [
       "1 if this controller is active, else 0. The sum over all controllers must be 1.",
       ({ isActive }) => (isActive ? 1 : 0),
     ),
-    // Without a leader no controller accepts a token, and an alert on a missing sum would never
-    // fire.
+    // Without a leader, no controller can accept a token. Report 0 anyway, because an alert on the
+    // sum would never fire if the metric were missing.
     whileBehind: 0,
   },
   gauge(

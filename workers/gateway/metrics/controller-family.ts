@@ -7,9 +7,11 @@ export interface ControllerFamily {
   readonly name: string;
   readonly type: "gauge" | "counter";
   readonly help: string;
-  /** Whether a machine also exports the values of the other controllers. */
+  /** Whether a self-hosted gateway exports this for all controllers, and not just its own. */
   readonly isOfEveryVoter?: true;
-  /** The value of a controller that cannot authenticate the client. Every client can read it. */
+  /**
+   * The value to report if the controller cannot authenticate the client. Any client can see it.
+   */
   readonly whileBehind?: number;
   /**
    * Returns one value, or a sample for each set of additional labels; null when the controller has

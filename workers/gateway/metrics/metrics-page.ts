@@ -30,9 +30,9 @@ export interface Scraped {
 }
 
 /**
- * `ownId` is the controller of this machine; null for a gateway that serves all. Each machine is a
- * target of Prometheus, and sums over the targets must count each controller once. Of the other
- * controllers, the page therefore shows only whether they work.
+ * Formats the page. `ownId` is the local controller of a self-hosted gateway, or null if the
+ * gateway serves all controllers. Prometheus scrapes every self-hosted machine, and sums must count
+ * each controller once. With `ownId`, we therefore show only the health of the other controllers.
  */
 export function metricsPage(scraped: readonly Scraped[], ownId: number | null = null): string {
   const up = family(
@@ -80,8 +80,8 @@ export function metricsPage(scraped: readonly Scraped[], ownId: number | null = 
 }
 
 /**
- * Every fault has a sample, also with the value 0: `increase` does not see the first value of a new
- * series.
+ * Every fault gets a sample, even if it is 0, because Prometheus's `increase` ignores the first
+ * value of a new series.
  */
 function faultFamilies(scraped: readonly Scraped[]): string[] {
   const samples = (controllerId: number, read: (fault: FaultName) => number): Sample[] =>

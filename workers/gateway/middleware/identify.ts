@@ -24,8 +24,8 @@ export const identify: Middleware = async (context, next) => {
 };
 
 /**
- * Also accepts the bootstrap token. An access token is passed on: on an existing cluster its client
- * learns of the conflict.
+ * Like `identify`, but also accepts the bootstrap token. An access token is let through, so that a
+ * client that tries to create an existing cluster is told about the conflict.
  */
 export const identifyWithBootstrapToken: Middleware = async (context, next) => {
   const { access, request } = context.get("quorumClient");

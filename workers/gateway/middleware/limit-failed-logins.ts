@@ -1,7 +1,8 @@
 /**
- * Limits the addresses that keep sending invalid tokens. Honest clients can share such an address,
- * and access tokens are too long to guess, so a valid one still passes. The bootstrap token does
- * not pass, because an operator may have chosen a weak one.
+ * Throttles addresses that keep sending invalid tokens: past a limit, their requests get 429.
+ * Honest clients may share such an address, so a valid access token still gets through. That is
+ * safe because access tokens are too long to guess. The bootstrap token does not get through,
+ * because an operator may have chosen a weak one.
  */
 
 import { networkOf } from "../../../src/base/ip-address.ts";
@@ -15,10 +16,13 @@ import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { addressOf, type GatewayContext, type Middleware } from "../routing/gateway-context.ts";
 import { setIdentity } from "./identify.ts";
 
-/** Short, because the platform drops the request of a client that disconnects. */
+/**
+ * The lease on a verification is short. If its client disconnects, the platform drops the request,
+ * and the permit is never released.
+ */
 const LEASE_MS = 1000;
 
-/** The calls that verify the tokens of blocked addresses. */
+/** Limits how many tokens from blocked addresses we ask each cluster to verify at once. */
 const byCluster = new WeakMap<ControllerTransport, Semaphore>();
 
 /**
@@ -29,8 +33,8 @@ export function limitFailedLogins(): Middleware {
   const failures = new FailedLogins();
   return async (context, next) => {
     const address = addressOf(context);
-    // Without addresses, one client with an old token would slow down all others. A request without
-    // a token costs no call.
+    // If we cannot tell clients apart, one client with an old token would slow down all the others.
+    // And a request without a token causes no token check, so there is nothing to limit.
     if (address === null || context.req.header("Authorization") === undefined) return next();
     const quorumClient = context.get("quorumClient");
     const {
@@ -45,19 +49,23 @@ export function limitFailedLogins(): Middleware {
     const acceptedTokens = acceptedTokensOf(quorumClient.transport);
     const credentials = request.identity?.credentials;
     const { status } = context.res;
-    // Only the reply of a controller has an offset.
+    // `asOf` is set only by a controller's reply, so it shows that the request reached a
+    // controller.
     if (credentials && status < 400 && request.asOf !== null) acceptedTokens.add(credentials);
     if (status !== 401) return;
     if (credentials) acceptedTokens.delete(credentials);
-    // Otherwise a burst of concurrent failures would block the address for hours.
+    // Stop counting once the address is blocked, or a burst of concurrent failures would block it
+    // for hours.
     if (!isBlocked()) failures.recordFailure(network, clusterName, timers.nowMs());
   };
 }
 
 /**
- * Asks a controller in the turn of `network`, unless one has accepted the token before. False if
- * that fails. Throws the 401 of a replaced secret, whose retries after a 429 would revoke its
- * successor.
+ * Checks the token of a request from a blocked address. Unless the token was accepted recently,
+ * this waits for the turn of `network` and asks a controller. Returns false if that fails.
+ *
+ * For a secret that has been rotated away, we throw the 401 instead. A 429 would make the client
+ * retry, and further use of an old secret revokes the new one.
  */
 async function hasValidToken(context: GatewayContext, network: string): Promise<boolean> {
   const quorumClient = context.get("quorumClient");

@@ -4,8 +4,8 @@ import { requestLogLine } from "../quorum/request-log-line.ts";
 import type { Middleware } from "../routing/gateway-context.ts";
 
 /**
- * Measures the time until the response begins. The creation of a cluster is reported for the
- * cluster that its URL names.
+ * Measures the time until the response begins. A request is counted for the cluster that its URL
+ * names, even if it creates another cluster.
  */
 export const recordRequest: Middleware = async (context, next) => {
   const { timers, request } = context.get("quorumClient");

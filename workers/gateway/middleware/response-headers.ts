@@ -4,8 +4,8 @@ import { setSecurityHeaders } from "../http/security-headers.ts";
 import type { Middleware } from "../routing/gateway-context.ts";
 
 /**
- * Sets the request id, the security headers, the offset and epoch of the response, and whether it
- * is a stored one.
+ * Sets the request ID, the security headers, and the offset and epoch that the response reflects.
+ * Also marks a response that was replayed for an idempotency key.
  */
 export const responseHeaders: Middleware = async (context, next) => {
   await next();

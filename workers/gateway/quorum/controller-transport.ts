@@ -13,7 +13,7 @@ export interface ControllerHost {
   readonly backupFolder?: string | undefined;
   create(id: number, document: FormatDocument, region: string | undefined): Promise<LifecycleReply>;
   delete(id: number, directoryId: string | undefined): Promise<LifecycleReply>;
-  /** Never rejects. */
+  /** Stores the current voters in the registry. Never rejects. */
   onVotersChanged(): Promise<void>;
 }
 
@@ -37,8 +37,8 @@ export interface ControllerTransport {
 }
 
 /**
- * Asks all voters at once, and then those that the replies have made known. The results are in the
- * order of the final ids.
+ * Calls `ask` for all known voters at once, and then for any new voters that their replies reveal.
+ * Returns the results for the final list of voters, in ID order.
  */
 export async function askVoters<T>(
   transport: ControllerTransport,

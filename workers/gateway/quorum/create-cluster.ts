@@ -1,8 +1,12 @@
 /**
- * Creates the cluster by sending one format document to all controllers. The next request finishes
- * an interrupted creation, with the document that some controllers already have. A retry after
- * completion returns the same response if the request makes an access token, which could have been
- * lost with the first response.
+ * Creates a cluster, for `POST /kafka/v3/clusters`. We check that all controllers are empty, and
+ * then send each the same format document, which names the cluster ID, the voters and the feature
+ * levels.
+ *
+ * The request is safe to retry. If it was interrupted, the retry finishes the job with the document
+ * that some controllers already have. If it had completed, the retry returns the first access token
+ * again, since the original response may have been lost. Without such a token, the retry gets a
+ * 409.
  */
 
 import type { FirstAccessToken } from "../../../src/controller/call-data/access-tokens.ts";
@@ -119,8 +123,8 @@ export async function isPartiallyCreated(
 }
 
 /**
- * Throws 409 while a controller recovers. It may have lost its format document, but it is not
- * empty: it belongs to a cluster, and rejoins without formatting.
+ * Throws 409 if a controller is recovering. It may have lost its format document and so look empty,
+ * but it belongs to a cluster, and will rejoin it without being formatted.
  */
 export function checkNotRecovering(statuses: readonly ControllerStatus[]): void {
   const recovering = statuses.find(({ role }) => role === RECOVERING);
@@ -131,8 +135,8 @@ export function checkNotRecovering(statuses: readonly ControllerStatus[]): void 
 }
 
 /**
- * Throws 409 once the voters have changed. The shared document would bring a removed directory
- * back.
+ * Throws 409 if the voters have changed since the cluster was created. Formatting a controller with
+ * the original document could bring back a removed voter's directory ID.
  */
 export function checkFirstVoters(statuses: readonly ControllerStatus[]): void {
   for (const { document, voters } of statuses) {
@@ -195,9 +199,11 @@ export function hasLog({ logEndOffset, role }: ControllerStatus): boolean {
 }
 
 /**
- * Empty voters of a cluster with a log may only be formatted while the others have a leader.
- * Otherwise they could elect one that lacks committed records, which then deletes them everywhere.
- * Returns whether there are such voters; throws 409 if no majority is left.
+ * Returns whether a cluster that already has a log has empty voters. Throws 409 if the intact
+ * voters are not a majority.
+ *
+ * Such voters may be formatted only while the others have a leader. Otherwise they could elect a
+ * leader that lacks committed records, and it would delete those records everywhere.
  */
 function checkLostStorage(statuses: readonly ControllerStatus[]): boolean {
   const [longest] = statuses.filter(hasLog).toSorted((a, b) => b.logEndOffset - a.logEndOffset);

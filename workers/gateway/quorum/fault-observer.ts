@@ -1,6 +1,8 @@
 /**
- * Asks all controllers at once, and finds the faults of each: those that it reports, or the reason
- * why it does not reply.
+ * Finds each controller's faults, for `/metrics` and the list of members. A controller reports most
+ * faults itself. But only a caller can see that it is down or that its timers have stopped, so the
+ * gateway detects, logs and counts those two here. This class also remembers the last failed call,
+ * so that `app.ts` can explain a 503.
  */
 
 import { logJson } from "../../../src/base/log-json.ts";
@@ -32,7 +34,7 @@ const SEEN_BY_GATEWAY: readonly FaultName[] = ["controller-down", "timers-stoppe
 export class FaultObserver {
   readonly #timers: Timers;
   readonly #writeLine: (line: string) => void;
-  /** By the id of each controller whose last call has failed, or has shown stopped timers. */
+  /** The fault that we saw in the last call to each controller, if there was one. */
   readonly #failures = new Map<number, Fault>();
   readonly #counts = new Map<number, FaultCounts>();
   #lastRejection: { readonly cause: unknown } | null = null;
@@ -43,8 +45,9 @@ export class FaultObserver {
   }
 
   /**
-   * The last failed call to a controller; a new object for each. Requests share their calls and the
-   * search for a leader, so it explains all that were running at that time.
+   * The error of the last failed call to a controller. Each failure gets a new object, so a request
+   * can tell whether one happened while it ran. Requests share their calls and the search for a
+   * leader, so the error is relevant to all of them.
    */
   get lastRejection(): { readonly cause: unknown } | null {
     return this.#lastRejection;
@@ -66,7 +69,7 @@ export class FaultObserver {
     };
   }
 
-  /** Never rejects. The result is in the order of the controller ids. */
+  /** Calls all controllers at once, and returns the results in ID order. Never rejects. */
   async askEach(
     transport: ControllerTransport,
     request: ReportingRequest,

@@ -1,6 +1,7 @@
 /**
- * Creates the controller for a new voter of a hosted quorum, and deletes that of a former one. Each
- * step can be repeated.
+ * On Cloudflare, the gateway has to create a controller before adding it as a voter, and delete it
+ * after removing it. The routes in `routes/quorum/voters.ts` use this class for those steps. Each
+ * step is safe to repeat, so a client can retry an interrupted request.
  */
 
 import type { Uuid } from "../../../src/base/uuid.ts";
@@ -21,7 +22,7 @@ import type { QuorumClient } from "./quorum-client.ts";
 export interface NewController {
   readonly id: number;
   readonly region?: string | undefined;
-  /** By default the lowest free one from the first port of the cluster. */
+  /** Default: the lowest free port, counting from the cluster's first port. */
   readonly port?: number | undefined;
 }
 
@@ -29,7 +30,7 @@ type JoiningController = Extract<LifecycleReply, { kind: "joining" }>;
 
 const HOST_TIMEOUT_MS = 15_000;
 
-/** The error for a change of the voters or of the leader that a later request can make. */
+/** The error for a change of voters or leader that is not possible now, but may be on a retry. */
 export function notPossibleYet(message: string): HttpError {
   return new HttpError(409, 40905, message);
 }
@@ -56,7 +57,8 @@ export class HostedVoters {
   }
 
   /**
-   * The observer with this id, which is created if necessary. Null if the id is that of a voter.
+   * Creates the controller as an observer, unless it is already waiting to join. Returns null if
+   * the ID belongs to a voter.
    */
   async create(wanted: NewController): Promise<JoiningController | null> {
     const { id, region, port } = wanted;
@@ -69,7 +71,8 @@ export class HostedVoters {
     const isMisplaced = ({ port: own }: JoiningController): boolean =>
       own !== (port ?? own) || quorum.endpoints.some((voter) => voter.port === own);
     if (reply.kind !== "joining" || isMisplaced(reply)) {
-      // The first read may be too old by now to justify a deletion.
+      // We have to erase the controller and start again. Check first that it has not become a voter
+      // since we last looked.
       if (directoryOf(await this.#committedQuorum(), id) !== undefined) return null;
       await this.#delete(id, reply.kind === "joining" ? reply.directoryId : undefined);
       reply = await create();
@@ -100,7 +103,10 @@ export class HostedVoters {
     return this.#host.onVotersChanged();
   }
 
-  /** A call would create the object of an invented id. */
+  /**
+   * Whether the cluster knows of such a controller. We must not call an unknown ID, because the
+   * call would create a Durable Object.
+   */
   async #mayExist(id: number, { observers }: QuorumDescription): Promise<boolean> {
     const { controllers } = await this.#client.readAsGateway({ what: "controllers" });
     if (controllers.some(({ controllerId }) => controllerId === id)) return true;
@@ -173,7 +179,10 @@ export class HostedVoters {
     return (await this.#client.readAsGateway({ what: "quorum" })).quorum;
   }
 
-  /** A removal that is not committed can be rolled back, and its voter would be needed again. */
+  /**
+   * Describes the quorum, or throws 409 if its voters are not committed. An uncommitted removal can
+   * be rolled back, and then the removed voter is needed again.
+   */
   async #committedQuorum(): Promise<QuorumDescription> {
     const quorum = await this.#quorum();
     if (quorum.hasCommittedVoters) return quorum;
@@ -186,8 +195,9 @@ function directoryOf({ voters }: QuorumDescription, id: number): Uuid | undefine
 }
 
 /**
- * Only the creator of a cluster chooses its ports. With any other one, its administrator could lead
- * its brokers to the bridge of another cluster, or have its own bridge take that port.
+ * Throws 400 unless the port is among those chosen when the cluster was created. With a free
+ * choice, a cluster's administrator could direct its brokers to another cluster's bridge, or make
+ * its own bridge take that cluster's port.
  */
 function checkPort(port: number, { bootstrapEndpoints }: QuorumDescription): void {
   const firstPorts = bootstrapEndpoints.map((endpoint) => endpoint.port);
@@ -197,7 +207,7 @@ function checkPort(port: number, { bootstrapEndpoints }: QuorumDescription): voi
   throw badRequest(`Invalid port ${port}: this cluster has the ports ${first} to ${last}.`);
 }
 
-/** Ports are used again, so that they stay in a small range. */
+/** Reuses the ports of removed voters, so that the ports stay in a small range. */
 function freePort(firstPort: number, voters: readonly ControllerEndpoint[]): number {
   let port = firstPort;
   while (voters.some((voter) => voter.port === port)) port += 1;

@@ -1,7 +1,7 @@
 /**
- * The header `Idempotency-Key`, with which a client can retry a change safely. The controllers
- * store the response with the change. The gateway reads the key and computes the fingerprint of the
- * request.
+ * Handles the `Idempotency-Key` header, with which a client can retry a change safely. The
+ * controllers store the response under that key. The gateway also sends them a hash of the request,
+ * its fingerprint, so that they can refuse a key that is reused for a different request.
  */
 
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
@@ -45,8 +45,8 @@ export async function clientIdempotency(
 }
 
 /**
- * The idempotency of a request without a client's key, for the gateway's own retries. The key is
- * unique, so the fingerprint is constant.
+ * Generates a key for a request that has none, so that the gateway's own retries are safe. The key
+ * is never reused, so a constant fingerprint is enough.
  */
 export function gatewayIdempotency(): Idempotency {
   const fingerprint = new Uint8Array(FINGERPRINT_BYTES);
@@ -54,7 +54,7 @@ export function gatewayIdempotency(): Idempotency {
   return { key, fingerprint, retentionMs: GATEWAY_RETENTION_MS, isOnlyAttempt: true };
 }
 
-/** A request as it is sent after an attempt without a reply, which may still be in progress. */
+/** Marks a request as a retry. An earlier attempt got no reply, and may still be in progress. */
 export function asRetry(request: ApiRequest): ApiRequest {
   if (!("idempotency" in request) || request.idempotency === undefined) return request;
   return { ...request, idempotency: { ...request.idempotency, isOnlyAttempt: false } };

@@ -1,6 +1,8 @@
 /**
- * Probes for a new leader while a call is pending. A suspended controller does not report that it
- * was replaced, but the others know long before the call times out.
+ * Looks for a new leader while `LeaderClient` waits for a slow reply. A leader that hangs cannot
+ * tell us that it has been replaced, but the other controllers know long before our call would time
+ * out. So every 500 ms we check the cached leader and, if allowed, ask all controllers for their
+ * status. If another controller leads, the call is abandoned and retried there.
  */
 
 import type { ControllerStatus } from "../../../src/controller/call-data/controller-status.ts";
@@ -17,8 +19,9 @@ interface ProbeOptions {
   readonly transport: ControllerTransport;
   readonly timers: Timers;
   /**
-   * The unanswered probes of this call, by controller. An RPC cannot be cancelled, and keeps one of
-   * the request's six connections until the request ends. So no controller gets a second one.
+   * This call's unanswered probes, by controller. We never send a second probe to the same
+   * controller, because an RPC cannot be cancelled, and occupies one of the request's six
+   * connections for as long as it is unanswered.
    */
   readonly pending: Map<number, Promise<ApiReply>>;
   /** The cached leader id; null when unknown. */
@@ -28,14 +31,14 @@ interface ProbeOptions {
 }
 
 /**
- * Why a call is given up: another controller leads, a majority is parked although the call should
- * have woken it, or the time is over.
+ * Why we stop waiting for a call: another controller leads, a majority is still parked although the
+ * call should have woken it, or the time is up.
  */
 type ProbeResult = { readonly leaderId: number } | "parked" | "late";
 
 /**
- * Calls `onEnd` once: with the new leader, or after `timeoutMs`. The returned function cancels the
- * probe. A call that completes soon costs one timer.
+ * Watches a call to controller `id`, and calls `onEnd` at most once, when the call should be
+ * abandoned. Call the returned function when the reply arrives. A quick call costs only one timer.
  */
 export function probeForNewLeader(
   id: number,
@@ -99,8 +102,8 @@ async function findNewLeader(id: number, options: ProbeOptions): Promise<ProbeRe
 }
 
 /**
- * The statuses that name a leader or are parked. It waits only until a majority agrees, because the
- * former leader may never respond.
+ * Collects the statuses of the controllers that know a leader or are parked. Returns as soon as a
+ * majority agrees, because the former leader may never respond.
  */
 function collectStatuses(options: ProbeOptions): Promise<ControllerStatus[]> {
   const ids = options.transport.ids();

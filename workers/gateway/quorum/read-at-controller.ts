@@ -1,6 +1,6 @@
 /**
- * A read at one controller, which need not be active. It tells a busy controller from one that is
- * down.
+ * Sends a read to one particular controller, which need not be the leader. If the reply is slow, we
+ * ask for the controller's status to find out whether it is busy or down.
  */
 
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
@@ -15,8 +15,8 @@ const PROBE_TIMEOUT_MS = 400;
 const BUSY_TIMEOUT_MS = 2 * WORK.readBacklogMs;
 
 /**
- * Returns null when another controller should be tried. While this one still computes the read,
- * that would double the work.
+ * Returns the reply, or null if another controller should be tried. We keep waiting for a busy
+ * controller, because asking another one would double the work.
  */
 export async function readAtController(
   { transport, timers }: { readonly transport: ControllerTransport; readonly timers: Timers },

@@ -28,8 +28,9 @@ interface Member {
 const TIMEOUT_MS = 1000;
 
 /**
- * The controller with the newest log authorizes the client: of those that respond it knows the most
- * revocations. Throws its refusal, or 503 when no controller with a complete state responds.
+ * Returns each voter's state and faults. There may be no leader to authorize the client, so we
+ * trust the responding controller with the newest log, which knows of the most revoked tokens.
+ * Throws that controller's refusal, or 503 if no controller with complete metadata responds.
  */
 export async function readMembers(
   { request, transport }: QuorumClient,
@@ -46,7 +47,7 @@ export async function readMembers(
         b.logEndOffset - a.logEndOffset ||
         b.highWatermark - a.highWatermark,
     );
-  // A valid token would have woken them.
+  // A valid token wakes parked controllers, so a reply from a parked controller is a refusal.
   const [refusal] = observed.flatMap(({ reply }) => parkedReplyOf(reply) ?? []);
   if (newest === undefined && refusal !== undefined) throw replyError(refusal);
   if (newest === undefined)

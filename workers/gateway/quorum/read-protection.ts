@@ -1,13 +1,13 @@
 /**
- * Finds out which access control is in force. Controllers can get a new deployment later than the
- * gateway, so its own variables do not tell.
+ * Finds out whether tokens and ACLs are really enforced. The gateway's own settings are not enough
+ * to tell, because the controllers may still be running an earlier deployment.
  */
 
 import type { QuorumClient } from "./quorum-client.ts";
 
 /**
- * The fields of a response. Each is true only if it holds for the gateway and for every running
- * controller, because any of them can lead next.
+ * Returns the two response fields. Each is true only if it holds for the gateway and for every
+ * running controller, because any of them could be the next leader.
  */
 export async function readProtection(quorumClient: QuorumClient) {
   const { isRequired, hasAuthorizer = false } = quorumClient.access;

@@ -1,7 +1,8 @@
 /**
- * Reads pages of lists from which items that are not visible to the caller are removed. Page sizes
- * and tokens must not depend on the hidden items: clients can construct page tokens, and could find
- * out what exists between two positions.
+ * Reads a page of a list when ACLs hide some items from the caller. A controller may then return a
+ * short page, so we keep reading until ours is full. The page's size and its token must not depend
+ * on the hidden items. Clients can construct page tokens, and could otherwise discover what exists
+ * between two positions.
  */
 
 import type { Page } from "../../../src/controller/call-data/api.ts";
@@ -12,7 +13,7 @@ interface VisibleItems<P, T> {
   readonly items: readonly T[];
   /** The position of the last item when more visible items follow; null otherwise. */
   readonly next: string | null;
-  /** The only part of the page; null when its items come from several reads. */
+  /** The controller's result if one read was enough for the page, and otherwise null. */
   readonly onlyPart: P | null;
 }
 

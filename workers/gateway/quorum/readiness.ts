@@ -1,6 +1,7 @@
 /**
- * Checks within a short time whether a majority is parked, or confirms an active controller whose
- * changes and timers make progress.
+ * The check behind `/readyz`. A cluster is ready if a majority confirms an active controller whose
+ * changes and timers are making progress, or if a majority is parked. The check takes at most 1.5
+ * s.
  */
 
 import type { OffsetAndEpoch } from "../../../src/controller/call-data/offset-and-epoch.ts";
@@ -26,7 +27,10 @@ type Readiness =
 /** Less than the 2 s for which load balancers wait, and longer than an election takes. */
 const TIMEOUT_MS = 1500;
 const RETRY_INTERVAL_MS = 50;
-/** After a check without a majority. The last attempt is still shortly before the timeout. */
+/**
+ * The retry interval if the previous check found no majority. It is chosen so that the last attempt
+ * comes shortly before the timeout.
+ */
 const OUTAGE_INTERVAL_MS = 450;
 
 const PROBE: ApiRequest = {
@@ -37,8 +41,8 @@ const PROBE: ApiRequest = {
 };
 
 /**
- * Asks all controllers in parallel, and repeatedly those that do not lead, so that a hanging
- * controller does not delay the result.
+ * Asks all controllers in parallel, and keeps asking those that do not lead. A controller that
+ * hangs therefore cannot delay the result.
  */
 export function readiness(
   transport: ControllerTransport,
@@ -49,7 +53,8 @@ export function readiness(
   const unformatted = new Set<number>();
   const latest = new Map<number, ApiReply | null>();
   const parked = new ParkedReplies();
-  // A parked controller without a majority must be woken within this check.
+  // Retry a parked controller quickly. If no parked majority turns up, we have to wake it before
+  // this check ends.
   const pauseMsAfter = (reply: ApiReply | null) =>
     parkedReplyOf(reply) ? RETRY_INTERVAL_MS : intervalMs;
   let found: Readiness | null = null;
@@ -94,7 +99,7 @@ export function readiness(
 }
 
 const CHECKS_PER_SECOND = 20;
-/** For this long a result also answers the probes beyond that rate. */
+/** Requests beyond that rate may be answered with a result of this age. */
 const SHARED_MS = 200;
 
 interface Checks {
@@ -107,9 +112,10 @@ interface Checks {
 const CHECKS = new WeakMap<ControllerTransport, Checks>();
 
 /**
- * The same for probes without credentials, whose flood must not reach the controllers. A probe
- * polls for the result of another one, because the platform drops the promises of a request whose
- * client disconnects.
+ * Like `readiness`, but with a rate limit, so that a flood of anonymous requests cannot reach the
+ * controllers. Requests beyond the limit share another request's result. They poll for it rather
+ * than awaiting its promise, because the platform drops that promise if the other client
+ * disconnects.
  */
 export async function sharedReadiness(
   transport: ControllerTransport,
@@ -122,7 +128,8 @@ export async function sharedReadiness(
   };
   CHECKS.set(transport, checks);
   const arrivedMs = timers.nowMs();
-  // In an outage, every client with several addresses probes them all. One slow check serves them.
+  // During an outage, every client that knows several addresses probes them all. Let them share one
+  // check at a time, with slower retries.
   const isOutage = checks.last?.found.kind === "no-majority";
   const isRunning = checks.startMs !== null && Math.abs(arrivedMs - checks.startMs) < TIMEOUT_MS;
   if (!(isOutage && isRunning) && checks.rate.take("", arrivedMs) === 0) {

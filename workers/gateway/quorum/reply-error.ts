@@ -20,7 +20,7 @@ export class NotFormattedError extends HttpError {
   }
 }
 
-/** A path has another id than that of the cluster. */
+/** The cluster ID in a request's path is not this cluster's ID. */
 export class UnknownClusterError extends HttpError {
   /** Null if no cluster exists. */
   readonly clusterId: string | null;
@@ -58,8 +58,8 @@ export function replyOf(outcome: LeaderOutcome): ApiReply {
 }
 
 /**
- * Whether a refusal is not stored under the idempotency key, and so describes only one attempt: it
- * is temporary, or about the token or a permission.
+ * Whether a refusal applies only to this attempt. Temporary refusals, and those about a token or a
+ * permission, are not stored under the idempotency key.
  */
 function isUnstoredRefusal(reply: ApiReply): boolean {
   switch (reply.kind) {

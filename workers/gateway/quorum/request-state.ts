@@ -9,8 +9,8 @@ import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 
 /**
- * The checks of a request set what its calls need; the calls set what its response headers and its
- * log line need.
+ * The middleware fills in what the calls to controllers need. Those calls then fill in what the
+ * response headers and the log line need.
  */
 export class RequestState {
   readonly id: string = newUuid();
@@ -40,7 +40,10 @@ export class RequestState {
    * messages of other routes can quote the request, so they are not logged.
    */
   refusal: string | undefined;
-  /** `FaultObserver.lastRejection` at the start, which says nothing about this request. */
+  /**
+   * `FaultObserver.lastRejection` when this request began. Only a later failure can explain its
+   * 503.
+   */
   earlierRejection: object | null = null;
   /**
    * Whether a success gets no log line. Clients repeat such a request every few seconds, and

@@ -1,24 +1,32 @@
 /**
- * Paces the search for an active controller. All calls of an isolate share it, so the load of the
- * controllers does not grow with the requests that wait, and a new request does not begin with
- * short pauses again (docs/internals/leadership.md#waiting-for-a-leader).
+ * Paces the search for a leader during an election or an outage. If every waiting call retried by
+ * itself, the load on the controllers would grow with the number of waiting requests. Instead, an
+ * isolate's calls to a cluster share one `SearchBackoff`: one call takes a turn to ask, and then
+ * everyone pauses. The pauses grow with the length of the outage, until `LeaderClient` gets an
+ * answer and calls `reset`. See docs/internals/leadership.md#waiting-for-a-leader.
  */
 
 import type { Timers } from "../../bindings/timers.ts";
 
-/** A pause is this share of the outage so far. On average, half a pause is added to a failover. */
+/**
+ * A pause lasts this fraction of the outage so far. On average, a failover takes half a pause
+ * longer.
+ */
 const SHARE = 1 / 4;
 const MIN_PAUSE_MS = 25;
 /**
- * A new leader must get a heartbeat within a session. If its predecessor hangs, the search finds it
- * after up to 2.5 s.
+ * Pauses must stay short, so that heartbeats reach a new leader before the brokers' sessions
+ * expire. With this limit, we find the new leader within 2.5 s even if the old one hangs.
  */
 const MAX_PAUSE_MS = 500;
-/** A longer rest of a pause shows that the clock was set back. */
+/**
+ * No pause is this long. If more time seems to be left, the clock was set back, and we end the
+ * pause.
+ */
 const MAX_LEFT_MS = 2500;
 /** An outage that no call has observed for this long has probably ended. */
 const FORGET_MS = 10_000;
-/** How long a controller that has not replied gets no turn, as long as another one replies. */
+/** How long we skip a controller after it fails to reply, unless all of them have failed. */
 const SKIP_MS = 2000;
 
 export class SearchBackoff {
@@ -32,10 +40,11 @@ export class SearchBackoff {
     this.#timers = timers;
   }
 
-  /** Whether calls have lately searched in vain. */
+  /** Whether an outage is in progress: calls have recently looked for a leader without success. */
   get isSearching(): boolean {
     const idleMs = this.#timers.nowMs() - (this.#outage?.turnMs ?? Number.POSITIVE_INFINITY);
-    // On Cloudflare each request has its own clock, which can be behind that of the last turn.
+    // On Cloudflare each request has its own clock, so the last turn can appear to be in the
+    // future.
     return Math.abs(idleMs) < FORGET_MS;
   }
 
@@ -63,7 +72,10 @@ export class SearchBackoff {
     };
   }
 
-  /** The controller to ask in a turn. Each voter of the majority knows the leader. */
+  /**
+   * Chooses the controller to ask next, in rotation. Asking one is enough, because any voter in the
+   * majority can name the leader.
+   */
   nextOf(ids: readonly number[]): number {
     const nowMs = this.#timers.nowMs();
     const alive = ids.filter(
@@ -75,8 +87,9 @@ export class SearchBackoff {
   }
 
   /**
-   * Without a majority, voters keep naming their last leader, so that a turn takes two calls. In a
-   * long outage it is then followed by two pauses.
+   * Called when the leader that a controller named turns out not to lead. Without a majority,
+   * voters keep naming their last leader, so each turn costs two calls. In a long outage, we double
+   * the pause to make up for that.
    */
   onWrongHint(): void {
     const { sinceMs = 0, turnMs = 0 } = this.#outage ?? {};
@@ -87,7 +100,7 @@ export class SearchBackoff {
     this.#failedMs.set(id, this.#timers.nowMs());
   }
 
-  /** The quorum has answered. */
+  /** Ends the outage. Called whenever a call gets its answer. */
   reset(): void {
     this.#outage = null;
   }

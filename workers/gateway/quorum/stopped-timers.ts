@@ -1,18 +1,17 @@
 /**
- * Detects a controller whose timers have stopped. It still answers calls, but fences no broker and
- * starts no election. It has no timer with which it could notice that, so the gateway compares the
- * time of its timers with its own clock.
+ * Detects a controller whose timers have stopped. It still answers calls, but never fences a broker
+ * or starts an election. It cannot notice this itself, because that would take a timer. So it
+ * reports the time that its timer has reached, and the gateway checks that this time advances.
  */
 
 import type { GatewayReply } from "../../bindings/controller-rpc.ts";
 import { type Timers, wait } from "../../bindings/timers.ts";
 
 /**
- * Timers that are closer to the gateway's clock have run lately, so a healthy controller costs no
- * second call.
+ * If the reported time is this close to our clock, the timers are running, and one call is enough.
  */
 const MAX_DISTANCE_MS = 2000;
-/** Far longer than one event of a controller, and short enough for a check of readiness. */
+/** Much longer than a controller takes for one event, but short enough for a readiness check. */
 const RECHECK_MS = 250;
 
 /**
@@ -27,7 +26,8 @@ export async function callCheckingTimers(
   const { timersMs } = first;
   if (timersMs === undefined || Math.abs(timers.nowMs() - timersMs) < MAX_DISTANCE_MS)
     return { reply: first, stoppedMs: null };
-  // A wrong clock or a slow reply is just as far away, but its time advances.
+  // The difference could also come from a wrong clock or a slow reply. In those cases the reported
+  // time advances, so ask again.
   await wait(timers, RECHECK_MS);
   const reply = await call();
   return { reply, stoppedMs: reply.timersMs === timersMs ? timersMs : null };

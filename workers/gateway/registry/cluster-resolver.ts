@@ -1,10 +1,12 @@
-// Finds the bindings of a cluster by its name: in this isolate, and otherwise in the registry. What
-// it finds can be out of date. That gives no access, because the objects of a cluster know
-// themselves whether it is deleted.
+// Turns the cluster name in a URL into that cluster's `env`, for `entry/serve.ts`. Normally the
+// name is in this isolate's cache. Otherwise we ask the registry, or its copy if the registry is
+// down. An outdated cache entry grants no access, because a cluster's own Durable Objects know
+// whether it has been deleted.
 //
-// Any client can invent names, so lookups have a limited rate. Each lookup also returns the names
-// of all clusters. One lookup therefore answers all waiting requests for invented names, and each
-// real name has a rate of its own, which they cannot use up.
+// Anyone can send requests for made-up names, so lookups are rate-limited. To keep such requests
+// from blocking real ones, each lookup also fetches the names of all clusters. Every name on that
+// list has its own rate limit. All other names share one limit, and a single lookup answers all the
+// requests that are waiting for them.
 
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import { RATE } from "../../../src/limits/limits.ts";
@@ -22,16 +24,16 @@ const MAX_CLUSTERS = 1000;
 const FRESH_MS = 60_000;
 const TIMEOUT_MS = 2000;
 /**
- * How long a request waits for its turn: until the copy has replied in place of a registry that
- * hangs.
+ * How long a request waits when it is over the rate limit. That is enough for another request's
+ * lookup to time out at the registry and get an answer from the copy.
  */
 const MAX_WAIT_MS = 2 * TIMEOUT_MS;
 /**
- * A request polls for the lookup of another one, because the platform ends a request that waits for
- * no event of its own.
+ * A waiting request polls the cache. It cannot just await another request's lookup, because the
+ * platform cancels a request that has no timer or IO of its own.
  */
 const POLL_MS = 50;
-/** The key of the rate that all unlisted names share. */
+/** The rate limiter's key for all names that are not in the `Listing`. */
 const UNLISTED = "";
 
 interface Entry {
@@ -44,7 +46,7 @@ interface Entry {
 interface Listing {
   readonly version: number;
   readonly names: ReadonlySet<string>;
-  /** The number of the last lookup that has confirmed it. */
+  /** The sequence number of the latest lookup that confirmed this list. */
   readonly lookup: number;
 }
 
@@ -57,7 +59,9 @@ export class ClusterResolver {
   readonly #rate = new RateLimit(RATE.registryLookupsPerSecond);
   #listing: Listing = { version: -1, names: new Set(), lookup: 0 };
   #startedLookups = 0;
-  /** Why the last lookup has failed, for the requests that get no turn; null after a success. */
+  /**
+   * Why the last lookup failed, or null. Requests that time out while waiting report this error.
+   */
   #lastError: unknown = null;
 
   constructor(deployment: Env, timers: Timers = realTimers) {
@@ -67,8 +71,9 @@ export class ClusterResolver {
   }
 
   /**
-   * With `confirms`, asks the registry even for a fresh entry, as far as the rate allows. Throws
-   * 503 if this isolate does not know the name, and neither the registry nor its copy can tell.
+   * Returns the cluster's `env`, or `vacant` if no active cluster has this name. With `confirms`,
+   * asks the registry even if the cache entry is fresh, as far as the rate limit allows. Throws 503
+   * if the name is not cached, and neither the registry nor its copy can answer.
    */
   async resolve(name: string, confirms = false): Promise<Env> {
     const known = this.#entries.get(name);
@@ -85,7 +90,9 @@ export class ClusterResolver {
     return keptAlive(this.#askRegistry(name).catch(() => known.env));
   }
 
-  /** Returns the bindings for the newest known record with this name. */
+  /**
+   * Updates the cache with a record, unless it has a newer one. Returns the `env` for that name.
+   */
   learn(record: ClusterRecord): Env {
     const known = this.#entries.get(record.name);
     if (known !== undefined && known.record.version >= record.version) {
@@ -101,8 +108,9 @@ export class ClusterResolver {
   }
 
   /**
-   * Only a lookup that begins after the request shows that a name is vacant, so a new cluster is
-   * found at once everywhere.
+   * Looks up a name that is not cached. We conclude that it does not exist only from a lookup that
+   * began after this request. A cluster can therefore be used from any isolate as soon as it is
+   * created.
    */
   async #find(name: string): Promise<Env> {
     const earlierLookups = this.#startedLookups;
@@ -136,8 +144,9 @@ export class ClusterResolver {
   }
 
   /**
-   * The copy can lack a new cluster, so it gives real names their own rate, but cannot show that a
-   * name is vacant.
+   * Falls back on the registry's copy. The copy may lack a new cluster, so it cannot prove that a
+   * name does not exist. We still add its names to our list, so that they get their own rate
+   * limits.
    */
   async #askCopy(name: string, registryError: unknown): Promise<Env> {
     this.#lastError = registryError;
@@ -154,8 +163,8 @@ export class ClusterResolver {
 }
 
 /**
- * Other requests wait for the result of a lookup, so it must arrive even if the client of this one
- * disconnects.
+ * Lets a lookup finish even if this client disconnects, because other requests may be waiting for
+ * it.
  */
 function keptAlive(lookup: Promise<Env>): Promise<Env> {
   executionContext.waitUntil?.(lookup.catch(() => undefined));

@@ -1,6 +1,7 @@
 /**
- * The routes of a deployment with a registry: those of one cluster, of which two register it first,
- * and those of the registry.
+ * The route table of a deployment with a registry: the usual routes of a cluster, plus the
+ * registry's own. Two of the usual routes, creating and restoring a cluster, are wrapped so that
+ * they register the cluster first.
  */
 
 import * as v from "valibot";
@@ -54,7 +55,8 @@ function creatingAnyCluster(single: Route): Route {
       const given = call.body as v.InferOutput<typeof creation>;
       const own = clusterNameOf(context.req.url);
       const name = given.name ?? own ?? DEFAULT_CLUSTER;
-      // The administrator of a cluster learns that it exists, as on every other host.
+      // Without the bootstrap token, use the plain route. As on other hosts, it tells a cluster's
+      // administrator that the cluster already exists.
       if (given.name === undefined && !canManage(quorumClient)) return single.handle(call);
       await requireDeploymentToken(quorumClient);
       if (own !== null && own !== name)

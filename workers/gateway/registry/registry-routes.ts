@@ -1,6 +1,7 @@
 /**
- * The routes that manage the clusters of a deployment. All need its token; no access token of a
- * cluster is accepted.
+ * The routes under `/registry`, which list, update and delete a deployment's clusters. If
+ * authentication is on, they require the bootstrap token, and do not accept a cluster's access
+ * tokens.
  */
 
 import * as v from "valibot";
@@ -91,7 +92,7 @@ export async function requireDeploymentToken(quorumClient: QuorumClient): Promis
   );
 }
 
-/** Changes a record, and tells this isolate. Throws the refusal, or 503. */
+/** Sends a change to the registry, and updates this isolate's cache. Throws the refusal, or 503. */
 export async function changeCluster(
   context: GatewayContext,
   name: string,
