@@ -18,7 +18,7 @@ export type LifecycleRequest =
   | {
       readonly kind: "delete";
       /**
-       * The directory ID that the sender has removed from the voters or failed to add, if known.
+       * The directory ID that the sender wants to delete, if known. It overrides a hold on that ID.
        */
       readonly directoryId?: Uuid | undefined;
       readonly view: VoterView | undefined;

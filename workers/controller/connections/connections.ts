@@ -54,11 +54,11 @@ type Limits = Pick<ControllerConfig, "clientBufferBytes" | "connections">;
 type OnEvicted = (connectionId: number, limit: LimitName) => void;
 
 /**
- * Large chunks fill at most this much of the memory for unsent responses. The rest is for the
- * smallest chunks and other responses.
+ * Fetch responses to observers are sized to fill at most this fraction of the memory for unsent
+ * responses. That leaves room for responses of the minimum size, and for other kinds of response.
  */
 const SHARE_OF_CHUNKS = 1 / 2;
-/** One chunk takes this much of what is left of that. */
+/** The fraction of the remaining room that a single fetch response may take. */
 const SHARE_OF_ONE_CHUNK = 1 / 8;
 /**
  * A client that has not read its last response after this time counts as stalled, since a broker

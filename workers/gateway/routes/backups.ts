@@ -76,7 +76,8 @@ const downloadCopy = route({
   permission: CLUSTER_ACTION,
   secondPermission: DESCRIBE_CLUSTER,
   async handle({ quorumClient, context, clusterId, params: { controller_id: controllerId } }) {
-    // The controller with the newest log knows the most revocations.
+    // This also has the client authorized by the controller with the newest log, which knows of the
+    // most revoked tokens.
     const members = await readMembers(quorumClient, context.get("faultObserver"));
     if (!members.some(({ id }) => id === controllerId))
       throw notFound(`Voter ${controllerId} cannot be found.`);
@@ -212,8 +213,8 @@ const finish = route({
     const secret = quorumClient.request.hasBootstrapToken
       ? firstTokenSecret(quorumClient.access)
       : null;
-    // Without the epoch, the bootstrap token of the source would bring back its revoked first
-    // token.
+    // Mix the new epoch into the token. Otherwise the same bootstrap token could derive the source
+    // cluster's first token again, even if that was revoked.
     const tokenOf = (epoch: number) =>
       firstAccessToken(secret ?? "", `${body.cluster_id} ${epoch}`, body.admin_principal);
     const { epoch, hadLeader } = await finishRestore(quorumClient, {

@@ -1,6 +1,10 @@
 /**
- * The route with which an HTTP broker registers (BrokerRegistration, KIP-631), and the check of
- * its epoch in later requests.
+ * `POST brokers`, with which an HTTP broker joins the cluster. The route turns the JSON body into
+ * Kafka's BrokerRegistration request (KIP-631), so the controller decides it with the same code as
+ * for a stock broker. The response contains the broker epoch, which the broker sends with every
+ * later request. It stays fenced until its heartbeats (`heartbeats.ts`) show that it has caught up.
+ *
+ * The other broker routes use `requireAccepted` from here to explain a stale epoch.
  */
 
 import * as v from "valibot";
@@ -49,18 +53,15 @@ export const STALE_EPOCH = {
     "The cluster was restored to a time before this registration. The process keeps serving, and repeats the request.",
 };
 
-/**
- * The registration of a broker; null without one. Throws 403 unless the caller has the permission
- * of brokers.
- */
+/** Returns a broker's registration, or null. Throws 403 unless the caller has CLUSTER_ACTION. */
 export async function registrationOf(quorumClient: QuorumClient, id: number) {
   return (await quorumClient.read({ what: "broker-session", brokerId: id, metadataOffset: -1 }))
     .broker;
 }
 
 /**
- * Throws the error of a broker's request as a whole. For a stale epoch, the message says what is
- * registered.
+ * Throws if the top-level error code in the response to a broker is not NONE. For a stale epoch, it
+ * first looks up the current registration, so that the message can say what happened.
  */
 export async function requireAccepted(
   quorumClient: QuorumClient,
@@ -159,9 +160,10 @@ const registration = fields({
 });
 
 /**
- * The features of a broker that registers without any. The JSON that it reads is the same at all
- * levels, and its registration can outlast this build. The names are for controllers that do not
- * know `ANY_FEATURE`, such as Apache's.
+ * If a broker lists no features, we register it as supporting every level of every feature, so that
+ * it never blocks an upgrade. The JSON that it reads is the same at all levels. `ANY_FEATURE`
+ * covers features added by later releases. We also list the known names, for controllers that do
+ * not understand `ANY_FEATURE`, such as Apache's.
  */
 const ALL_FEATURES = [ANY_FEATURE, ...SUPPORTED_FEATURES.map(({ name }) => name)].map((name) => ({
   name,
@@ -170,8 +172,8 @@ const ALL_FEATURES = [ANY_FEATURE, ...SUPPORTED_FEATURES.map(({ name }) => name)
 }));
 
 /**
- * The directory of a broker that names none. It depends only on the id, so that it also outlasts an
- * unregistration.
+ * The log directory ID for a broker that names none. It is derived from the broker ID, so it stays
+ * the same even if the broker is unregistered and registers again.
  */
 function defaultDirectory(id: number): Uuid {
   const bytes = new TextEncoder().encode("http-broker-....");
@@ -179,13 +181,14 @@ function defaultDirectory(id: number): Uuid {
   return uuidFromBytes(bytes);
 }
 
-/** The two fields whose defaults depend on the current metadata. */
+/** Fills in `log_dirs` and `observed_offset`, whose defaults depend on the current metadata. */
 async function withDefaults(quorumClient: QuorumClient, body: v.InferOutput<typeof registration>) {
   const { broker_id: brokerId, log_dirs: logDirs, observed_offset: observedOffset } = body;
   if (logDirs !== undefined && observedOffset !== null) return { logDirs, observedOffset };
   const broker = await registrationOf(quorumClient, brokerId).catch(async (error: unknown) => {
     if (!(error instanceof HttpError) || error.status !== 403) throw error;
-    // The registration itself refuses a caller without permission, because that is audited.
+    // The caller lacks permission. Carry on, and let the controller refuse the registration itself,
+    // so that the attempt appears in the audit log.
     return (await quorumClient.readAsGateway({ what: "broker", brokerId })).broker;
   });
   const current = broker?.logDirs ?? [];
@@ -229,8 +232,8 @@ const register = route({
   permission: CLUSTER_ACTION,
   async handle(call) {
     const { body, clusterId, links } = call;
-    // A broker refuses such an id in its own properties. The controller does not check it, because
-    // a combined node has both roles.
+    // A stock broker rejects a controller's ID when it reads its own properties, so we do that here
+    // for HTTP brokers. The controller cannot, because a combined node has one ID for both roles.
     if (call.quorumClient.transport.ids().includes(body.broker_id)) {
       throw badRequest(
         `Field "broker_id" is ${body.broker_id}, the node id of a controller. Each broker needs an id that no controller has.`,

@@ -1,7 +1,7 @@
 /**
- * The other requests of an HTTP broker: AlterPartition (KIP-497, KIP-903), AssignReplicasToDirs
- * (KIP-858) and AllocateProducerIds (KIP-730). None stores its response, because the limit on
- * stored responses must not delay a broker.
+ * The requests that an HTTP broker sends besides its registration and heartbeats: AlterPartition
+ * (KIP-497, KIP-903), AssignReplicasToDirs (KIP-858) and AllocateProducerIds (KIP-730). They are
+ * sent without idempotency keys, so that the limit on stored responses can never delay a broker.
  */
 
 import * as v from "valibot";
@@ -39,7 +39,7 @@ const place = {
 };
 type Place = { readonly topic_id: string; readonly partition_id: number };
 
-/** As many partitions as the controller decides in one step for a Kafka request. */
+/** A list of partitions, limited to as many as the controller decides in one step. */
 function partitionsOf<S extends v.GenericSchema<unknown, Place>>(entry: S) {
   return v.pipe(
     listOf(entry, ENTRIES_PER_PART),
@@ -198,7 +198,8 @@ const assignDirectories = route({
     const { body, quorumClient } = call;
     const id = call.params.broker_id;
     const broker = await registrationOf(quorumClient, id);
-    // The decision ignores an unknown directory without an error, which only suits stock brokers.
+    // The controller reports no error for an unknown directory, which suits only stock brokers.
+    // Tell an HTTP broker about its mistake.
     if (broker?.epoch === body.broker_epoch) {
       const known = [...broker.logDirs, ...broker.failedLogDirs, LOST_DIR];
       const unknown = body.partitions.findIndex((one) => !known.includes(one.directory_id));

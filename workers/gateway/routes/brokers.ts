@@ -47,7 +47,7 @@ async function brokerPresenter({
       "include_heartbeat_age cannot be combined with at_offset: heartbeats are not in the log.",
     );
   }
-  // Only the active controller has sessions. One with an older build returns no `heldIds`.
+  // Only the active controller knows the sessions. An older build does not return `heldIds`.
   const {
     agesMs,
     offsets,

@@ -108,7 +108,7 @@ export function checkCreation(body: Creation): void {
   if (body.controllers !== undefined && body.first_port !== undefined) {
     throw badRequest("controllers and first_port are mutually exclusive.");
   }
-  // A deployment with many clusters has a default port.
+  // Only a host with a single cluster gets here. With a registry, `first_port` has a default.
   if (body.controllers === undefined && body.first_port === undefined) {
     throw badRequest(
       `This host serves only one cluster, which GET ${CLUSTERS} shows if it exists. To create it, give the field "controllers" or "first_port".`,

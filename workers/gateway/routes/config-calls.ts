@@ -18,9 +18,7 @@ type AnyCall = Call<unknown, unknown, unknown>;
 
 const OPERATIONS = ["SET", "DELETE", "APPEND", "SUBTRACT"] as const;
 
-/**
- * No Kafka config has other characters. Brokers do not validate the names of dynamic configs here.
- */
+/** Every Kafka config name fits this pattern. We check it because no broker sees these requests. */
 export const configName = v.pipe(
   v.string("must be a string"),
   v.regex(
@@ -116,8 +114,8 @@ function configNotFound(
 }
 
 /**
- * Returns the error for the first change to an unknown config, null when all are known. Not for
- * brokers, of which only the configured ones are known.
+ * Returns the error for the first change to an unknown config, or null if all are known. This does
+ * not work for brokers, because the controller lists only the broker configs that are set.
  */
 async function findUnknownConfig(
   call: AnyCall,
@@ -142,15 +140,17 @@ export async function alterExistingConfigs(
   options?: AlterOptions,
 ): Promise<Response> {
   const problem = await findUnknownConfig(call, resource, changes).catch((error: unknown) => {
-    // Without the permission to read, the change is refused as well, and that refusal is audited.
+    // The caller may not read the configs. Skip this check, and let the controller refuse the
+    // change, so that the refusal is audited.
     if (error instanceof HttpError && error.status === 403) return null;
     throw error;
   });
   if (problem === null) return alterConfigs(call, resource, changes, options);
   if (call.request.idempotency === null) throw problem;
-  // Only the controller knows whether a response is stored. A validation changes nothing and is not
-  // stored itself. The refusal for a missing topic must be stored, because a late attempt could
-  // change a new topic with that name.
+  // This may be a retry of a request that succeeded, and only the controller knows. For an unknown
+  // config, we ask with a validation, which replays a stored response but changes nothing. For a
+  // missing topic, we send the real change, so that its refusal is stored. Otherwise a delayed
+  // attempt could change a new topic with the same name.
   const isMissing = problem.errorCode in UNKNOWN_TOPIC;
   const sent = alterConfigs(call, resource, changes, isMissing ? options : { validateOnly: true });
   const response = await sent.catch((error: unknown) => {
@@ -186,9 +186,9 @@ export function alteration({ type, name }: ConfigResourceRef, changes: readonly 
 }
 
 /**
- * Kafka's tools send the configs of brokers through a broker, which validates them; a controller
- * stores them as they are. No broker sees an HTTP request, so the gateway refuses what brokers
- * would ignore. Removals are always allowed.
+ * Refuses broker configs that the brokers would ignore. Kafka's tools send such changes through a
+ * broker, which validates them, and the controller stores whatever it gets. No broker sees an HTTP
+ * request, so the gateway has to do the check. Removals are always allowed.
  */
 function requireApplicable(broker: ConfigResourceRef, changes: readonly ConfigChange[]): void {
   for (const { name, value, operation } of changes) {
@@ -200,8 +200,8 @@ function requireApplicable(broker: ConfigResourceRef, changes: readonly ConfigCh
 }
 
 /**
- * The first reason for which a broker may reject these changes. A removal is the way to repair a
- * rejected value.
+ * Returns the first reason why a broker might reject these changes, or null. Removals are exempt,
+ * because they are how a rejected value is repaired.
  */
 function firstRejectionRisk(changes: readonly ConfigChange[]): string | null {
   const risks = changes.map(({ name, value }) =>
@@ -219,8 +219,8 @@ export async function alterConfigs(
 ): Promise<Response> {
   if (resource.type === "broker") requireApplicable(resource, changes);
   const risk = resource.type === "broker" ? firstRejectionRisk(changes) : null;
-  // The controller's refusal comes first: Kafka's tool is no remedy without the permission, or for
-  // the id of a controller.
+  // We refuse a risky change and recommend Kafka's tool, but let the controller validate it first.
+  // That advice would not help a caller who lacks permission or has named a controller's ID.
   const validateOnly = options.validateOnly || risk !== null;
   const { responses } = await call.quorumClient.write(
     "incrementalAlterConfigs",

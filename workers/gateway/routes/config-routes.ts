@@ -49,7 +49,7 @@ export interface ConfigRouteOptions<One extends v.GenericSchema<object> = v.Gene
    * with 404.
    */
   readonly refusesUnknownConfigs: boolean;
-  /** A sentence with a further reason to refuse a change. */
+  /** Another reason why a change can be refused, as a sentence for the API reference. */
   readonly refusal?: string;
   /** The error for a resource that does not exist. */
   readonly errors?: RouteErrors;

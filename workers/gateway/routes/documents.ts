@@ -5,7 +5,9 @@ import { openApiDocument } from "../docs/openapi.ts";
 import { PublicFile } from "../routing/public-file.ts";
 import { type Route, route } from "../routing/route.ts";
 
-/** Returns the document of `others` and of its own route, and that route. */
+/**
+ * Returns the OpenAPI document and the route that serves it. It describes `others` and that route.
+ */
 export function documentOf(others: readonly Route[]): { document: PublicFile; route: Route } {
   const document = new PublicFile(() => JSON.stringify(openApiDocument([...others, openapi])), {
     "Content-Type": "application/json",

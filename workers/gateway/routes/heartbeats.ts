@@ -1,6 +1,10 @@
 /**
- * The route with which an HTTP broker keeps its session (BrokerHeartbeat, KIP-631), and gets its
- * metadata.
+ * An HTTP broker's heartbeat (BrokerHeartbeat, KIP-631). It renews the broker's session, and
+ * reports whether the broker is fenced or may shut down. If the broker asks for `updates`, the
+ * response also waits for the next metadata changes and includes them, so that one request serves
+ * both purposes.
+ *
+ * A heartbeat arrives either as a POST (`heartbeat`) or as a WebSocket message (`answerHeartbeat`).
  */
 
 import * as v from "valibot";
@@ -73,7 +77,7 @@ const heartbeatBody = fields({
 type HeartbeatBody = v.InferOutput<typeof heartbeatBody>;
 type HeartbeatResponse = ResponseOf<"brokerHeartbeat">;
 
-/** The input of the call `write`. */
+/** Converts a heartbeat's JSON body to the input of the controller's "write" call. */
 function heartbeatWrite(id: number, body: HeartbeatBody) {
   const request: RequestInit<"brokerHeartbeat"> = {
     brokerId: id,
@@ -97,7 +101,10 @@ function stateJson({ isCaughtUp, isFenced, shouldShutDown }: HeartbeatResponse) 
   return { is_caught_up: isCaughtUp, is_fenced: isFenced, should_shut_down: shouldShutDown };
 }
 
-/** The JSON of `state` with the further field `updates`. */
+/**
+ * Encodes `state` as JSON with an extra field, `updates`. The events are already JSON, so we splice
+ * them in.
+ */
 function withUpdates(state: object, { events, position }: WrittenReply): Uint8Array {
   if (events === undefined || position === undefined)
     throw unavailable("The active controller has an older release, which sends no updates.");
@@ -164,7 +171,11 @@ const heartbeat = route({
   },
 });
 
-/** The same for a message of a WebSocket. It runs in the object of the controller. */
+/**
+ * Answers a heartbeat that arrived on a WebSocket. This runs inside the controller's Durable
+ * Object, and handles only the routine case. After an error, or if the broker is waiting to be
+ * fenced, unfenced or shut down, it returns null. The broker then retries with the route above.
+ */
 export const answerHeartbeat: AnswerHeartbeat = async (
   bytes,
   { brokerId: id, call, ...client },

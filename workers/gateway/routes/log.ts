@@ -1,6 +1,6 @@
 /**
- * Routes that read and follow the metadata log, and that read the metadata image. They require the
- * permission of a broker, because the log contains all metadata.
+ * Routes that read and follow the metadata log, and that read the metadata image. These reveal all
+ * metadata, so they require READ on the cluster. The raw log requires CLUSTER_ACTION.
  */
 
 import * as v from "valibot";
@@ -130,7 +130,7 @@ const read = route({
     if (backwards && (query.offset !== undefined || query.wait_ms > 0)) {
       throw badRequest("before cannot be combined with offset or wait_ms.");
     }
-    // A new leader knows the end of the log only after a read barrier.
+    // This call runs a read barrier, without which a new leader may not know the end of the log.
     if (backwards) await call.quorumClient.authenticate(requiredAction(READ_CLUSTER));
     const reply = await call.quorumClient.log({
       form: "records",
@@ -246,7 +246,8 @@ const feed = route({
       toJson: recordJson,
       ...options,
     });
-    // A client whose stream breaks before the first event continues after Quorate-Offset.
+    // Report the offset from before the feed's first read. If the stream breaks before its first
+    // event, the client resumes after Quorate-Offset.
     call.request.asOf = asOf;
     return eventResponse(call, chunks);
   },

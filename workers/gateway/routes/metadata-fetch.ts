@@ -1,6 +1,8 @@
 /**
- * Routes with which a client keeps a copy of the metadata: one finite read, and a stream that
- * repeats it.
+ * The routes with which a client fetches the metadata and keeps its copy up to date. `GET updates`
+ * first returns the current metadata, and then the changes. Each response contains a position,
+ * which the client sends with its next request. `GET watch` repeats the same read in a loop, and
+ * sends the results as Server-Sent Events. See docs/internals/watches.md.
  */
 
 import * as v from "valibot";
@@ -64,7 +66,10 @@ function isTopicName(name: string): boolean {
   return /^[\w.-]{1,249}$/.test(name);
 }
 
-/** Returns the function that reads the part after a position. */
+/**
+ * Returns a function that reads the events after a position. A client that has caught up waits for
+ * the next change. A client that is behind may get a large response, so it waits for memory first.
+ */
 function readerOf({ context, quorumClient, query }: Call<unknown, FilterQuery, unknown>) {
   const filter = { brokerId: query.broker ?? null, topics: watchedTopics(query.topics) };
   return (position: string | null, maxWaitMs: number) => {

@@ -50,8 +50,8 @@ const metrics = route({
 });
 
 /**
- * Throws when the controller refuses the client, which only a controller with the latest
- * permissions does.
+ * Converts a controller's reply for the page. Throws if the controller has refused the client,
+ * which it does only if it knows the latest permissions.
  */
 function scrapedOf({ reply, ...observed }: Observation): Scraped {
   const error = reply && replyError(reply);

@@ -25,7 +25,10 @@ import {
 import { OPERATION_SCHEMAS, PLAN_GOALS } from "../schemas/operation-schemas.ts";
 
 const PAUSE_MS = 250;
-/** Longer than a controller keeps a large plan for the pages of another client. */
+/**
+ * How long we wait while the controller is busy with other plans. This is longer than it keeps a
+ * large plan that another client is paging through.
+ */
 const MAX_WAIT_MS = 45_000;
 
 const brokerIdList = (description: string) =>
@@ -108,8 +111,8 @@ const get = route({
 });
 
 /**
- * A page token begins with the offset of the plan, because the moves of two plans do not add up to
- * a valid one.
+ * Makes a later page use the same plan as the first, whose offset is at the start of the page
+ * token. Moves from two different plans would not add up to a valid plan.
  */
 function pinnedPage(request: RequestState, page: Page): Page {
   if (page.after === null) return page;

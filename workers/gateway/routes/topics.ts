@@ -39,7 +39,7 @@ import { configValue, withoutDuplicateNames } from "./config-calls.ts";
 
 type TopicResult = Extract<ReadResult, { readonly what: "topic" }>;
 
-/** The limit of one atomic batch of the log, which has one record for each partition. */
+/** Each partition takes one record, and they must all fit in one atomic batch. */
 const MAX_PARTITIONS = 10_000;
 /** Below the gateway's timeout for one attempt, so that the controller responds first. */
 export const TIMEOUT_MS = 3000;

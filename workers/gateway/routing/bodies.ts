@@ -1,4 +1,9 @@
-/** The bodies of requests and responses, within the gateway's shares of memory. */
+/**
+ * Applies the gateway's memory limits (`http/transfers.ts`) to routes. Most responses are small,
+ * and are not counted at all. A read that expects a large result runs in `admitted`, which waits
+ * for memory first. If a result turns out to be large while no memory is free,
+ * `respondWithinMemory` discards it, and runs the handler again once there is room.
+ */
 
 import { onCluster } from "../../../src/controller/requests/authorization/authorization.ts";
 import { WORK } from "../../../src/limits/limits.ts";
@@ -12,11 +17,13 @@ import type { QuorumClient } from "../quorum/quorum-client.ts";
 import type { GatewayContext } from "./gateway-context.ts";
 
 /**
- * Up to this size a body is not counted. A stream costs more time, and the platform would queue so
- * few pieces anyway.
+ * A body up to this size is sent whole and is not counted. Streaming it would be slower, and the
+ * platform would buffer that much anyway.
  */
 export const SMALL_RESPONSE_BYTES = 2 * PIECE_BYTES;
-/** A chunk of a snapshot, or a chunk of the image with its copy. */
+/**
+ * The default reservation. It covers a chunk of a snapshot, or a chunk of the image plus a copy.
+ */
 export const CHUNK_BYTES = 512 * 1024;
 /** The common owner of all tokens that no controller has accepted yet. */
 const UNVERIFIED = "";
@@ -24,13 +31,13 @@ const MAX_TRIES = 10;
 
 export interface Admission {
   /**
-   * The read of one broker's metadata can use a reserve, if its client has the permission of
-   * brokers.
+   * Set when reading one broker's metadata. A client with CLUSTER_ACTION may then use the memory
+   * that is reserved for brokers.
    */
   readonly isOfBroker?: boolean;
   /** The memory that is reserved until the size of the result is known. */
   readonly sizeBytes?: number;
-  /** Set when a refusal would break off a response, which therefore waits longer. */
+  /** Set if the response has already begun. A refusal would cut it off, so we wait longer. */
   readonly hasBegun?: boolean;
 }
 
@@ -45,8 +52,8 @@ class NoMemory extends Error {
 }
 
 /**
- * Passes the body of the request to `use`. A controller authenticates the token of a large body
- * first. Throws an HttpError.
+ * Reads the request's body and passes it to `use`. Before reading a large body, it has a controller
+ * check the token. Throws an HttpError.
  */
 export function withRequestBody(
   context: GatewayContext,
@@ -62,10 +69,12 @@ export function withRequestBody(
 }
 
 /**
- * Runs a large read in the turn of its client, once there is memory for the result. Throws 429 if
- * that takes too long. `work` has to make a call with the client's token, and must not wait for
- * changes. The memory stays reserved until the result is sent, as the body of `responseBody` or as
- * the next chunk of `responseStream`.
+ * Waits until there is memory for a large read, and then runs it. Waiting clients take turns, and
+ * get 429 if that takes too long. The memory stays reserved until the result is sent by
+ * `responseBody` or `responseStream`.
+ *
+ * `work` must call a controller with the client's token, because its success marks that token as
+ * accepted. It must not wait for changes, because it holds the memory meanwhile.
  */
 export async function admitted<T>(
   context: GatewayContext,
@@ -80,7 +89,7 @@ export async function admitted<T>(
   try {
     reservation.release();
     if (!reservation.tryHold(sizeBytes, isUnverified ? UNVERIFIED : ownerOf(context))) {
-      // Invalid tokens never wait here, where each one would have a turn of its own.
+      // Check the token before queuing. Otherwise every made-up token would get its own turn.
       if (isUnverified) await quorumClient.authenticate(null);
       const share =
         isOfBroker && (await hasBrokerPermission(quorumClient)) ? "brokers" : "admitted";
@@ -115,9 +124,10 @@ async function hasBrokerPermission(quorumClient: QuorumClient): Promise<boolean>
 }
 
 /**
- * Runs the handler of a route, with `admission` if its response is expected to be large. An
- * unexpectedly large one would occupy memory while it waited. So a read that then finds no free
- * memory drops its response, and runs once more in its turn. Throws 429.
+ * Runs a route's handler. Pass `admission` if the response is expected to be large. If the response
+ * to a GET is unexpectedly large and no memory is free, keeping it while we wait would defeat the
+ * limit. So we drop it, wait for memory, and run the handler again. Throws 429 if the wait is too
+ * long.
  */
 export async function respondWithinMemory(
   context: GatewayContext,
@@ -136,8 +146,8 @@ export async function respondWithinMemory(
 }
 
 /**
- * For a later chunk of a response. The status has been sent, so the gateway retries in place of the
- * client.
+ * Retries the read of a later chunk after a 429 or 503. The response's status has already been
+ * sent, so we cannot leave that to the client.
  */
 export async function withRetries<T>(context: GatewayContext, read: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries += 1) {
@@ -151,7 +161,7 @@ export async function withRetries<T>(context: GatewayContext, read: () => Promis
   }
 }
 
-/** A response body in chunks. `nextChunk` uses `admitted` for the large ones. */
+/** Returns a streamed response body. `nextChunk` must use `admitted` for large chunks. */
 export function responseStream(
   context: GatewayContext,
   nextChunk: NextChunk,
@@ -164,7 +174,7 @@ export function responseStream(
   return new Blob([]).stream();
 }
 
-/** A response body of which every chunk is large. */
+/** Like `responseStream`, but waits for memory before every chunk. */
 export function downloadStream(
   context: GatewayContext,
   nextChunk: NextChunk,
@@ -173,7 +183,10 @@ export function downloadStream(
   return responseStream(context, () => admitted(context, read, { hasBegun: true }));
 }
 
-/** A complete response body, for a handler that runs in `respondWithinMemory`. */
+/**
+ * Returns a small body as it is, and a large one as a stream whose memory is counted. Throws
+ * `NoMemory` for `respondWithinMemory` to handle.
+ */
 export function responseBody<T extends string | Uint8Array>(
   context: GatewayContext,
   body: T,
@@ -199,8 +212,8 @@ export function reservationOf(context: GatewayContext): Reservation {
 }
 
 /**
- * Counts a response that a handler has created without the functions above. Other statuses have
- * small bodies.
+ * Applies the limits to a response that its handler built without `responseBody` or
+ * `responseStream`. Only the statuses 200 and 207 can have large bodies.
  */
 async function counted(context: GatewayContext, response: Response): Promise<Response> {
   if (context.get("isLimited")) return response;
@@ -214,7 +227,10 @@ async function counted(context: GatewayContext, response: Response): Promise<Res
   );
 }
 
-/** Includes the cluster, because a restored cluster has the token ids of its source. */
+/**
+ * Identifies the client for taking turns. It includes the cluster's name, because a restored
+ * cluster has the same token IDs as its source.
+ */
 function ownerOf(context: GatewayContext): string {
   const {
     access,

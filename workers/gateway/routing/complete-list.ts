@@ -1,7 +1,8 @@
 /**
- * Sends a whole list to a client that asks for no page. Confluent's clients cannot ask for one, and
- * do not follow `metadata.next`. The handler of the route runs once for each page, so the list
- * needs no more memory or work at a time than a page.
+ * Sends a whole list to a client that does not ask for a page. Confluent's clients need this,
+ * because they neither request pages nor follow `metadata.next`. We run the route's handler once
+ * per page, and join the pages into one streamed JSON document. A long list therefore takes no more
+ * memory at a time than a single page.
  */
 
 import { CHUNK_BYTES, respondWithinMemory, SMALL_RESPONSE_BYTES, withRetries } from "./bodies.ts";
@@ -39,8 +40,8 @@ export function respondWithList(
 }
 
 /**
- * Most lists are small, and must not wait behind large responses. The latest response of the route
- * predicts the size.
+ * Reads a page, and waits for memory first only if it is likely to be large, going by the route's
+ * previous response. Most lists are small, and should not queue behind large responses.
  */
 async function firstPage(
   context: GatewayContext,
@@ -56,9 +57,9 @@ async function firstPage(
 }
 
 /**
- * All pages reflect the offset of the first one. An error of the first page is thrown. A later one
- * breaks the response off, which leaves invalid JSON, so that no client takes a part of the list
- * for the whole.
+ * Streams all pages, read at the offset of the first. An error on the first page is thrown. A later
+ * error cuts the response off, which leaves invalid JSON, so no client can mistake it for the whole
+ * list.
  */
 async function completeList(
   context: GatewayContext,
@@ -67,8 +68,8 @@ async function completeList(
 ): Promise<Response> {
   let next: string | null = null;
   let hasItems = false;
-  // A page is rewritten again if it has to wait for memory, so the result depends only on the
-  // arguments.
+  // Turns a page's JSON into its fragment of the whole document. A page that has to wait for memory
+  // is rewritten twice, so `hadItems` is passed in rather than read from `hasItems`.
   const respondWith = (pageToken: string | undefined, hadItems: boolean): Promise<Response> =>
     respond({ page_token: pageToken }, (json) => {
       const headEnd = json.indexOf(ITEMS_START);

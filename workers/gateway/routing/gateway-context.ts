@@ -14,15 +14,15 @@ import type { RequestState } from "../quorum/request-state.ts";
 export interface GatewayVariables {
   request: RequestState;
   quorumClient: QuorumClient;
-  /** What this isolate has answered. */
+  /** The metrics of the requests that this isolate has served for the cluster. */
   metrics: GatewayMetrics;
   faultObserver: FaultObserver;
   transfers: Transfers;
   /** Takes one JSON line for the log. */
   writeLine: (line: string) => void;
-  /** Directs the further calls of the request to the cluster of other bindings. */
+  /** Switches the rest of this request to the cluster that `env` belongs to. */
   useCluster: (env: object) => void;
-  /** Set when the body of the response is within the limits on slow clients. */
+  /** Set once the response's body has passed through the memory limits in `bodies.ts`. */
   isLimited?: boolean;
   /** The memory of a large response. */
   reservation?: Reservation;
@@ -39,8 +39,8 @@ export type GatewayContext = Context<{ Variables: GatewayVariables }>;
 export type Middleware = MiddlewareHandler<{ Variables: GatewayVariables }>;
 
 /**
- * The URL as the client has requested it from a TLS proxy or another Worker, for links. The header
- * needs no trust: a client that forges it only changes its own response.
+ * The URL that the client used, for building links. It differs from the request's URL behind a TLS
+ * proxy or another Worker. A client that forges X-Forwarded-Proto changes only its own response.
  */
 export function publicUrl({ req, env }: GatewayContext): string {
   const isTls = req.raw.headers.get("X-Forwarded-Proto") === "https";

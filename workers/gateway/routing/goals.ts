@@ -51,8 +51,8 @@ export const brokerIds = v.pipe(
 );
 
 /**
- * Throws 400 for a missing field, and for one of another goal: a rebalance that ignored
- * `topic_name` would move all topics.
+ * Converts the fields to a goal. Throws 400 if a field is missing or belongs to another goal.
+ * Ignoring it would be dangerous: a rebalance that ignored `topic_name` would move all topics.
  */
 export function goalOf(given: GoalFields<PlanGoal["kind"]>): PlanGoal;
 export function goalOf(given: GoalFields<RequestedGoal["kind"]>): RequestedGoal;

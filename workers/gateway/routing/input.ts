@@ -70,9 +70,9 @@ export function fields<const E extends v.ObjectEntries>(
 }
 
 /**
- * Allows null for an optional list or dictionary without a default. Otherwise a generated Java
- * client sends an empty one when its caller sets none, and that has another meaning: an empty
- * cordoned_log_dirs uncordons all directories.
+ * Lets an optional list or dictionary without a default be null, which counts as absent. Otherwise
+ * a generated Java client would send an empty list when its caller sets nothing. That means
+ * something else: an empty cordoned_log_dirs uncordons all directories.
  */
 function withNullAsAbsent(field: v.ObjectEntries[string]): v.ObjectEntries[string] {
   if (field.type !== "optional" || v.getDefault(field) !== undefined) return field;

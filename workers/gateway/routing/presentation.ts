@@ -66,7 +66,7 @@ export class Links {
     };
   }
 
-  /** The same for a resource that a cluster has once, at `path`. */
+  /** Like `item`, for a resource that exists once per cluster, at `path`. */
   singleton<const K extends string>(kind: K, path: string) {
     const item = this.item(kind, []);
     return { ...item, metadata: { ...item.metadata, self: this.url([], path) } };

@@ -1,6 +1,6 @@
 /**
- * A large response that needs no token and never changes. It is encoded and compressed once,
- * because any client can repeat its request.
+ * A large, static response that needs no token, such as a console file or the OpenAPI document.
+ * Anyone can request it over and over, so it is encoded and compressed only once.
  */
 
 import type { Env } from "../../bindings/env.ts";
@@ -9,8 +9,8 @@ import { responseStream } from "./bodies.ts";
 import type { GatewayContext } from "./gateway-context.ts";
 
 /**
- * The platform queues several pieces for each connection, so small ones bound what a client without
- * a token occupies.
+ * The platform buffers several pieces per connection. Small pieces limit the memory that an
+ * anonymous client can tie up.
  */
 const PIECE_BYTES = 4096;
 
@@ -18,7 +18,10 @@ export class PublicFile {
   readonly #text: () => string;
   readonly #headers: Readonly<Record<string, string>>;
   #bytes: Uint8Array<ArrayBuffer> | null = null;
-  /** A public response is sent in small pieces, and each one waits for a turn of a busy process. */
+  /**
+   * Compression means fewer pieces, which matters because each piece has to wait its turn in a busy
+   * process.
+   */
   #compressed: Uint8Array<ArrayBuffer> | null = null;
   #isCompressionStarted = false;
 

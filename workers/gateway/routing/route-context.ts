@@ -29,7 +29,7 @@ export class Call<P, Q, B, R = unknown> {
   readonly query: Q;
   readonly body: B;
   readonly clusterId: string;
-  /** Applied to the body of `ok`, for a page that is a part of a complete list. */
+  /** Transforms the JSON of `ok` when this page is part of a complete list (`complete-list.ts`). */
   readonly #rewrite: (json: string) => string;
   #links: Links | null = null;
   #etag: string | null = null;
@@ -77,22 +77,23 @@ export class Call<P, Q, B, R = unknown> {
   }
 
   /**
-   * `ok` with a body that depends only on the URL and on one result of a read. `json` is the cache
-   * key of that result; without it nothing is cached.
+   * Like `ok`, but caches the encoded body. The body must depend only on the URL and on one read's
+   * result. `json` is that result's cache key. If it is undefined, nothing is cached.
    */
   okCached<T extends BodyOf<R, 200>>(
     json: ResultJson | undefined,
     createBody: () => Checked<T, R, 200>,
   ): Response {
     if (json === undefined) return this.#json(jsonOf(createBody()));
-    // The pages of a complete list have one URL. The length tells most results of callers with
-    // other permissions apart.
+    // The key includes the page token, because the pages of a complete list share one URL. It
+    // includes the result's length, so that callers who may see different items rarely replace each
+    // other's entries.
     const { page_token: pageToken } = this.query as { readonly page_token?: string };
     const key = JSON.stringify([publicUrl(this.context), pageToken, json.length]);
     const cached = bodies.get(key);
     if (cached?.json === json) return this.#json(cached.text);
     const text = jsonOf(createBody());
-    // `set` keeps the size of an entry that it replaces.
+    // Delete the old entry first, because `set` would keep counting its size.
     if (cached !== undefined) bodies.delete(key, key.length + json.length + cached.text.length);
     bodies.set(key, { json, text }, key.length + json.length + text.length);
     return this.#json(text);
@@ -170,7 +171,7 @@ interface CachedBody {
 }
 
 /**
- * The last body of a URL, with the result that it was made of. A large result would be too long for
- * a key.
+ * The last body sent for each URL, and the result that it was built from. We compare the result
+ * after the lookup, because it can be too long for a key.
  */
 const bodies = new BoundedCache<string, CachedBody>(MEMORY.httpCacheBytes / 2);

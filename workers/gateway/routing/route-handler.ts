@@ -27,7 +27,10 @@ export function handlerOf(route: Route): (context: GatewayContext) => Promise<Re
     });
 }
 
-/** The cheapest checks come first. */
+/**
+ * Checks the cluster ID, the URL and the headers, and only then reads and validates the body. The
+ * handler runs last, within the memory limits. For a list, it may run once per page.
+ */
 async function serve(route: Route, context: GatewayContext): Promise<Response> {
   const quorumClient = context.get("quorumClient");
   if (route.worksWithoutLeader === true) await quorumClient.learnClusterId();

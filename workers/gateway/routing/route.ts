@@ -63,7 +63,7 @@ export interface RouteResponse {
 
 type Responses = Readonly<Record<number, RouteResponse>>;
 
-/** Under each error code, when it occurs and what the client should do. */
+/** For each error code, when it occurs and what the client should do. */
 export type RouteErrors = Readonly<Record<number, string>>;
 
 export const UNKNOWN_TOPIC = { 40403: "The topic does not exist." };
@@ -95,7 +95,10 @@ interface RouteDeclaration {
   readonly permission: RoutePermission | "token" | null;
   /** An additional permission that is required. */
   readonly secondPermission?: RoutePermission;
-  /** True when the cluster id of the path has to be checked without an active controller. */
+  /**
+   * Set for a route that must work without an active controller. Any controller can then confirm
+   * the cluster ID in the path.
+   */
   readonly worksWithoutLeader?: boolean;
   /** Whether `quorate follow` serves the endpoint. By default it serves those with GET. */
   readonly worksOnReadReplica?: boolean;

@@ -7,7 +7,7 @@ import { distance } from "fastest-levenshtein";
 
 const MAX_EDITS = 2;
 const MAX_SUGGESTIONS = 3;
-/** A shorter text is a part of too many names. */
+/** A shorter text would occur in too many names. */
 const MIN_PART_LENGTH = 4;
 
 /**

@@ -1,7 +1,4 @@
-/**
- * The input and the JSON of the read by which a client watches the metadata, in a request of its
- * own or in a heartbeat.
- */
+/** The position parameter and the response JSON that `GET updates` and heartbeats share. */
 
 import * as v from "valibot";
 import { concatBytes } from "../../../src/base/concat-bytes.ts";
@@ -23,7 +20,10 @@ export const watchPosition = v.pipe(
   ),
 );
 
-/** The JSON of `MetadataUpdates` between two texts. The events are only copied. */
+/**
+ * Encodes `MetadataUpdates` as JSON, between `before` and `after`. The events are already encoded,
+ * so they are copied without parsing.
+ */
 export function updatesJson({ events, position }: WatchPart, before = "", after = ""): Uint8Array {
   const start = `${before}{"position":"${position}","has_more":${isBehind(position)},"events":[`;
   return concatBytes([encoder.encode(start), events, encoder.encode(`]}${after}`)]);

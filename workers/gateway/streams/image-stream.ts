@@ -18,8 +18,8 @@ const encoder = new TextEncoder();
 export async function imageStream(context: GatewayContext, clusterId: string): Promise<NextChunk> {
   const quorumClient = context.get("quorumClient");
   const { request } = quorumClient;
-  // The active controller has the pages of the watches. A client that names an offset needs no
-  // leader.
+  // Prefer the active controller, which has the pages that it built for watches. But a client that
+  // names an offset must be served even without a leader.
   const method = request.consistency.kind === "committed" ? "readAtLeader" : "read";
   let after: string | null = null;
   let items = 0;
@@ -35,8 +35,8 @@ export async function imageStream(context: GatewayContext, clusterId: string): P
     after = next;
     return next === null ? concatBytes([lines, line({ type: "END", items })]) : lines;
   };
-  // Requests that arrive together get the same offset before they wait for their turns, and so
-  // share their pages.
+  // Fix the offset with a tiny read before waiting for memory. Requests that arrive together then
+  // use the same offset, and can share their pages.
   await read(1);
   request.pinReadOffset();
   const start = line({ type: "IMAGE", cluster_id: clusterId, ...request.asOf });

@@ -7,7 +7,10 @@ import type { NextChunk } from "../http/transfers.ts";
 import type { SnapshotClient } from "../quorum/quorum-client.ts";
 
 const MAX_POLL_MS = 500;
-/** A poll that seems to take longer includes a pause of the process or a step of its clock. */
+/**
+ * We count at most this much per poll. Anything longer means that the process was paused or its
+ * clock was set forward.
+ */
 const MAX_COUNTED_POLL_MS = 5000;
 
 /**
@@ -38,7 +41,8 @@ export async function snapshotStream(
   quorumClient: SnapshotClient,
   id: SnapshotId,
 ): Promise<{ snapshot: Snapshot; nextChunk: NextChunk }> {
-  // Reads no bytes: they would stay in memory for a client that never reads the response.
+  // Read past the end, to get only the snapshot's description. Any bytes would stay in memory if
+  // the client never read the response.
   const { snapshot } = await quorumClient.readSnapshot(id, Number.MAX_SAFE_INTEGER);
   let position = 0;
   const nextChunk = async (): Promise<Uint8Array | null> => {

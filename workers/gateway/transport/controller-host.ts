@@ -1,4 +1,5 @@
-// Sends the requests that create and delete controllers to their objects on Cloudflare.
+// Creates and deletes controllers on Cloudflare, for `HostedVoters`. It sends the request to the
+// controller's Durable Object, and keeps the registry's list of the cluster's objects up to date.
 
 import { registryOf } from "../../bindings/cluster-env.ts";
 import type { ClusterRecord } from "../../bindings/cluster-record.ts";
@@ -34,8 +35,8 @@ export function controllerHostOf(env: Env): ControllerHost | undefined {
 }
 
 /**
- * Stores the known voters, so that a new isolate does not depend on removed ones. They are a hint,
- * so a failure is ignored.
+ * Stores the current voters in the registry, so that a new isolate does not have to find them
+ * through removed controllers. This is only a hint, so we ignore a failure.
  */
 async function recordVoters(env: Env): Promise<void> {
   const record = env.CLUSTER?.record;
@@ -46,15 +47,18 @@ async function recordVoters(env: Env): Promise<void> {
     .catch(() => undefined);
 }
 
-/** The key tells clusters apart that have had the same name. No encoded cluster id has an "@". */
+/**
+ * The folder is `<name>@<key>`, so that clusters that reuse a name get separate folders. It cannot
+ * collide with a folder named after a cluster ID, in which "@" is percent-encoded.
+ */
 function backupFolderOf(env: Env): string | undefined {
   const record = env.CLUSTER?.record;
   return record ? `${record.name}@${record.key}` : undefined;
 }
 
 /**
- * The registry must know each object of a cluster, to change and to purge it. Null unless it
- * refuses.
+ * Tells the registry about a new controller, so that it can later update and purge that object.
+ * Returns null on success, or else the refusal.
  */
 async function register(
   env: Env,
@@ -70,7 +74,10 @@ async function register(
   return { kind: "refused", message: result.message };
 }
 
-/** A call would create the object, and any broker can register an id. */
+/**
+ * Whether the registry knows this controller. We must not call any other ID, because that would
+ * create an object. The metadata is not proof enough, since any broker can register an ID there.
+ */
 async function mayHaveObject(env: Env, id: number): Promise<boolean> {
   const record = env.CLUSTER?.record;
   if (!record || hasId(record, id)) return true;
@@ -82,7 +89,10 @@ function hasId({ controllerIds, addedIds }: ClusterRecord, id: number): boolean 
   return controllerIds.includes(id) || addedIds.includes(id);
 }
 
-/** A voter can be removed while the registry is down. */
+/**
+ * Tells the registry that a controller is gone. Failures are ignored, so that a voter can be
+ * removed while the registry is down.
+ */
 async function unregister(env: Env, id: number): Promise<void> {
   const record = env.CLUSTER?.record;
   if (!record) return;
@@ -102,7 +112,8 @@ async function sendToObject(
   try {
     return await send();
   } catch {
-    // A deletion ends the object with an error. Its next instance confirms it.
+    // Deleting a running controller aborts its object, which fails the call. The retry reaches the
+    // next instance, which confirms the deletion.
     const reply = await send();
     return reply.kind === "deleted" ? { kind: "deleted", hadStorage: true } : reply;
   }

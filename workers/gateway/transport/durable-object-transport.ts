@@ -1,5 +1,5 @@
-// Calls the controllers of this deployment: frequent reads in batches, everything else in calls of
-// its own.
+// The transport that calls controllers as Durable Objects, on Cloudflare and under `quorate start`.
+// Frequent reads are sent in batches, and every other request gets its own RPC call.
 
 import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import {
@@ -63,8 +63,8 @@ export function batchingCalls(
 }
 
 /**
- * The voters among the Durable Objects of a deployment, as far as this isolate knows them
- * (`voter-view.ts`).
+ * Returns the transport for a cluster. It calls only the voters that this isolate knows of, and
+ * learns of changes from their replies (`voter-view.ts`).
  */
 export function transportOf(env: Env): ControllerTransport {
   const send = batchingCalls((id) => {
@@ -78,7 +78,7 @@ export function transportOf(env: Env): ControllerTransport {
     ids: () => deployedIds(env),
     call: async (id: number, request: ApiRequest): Promise<GatewayReply> => {
       if (env.CLUSTER?.record === null) return { kind: "not-formatted" };
-      // A call would create the object of any other id.
+      // Never call an unknown ID, because that would create a Durable Object.
       if (!deployedIds(env).includes(id)) return { kind: "not-controller", leaderId: -1, epoch: 0 };
       const reply = await send(id, request);
       learnVoters(reply.view, env);

@@ -1,8 +1,7 @@
 /**
- * Coalesces reads that wait for the next records of the log, as those of feeds and watches nearly
- * always do. All send their next read shortly after a commit. Reads with the same query go to the
- * controller in one call, which serializes their common reply once, and a batch waits for
- * `BATCH_WINDOW_MS` to collect them.
+ * Combines the reads of feeds and watches that wait for the next records. After a commit, they all
+ * send their next read at almost the same moment. We collect reads with the same query for
+ * `BATCH_WINDOW_MS` and send them in one call, so the controller serializes their reply only once.
  */
 
 import { MAX_BATCH_SIZE } from "../../bindings/batched-reads.ts";

@@ -1,8 +1,8 @@
 /** Reads that are sent to a controller in one call. */
 
 /**
- * Sends reads to a controller and resolves to one reply for each, in order. Replies that exceed the
- * size of a response are missing at the end.
+ * Sends reads to a controller, and resolves to their replies in order. If the replies are too large
+ * for one call, the last ones are left out.
  */
 type SendReads<Read, Reply> = (reads: readonly Read[]) => Promise<readonly Reply[]>;
 
@@ -40,8 +40,8 @@ export class ReadBatch<Read, Reply> {
   }
 
   /**
-   * Sends all reads, in another call those that got no reply. Never rejects: an error rejects the
-   * reads without a reply.
+   * Sends all reads, and resends any whose replies were left out. Never rejects. If a call fails,
+   * the unanswered reads are rejected instead.
    */
   async send(send: SendReads<Read, Reply>): Promise<void> {
     const reads = this.#reads;

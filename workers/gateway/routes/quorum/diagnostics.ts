@@ -1,4 +1,6 @@
-/** The route with the facts for `quorate doctor` that neither the members nor the metrics have. */
+/**
+ * The route that collects measurements for `quorate doctor`, such as round trips and flush times.
+ */
 
 import { present } from "../../../../src/base/assert.ts";
 import { withDeadline } from "../../../bindings/timers.ts";
@@ -84,7 +86,8 @@ async function probe({ transport, timers, request }: QuorumClient, id: number, l
   if (reply.refusal !== null) return { probe: null, error: "it does not accept the token yet" };
   const { probe: found } = reply;
   if (found === undefined) return { probe: null, error: "it has sent no measurements" };
-  // The call has arrived after it was sent, and so has the reply.
+  // A message cannot arrive before it was sent. So the call and its reply give us an upper and a
+  // lower bound on how far the controller's clock is ahead of ours.
   const bounds = [found.repliedMs - timers.nowMs(), found.receivedMs - sentMs];
   const measured = {
     isolate_id: found.isolateId,

@@ -11,7 +11,7 @@ import { ALTER_CLUSTER, type Route, route } from "../../routing/route.ts";
 import { VERIFICATION_SCHEMAS } from "../../schemas/verification-schemas.ts";
 
 const PATH = "quorum/verification";
-/** The pauses between two calls of a request, which waits for about a second. */
+/** The pauses between our polls of the controller. They add up to one second. */
 const POLLS_MS = [50, 100, 200, 300, 350];
 
 const responses = {
@@ -22,8 +22,8 @@ const responses = {
 };
 
 /**
- * Returns when the verification is complete or the time is over. Null if the active controller has
- * none.
+ * Polls until the verification is complete or the time is up, and returns its report. Returns null
+ * if the active controller has not started one.
  */
 async function awaitReport(
   quorumClient: QuorumClient,
@@ -35,7 +35,7 @@ async function awaitReport(
     if (report === null || report.isComplete) break;
     await wait(quorumClient.timers, pollMs);
     report = await quorumClient.verification(false);
-    // The leader has changed.
+    // The leader has changed, so start again at the new one.
     if (report === null && starts) report = await quorumClient.verification(true);
   }
   return report;

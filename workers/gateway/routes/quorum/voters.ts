@@ -26,8 +26,8 @@ const directoryId = (description: string) =>
 const listener = fields({ name: text(255), host: text(255), port: integer(1, 65_535) });
 
 /**
- * In these responses REQUEST_TIMED_OUT means that nothing was changed, whereas a 503 can leave the
- * outcome open.
+ * Throws a response's error, if any. Here REQUEST_TIMED_OUT means that nothing was changed, so it
+ * becomes a 409. The usual 503 could suggest that the outcome is unknown.
  */
 function requireDone({
   errorCode,
@@ -137,7 +137,8 @@ const remove = route({
     const isRemoved = response.errorCode === ErrorCode.NONE;
     if (response.errorCode !== ErrorCode.VOTER_NOT_FOUND) requireDone(response);
     if (isRemoved) await hosted?.onVotersChanged();
-    // With a directory id, the request must not delete a later controller with this id.
+    // If the controller is no longer a voter, we still delete it, to finish an interrupted removal.
+    // But not if the request names a directory ID, because the controller may be a newer one.
     const mayDelete = isRemoved || call.query.directory_id === undefined;
     const isDeleted =
       mayDelete && (await hosted?.deleteUnlessVoter(voterId, isRemoved ? directoryId : undefined));

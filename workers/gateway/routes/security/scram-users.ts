@@ -185,14 +185,18 @@ function bytesOf(text: string): Uint8Array {
   return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
 }
 
-/** Throws 401, 403, 429 or 503 before a password is hashed, which takes up to 20 ms. */
+/**
+ * Checks the caller before we hash a password, which takes up to 20 ms. Throws 401, 403, 429 or
+ * 503.
+ */
 async function authorizeChange(quorumClient: QuorumClient, name: string): Promise<void> {
   try {
     await quorumClient.authenticate(requiredAction(ALTER_CLUSTER));
   } catch (error) {
     if (error instanceof HttpError && error.status === 403) {
-      // Only controllers write the audit log. This change names the user, and is invalid even with
-      // the permission.
+      // Only controllers write the audit log, so send one a change for this user to refuse. Its
+      // mechanism is invalid, so it cannot take effect even if the caller has just gained the
+      // permission.
       const deletions = [{ name, mechanism: UNKNOWN_MECHANISM }];
       await quorumClient.write(
         "alterUserScramCredentials",
