@@ -1,6 +1,7 @@
 /**
- * What the active controller observes of the connections of brokers, for the failure detector. A
- * stock broker sends its heartbeats on one connection and fetches the metadata log on another.
+ * Tracks each broker's connections to the active controller, so that the failure detector notices
+ * when they have all closed. A stock broker has two: one for its heartbeats, and one for fetching
+ * the metadata log.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -11,30 +12,30 @@ export interface ContactConnection {
 }
 
 interface Contact {
-  /** The newest connection with each kind of request; null after its end. */
+  /** The newest connection for heartbeats, and below for fetches. Null once it has closed. */
   heartbeats: ContactConnection | null;
   fetches: ContactConnection | null;
   lastFetchMs: number | null;
   /**
-   * The broker has sent a heartbeat since the first fetch on this connection. Until then the
-   * fetches may be those of its next process, which fetches before it can register.
+   * Whether a heartbeat has arrived since the first fetch on this connection. Until then, the
+   * fetches may come from the broker's next process, which starts fetching before it can register.
    */
   areFetchesConfirmed: boolean;
 }
 
 export class BrokerContacts {
   readonly #contacts = new SeededMap<number, Contact>();
-  /** By connection id, the broker of its last heartbeat or fetch. */
+  /** Maps a connection ID to the broker that last sent a heartbeat or a fetch on it. */
   readonly #brokerIds = new Map<number, number>();
 
-  /** The request must be authorized, and have the epoch of the registered incarnation. */
+  /** Records a heartbeat. The caller must have checked its authorization and its broker epoch. */
   onHeartbeat(connection: ContactConnection, brokerId: number): void {
     const contact = this.#contactOf(connection, brokerId);
     contact.heartbeats = connection;
     contact.areFetchesConfirmed = true;
   }
 
-  /** The request must be authorized. */
+  /** Records a fetch. The caller must have authorized it. */
   onFetch(connection: ContactConnection, brokerId: number, nowMs: number): void {
     const contact = this.#contactOf(connection, brokerId);
     if (contact.fetches !== connection) contact.areFetchesConfirmed = false;
@@ -42,9 +43,7 @@ export class BrokerContacts {
     contact.lastFetchMs = nowMs;
   }
 
-  /**
-   * Returns the id of the broker if this was the last of its two connections, and otherwise null.
-   */
+  /** Records a closed connection. Returns the broker's ID if it now has none left, or else null. */
   onEnded(connection: ContactConnection): number | null {
     const brokerId = this.#brokerIds.get(connection.connectionId) ?? -1;
     this.#brokerIds.delete(connection.connectionId);
@@ -60,7 +59,7 @@ export class BrokerContacts {
     return (contact?.heartbeats ?? contact?.fetches ?? null) !== null;
   }
 
-  /** The open connection with the heartbeats of the broker, or null. */
+  /** The open connection on which the broker sends its heartbeats, or null. */
   heartbeatsOf(brokerId: number): ContactConnection | null {
     return this.#contacts.get(brokerId)?.heartbeats ?? null;
   }

@@ -1,7 +1,11 @@
 /**
- * The removals of brokers and log directories from their partitions that take several events. In
- * memory only: a new active controller begins them again when the broker's session expires or its
- * next request arrives, and finds the partitions that are done already changed.
+ * When a broker is fenced, shuts down or loses a disk, it has to be removed from its partitions.
+ * With many partitions that takes several events. A "departure" is such a removal in progress, and
+ * `decide-broker-departure.ts` continues it step by step.
+ *
+ * Departures are only in memory. After a failover, the new active controller starts again when the
+ * broker's session expires or its next request arrives. The partitions that were already done need
+ * no further change.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -37,9 +41,11 @@ export interface Departure {
   readonly epoch: number;
   readonly purpose: Purpose;
   readonly removal: Removal;
-  /** Only for `fence`. */
+  /** Why the broker is being fenced. Set only if `purpose` is `fence`. */
   readonly cause?: FencingCause;
-  /** The removal has left out a partition that only this broker can lead, so no fencing follows. */
+  /**
+   * The removal has skipped a partition that only this broker can lead, so it is not fenced yet.
+   */
   readonly hasSpared?: boolean;
   /** Where the removal continues; null when it is complete. */
   readonly next: RemovalPosition | null;
@@ -53,7 +59,8 @@ const REASONS: Readonly<Record<Exclude<Purpose, "fence">, string>> = {
 };
 
 /**
- * The cause of each batch of a removal. The record about the broker itself is in only one of them.
+ * The cause to record with every batch of a removal. Only one of the batches has a record about the
+ * broker itself, so the others would not show why their partitions changed.
  */
 export function departureCause(
   brokerId: number,
@@ -64,7 +71,7 @@ export function departureCause(
   return { reason: cause === "requested" ? "fencing-requested" : cause, brokerId };
 }
 
-/** False for a fencing by the failure detector, which the next heartbeat cancels. */
+/** Whether the broker asked to be fenced. Any other fencing is cancelled by its next heartbeat. */
 export function isRequestedFencing({ cause = "requested" }: Departure): boolean {
   return cause === "requested" || cause === "shut-down";
 }
@@ -72,10 +79,11 @@ export function isRequestedFencing({ cause = "requested" }: Departure): boolean 
 const NONE: readonly Departure[] = [];
 
 export class BrokerDepartures implements Departures {
-  /** In the order in which they continue. */
+  /** The departures, in the order in which they get their next step. */
   #departures: Departure[] = [];
   /**
-   * Indexes, because decisions ask for each replica. A directory has the number of its removals.
+   * Decisions ask about every replica, so departures are also indexed by broker, and counted by
+   * directory.
    */
   readonly #byBroker = new SeededMap<number, readonly Departure[]>();
   readonly #directories = new Map<Uuid, number>();
@@ -138,7 +146,9 @@ export class BrokerDepartures implements Departures {
   }
 }
 
-/** UnregisterBroker continues its removal itself. */
+/**
+ * Whether a departure needs another step. UnregisterBroker runs its own steps, so it never does.
+ */
 function isUnfinished({ next, purpose }: Departure): boolean {
   return next !== null && purpose !== "unregister";
 }

@@ -1,6 +1,6 @@
 /**
- * The fencings and unfencings that the active controller has decided, with their effect on
- * partitions, for its log.
+ * Collects log events such as `broker-fenced`, which the active controller takes and logs. A
+ * fencing can take several steps, so we add up how many partitions it has moved or taken offline.
  */
 
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -16,7 +16,9 @@ const NO_CHANGES = { movedPartitions: 0, offlinePartitions: 0 };
 
 export class BrokerEvents {
   readonly #events: BrokerEvent[] = [];
-  /** By broker id, the partitions that got another leader or none since its removal began. */
+  /**
+   * For each broker being removed, how many partitions have changed or lost their leader so far.
+   */
   readonly #changes = new Map<number, typeof NO_CHANGES>();
 
   /** Counts the leader changes in one step of the removal of a broker. */
@@ -43,7 +45,7 @@ export class BrokerEvents {
     this.resetCounts(brokerId);
   }
 
-  /** The broker has no connections, but keeps its session for this reason. */
+  /** Reports that a broker has lost its connections, and why it is not fenced yet. */
   onDisconnected({ brokerId, epoch }: BrokerState, reason: string): void {
     this.#events.push({ event: "broker-disconnected", fields: { brokerId, epoch, reason } });
   }

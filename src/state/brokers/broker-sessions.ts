@@ -1,7 +1,10 @@
 /**
- * The state of brokers that the active controller keeps in memory only: the time of the last
- * heartbeat, the metadata offset, the progress of a controlled shutdown. A new active controller
- * grants a full session to every unfenced broker.
+ * Tracks each broker's session (KIP-631): when it last sent a heartbeat, how much metadata it has
+ * applied, and how far its controlled shutdown has got.
+ *
+ * Sessions exist only in the active controller's memory, so a new active controller gives every
+ * unfenced broker a full session. Decisions only read the sessions. They return their changes as
+ * data, and the caller passes those to `apply`.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -18,9 +21,9 @@ interface Session {
   lastContactMs: number;
   /** Absent before the first heartbeat to this controller. */
   lastHeartbeatMs?: number;
-  /** The failure detector has concluded that the process has ended. A heartbeat disproves that. */
+  /** The failure detector has concluded that the process is dead. A heartbeat clears this. */
   isGone: boolean;
-  /** Stays true after such a heartbeat. */
+  /** Like `isGone`, but never cleared, so that the detector does not repeat its mistake. */
   wasGone?: true;
   /**
    * The offset of the last record that the broker has applied, from its heartbeats; -1 before the
@@ -36,7 +39,7 @@ interface Session {
   controlledShutdownOffset: number | null;
 }
 
-/** What a decision may read of the sessions. It returns its changes as `SessionChange`. */
+/** The part of the sessions that a decision may read. It returns changes as `SessionChange`. */
 export interface ReadonlyBrokerSessions
   extends Pick<
     BrokerSessions,
@@ -62,8 +65,8 @@ export class BrokerSessions {
   /** The leaderless partitions that still need an election, because a broker has become active. */
   readonly leaderless = new LeaderlessSearch();
   /**
-   * The partitions that need an election because their last survivor may have been on a broker that
-   * is now unregistered.
+   * A partition can be offline because it is waiting for a replica that still has the data. When a
+   * broker is unregistered, that wait may be over, so this search runs their elections again.
    */
   readonly awaitingSurvivor = new LeaderlessSearch("awaiting-survivor");
   readonly events = new BrokerEvents();
@@ -103,7 +106,7 @@ export class BrokerSessions {
     return !this.leaderless.isComplete && !this.departures.hasWork;
   }
 
-  /** The number of registered brokers. */
+  /** The number of brokers that have had a session with this active controller. */
   get size(): number {
     return this.#sessions.size;
   }
@@ -144,10 +147,7 @@ export class BrokerSessions {
     session.lastHeartbeatMs = nowMs;
   }
 
-  /**
-   * The process of this incarnation has ended, so its session no longer keeps the next one from
-   * registering.
-   */
+  /** Records that the broker's process is dead, so that its next process can register at once. */
   onGone({ brokerId, epoch }: BrokerState): void {
     const session = this.#sessions.get(brokerId);
     if (session?.epoch !== epoch) return;
@@ -205,8 +205,8 @@ export class BrokerSessions {
   }
 
   /**
-   * An upper bound for the age of the last heartbeat. One to the previous active controller can be
-   * a whole session older than the election.
+   * An upper bound for the age of the broker's last heartbeat. If we have not had one yet, the last
+   * went to the previous active controller, up to a whole session before the election.
    */
   maxHeartbeatAgeMs(broker: BrokerState, nowMs: number): number {
     const hasReported = (this.#sessions.get(broker.brokerId)?.metadataOffset ?? -1) >= 0;
@@ -297,7 +297,7 @@ export class BrokerSessions {
         break;
       case "fencing-deferred":
         this.events.onDisconnected(change.broker, "last-in-sync");
-        // Other decisions have not elected the broker during its removal.
+        // Elections have passed over this broker during its removal, so run them again.
         this.leaderless.restart(FIRST_PARTITION);
         break;
       case "shutdown-started":
@@ -325,8 +325,8 @@ export class BrokerSessions {
       case "fencing-cancelled":
         this.events.resetCounts(change.departure.brokerId);
         this.departures.remove(change.departure);
-        // No unfencing follows, but the partitions that only this broker can lead have lost their
-        // leader already.
+        // The removal may already have taken partitions offline. The broker was never fenced, so
+        // there will be no unfencing to elect their leaders.
         this.leaderless.restart(FIRST_PARTITION);
         break;
     }
@@ -339,8 +339,8 @@ export class BrokerSessions {
   }
 
   /**
-   * Unlike `lastContactMs`, an election or a pause does not change it. -Infinity without a
-   * heartbeat.
+   * When the last heartbeat arrived, or -Infinity. Unlike `lastContactMs`, this is not reset by an
+   * election or by a pause of the controller.
    */
   lastHeartbeatMs({ brokerId, epoch }: BrokerState): number {
     const session = this.#sessions.get(brokerId);

@@ -108,7 +108,7 @@ function registeredBroker(edits: RowEdits, brokerId: number, epoch: bigint): Bro
   return broker;
 }
 
-/** Sorted by name: the record has them in the order of a hash table. */
+/** Converts a record's features, which come in hash table order, and sorts them by name. */
 export function featureRanges(
   features: readonly {
     readonly name: string;

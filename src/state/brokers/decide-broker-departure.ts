@@ -1,4 +1,9 @@
-/** Fences brokers that have failed, and continues removals that one event has not finished. */
+/**
+ * Removes a broker from its partitions, for example to fence it. Normally `beginDeparture` does all
+ * of that at once. If the event's work budget runs out first, it leaves a "departure" in the
+ * sessions (`broker-departures.ts`), and `BrokerMonitor` calls `decideNextDeparture` in later
+ * events until it is done. The record that fences the broker comes last.
+ */
 
 import type { Uuid } from "../../base/uuid.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
@@ -63,9 +68,9 @@ export function beginDeparture(
 }
 
 /**
- * Begins to fence a broker whose process is gone; null if it is being removed already. If a
- * partition has no other leader, the broker leaves only its other partitions, and is fenced at the
- * end of its session.
+ * Begins to fence a broker whose process is known to be dead. Returns null if it is already being
+ * removed. If the broker is the only possible leader of a partition, it keeps that partition and
+ * leaves all others. It is then fenced only when its session expires.
  */
 export function decideFenceGoneBroker(
   view: MetadataView,
@@ -84,8 +89,8 @@ export function decideFenceGoneBroker(
 }
 
 /**
- * Fences the broker with the oldest expired session; null when there is none. `causeOf` returns
- * null for a broker that is held.
+ * Fences the broker whose session expired first, or returns null if none has expired. `causeOf` can
+ * postpone a broker's fencing by returning null (see `FailureDetector.expiryCause`).
  */
 export function decideFenceStaleBroker(
   view: MetadataView,
@@ -142,16 +147,16 @@ function decideDepartureStep(
   const { brokerId, epoch, removal, next: position } = departure;
   const broker = view.broker(brokerId);
   const isRegistered = broker?.epoch === epoch;
-  // A new incarnation waits for the removal of the previous one, even if that one has been
-  // unregistered.
+  // A new incarnation is waiting for this removal, so finish it even if the old incarnation has
+  // been unregistered meanwhile.
   const isCurrent = isRegistered || (broker === null && departure.purpose === "register");
   if (!isCurrent || position === null) {
     return { records: [], sessionChanges, atomic: false, response: null };
   }
   const { records, next, hasSpared } = removalStep(view, brokerId, removal, { position, budget });
   const continued = { ...departure, next, ...(hasSpared && { hasSpared }) };
-  // The next incarnation ends a `register` departure with its registration. Adding it last gives
-  // the others their turn.
+  // Put the departure at the back of the queue, so that the others get their turn. A finished
+  // `register` departure is kept too, until the new incarnation retries its registration.
   if (next !== null || departure.purpose === "register") {
     sessionChanges.push({ kind: "departure-added", departure: continued });
   }
@@ -196,7 +201,9 @@ export function registrationChange<F extends keyof typeof FIRST_VERSION_WITH>(
   };
 }
 
-/** The records that follow a complete removal, after `count` records of its last step. */
+/**
+ * The records that follow a finished removal. `count` is the number of records in its last step.
+ */
 function completed(
   departure: Departure,
   broker: BrokerState,

@@ -1,4 +1,11 @@
-/** BrokerHeartbeat (KIP-631): fences and unfences brokers and controls their shutdown. */
+/**
+ * Decides a BrokerHeartbeat request (KIP-631). Most heartbeats only renew the broker's session, and
+ * write no records.
+ *
+ * Heartbeats also take the broker through its life cycle. It starts fenced, and is unfenced once it
+ * has caught up with the metadata. When it asks to shut down, its leaderships move to other
+ * brokers, and it may exit once all active brokers know that.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Uuid } from "../../base/uuid.ts";
@@ -102,9 +109,9 @@ export function isRoutineHeartbeat(
   context: DepartureContext,
 ): boolean {
   const broker = view.broker(request.brokerId);
-  // An unfencing searches indexes, which must not be done twice in one event.
+  // An unfencing is never routine. Do not try it here, as it would search the indexes twice.
   if (broker?.fenced === true && isReadyToUnfence(request, broker)) return false;
-  // Without a budget, a decision that changes partitions ends after the first one.
+  // Try the decision with a budget of 0, so that it stops after the first partition.
   const decision = decideBrokerHeartbeat(request, view, { ...context, budget: new WorkBudget(0) });
   const { records, sessionChanges } = decision;
   return records.length === 0 && sessionChanges.every(({ kind }) => kind === "heartbeat");
@@ -164,8 +171,8 @@ function unfence(
   view: MetadataView,
   { sessions, sessionChanges, budget }: Draft,
 ): Transition {
-  // When many brokers return, each would spend a whole event on the same first partitions, while
-  // the other heartbeats wait.
+  // If elections are already running, leave this broker's to them. Otherwise, when many brokers
+  // return together, each would spend a whole event on the same partitions while the others wait.
   const { records, next } = sessions.isElecting
     ? { records: [], next: FIRST_PARTITION }
     : leaderlessStep(view, broker.brokerId, { from: FIRST_PARTITION, budget });
@@ -221,8 +228,8 @@ function continueShutdown(broker: BrokerState, view: MetadataView, draft: Draft)
   if (offset === null) {
     const moved = moveLeaderships(broker, view, draft);
     if (moved.records.length > 0 || !moved.movesLastLeaderships) return moved;
-    // A controller that became active after the leaderships were moved waits for the current end of
-    // the log.
+    // The leaderships moved before this controller became active, at an unknown offset. Wait for
+    // the current end of the log instead.
     offset = nextOffset - 1;
     draft.sessionChanges.push({ kind: "leaderships-moved", broker, offset, nowMs });
   }

@@ -71,10 +71,10 @@ export function decideBrokerRegistration(
 }
 
 /**
- * The rule for a registered process that registers again over HTTP: it keeps its directories. With
- * other disks it would keep its epoch, and so lead and count as in sync without its messages.
- * Returns LOG_DIR_NOT_FOUND for that. A mere repetition changes nothing. Returns null if
- * `decideBrokerRegistration` decides.
+ * Handles a process that is already registered, and registers again over HTTP. An identical request
+ * changes nothing. Different log directories get LOG_DIR_NOT_FOUND, because the broker would keep
+ * its epoch, and so lead and count as in sync without its messages. Returns null if the request
+ * should go on to `decideBrokerRegistration`.
  */
 export function decideRepeatedHttpRegistration(
   request: Request,
@@ -101,7 +101,7 @@ function hasSameSettings({ listeners, features, rack }: Request, current: Broker
   return textOf(requested) === textOf(current);
 }
 
-/** Ignores failed directories, because the request can be older or newer than their failure. */
+/** Compares the directories. Failed ones are ignored, as the request may predate their failure. */
 function hasSameLogDirs({ logDirs }: Request, current: BrokerState): boolean {
   // Before KIP-858 a registration stores no directories.
   if (current.logDirs.length === 0) return true;
@@ -121,7 +121,7 @@ export function isNewIncarnation(
   return registrationError(request, view, existing, context) === ErrorCode.NONE;
 }
 
-/** Removes the previous incarnation from its partitions, or finds out how far that is. */
+/** Starts removing the previous incarnation from its partitions, or checks whether that is done. */
 function removePrevious(
   { brokerId, previousBrokerEpoch }: Request,
   view: MetadataView,
@@ -190,8 +190,8 @@ function isReserved(directory: Uuid): boolean {
 }
 
 /**
- * The broker must support every finalized level. A feature that it does not list it supports at
- * level 0 only, or as `ANY_FEATURE` says.
+ * Checks that the broker supports every finalized feature level. For a feature that it does not
+ * list, we use its `ANY_FEATURE` entry, or else assume only level 0.
  */
 function featureError({ features }: Request, view: MetadataView): number {
   const finalized = new Map([...view.features(), ["kraft.version", kraftVersionOf(view)]]);

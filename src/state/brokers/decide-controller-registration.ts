@@ -18,9 +18,9 @@ type Listener = Request["listeners"][number];
 const SECURITY_PROTOCOLS: readonly number[] = [0, 1, 2, 3];
 
 /**
- * Accepts any controller id, that of a voter or not. Error codes: UNSUPPORTED_VERSION below
- * metadata.version 15, UNKNOWN_SERVER_ERROR for an unknown security protocol, INVALID_REGISTRATION
- * for one that is too large, or one too many.
+ * Accepts any controller ID, whether or not it is a voter. Error codes: UNSUPPORTED_VERSION below
+ * metadata.version 15, UNKNOWN_SERVER_ERROR for an unknown security protocol, and
+ * INVALID_REGISTRATION if the registration is too large.
  */
 export function decideControllerRegistration(
   request: Request,
@@ -60,7 +60,7 @@ function isKnown(securityProtocol: number): boolean {
   return SECURITY_PROTOCOLS.includes(securityProtocol);
 }
 
-/** Of listeners with the same name the last one wins, in the position of the first. */
+/** If a listener name is repeated, the last listener wins but takes the first one's position. */
 function onePerName(listeners: readonly Listener[]): Listener[] {
   return [...new SeededMap(listeners.map((listener) => [listener.name, listener])).values()];
 }

@@ -1,8 +1,8 @@
 /**
- * The heartbeat of an HTTP broker. Kafka's rules assume one ordered connection, but here an
- * earlier heartbeat can arrive after the last one, and would unfence a broker that has shut down.
- * A shutdown is therefore final for its broker epoch. The registration records it, so that later
- * leaders know it too.
+ * Decides an HTTP broker's heartbeat. Kafka's rules assume that heartbeats arrive in order on one
+ * connection. Over HTTP, a delayed heartbeat could arrive after the broker has shut down, and
+ * unfence it again. We therefore make a shutdown final for its broker epoch, and record it in the
+ * registration so that later leaders know too.
  */
 
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
@@ -12,7 +12,9 @@ import { type DepartureContext, registrationChange } from "./decide-broker-depar
 import { decideBrokerHeartbeat } from "./decide-broker-heartbeat.ts";
 import type { BrokerDecision } from "./session-change.ts";
 
-/** As `decideBrokerHeartbeat`. It writes no record for a heartbeat that is routine there. */
+/**
+ * Wraps `decideBrokerHeartbeat`. A heartbeat that is routine there writes no record here either.
+ */
 export function decideHttpHeartbeat(
   request: RequestOf<"brokerHeartbeat">,
   view: MetadataView,

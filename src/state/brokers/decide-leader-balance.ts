@@ -21,7 +21,7 @@ import { isActive } from "../partitions/leader-election.ts";
 import { onlyOfTopic, partitionStep } from "../partitions/partition-steps.ts";
 import { isTrue, TopicRuleCache } from "../partitions/topic-rules.ts";
 
-/** Elections in one step, as in Kafka. */
+/** The most elections in one step, as in Kafka. */
 const MAX_ELECTIONS = 1000;
 /** The group of all leaderless partitions. No topic has this name. */
 const ALL_TOPICS = "";
@@ -49,7 +49,7 @@ export interface BalanceStep<G> {
 }
 
 interface Candidates<G> {
-  /** In order, from the group of the cursor on. */
+  /** The groups to search, in order, starting with the cursor's group. */
   readonly groups: Iterable<G>;
   search(group: G, from: PartitionPosition): Iterable<PartitionAt | PauseAtPartition>;
   elect(at: PartitionAt): NewRecord | Refusal | null;
@@ -105,8 +105,8 @@ function activeBrokerIds(view: MetadataView): number[] {
 }
 
 /**
- * A step has records of one group only: a partition can be in several groups, and must be elected
- * once.
+ * Runs the next elections. A partition can be in several groups, so a step ends after the first
+ * group that produces records. Otherwise it could elect a leader for the same partition twice.
  */
 function electionStep<G>(
   { cursor, budget, maxElections = MAX_ELECTIONS }: BalanceLimits<G>,

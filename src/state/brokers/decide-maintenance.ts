@@ -1,7 +1,8 @@
 /**
- * Enables and disables the maintenance of a broker. The check and the reservation are one decision,
- * so two clients cannot both rely on the replicas that the other one is about to stop.
- * `maintenance-progress.ts` moves the leaderships.
+ * Enables and disables maintenance mode, which reserves a broker so that it can be stopped safely.
+ * One decision both checks the partitions and makes the reservation. Two clients therefore cannot
+ * each rely on a replica that the other is about to stop. Afterwards, `maintenance-progress.ts`
+ * moves the leaderships away.
  */
 
 import * as v from "valibot";
@@ -21,7 +22,7 @@ import {
   StopCheck,
 } from "./stop-check.ts";
 
-/** In characters. */
+/** The longest name, in characters, under which a client can reserve a broker. */
 export const MAX_HOLDER_LENGTH = 200;
 
 const HOLDER = v.pipe(
@@ -50,7 +51,7 @@ export const MAINTENANCE_CHANGE = v.variant("what", [
 type MaintenanceChange = v.InferOutput<typeof MAINTENANCE_CHANGE>;
 
 interface MaintenanceContext extends BrokerFindings {
-  /** Says which voters are Apache controllers; null if none is. */
+  /** The start of a sentence that names the Apache voters, or null if there are none. */
   readonly mixedQuorum: string | null;
 }
 
@@ -74,8 +75,7 @@ export function* decideMaintenance(
   }
   const { brokerId, maintenance } = broker;
   if (maintenance !== undefined && change.holder !== null && change.holder !== maintenance.holder) {
-    // After a lost response, the next holder may have reserved the broker before the request is
-    // repeated.
+    // This may be a retry after a lost response, and someone else has reserved the broker since.
     if (change.what === "disable") return responseOnly(broker);
     const message = `Broker ${brokerId} is in maintenance for "${maintenance.holder}". Wait for its end. If that client has failed, start the broker and run ${COMMANDS.endMaintenance(brokerId)}.`;
     return responseOnly(new Refusal(ErrorCode.OPERATION_NOT_ATTEMPTED, message));
@@ -98,7 +98,10 @@ export function* decideMaintenance(
   return withMaintenance(broker, { state: "draining", holder: change.holder });
 }
 
-/** The refusal names no topics, because the caller may lack the permission to describe them. */
+/**
+ * Checks that the broker can stop. A refusal names no topics, because the caller may not be allowed
+ * to describe them.
+ */
 function* checking(
   { brokerId, allowsUnavoidable }: Extract<MaintenanceChange, { what: "enable" }>,
   view: MetadataView,

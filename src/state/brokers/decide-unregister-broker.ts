@@ -16,8 +16,9 @@ import {
 } from "./session-change.ts";
 
 /**
- * Decides in parts: the caller applies each yielded part before `currentView` is called again.
- * Error code: BROKER_ID_NOT_REGISTERED.
+ * Removes the broker from its partitions, and then unregisters it. With many partitions, this
+ * yields the changes in parts, and the caller must apply each part before resuming. Error code:
+ * BROKER_ID_NOT_REGISTERED.
  */
 export function* decideUnregisterBroker(
   { brokerId }: RequestOf<"unregisterBroker">,
@@ -56,8 +57,8 @@ export function* decideUnregisterBroker(
 }
 
 /**
- * A new broker may reuse the id of a decommissioned one. A decommission in progress releases its
- * ids when it ends.
+ * Takes the ID off the list of decommissioned brokers, so that a new broker can reuse it. If its
+ * decommission is still running, that operation releases the ID when it ends.
  */
 function releaseRecords(view: MetadataView, brokerId: number): NewRecord[] {
   const operation = view.operation();

@@ -22,7 +22,7 @@ export function decideUnregisterController(
       "Controller cannot unregister itself while it is active.",
     );
   }
-  // Without its registration, the features of a voter are unknown. Kafka allows this.
+  // Kafka allows this, but without its registration we would not know the voter's features.
   if (voterIds.includes(controllerId)) {
     return refused(
       ErrorCode.INVALID_REQUEST,

@@ -1,7 +1,14 @@
 /**
- * Decides when a broker counts as failed: now, on proof that its process has ended; at the end of
- * its session, as in Kafka; or later, because all brokers have fallen silent together.
- * docs/operating/broker-failures.md explains the rules.
+ * Decides when a broker counts as failed. `BrokerMonitor` asks it, and does the fencing. Normally a
+ * broker fails when its session expires, as in Kafka. There are two exceptions:
+ *
+ * - Early fencing. A broker whose connections have all closed becomes a "suspect". If its ports now
+ *   refuse connections, we take that as "proof" that its process is dead (`listener-history.ts`),
+ *   and fence it without waiting for the session.
+ * - The "hold". If all brokers fall silent together, the network is the likely cause, so we
+ *   postpone their fencing.
+ *
+ * docs/operating/broker-failures.md explains the rules for operators.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -14,16 +21,16 @@ import { SUSPICION_MS } from "./listener-history.ts";
 
 interface DetectorConfig {
   readonly brokerSessionTimeoutMs: number;
-  /** 0 switches early fencing off. */
+  /** How long a broker must be disconnected before it is fenced early. 0 turns that off. */
   readonly brokerDisconnectGraceMs: number;
-  /** 0 switches the hold off. */
+  /** How long a hold may last beyond a session's expiry. 0 turns the hold off. */
   readonly brokerSilenceHoldMs: number;
 }
 
-/** Why a broker without connections keeps its session. */
+/** Why a suspect is not fenced early. */
 type Doubt = "no-proof" | "several-brokers" | "flapping";
 
-/** A broker has no connection to this controller. */
+/** What we know about a suspect: a broker that has no connection to this controller. */
 interface Suspicion {
   readonly epoch: number;
   readonly sinceMs: number;
@@ -33,25 +40,27 @@ interface Suspicion {
   hasAskedOthers?: true;
 }
 
-/**
- * The first pause between two checks of a suspect, and the interval at which the other brokers are
- * awaited.
- */
+/** The shortest pause before a suspect is examined again. */
 const POLL_MS = 20;
 /**
- * More suspects are not checked, because they prevent each other's fencing. After an election all
- * brokers are suspects.
+ * With more suspects than this, we do not check their ports. None of them could be fenced early
+ * anyway, and right after an election every broker is a suspect.
  */
 const MAX_CHECKED_SUSPECTS = 4;
-/** Three times the wait of the fetch of a stock broker. */
+/**
+ * A broker that has fetched within this time fetches steadily. A stock broker's fetch waits 500 ms.
+ */
 const MAX_FETCH_GAP_MS = 1500;
-/** How long the other brokers are held after the first one has returned. */
+/** Once the first broker has returned from a hold, the others have this long to follow. */
 const RETURN_WAIT_MS = 30_000;
 /** The longest time for which a sleeping controller does not check the sessions. */
 export const MAX_SLEEP_MS = 10_000;
 /** With more brokers, the messages that wake a controller cost about as much as its sleep saves. */
 const MAX_SLEEP_BROKERS = 20;
-/** The silence of one broker does not suggest a lost link, and its fencing moves no leadership. */
+/**
+ * A hold needs at least this many brokers. If the only broker is silent, that does not suggest a
+ * network fault, and fencing it does not move any leadership.
+ */
 const MIN_HELD_BROKERS = 2;
 const NEVER = Number.NEGATIVE_INFINITY;
 
@@ -60,11 +69,11 @@ export class FailureDetector {
   readonly #config: DetectorConfig;
   readonly #sessions: BrokerSessions;
   readonly #listeners: ListenerChecks;
-  /** By broker id. */
+  /** The current suspects, by broker ID. */
   readonly #suspicions = new SeededMap<number, Suspicion>();
   /**
-   * Set when the waiting fetches of brokers should be answered, so that their next ones show that
-   * they run.
+   * Asks the caller to answer all waiting broker fetches. Live brokers then fetch again at once,
+   * which shows that they are still running.
    */
   needsFetches = false;
   #lastEarlyFencingMs = NEVER;
@@ -73,8 +82,8 @@ export class FailureDetector {
   /** The last time at which a registration has ended a hold. */
   #releasedMs = NEVER;
   /**
-   * The end of the last sleep. A silence that is found then may be a stall of this process, with
-   * heartbeats waiting to be read.
+   * When the controller last woke from sleep. Silence at that moment proves nothing, because this
+   * process may have stalled, with heartbeats still waiting to be read.
    */
   wokenMs = NEVER;
 
@@ -85,15 +94,15 @@ export class FailureDetector {
   }
 
   /**
-   * To be called when the last connection of a broker has ended, or with `wasConnected` false for
-   * each broker after an election.
+   * Makes a broker a suspect, because its last connection has closed. After an election this is
+   * called for every unfenced broker, with `wasConnected` false.
    */
   suspect({ brokerId, epoch }: BrokerState, wasConnected: boolean, nowMs: number): void {
     if (this.#config.brokerDisconnectGraceMs === 0) return;
     this.#suspicions.set(brokerId, { epoch, sinceMs: nowMs, wasConnected, dueMs: nowMs });
   }
 
-  /** To be called when `ListenerChecks` has got a proof. */
+  /** Called when a check finds the broker's ports closed. The suspect is then examined at once. */
   onProof(brokerId: number): void {
     const suspicion = this.#suspicions.get(brokerId);
     if (suspicion !== undefined) suspicion.dueMs = 0;
@@ -129,8 +138,8 @@ export class FailureDetector {
   }
 
   /**
-   * Whether a crash of the broker could be proven; null if it is fenced or has no Kafka connection,
-   * and without early fencing.
+   * Whether we could prove a crash of this broker. Null if the question does not apply: early
+   * fencing is off, the broker is fenced, or it has no Kafka connection.
    */
   canCheck(broker: BrokerState): boolean | null {
     const isOff = this.#config.brokerDisconnectGraceMs === 0 || broker.fenced;
@@ -147,10 +156,10 @@ export class FailureDetector {
   }
 
   /**
-   * Whether the next check can wait for a message of a broker. That needs brokers that all fetch
-   * steadily. If some of them fail, the others keep the checks going. If all fail together, the
-   * hold outlasts the sleep, so no fencing is late. Only that of the last broker can be, and no
-   * other one waits for its partitions.
+   * Whether the controller can sleep, and check the sessions only when a broker's message wakes it.
+   * That is safe while all brokers fetch steadily. If some fail, the others keep waking it. If all
+   * fail together, the hold lasts longer than the sleep anyway. Only a sole broker can be fenced
+   * late, and no other broker could take over its partitions.
    */
   canSleep(view: MetadataView, nowMs: number): boolean {
     if (this.#config.brokerSilenceHoldMs < MAX_SLEEP_MS || this.#suspicions.size > 0) return false;
@@ -180,23 +189,26 @@ export class FailureDetector {
     const { brokerSilenceHoldMs, brokerSessionTimeoutMs } = this.#config;
     const contactMs = this.#sessions.lastContactMs(broker);
     const expiryMs = contactMs + brokerSessionTimeoutMs;
-    // A link that returns can deliver an old heartbeat, while the broker backs off for a whole
-    // session before the next one.
+    // When the link returns, it may deliver an old heartbeat, while the broker backs off for a
+    // whole session before sending the next. So we also keep holding a broker that is fetching.
     const isAwaited = this.#isSilentWithAll(broker) || this.#isFetching(broker, nowMs);
     if (broker.fenced || !isAwaited || contactMs <= this.#releasedMs) return false;
     const endMs = Math.min(expiryMs + brokerSilenceHoldMs, this.#allSilentMs + RETURN_WAIT_MS);
     return expiryMs <= nowMs && nowMs < endMs;
   }
 
-  /** Why a broker with an expired session is fenced; null while it is held, and at `wokenMs`. */
+  /**
+   * The cause for fencing a broker whose session has expired. Null if it must not be fenced yet,
+   * because it is held or the controller has only just woken up.
+   */
   expiryCause(broker: BrokerState, nowMs: number): ExpiryCause | null {
     if (this.isHeld(broker, nowMs) || nowMs === this.wokenMs) return null;
     return this.#isSilentWithAll(broker) ? "hold-ended" : "session-expired";
   }
 
   /**
-   * True from the start of a hold, or from its next check after a sleep, until the first of its
-   * brokers returns, or the last one is fenced.
+   * Whether a hold has begun, and none of the unfenced brokers has been heard since. After a sleep,
+   * this is false until the next check has confirmed the silence.
    */
   isAllSilent(view: MetadataView): boolean {
     if (this.#allSilentMs <= this.wokenMs) return false;
@@ -204,7 +216,7 @@ export class FailureDetector {
     return unfenced.length > 0 && unfenced.every((broker) => this.#isSilentWithAll(broker));
   }
 
-  /** Ends the hold, because a new process shows that the network works. */
+  /** Ends the hold. A new broker process is registering, which shows that the network works. */
   release(nowMs: number): void {
     this.#releasedMs = nowMs;
   }
@@ -219,7 +231,7 @@ export class FailureDetector {
     return this.#sessions.lastContactMs(broker) < this.#allSilentMs;
   }
 
-  /** False when the broker has returned, also over HTTP, or has no session any more. */
+  /** False once the suspect has reconnected, has sent a heartbeat over HTTP, or has no session. */
   #isAway(broker: BrokerState, { sinceMs, epoch }: Suspicion, nowMs: number): boolean {
     if (this.contacts.isConnected(broker.brokerId)) return false;
     if (this.#sessions.lastHeartbeatMs(broker) > sinceMs) return false;
@@ -232,26 +244,27 @@ export class FailureDetector {
     view: MetadataView,
     nowMs: number,
   ): Doubt | null {
-    // The report of a bridge can precede the end of the last connection, or the election.
+    // Accept a slightly older proof too. A bridge can report the crash before we see the last
+    // connection close, or before we were elected.
     const oldestMs = Math.max(sinceMs - SUSPICION_MS, this.#sessions.lastHeartbeatMs(broker));
     if (this.#listeners.closedMs(broker) < oldestMs) return "no-proof";
     if (broker.fenced) return null;
     if (this.#sessions.wasGone(broker)) return "flapping";
     if (this.#hasFencedLately(nowMs)) return "several-brokers";
-    // Kafka fences in the order of the failures. Another order could leave the last ISR to a broker
-    // that has failed earlier.
+    // Make sure that all other brokers are alive. Kafka fences brokers in the order in which they
+    // failed. In any other order, a broker that died earlier could end up as the last in the ISR.
     const isHeard = (other: BrokerState): boolean =>
       !this.#suspicions.has(other.brokerId) &&
       (this.#sessions.lastHeartbeatMs(other) > sinceMs ||
         this.contacts.hasFetchedSince(other.brokerId, sinceMs));
     const others = unfencedBrokers(view).filter(({ brokerId }) => brokerId !== broker.brokerId);
     if (!others.every(isHeard)) return "several-brokers";
-    // A firewall or a shared proxy can refuse all brokers for a moment, and one of them is the last
-    // to reconnect.
+    // The proof must be fresh. A firewall or a shared proxy may have refused all brokers for a
+    // moment, and this broker may simply be the last to reconnect.
     return this.#listeners.isStale(broker, nowMs) ? "no-proof" : null;
   }
 
-  /** Examines a suspect again later, or leaves the decision to its session. */
+  /** Schedules another look at a suspect, or gives up and lets its session expire as usual. */
   #postpone(
     broker: BrokerState,
     suspicion: Suspicion,
@@ -271,8 +284,8 @@ export class FailureDetector {
       suspicion.hasAskedOthers = true;
     } else if (this.#listeners.host === null) suspicion.dueMs = endMs;
     else {
-      // The system closes the sockets of a process one after the other, so the first check can come
-      // too early.
+      // The operating system closes a dead process's sockets one by one, so the first check may
+      // have come too early. Retry, with growing pauses.
       suspicion.dueMs = Math.min(nowMs + Math.max(nowMs - sinceMs, POLL_MS), endMs);
       if (this.#suspicions.size <= MAX_CHECKED_SUSPECTS) this.#listeners.requestProof(view, broker);
     }

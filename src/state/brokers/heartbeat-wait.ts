@@ -1,6 +1,6 @@
 /**
- * Why a broker stays fenced or in a controlled shutdown. Kafka's response to a heartbeat does not
- * say that.
+ * Explains what a broker is waiting for while it stays fenced or in a controlled shutdown. Kafka's
+ * heartbeat response does not say.
  */
 
 import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
@@ -13,12 +13,12 @@ export type HeartbeatWait =
   | { readonly reason: "metadata"; readonly offset: number; readonly brokerIds: readonly number[] }
   /** The controller is still removing the broker from its partitions. */
   | { readonly reason: "partitions" }
-  /** Nothing else is missing. */
+  /** All conditions are met, and the broker only has to send another heartbeat. */
   | { readonly reason: "heartbeat" };
 
 /**
- * The condition that `decideBrokerHeartbeat` has not found fulfilled. `metadataOffset` is that of
- * the last heartbeat.
+ * Finds the condition that is holding the broker back in `decideBrokerHeartbeat`. `metadataOffset`
+ * comes from its last heartbeat.
  */
 export function heartbeatWait(
   view: MetadataView,

@@ -1,7 +1,11 @@
 /**
- * Requests checks of the listeners of brokers, and keeps their results. Every controller has one,
- * whether it is active or not: after a failover it is too late to learn that the listeners of a
- * crashed broker used to accept connections from this machine.
+ * Schedules test connections to the brokers' ports, and keeps the results for the failure detector.
+ * The core does no IO, so this controller's host or the broker's bridge connects, and reports back
+ * through `onReport`.
+ *
+ * A refused connection proves a crash only if the port used to accept connections from the same
+ * machine (`listener-history.ts`). Every controller therefore runs routine checks, even while it is
+ * not active. After a failover it would be too late to start.
  */
 
 import { once } from "../../base/once.ts";
@@ -16,7 +20,7 @@ import {
 
 export interface ListenerCheck {
   readonly request: ListenerRequest;
-  /** The connection of the bridge that makes the check; null for the host of this controller. */
+  /** The connection ID of the bridge that should make the check, or null for our own host. */
   readonly bridgeId: number | null;
 }
 
@@ -31,8 +35,8 @@ interface Entry {
   isOpen: boolean;
   closedMs: number;
   /**
-   * When the proof must be repeated. Absent for that of a bridge, which cannot be asked without a
-   * connection of the broker.
+   * When a proof from our host becomes too old to use. A bridge's proof never does, because we
+   * cannot ask the bridge again once the broker's connections are gone.
    */
   staleMs?: number | undefined;
   dueMs: number;
@@ -43,11 +47,11 @@ interface Entry {
 type IsShared = (endpoint: Endpoint) => boolean;
 
 /**
- * Also the first pause after a failed check: a stock broker opens its listeners only after it is
- * unfenced.
+ * How often we look for checks that are due. It is also the first pause after a failed check, which
+ * is normal at first: a stock broker opens its ports only after it is unfenced.
  */
 const SCAN_MS = 500;
-/** Twice the default grace period, so that one check usually suffices. */
+/** How long a proof stays fresh. At twice the default grace period, one check is usually enough. */
 const FRESH_MS = 100;
 const MAX_CHECKS_PER_SCAN = 50;
 const MAX_ADDRESSES = 16;
@@ -59,7 +63,7 @@ export class ListenerChecks {
   readonly host: CheckingHost | null;
   /** The checks that the node has not passed on yet. */
   readonly requested: ListenerCheck[] = [];
-  /** By broker id. */
+  /** The latest results, by broker ID. */
   readonly #entries = new SeededMap<number, Entry>();
   #scanMs = NEVER;
 
@@ -90,7 +94,7 @@ export class ListenerChecks {
     }
   }
 
-  /** Asks the host whether the process of a broker without connections has ended. */
+  /** Asks the host to check a disconnected broker's ports now. */
   requestProof(view: MetadataView, broker: BrokerState): void {
     this.#request(broker, sharedAddresses(view), { bridgeId: null, isSuspected: true });
   }
@@ -109,7 +113,10 @@ export class ListenerChecks {
     this.requested.push({ request: { brokerId, epoch, addresses, isSuspected }, bridgeId });
   }
 
-  /** The report must come from the host, or from a client that may act as a broker. */
+  /**
+   * Records the result of a check. The caller must ensure that it comes from the host, or from a
+   * client that may act as a broker.
+   */
   onReport(
     view: MetadataView,
     { brokerId, epoch, state }: ListenerReport,
@@ -122,7 +129,8 @@ export class ListenerChecks {
     if (state === "closed") {
       entry.closedMs = nowMs;
       entry.staleMs = isFromHost ? nowMs + FRESH_MS : undefined;
-      // After a failed routine check, the proof could not be repeated.
+      // Put off the next routine check. It would fail, and `ListenerHistory` would then stop
+      // treating refusals as proof, although we may need to repeat this proof.
       entry.dueMs = nowMs + SUSPICION_MS;
     } else if (state === "open") entry.dueMs = nowMs + ROUTINE_MS;
     else if (entry.isOpen) {
@@ -142,15 +150,15 @@ export class ListenerChecks {
     return this.#entryOf(broker).closedMs;
   }
 
-  /**
-   * True if the host has made the last proof so long ago that the listeners may accept connections
-   * again.
-   */
+  /** Whether the host's last proof is so old that the ports may be open again. */
   isStale(broker: BrokerState, nowMs: number): boolean {
     return nowMs > (this.#entryOf(broker).staleMs ?? nowMs);
   }
 
-  /** False for a loopback address that may be meant for another machine. */
+  /**
+   * Whether connecting to this address would reach the broker. A loopback address does only if this
+   * controller advertises one too, and no other broker has registered the same address.
+   */
   #namesBroker(endpoint: Endpoint, isShared: IsShared): boolean {
     if (!LOOPBACK.test(endpoint.host)) return true;
     return LOOPBACK.test(this.host?.advertisedHost ?? "") && !isShared(endpoint);
@@ -165,7 +173,7 @@ export class ListenerChecks {
   }
 }
 
-/** Reads the brokers once, and only if the result is called: most have no loopback address. */
+/** Returns a test for shared addresses. It is lazy, because only loopback addresses need it. */
 function sharedAddresses(view: MetadataView): IsShared {
   const addressOf = ({ host, port }: Endpoint): string => `${host}:${port}`;
   const brokerCounts = once(() => {

@@ -1,19 +1,24 @@
 /**
- * What TCP connections from one machine show about the process of a broker. A refusal alone proves
- * nothing: a firewall can cause it, and so can an address that means something else on that
- * machine. The host of a controller or a bridge makes the connections.
+ * Decides from test connections whether a broker's process is dead. A refused connection alone
+ * proves nothing: it may come from a firewall, or the address may mean something else on this
+ * machine. It counts as proof only if the same ports recently accepted our connections.
+ *
+ * A controller's host or a bridge makes the connections (`host/network/listener-checker.ts`).
  */
 
 export interface ListenerRequest {
   readonly brokerId: number;
   readonly epoch: number;
-  /** From the registration of the broker. */
+  /** The listeners in the broker's registration. */
   readonly addresses: readonly { readonly host: string; readonly port: number }[];
   /** The broker has no connection to the active controller. False for a routine check. */
   readonly isSuspected: boolean;
 }
 
-/** With `open`, a crash would lead to `closed`, which is the proof that the process has ended. */
+/**
+ * `open`: the ports accept connections, so we could detect a crash. `closed`: they used to, and now
+ * refuse them, which proves that the process is dead. `unknown`: we cannot tell.
+ */
 export type ListenerState = "open" | "closed" | "unknown";
 
 export interface ListenerReport {
@@ -33,14 +38,14 @@ export const ROUTINE_MS = 30_000;
  */
 export const SUSPICION_MS = 5000;
 
-/** The checks of one incarnation from one machine. */
+/** The results of checking one broker incarnation from one machine. */
 export class ListenerHistory {
   /** The indexes of the addresses that have ever accepted a connection. */
   readonly #accepting = new Set<number>();
-  /** When all of them have last accepted one, unless a routine check has failed since. */
+  /** When all those addresses last accepted a connection. A failed routine check resets this. */
   #openMs = Number.NEGATIVE_INFINITY;
 
-  /** Adds a check, which has an outcome for each address. */
+  /** Records a check, with one outcome for each address, and returns what it shows. */
   add(outcomes: readonly ConnectOutcome[], isSuspected: boolean, nowMs: number): ListenerState {
     for (const [index, outcome] of outcomes.entries())
       if (outcome === "accepted") this.#accepting.add(index);
@@ -50,7 +55,8 @@ export class ListenerHistory {
       this.#openMs = nowMs;
       return "open";
     }
-    // A firewall rule that is added later must not turn the next lost connection into a crash.
+    // A routine check has failed, perhaps because of a new firewall rule. Forget that the ports
+    // were open, or the next lost connection would look like a crash.
     if (!isSuspected) this.#openMs = Number.NEGATIVE_INFINITY;
     const wasOpen = nowMs - this.#openMs < 2 * ROUTINE_MS;
     return wasOpen && known.every((outcome) => outcome === "refused") ? "closed" : "unknown";

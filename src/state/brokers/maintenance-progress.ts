@@ -1,7 +1,9 @@
 /**
- * Takes each maintenance from one state to the next, in steps that respect the work budget. The
- * state is in the log. The progress within a state is in memory, and a new active controller begins
- * that state again.
+ * Moves each broker in maintenance through its states (see `MAINTENANCE_STATES`). A periodic task
+ * of the active controller calls `step`, which does as much as the work budget allows.
+ *
+ * The current state is in the log, but the progress within it is only in memory. A new active
+ * controller starts that state from the beginning.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -29,7 +31,7 @@ import { maintenanceRecord } from "./decide-maintenance.ts";
 interface Pass {
   /** The broker at the start of the pass. */
   readonly broker: BrokerState;
-  /** Null after the last partition. */
+  /** The partition at which to continue, or null when the pass is done. */
   from: PartitionPosition | null;
   /** Like `from`, for the second pass of a returning broker. */
   reliefFrom: PartitionPosition | null;
@@ -37,15 +39,12 @@ interface Pass {
   awaitedOffset: number | null;
 }
 
-/**
- * The records of a step, possibly none; or that the state waits for brokers; or that it is
- * complete.
- */
+/** A step returns records (possibly none), has to wait for brokers, or completes the state. */
 type Step = readonly NewRecord[] | "waiting" | "complete";
 
 const NEXT_STATES = { draining: "drained", recovering: "returning", returning: "ended" } as const;
 
-/** True when the next state follows without a request. */
+/** Whether the broker's maintenance is in a state that advances by itself. */
 export function isMaintenanceChanging({ maintenance }: BrokerState): boolean {
   return maintenance !== undefined && maintenance.state !== "drained";
 }
@@ -104,8 +103,8 @@ export class MaintenanceProgress {
   }
 
   /**
-   * One pass suffices: every later change of a partition, such as a larger ISR, also replaces a
-   * leader in maintenance.
+   * Moves the broker's leaderships away. One pass is enough. If a partition has no other leader
+   * yet, any later change to it, such as a larger ISR, also replaces a leader in maintenance.
    */
   #drain(view: MetadataView, pass: Pass): Step {
     if (pass.from === null) return this.#awaitHeartbeats(view, pass, view.brokers());
@@ -115,7 +114,7 @@ export class MaintenanceProgress {
     return records;
   }
 
-  /** Elects again in those partitions of a broker that one of `leaderIds` leads. */
+  /** Goes through a broker's partitions, and holds an election where one of `leaderIds` leads. */
   #replaceLeaders(
     view: MetadataView,
     brokerId: number,
@@ -137,8 +136,7 @@ export class MaintenanceProgress {
 
   #awaitIsrs(view: MetadataView, pass: Pass): Step {
     const { broker } = pass;
-    // A killed process stays in its ISRs until it is fenced, so they prove nothing without a new
-    // heartbeat.
+    // A killed broker stays in its ISRs until it is fenced, so first wait for a new heartbeat.
     const isRunning = this.#awaitHeartbeats(view, pass, [broker]) === "complete";
     if (!isRunning || !isActive(view, broker.brokerId)) return "waiting";
     let isFirst = true;
@@ -167,8 +165,8 @@ export class MaintenanceProgress {
   }
 
   /**
-   * Other brokers in maintenance have kept the partitions that only the returning broker could
-   * take.
+   * Other brokers in maintenance may still lead partitions that only the returning broker could
+   * take over. Move those now.
    */
   #relieveOthers(view: MetadataView, pass: Pass): Step {
     const { broker, reliefFrom } = pass;
@@ -180,7 +178,7 @@ export class MaintenanceProgress {
   }
 
   /**
-   * Complete when the active ones of the brokers have applied the log as it was at the first call.
+   * Waits until all active `brokers` have applied the log up to where it ended at the first call.
    */
   #awaitHeartbeats(view: MetadataView, pass: Pass, brokers: readonly BrokerState[]): Step {
     pass.awaitedOffset ??= view.offset;
@@ -191,7 +189,8 @@ export class MaintenanceProgress {
 }
 
 /**
- * False in a partition without a leader, and for a replica that a reassignment is still copying.
+ * Whether the broker's replica has yet to rejoin the ISR. Offline partitions do not count, nor does
+ * a replica that a reassignment is still copying.
  */
 function isCatchingUp(
   { leader, replicas, isr, addingReplicas }: PartitionState,

@@ -1,20 +1,24 @@
 /**
- * Finds the brokers that send heartbeats, but no longer apply metadata. Such a broker can be
- * elected without learning of it. Only heartbeats advance the measurement, so it needs no timer.
+ * Finds brokers that still send heartbeats, but have stopped applying metadata. Such a broker could
+ * be elected leader and never find out. The time is measured between heartbeats, so no timer is
+ * needed.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { BrokerState } from "../model/metadata-view.ts";
 
-/** Twice the time after which a watch passes the changes that do not concern its broker. */
+/**
+ * A broker is stuck after this long. A watch may hold back changes that do not concern its broker
+ * for half of this time.
+ */
 const STUCK_MS = 30_000;
 /**
- * A longer time between two heartbeats may be a pause, an outage or a step of the clock, in which
- * the broker could not fetch.
+ * A gap between heartbeats counts for at most this long. A longer gap may be a pause, an outage or
+ * a clock jump, during which the broker could not fetch.
  */
 const MAX_COUNTED_INTERVAL_MS = 5000;
 
-/** Consecutive heartbeats with one offset, each of which was behind the committed log. */
+/** A run of heartbeats that all report the same offset, which is behind the committed log. */
 interface Stall {
   readonly epoch: number;
   readonly metadataOffset: number;
@@ -25,14 +29,14 @@ interface Stall {
 export class MetadataStalls {
   readonly #stalls = new SeededMap<number, Stall>();
 
-  /** To be called for each accepted heartbeat, with the broker as it was before. */
+  /** Call this for each accepted heartbeat, with the broker's state from before that heartbeat. */
   onHeartbeat(
     { brokerId, epoch, fenced }: BrokerState,
     metadataOffset: number,
     committedEndOffset: number,
     nowMs: number,
   ): void {
-    // A fenced broker leads nothing, and may need long for its first image.
+    // A fenced broker does not lead anything, and may take a long time to load the metadata.
     if (fenced || metadataOffset >= committedEndOffset - 1) {
       this.#stalls.delete(brokerId);
       return;

@@ -1,7 +1,6 @@
 /**
- * Limits the size of the registration of a broker or controller, which Kafka does not. A
- * registration is one row, and each later change of a broker, such as its fencing, rewrites that
- * row.
+ * Limits the size of a broker's or controller's registration. Kafka has no such limit. We store a
+ * registration in one row, and rewrite that row on every change, such as a fencing.
  */
 
 import type { MetadataView } from "../model/metadata-view.ts";

@@ -19,7 +19,10 @@ export type SessionChange =
   | ({ readonly kind: "shutdown-started" } & BrokerAt)
   /** The broker is gone, but stays unfenced because a partition has no other leader. */
   | { readonly kind: "fencing-deferred"; readonly broker: BrokerState }
-  /** Emptied replicas no longer wait for those of an unregistered broker. */
+  /**
+   * A broker was unregistered. Offline partitions that were waiting for its data can stop waiting,
+   * so their elections run again.
+   */
   | { readonly kind: "unregistered" }
   /** The active brokers must apply the log up to `offset` before the broker shuts down. */
   | ({ readonly kind: "leaderships-moved"; readonly offset: number } & BrokerAt)

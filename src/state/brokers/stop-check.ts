@@ -1,6 +1,7 @@
 /**
- * The rule of `ok-to-stop` and of maintenance: what happens to a partition if some brokers stop
- * now.
+ * Works out whether some brokers can be stopped now, for `quorate broker ok-to-stop` and for
+ * maintenance mode. The caller passes each of their partitions to `StopCheck.examine`, which tells
+ * whether it would go offline or below min.insync.replicas.
  */
 
 import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
@@ -21,7 +22,7 @@ import { completeReassignment } from "../partitions/partition-change.ts";
 export interface AbsentBroker {
   readonly brokerId: number;
   readonly reason: "ahead" | "stuck" | "maintenance" | "fenced" | "stopping" | "silent";
-  /** Of its maintenance. */
+  /** Who has reserved the broker, if it is in maintenance. */
   readonly holder: string | null;
 }
 
@@ -37,14 +38,14 @@ export interface StopRisk {
   readonly minIsr: number;
 }
 
-/** The partitions with each effect. `unavoidable` is a part of their sum. */
+/** The number of partitions with each effect, and how many of all those are `unavoidable`. */
 export type RiskCounts = Record<StopRisk["effect"] | "unavoidable", number>;
 
 /** What only the active controller knows about the brokers. */
 export interface BrokerFindings {
-  /** The brokers with metadata from a lost history. */
+  /** The brokers that have metadata which the quorum has lost, for example in a restore. */
   readonly aheadIds: readonly number[];
-  /** Reports missing heartbeats: a dead broker stays in its ISRs until it is fenced. */
+  /** Whether heartbeats are overdue. A dead broker stays in its ISRs until it is fenced. */
   isOverdue(broker: BrokerState): boolean;
   isStuck(broker: BrokerState): boolean;
 }
@@ -70,12 +71,12 @@ export function absentBrokers(
   });
 }
 
-/** The sentences that one stop check gives as reasons. */
+/** The most reasons that one check lists. */
 export const MAX_STOP_REASONS = 20;
 
 interface OtherBrokers {
   readonly absentIds: readonly number[];
-  /** The absent brokers that run with metadata from a lost history. */
+  /** The absent brokers that are running, but have metadata which the quorum has lost. */
   readonly aheadIds: readonly number[];
   /** The absent brokers that run, but no longer apply metadata. */
   readonly stuckIds: readonly number[];
@@ -97,17 +98,14 @@ const UNINFORMED_CAUSES = {
 };
 
 export class StopCheck {
-  /**
-   * Why the other replicas of the partitions with an avoidable risk do not count, with the
-   * remedies.
-   */
+  /** For avoidable risks, sentences that say why the other replicas do not count and what to do. */
   readonly reasons = new Set<string>();
   readonly counts: RiskCounts = { offline: 0, "under-min-isr": 0, unavoidable: 0 };
   readonly #view: MetadataView;
   readonly #minIsr: MinIsr;
   readonly #stopping: SeededSet<number>;
   readonly #absent: SeededSet<number>;
-  /** The other brokers that learn of no change, with their faults. */
+  /** The other brokers that would not learn of a new leader or ISR, and why. */
   readonly #uninformed = new SeededMap<number, keyof typeof UNINFORMED_CAUSES>();
 
   constructor(
@@ -168,7 +166,7 @@ export class StopCheck {
       : `Broker ${brokerId} is catching up.`;
   }
 
-  /** The partition after its new replicas have caught up; null if it has none that can. */
+  /** The partition as it will be once its new replicas have caught up, or null if none can. */
   #afterReassignment(partition: PartitionState): PartitionState | null {
     const { isr, addingReplicas } = partition;
     const joining = addingReplicas.filter(
@@ -181,11 +179,13 @@ export class StopCheck {
     return completeReassignment({ ...partition, isr: [...isr, ...joining] });
   }
 
-  /** The ELR does not count: its members acknowledge no writes. */
+  /**
+   * The risk for a partition in one state. The ELR does not count, as it acknowledges no writes.
+   */
   #riskOf(at: PartitionAt): StopRisk | null {
     const { isr, replicas } = at.partition;
-    // Enough other replicas do not help: a broker that is ahead or stuck can be elected without
-    // learning of it, and cannot shrink an ISR.
+    // A replica on a broker that is ahead or stuck is always a risk, however many others there are.
+    // That broker could be elected without finding out, and cannot shrink an ISR.
     const hasUninformed = replicas.some((id) => this.#uninformed.has(id));
     if (!hasUninformed && !this.#isAffected(at)) return null;
     const minIsr = this.#minIsr.of(at);
@@ -202,8 +202,9 @@ export class StopCheck {
     const { leader, isr, replicas } = at.partition;
     if (leader === NO_LEADER) return false;
     if (isr.some((id) => this.#stopping.has(id))) return true;
-    // Producers of a partition below its minimum wait for the replicas that are catching up.
-    // One in a failed directory is not: it needs the restart.
+    // A replica outside the ISR still matters if the partition is below its minimum, because
+    // producers are waiting for it to catch up. A replica in a failed directory cannot catch up
+    // until its broker restarts.
     const isCatchingUp = replicas.some(
       (id) =>
         this.#stopping.has(id) &&

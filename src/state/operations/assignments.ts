@@ -1,5 +1,7 @@
 /**
- * The moves of an operation as a list of assignments: its validation, its records and its moves.
+ * An operator can list the exact replicas for each partition, instead of letting the controller
+ * plan. This file validates such a list, stores it in pages of "targets", and later turns the
+ * targets that have not been reached into moves.
  */
 
 import { present } from "../../base/assert.ts";
@@ -25,16 +27,17 @@ import { partitionKey, without } from "./move-steps.ts";
 import type { Assignment } from "./operation.ts";
 
 const TARGETS_PER_PAGE = 128;
-/** The executor keeps the moves of a list in memory. */
+/** Limited because the executor keeps all listed moves in memory. */
 export const MAX_LISTED_MOVES = 200_000;
 /** Leaves room for pages that are not full, and for repeated requests. */
 const MAX_PAGES = 2000;
 
 /**
- * Validates assignments, and resolves their topics. If they are the plan of another goal, they can
- * be none, and topics that were deleted since are skipped. Error codes: INVALID_REQUEST,
- * UNKNOWN_TOPIC_ID (no topic has the name), UNKNOWN_TOPIC_OR_PARTITION (the topic lacks the
- * partition), INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR.
+ * Validates assignments, and looks up their topics. `isPlan` means that they were planned for a
+ * goal such as a rebalance. The list may then be empty, and topics that have since been deleted are
+ * skipped. Error codes: INVALID_REQUEST, UNKNOWN_TOPIC_ID (no such topic),
+ * UNKNOWN_TOPIC_OR_PARTITION (no such partition), INVALID_REPLICA_ASSIGNMENT,
+ * INVALID_REPLICATION_FACTOR.
  */
 export function* checkingAssignments(
   assignments: readonly Assignment[],
@@ -64,7 +67,7 @@ export function* checkingAssignments(
   return [...targets.values()];
 }
 
-/** The risks of checked targets. */
+/** Finds the risks of moving to these targets, which must be valid. */
 export function* findingTargetRisks(targets: readonly Target[], view: MetadataView): Steps<Risk[]> {
   const check = new RiskCheck(view);
   for (const { topicId, partitionIndex, replicas: to } of targets) {
@@ -76,7 +79,9 @@ export function* findingTargetRisks(targets: readonly Target[], view: MetadataVi
   return check.risks("To avoid that, list brokers of other racks.");
 }
 
-/** The message of a refusal continues the name of the partition. */
+/**
+ * Validates one assignment. The caller puts the partition's name in front of a refusal's message.
+ */
 function targetOf(
   { topic, partitionIndex, replicas }: Assignment,
   view: MetadataView,
@@ -106,14 +111,13 @@ function targetOf(
   return { topicId, partitionIndex, replicas };
 }
 
-/** An empty list has a page too, because an operation without pages plans by itself. */
+/** Even an empty list takes one page, because no pages means that the controller should plan. */
 export function pageCount(targets: readonly Target[]): number {
   return Math.max(Math.ceil(targets.length / TARGETS_PER_PAGE), 1);
 }
 
 /**
- * One record for each of the pages from `first` to before `end`. A page beyond the targets is
- * deleted.
+ * The records for the pages from `first` to `end` (exclusive). A page with no targets is deleted.
  */
 export function targetRecords(all: readonly Target[], first: number, end: number): NewRecord[] {
   return Array.from({ length: end - first }, (_, index) => {
@@ -123,8 +127,8 @@ export function targetRecords(all: readonly Target[], first: number, end: number
 }
 
 /**
- * The moves to those stored targets that are not reached yet. If a partition is in several parts of
- * the list, the first one counts.
+ * The moves for the stored targets that have not been reached yet. If a partition is listed more
+ * than once, its first target counts.
  */
 export function* findingAssignedMoves(
   view: MetadataView,
@@ -143,7 +147,8 @@ export function* findingAssignedMoves(
       topicNumbers.set(topicId, topicNumber);
       seen.add(key);
       const from = partition === null ? to : finalReplicas(partition);
-      // Otherwise a rebalance would undo a factor that another client has set since the plan.
+      // Another client has changed the replication factor since the plan was made. Do not undo
+      // that.
       if (keepsFactors && from.length !== to.length) continue;
       if (!isSameList(from, to)) moves.add({ topicId, partitionIndex, from, to });
     }
@@ -151,13 +156,13 @@ export function* findingAssignedMoves(
   return moves;
 }
 
-/** Takes a fifth of the memory of an array of moves. */
+/** A list of moves in typed arrays, which takes a fifth of the memory of an array of objects. */
 class MoveList {
   readonly #topicIds: Uuid[] = [];
   readonly #starts = new Column(Uint32Array);
   /**
-   * For each move: the position of its topic, its partition, the length of `from`, and the brokers
-   * of `from` and `to`.
+   * Each move is stored as an index into `#topicIds`, the partition index, the length of `from`,
+   * and then the brokers in `from` and `to`.
    */
   readonly #values = new Column(Uint32Array);
 

@@ -1,6 +1,8 @@
 /**
- * The requests of an operator: start, pause, resume and cancel an operation, change its rate, and
- * recommission brokers.
+ * Decides an operator's requests to start, pause, resume or cancel an operation, to change its
+ * rate, or to recommission brokers. An operation is a long task that moves replicas, such as a
+ * rebalance (docs/internals/operations.md). These decisions only change its stored state, and
+ * `decide-operation-progress.ts` does the moving.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
@@ -40,26 +42,20 @@ export const DEFAULT_MOVES_PER_BROKER = 5;
 
 interface Start {
   readonly what: "start";
-  /** Chosen by the caller, so that a repeated request starts nothing. */
+  /** Chosen by the caller, so that a retry does not start a second operation. */
   readonly operationId: Uuid;
-  /**
-   * A decommission during another one replaces its goal, so it must be the result of
-   * `extendedGoal`.
-   */
+  /** A decommission replaces the goal of a running one, so pass it through `extendedGoal` first. */
   readonly goal: OperationGoal;
   /**
    * The only moves with which the operation may reach its goal. Without them the controller plans.
    */
   readonly assignments?: readonly Assignment[] | undefined;
-  /**
-   * Whether a further request with the same id continues the list of assignments. No move starts
-   * before the last one.
-   */
+  /** True if another request with the same ID will continue the list. No move starts until then. */
   readonly hasMore?: boolean | undefined;
   readonly accept?: readonly RiskName[] | undefined;
-  /** For each broker and direction; 0 for no throttle. */
+  /** The replication throttle for each broker and direction, or 0 for none. */
   readonly rateBytesPerSecond?: number | undefined;
-  /** The limit on the copies that a broker sends at a time, and on those that it receives. */
+  /** The most copies that one broker sends at a time, and the most that it receives. */
   readonly maxMovesPerBroker?: number | undefined;
 }
 
@@ -72,7 +68,7 @@ export type OperationChange = Start | Control;
 
 export interface OperationContext {
   readonly principal: string;
-  /** The time of the quorum. */
+  /** The current time by the quorum's clock. */
   readonly timeMs: number;
   /** The Raft epoch of the active controller. */
   readonly epoch: number;
@@ -94,10 +90,9 @@ const NONE_DECOMMISSIONED = new Refusal(
 const NOT_BLOCKED = { blockedCount: 0, blockers: [] } as const;
 
 /**
- * Changes only the stored operation; the executor moves the replicas. Each change can be repeated.
- * Error codes: INVALID_REQUEST, REASSIGNMENT_IN_PROGRESS, NO_REASSIGNMENT_IN_PROGRESS,
- * POLICY_VIOLATION (mixed quorum, a policy, or a risk that is not accepted), and those for an
- * impossible goal.
+ * Returns the operation's status after the change. Every change is safe to retry. Error codes:
+ * INVALID_REQUEST, REASSIGNMENT_IN_PROGRESS, NO_REASSIGNMENT_IN_PROGRESS, POLICY_VIOLATION (mixed
+ * quorum, a policy, or a risk that is not accepted), and those for an impossible goal.
  */
 export function* decideOperationChange(
   change: OperationChange,
@@ -162,8 +157,8 @@ function* decideStart(
 }
 
 /**
- * Stores the operation, and appends the assignments of the request to its list. The pages of a
- * replaced list end at `oldPages`.
+ * Stores the operation, and appends the request's assignments to its list. If that list replaces an
+ * older one, `oldPages` says how many pages the old list had, so that the rest are deleted.
  */
 function* decideTargets(
   { goal, assignments, hasMore = false, accept = [] }: Start,
@@ -179,7 +174,7 @@ function* decideTargets(
   if (targets instanceof Refusal) return responseOnly(targets);
   const violation = policies && (yield* checkingGoalFactors(before, list ?? [], view, policies));
   if (violation) return responseOnly(violation);
-  // The executor would add and remove a replica of such a partition for ever.
+  // If a target contradicted the goal, the executor would add and remove a replica forever.
   const isOther = ({ topicId, replicas }: Target) =>
     topicId !== before.topicId || replicas.length !== before.replicationFactor;
   if (before.kind === "replication-factor" && targets.some(isOther)) {
@@ -196,8 +191,7 @@ function* decideTargets(
 }
 
 function busy({ kind, state, description }: OperationState): Refusal {
-  // The description of a change of the factor has the topic, which the caller may not be allowed to
-  // see.
+  // Such a description names the topic, which the caller may not be allowed to see.
   const name = kind === "replication-factor" ? "a change of a replication factor" : description;
   const cancel = `or cancel it with ${COMMANDS.cancelOperation}.`;
   const remedy =

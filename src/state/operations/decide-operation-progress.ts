@@ -1,6 +1,7 @@
 /**
- * One batch of the executor: ends finished moves, starts selected ones, adapts the throttles and
- * stores the progress.
+ * Advances the operation in progress by one batch. `OperationExecutor` calls this when the metadata
+ * has changed, with the moves that `MoveQueue` has selected. The batch ends finished moves, starts
+ * new ones, adjusts the throttles and stores the progress, all atomically.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -36,7 +37,7 @@ interface ProgressContext {
   readonly epoch: number;
   /** Why a running operation has to pause; null if it may continue. */
   readonly pauseReason: string | null;
-  /** Can come from an earlier state, so each move is checked again. Null starts nothing. */
+  /** The moves to start, if any. They may be from an older state, so each is checked again. */
   readonly selection: Selection | null;
 }
 
@@ -47,9 +48,9 @@ interface Draft {
   readonly slots: CopySlots;
   /** The operation after this batch. */
   readonly next: { -readonly [K in keyof OperationState]: OperationState[K] };
-  /** The moves that copy after this batch; the same array as `next.moves`. */
+  /** The moves that are still copying after this batch. This is the same array as `next.moves`. */
   readonly moves: ActiveMove[];
-  /** By `partitionKey`, because a batch changes each partition at most once. */
+  /** The partition records, keyed by `partitionKey` so that no partition is changed twice. */
   readonly changes: Map<string, NewRecord>;
 }
 
@@ -59,7 +60,7 @@ interface Outcome {
   readonly isRunning: boolean;
 }
 
-/** For an operation in progress. Has no records if nothing has changed. */
+/** The operation must be in progress. The decision has no records if nothing has changed. */
 export function* decideOperationProgress(
   operation: OperationState,
   view: MetadataView,
@@ -125,7 +126,8 @@ function updateMove(draft: Draft, move: ActiveMove): void {
 
 function pauseForOverride(draft: Draft, move: ActiveMove, partition: PartitionState): void {
   const { topicId, partitionIndex, to } = move;
-  // Only a blocker can name the topic, because readers without the permission must not see it.
+  // Put the partition in a blocker, not in the text, so that it can be hidden from readers who may
+  // not see the topic.
   const reason = `Another client has changed the target ${to.join()} to ${finalReplicas(partition).join()}.`;
   pause(draft, OVERRIDDEN, [{ topicId, partitionIndex, reason }]);
 }
@@ -147,8 +149,8 @@ function revertMove(draft: Draft, move: ActiveMove, partition: PartitionState): 
 
 function keepMove(draft: Draft, move: ActiveMove, partition: PartitionState): void {
   const { topicId, partitionIndex, to } = move;
-  // A change of the ISR normally completes a reassignment. None follows an unclean election of the
-  // only new replica, so this change completes it.
+  // Normally the next ISR change completes a reassignment. But if an unclean election has chosen
+  // the only target replica, there will be no such change, so we complete it here.
   if (isSameList(to, [partition.leader]))
     changePartition(draft, partition, { topicId, partitionIndex }, "online");
   draft.moves.push(move);
@@ -204,7 +206,7 @@ function* startingMoves(draft: Draft, selection: Selection, startedMs: number): 
   return started;
 }
 
-/** An operation causes no unclean election, whatever the config of the topic. */
+/** Adds a partition's record. It never elects uncleanly, even if the topic's config allows that. */
 function changePartition(
   { rules, changes }: Draft,
   partition: PartitionState,
@@ -216,7 +218,7 @@ function changePartition(
   if (record !== null) changes.set(partitionKey(target), record);
 }
 
-/** Returns the records that delete the stored targets. */
+/** Marks the operation as ended, and returns the records that delete its stored targets. */
 function endOperation({ view, next }: Draft, timeMs: number): NewRecord[] {
   next.state = next.state === "cancelling" ? "cancelled" : "completed";
   next.endedMs = timeMs;

@@ -1,6 +1,6 @@
 /**
- * A decommission that starts during another one extends it. Options that the new request omits keep
- * their values.
+ * Only one operation runs at a time, but a second decommission need not wait: it adds its brokers
+ * to the running one. Options that the new request omits keep their values.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
@@ -18,8 +18,8 @@ interface Limits {
 }
 
 /**
- * The goal of both requests, for the plan and for the start. Returns `goal` itself if it extends
- * nothing. Error code: INVALID_REQUEST.
+ * Combines a new goal with the running decommission's goal. Returns `goal` itself if no
+ * decommission is running or paused. Error code: INVALID_REQUEST.
  */
 export function extendedGoal(
   last: OperationState | null,
@@ -29,7 +29,8 @@ export function extendedGoal(
   const brokerIds = [...last.brokerIds, ...without(goal.brokerIds, last.brokerIds)];
   const hasTopics = Boolean(goal.topics?.length || goal.excludeTopics?.length);
   const unnamedIds = without(last.brokerIds, goal.brokerIds);
-  // Otherwise the first command would report success although its brokers keep replicas.
+  // A new list of topics would also limit the first decommission, whose command would then report
+  // success although its brokers still have replicas.
   if (hasTopics && unnamedIds.length > 0 && topicsKey(goal) !== topicsKey(last)) {
     const message = `The topics would also apply to the running decommission of ${brokersText(unnamedIds)}. Omit them, or name all brokers.`;
     return new Refusal(ErrorCode.INVALID_REQUEST, message);
@@ -47,8 +48,8 @@ function topicsKey({ topics = [], excludeTopics = [] }: Scope): string {
 }
 
 /**
- * What the operation keeps. Its goal, its destinations and its accepted risks are those of the new
- * request.
+ * The state that an extended operation keeps. Its goal, destinations and accepted risks come from
+ * the new request.
  */
 export function inheritedState(last: OperationState, limits: Limits): Partial<OperationState> {
   const { operationId, startedMs, state, pauseReason, epoch } = last;

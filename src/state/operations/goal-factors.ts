@@ -1,6 +1,6 @@
 /**
- * Applies policies to the goal of an operation. Its moves are not checked: they add replicas before
- * they remove others.
+ * Checks the replication factors that an operation aims for against the topic policies. We do not
+ * check the individual moves, because each briefly has an extra replica.
  */
 
 import type { Refusal } from "../../base/refusal.ts";
@@ -11,10 +11,7 @@ import type { PolicyGuard } from "../model/topic-policy.ts";
 import { finalReplicas } from "../planning/rack-spread.ts";
 import type { Assignment } from "./operation.ts";
 
-/**
- * For an operation, and the valid assignments that a request appends to its list. Error code:
- * POLICY_VIOLATION.
- */
+/** Checks the goal, and the valid assignments in `list`. Error code: POLICY_VIOLATION. */
 export function* checkingGoalFactors(
   operation: OperationState,
   list: readonly Assignment[],
@@ -30,14 +27,14 @@ export function* checkingGoalFactors(
   return null;
 }
 
-/** The other goals keep the replication factor of every partition. */
+/** Yields each partition whose replication factor may change, with its new factor. */
 function* targetFactors(
   { kind, topicId, replicationFactor, targetPages }: OperationState,
   list: readonly Assignment[],
   view: MetadataView,
 ) {
-  // A list does not replace this check: the executor also lowers the factor of partitions that the
-  // list lacks.
+  // Check the whole topic even if there is a list, because the executor also lowers the factor of
+  // partitions that are not listed.
   if (kind === "replication-factor" && targetPages === 0) {
     const topic = view.topicById(topicId)?.name ?? "";
     for (const { partition } of view.partitions(topicId))

@@ -1,6 +1,6 @@
 /**
- * Which moves may start, and which ones first: no risk that the operator has not accepted, and the
- * most endangered partitions first.
+ * Decides which moves may start, and in what order. The partitions in most danger go first, and a
+ * move waits if it has a risk that the operator has not accepted.
  */
 
 import type { MetadataView, PartitionAt } from "../model/metadata-view.ts";
@@ -11,7 +11,7 @@ import type { Move } from "../planning/plan.ts";
 import { RiskCheck, unacceptedReason } from "../planning/risks.ts";
 import { nextStep } from "./move-steps.ts";
 
-/** In the order of their repair. */
+/** How endangered a partition is, from the most urgent to the least. */
 export const DANGERS = ["under-min-isr", "at-min-isr", "under-replicated", "none"] as const;
 
 export function dangerOf(
@@ -22,8 +22,8 @@ export function dangerOf(
 }
 
 /**
- * Returns `nextStep` with a further check of the risks. The start of the operation has checked
- * them, but configs and brokers can change, and a later plan can have other moves.
+ * Returns a version of `nextStep` that also checks the risks. They were checked when the operation
+ * started, but configs and brokers can change, and a later plan can contain different moves.
  */
 export function acceptedSteps(
   view: MetadataView,
@@ -34,7 +34,7 @@ export function acceptedSteps(
     const step = nextStep(view, move);
     if (step.kind !== "ready") return step;
     const risks = check.risksOf(move);
-    // The next plan of a rebalance avoids the risk, unless its moves are listed.
+    // If the controller plans this rebalance, drop the move. Its next plan will avoid the risk.
     if (kind === "rebalance" && targetPages === 0 && risks.length > 0) return { kind: "obsolete" };
     const risk = risks.find((one) => !acceptedRisks.includes(one));
     return risk === undefined ? step : { kind: "blocked", reason: unacceptedReason(risk) };

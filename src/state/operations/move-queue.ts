@@ -1,6 +1,10 @@
 /**
- * The planned moves of an operation that have not started. They exist only in the memory of the
- * active controller.
+ * Holds an operation's planned moves, and chooses which to start next. In each round,
+ * `OperationExecutor` calls `selecting`, which fills the free copy slots, the most endangered
+ * partitions first. When the plan has nothing more to offer, it plans again. An empty plan means
+ * that the goal is reached.
+ *
+ * The queue is only in memory, so a new active controller plans again.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
@@ -22,11 +26,14 @@ import { CopySlots, foreignReason, partitionKey, progressOf, without } from "./m
 
 const MAX_LISTED_BLOCKERS = 20;
 /**
- * Also bounds the steps of one batch that need no slot, because they only reorder or remove
- * replicas.
+ * The most moves in one batch. Moves that only reorder or remove replicas need no copy slot, so
+ * nothing else limits them.
  */
 const MAX_SELECTED = 100;
-/** While clients create and delete topics, no plan of a rebalance may ever be empty. */
+/**
+ * A rebalance ends after this many plans. While clients keep creating and deleting topics, it might
+ * never get an empty plan.
+ */
 const MAX_REBALANCE_PLANS = 3;
 const FINISHED_PER_STEP = 1024;
 const SKIPPED_PER_STEP = 8;
@@ -45,11 +52,11 @@ interface PlannedMoves extends Pick<Plan, "moveCount" | "moveAt" | "blockedCount
 
 /** The result of a search for moves that can start. */
 export class Selection {
-  /** By their index in the plan. */
+  /** The selected moves, by their index in the plan. */
   readonly moves = new Map<number, Move>();
   readonly blockers: Blocker[] = [];
   blockedCount = 0;
-  /** Includes the selected moves. */
+  /** How many moves have yet to start their last step, including those selected here. */
   waitingMoves = 0;
   isGoalReached = false;
 
@@ -73,10 +80,7 @@ export class MoveQueue {
     this.#size -= 1;
   }
 
-  /**
-   * Finds the moves that can start in `view`. Plans again if nothing moves and the present plan
-   * offers no move.
-   */
+  /** Finds the moves that can start now. If none can and none is running, it makes a new plan. */
   *selecting(view: MetadataView, operation: OperationState): Steps<Selection> {
     if (this.#plan !== null) {
       const selection = yield* this.#searching(view, operation, this.#plan);
@@ -126,8 +130,8 @@ export class MoveQueue {
     const stepOf = acceptedSteps(view, operation);
     const groups = yield* this.#groupingByDanger(view, operation, plan);
     for (const indexes of groups) {
-      // A more urgent move that lacks a slot must reach `take`, so that the slot is reserved for
-      // it.
+      // Only the least urgent group may skip moves that lack a slot. The others must reach `take`,
+      // so that the slot is reserved for them.
       const isLast = indexes === groups.at(-1);
       const isExcluded = (move: Move) =>
         (isLast && lacksSlot(move, slots)) || copying.has(partitionKey(move));
@@ -150,16 +154,13 @@ export class MoveQueue {
     }
   }
 
-  /**
-   * The indexes of the waiting moves for each of the `DANGERS` that occurs, in the form of
-   * `#indexes`.
-   */
+  /** Groups the indexes of the waiting moves by `DANGERS`, the most urgent group first. */
   *#groupingByDanger(
     view: MetadataView,
     { kind }: OperationState,
     plan: PlannedMoves,
   ): Steps<Iterable<number | Pause>[]> {
-    // A rebalance repairs nothing, and has the most moves to inspect.
+    // Grouping is not worthwhile for a rebalance, which repairs nothing and has the most moves.
     if (kind === "rebalance" || view.markedCounts().underReplicatedPartitions === 0)
       return [this.#indexes()];
     const minIsr = new MinIsr(view);
@@ -200,8 +201,8 @@ function* planning(view: MetadataView, operation: OperationState): Steps<Planned
   const { moveCount, moveAt } = yield* findingAssignedMoves(view, operation);
   const isListed = operation.targetPages > 0;
   const isDeleted = kind === "replication-factor" && view.topicById(topicId) === null;
-  // Only a rebalance may end short of its goal. A decommission that ended would call its brokers
-  // empty.
+  // When a list is used up, a rebalance may end short of its goal. Other goals are planned once
+  // more, or a decommission could report that its brokers are empty when they are not.
   if (moveCount > 0 || kind === "assignments" || (isListed && kind === "rebalance") || isDeleted)
     return { moveCount, moveAt, blocked: [], blockedCount: 0 };
   const { topics, excludeTopics, toBrokerIds, acceptedRisks } = operation;
@@ -209,13 +210,16 @@ function* planning(view: MetadataView, operation: OperationState): Steps<Planned
   const plan = yield* planMoves(view, goal, { destinationIds });
   if (plan instanceof Refusal || plan.copies === 0) return plan;
   if (isListed) return heldBack(plan, remedy);
-  // The other risks hold back only the moves that have them.
+  // Mixed racks block the whole plan. Other risks hold back only the moves that have them.
   const mixed = plan.risks.find(({ risk }) => risk === "mixed-racks");
   if (mixed === undefined || acceptedRisks.includes(mixed.risk)) return plan;
   return new Refusal(ErrorCode.POLICY_VIOLATION, unacceptedReason(mixed.risk, mixed.message));
 }
 
-/** No disk was checked for these moves, so they count as blocked. */
+/**
+ * Reports all of a plan's moves as blocked. They are not on the operator's list, so nobody has
+ * checked that the disks have room for them.
+ */
 function heldBack(plan: Plan, remedy: string): PlannedMoves {
   const message = `The partition has to move, but the checked plan lacks it. ${remedy}`;
   const first = Array.from(
@@ -245,8 +249,8 @@ function* countingCopies(
 }
 
 /**
- * Saves the read of the partition for most waiting moves. It assumes that the preferred replica
- * leads.
+ * A quick test that rules out most waiting moves without reading their partitions. It assumes that
+ * the preferred replica is the leader.
  */
 function lacksSlot({ from, to }: Move, slots: CopySlots): boolean {
   const added = without(to, from);
@@ -255,8 +259,8 @@ function lacksSlot({ from, to }: Move, slots: CopySlots): boolean {
 }
 
 /**
- * Balancing must not compete with the replicas that have to catch up before producers can write
- * again.
+ * Blocks a rebalance while any partition is below min.insync.replicas. Its copies would compete
+ * with the replicas that producers are waiting for.
  */
 function* blockingOnMinIsr(view: MetadataView, selection: Selection): Steps<void> {
   for (const at of view.searchMarked("under-replicated")) {
@@ -274,8 +278,8 @@ function* blockingOnMinIsr(view: MetadataView, selection: Selection): Steps<void
 }
 
 /**
- * A plan counts the reassignments of other clients as finished, but a broker is empty only after
- * them.
+ * Keeps a decommission from ending while another client is still moving replicas off its brokers.
+ * The plan treats those reassignments as finished, but the brokers are not empty yet.
  */
 function* blockingOnRemovals(
   view: MetadataView,

@@ -24,7 +24,7 @@ import { isReassigning } from "../partitions/partition-reassignment.ts";
 import type { Move } from "../planning/plan.ts";
 import { finalReplicas } from "../planning/rack-spread.ts";
 
-/** The limit for the whole cluster. Each OperationRecord lists all active moves. */
+/** The most copies at a time in the whole cluster. Each OperationRecord lists all of them. */
 export const MAX_ACTIVE_MOVES = 50;
 
 const CANCEL = `cancel the operation with ${COMMANDS.cancelOperation}`;
@@ -33,14 +33,14 @@ export interface ReadyStep {
   readonly kind: "ready";
   readonly partition: PartitionState;
   readonly to: readonly number[];
-  /** The broker that gets a copy. Without one the step is complete at once. */
+  /** The broker that gets a new replica. If there is none, the step completes immediately. */
   readonly destination: number | undefined;
 }
 
 type NextStep =
   | ReadyStep
   | { readonly kind: "blocked"; readonly reason: string }
-  /** The partition is deleted, has the planned replicas, or has others than the plan assumed. */
+  /** The partition was deleted, has reached its target, or has been moved elsewhere. */
   | { readonly kind: "obsolete" };
 
 export function nextStep(view: MetadataView, move: Move): NextStep {
@@ -68,9 +68,9 @@ function isOnTheWay(replicas: readonly number[], { from, to }: Move): boolean {
 }
 
 /**
- * The new replica replaces at most one other, so the step never shrinks the ISR. It replaces one
- * that is out of sync if possible, and otherwise one in the rack with the most replicas, because a
- * pause or a cancellation keeps the result of the step.
+ * The replicas after a step that adds `destination`. It replaces at most one replica, so the ISR
+ * never shrinks. We prefer to replace a replica that is out of sync, and otherwise one in the
+ * fullest rack, because the operation may be paused or cancelled after this step.
  */
 function withReplica(
   view: MetadataView,
@@ -114,13 +114,13 @@ function destinationProblem(view: MetadataView, brokerId: number): string | null
   return obstacle && `${obstacle} ${withoutDestination(view, brokerId)}`;
 }
 
-/** The way out if a destination will not take its replicas. */
+/** Tells the operator what to do if a destination is never going to take its replicas. */
 export function withoutDestination(view: MetadataView, brokerId: number): string {
   if (view.operation()?.kind !== "decommission") return `Otherwise ${CANCEL}.`;
   return `If the broker is to leave too, run ${COMMANDS.decommission(brokerId)}. Otherwise ${CANCEL}.`;
 }
 
-/** For a partition with a reassignment that the operation has not started. */
+/** Explains the wait for a reassignment that another client has started. */
 export function foreignReason(view: MetadataView, partition: PartitionState): string {
   // Without a leader the reassignment neither ends nor can be cancelled.
   if (partition.leader === NO_LEADER) return leaderlessReason(view, partition);
@@ -131,7 +131,7 @@ export function foreignReason(view: MetadataView, partition: PartitionState): st
   return `Another client is reassigning the partition to ${target.join()}. ${reasons && `${reasons} `}Wait for the end, or run ${COMMANDS.cancelReassignment}.`;
 }
 
-/** `overridden`: a client has cancelled or replaced the reassignment. */
+/** How far a move has got. `overridden` means that a client has cancelled or replaced it. */
 export function progressOf(
   { to }: ActiveMove,
   partition: PartitionState,
@@ -185,8 +185,8 @@ export class CopySlots {
   }
 
   /**
-   * Keeps the free slots of the steps that wait. A step needs a slot on two brokers at once, and
-   * would wait to the end if less urgent steps took each slot as it becomes free.
+   * Reserves the free slots on the brokers that refused steps are waiting for. A step needs slots
+   * on two brokers at once, and would starve if less urgent steps took each slot as it became free.
    */
   reserveAwaited(): void {
     for (const id of this.#awaited.sources) this.#sent.set(id, this.#maxPerBroker);

@@ -13,14 +13,14 @@ import { canRevert } from "./decide-operation-progress.ts";
 import { progressOf, withoutDestination } from "./move-steps.ts";
 
 /**
- * The controller sees no offsets of replicas, so it cannot tell a large copy from one that never
- * catches up.
+ * After this long, a move gets advice. The controller cannot see replicas' offsets, so it cannot
+ * tell a large copy from one that will never catch up.
  */
 const SLOW_MOVE_MINUTES = 10;
 
 /**
- * A broker keeps an incomplete copy until it has learned of the cancellation, and with a full disk
- * it does not get that far.
+ * A broker deletes an incomplete copy only when it learns of the cancellation. With a full disk it
+ * never gets that far, so the operator has to help.
  */
 const FULL_DISK =
   "If the copy has filled the disk, wait until the operation is cancelled, delete the folder <topic>-<partition> from the log directory of that broker, and then restart it.";
@@ -28,9 +28,9 @@ const FULL_DISK =
 export interface MoveStatus extends Pick<ActiveMove, "partitionIndex" | "from" | "to"> {
   readonly topic: string;
   readonly ageMs: number;
-  /** The known obstacle of the move, without the name of the topic; null without one. */
+  /** What is known to be holding up the move, or null. It never names the topic. */
   readonly stallReason: string | null;
-  /** Advice for an old move without a known obstacle; null for any other. */
+  /** Advice for a move that is taking long for no known reason, or null. */
   readonly slowReason: string | null;
 }
 
@@ -59,8 +59,8 @@ type Stored =
 
 export interface OperationStatus extends Pick<OperationState, Stored> {
   /**
-   * Both are null unless the operation changes a replication factor; the topic also after its
-   * deletion.
+   * This and `replicationFactor` are set only if the operation changes a replication factor. The
+   * topic is also null once it has been deleted.
    */
   readonly topic: string | null;
   readonly replicationFactor: number | null;
@@ -137,7 +137,7 @@ function stallReasonOf(
   const [id = -1] = partition.addingReplicas;
   if (partition.leader === NO_LEADER) return leaderlessReason(view, partition);
   const offline = offlineReason(view, partition, id);
-  // This replica may have the only data, so the advice to delete it would lose messages.
+  // This replica may hold the only data, so do not advise deleting it (`FULL_DISK`).
   if (!canRevert(partition))
     return (
       offline ??
@@ -149,8 +149,8 @@ function stallReasonOf(
 }
 
 /**
- * The leader counts what it sends to followers in sync against its throttle, although it does not
- * delay them (KIP-73).
+ * Advice for a slow move. A leader does not throttle its in-sync followers, but their traffic still
+ * uses up its rate (KIP-73), so the rate may be too low to ever catch up.
  */
 function slowReasonOf(
   { leader, replicas, addingReplicas }: PartitionState,

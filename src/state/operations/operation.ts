@@ -1,4 +1,4 @@
-/** The goal of an operation, and the operation as the cause of a batch. */
+/** The goals that an operation can have, and the causes that we record for its batches. */
 
 import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
@@ -26,7 +26,8 @@ export function operationCause({ description, principal }: OperationState): Batc
 }
 
 /**
- * The cause of ISR changes that complete reassignments, if the operation has started all of these.
+ * If the records complete reassignments that all belong to the operation, returns that as their
+ * batch's cause.
  */
 export function completionCause(
   view: MetadataView,

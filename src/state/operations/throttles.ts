@@ -18,8 +18,8 @@ import { without } from "./move-steps.ts";
 /** The longest value of a ConfigRecord. */
 const MAX_LIST_LENGTH = 32_767;
 /**
- * The owners of topics can fill their lists, and the lists of 50 moves would then exceed a batch.
- * Further lists change in the next round of the executor.
+ * The total length of the lists that one batch writes. Topic owners can make their lists so long
+ * that 50 of them would not fit in a batch. The rest change in the executor's next round.
  */
 const MAX_BATCH_LIST_LENGTH = 16 * MAX_LIST_LENGTH;
 
@@ -30,8 +30,8 @@ interface Throttles {
 }
 
 /**
- * The records that make the configs fit `operation.moves`, and what the operation has to undo after
- * them.
+ * Returns the config records that throttle exactly `operation.moves`, and the settings that the
+ * operation will later have to undo.
  */
 export function* decideThrottles(view: MetadataView, operation: OperationState): Steps<Throttles> {
   const throttles: Throttles = { records: [], throttledTopics: [], throttledBrokers: [] };
@@ -94,9 +94,9 @@ function setEntries(
 }
 
 /**
- * Sets a rate, or with null restores the previous one. A rate that another client has set meanwhile
- * stays until the rate of the operation changes, and is the one to restore. A deleted rate is set
- * again.
+ * Sets a broker's rate, or restores its previous value if `rate` is null. If another client has
+ * changed the config meanwhile, we leave that value until the operation's rate changes, and restore
+ * it at the end. If the client has deleted the config, we set it again.
  */
 function setRate(
   view: MetadataView,

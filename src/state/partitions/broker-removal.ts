@@ -84,7 +84,7 @@ function hasOtherLeader(view: MetadataView, partition: PartitionState, brokerId:
   );
 }
 
-/** The partitions that each pass changes. */
+/** Returns a filter for each pass, which selects the partitions that the pass changes. */
 function passesOf(
   view: MetadataView,
   brokerId: number,
@@ -100,8 +100,8 @@ function passesOf(
   const isInIsr = ({ isr }: PartitionState): boolean => isr.includes(brokerId);
   const isInElr = ({ elr }: PartitionState): boolean => elr.includes(brokerId);
   if (removal.kind === "inactive" || removal.kind === "replaceable") return [isInIsr];
-  // The second pass is needed unless no partition has an ELR. A long search pauses before it finds
-  // a partition; the pass then runs as well, so that this check stays short.
+  // We can skip the second pass if no partition has an ELR. To keep this check short, a search that
+  // pauses counts as having found one.
   const [firstResult] = view.searchMarked("elr");
   return firstResult === undefined ? [isInIsr] : [isInIsr, isInElr];
 }

@@ -1,6 +1,7 @@
 /**
- * Divides the work of a ClearElrRecord for all topics (KIP-966), which every controller has to
- * apply as one batch.
+ * A ClearElrRecord can clear the eligible leader replicas (ELR, KIP-966) of all topics at once, and
+ * every controller would have to apply that as one batch. To keep that batch small, we first clear
+ * most of the topics in separate batches.
  */
 
 import { present } from "../../base/assert.ts";
@@ -14,9 +15,9 @@ const TOPICS_PER_PART = 100;
 const PARTITIONS_PER_PART = 5000;
 
 /**
- * If the decision clears the ELRs of all topics, yields records that clear them topic by topic,
- * except for a last part. Returns the decision. The parts come first, because an ELR that outlives
- * a change of min.insync.replicas is unsafe, and an empty one is not.
+ * If the decision clears all ELRs, first yields batches of records that clear them topic by topic.
+ * Then returns the decision, which clears the rest. The order matters: an empty ELR is always safe,
+ * but an ELR that outlives a change of min.insync.replicas is not.
  */
 export function* clearingElrsFirst<T>(
   view: MetadataView,

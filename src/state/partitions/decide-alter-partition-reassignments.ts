@@ -76,11 +76,14 @@ interface Alteration {
   readonly rules: TopicRuleCache;
   readonly mayChangeFactor: boolean;
   readonly records: NewRecord[];
-  /** The number of directories of each partition after its records. */
+  /** How many directories each partition has after the records so far. See `withDirectories`. */
   readonly directoryCounts: Map<string, number>;
 }
 
-/** A cancellation only restores the former replicas, so no policy refuses it. */
+/**
+ * Checks the new replication factor against the policies. A cancellation only restores the earlier
+ * replicas, so it is always allowed.
+ */
 function* checkingFactor(
   view: MetadataView,
   policies: PolicyGuard,
@@ -115,9 +118,9 @@ function alter(
 }
 
 /**
- * A partition that occurs twice in a request is changed twice from its state before the request. If
- * the directories of the first record do not match the replicas of the second one, the second
- * record has to contain the directories as well.
+ * If a request names a partition twice, both records are computed from its state before the
+ * request. The first may change the number of directories, so that they no longer match the second
+ * record's replicas. This then adds the directories to the second record.
  */
 function withDirectories(
   { directoryCounts }: Alteration,
@@ -167,7 +170,7 @@ function start(
   );
 }
 
-/** The replication factor of the partition without its ongoing reassignment. */
+/** The replication factor that the partition will have once its current reassignment is done. */
 function factorAfterReassignment(partition: PartitionState): number {
   const replicas = new Set([...partition.replicas, ...partition.addingReplicas]);
   for (const replica of partition.removingReplicas) replicas.delete(replica);

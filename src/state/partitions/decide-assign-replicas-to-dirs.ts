@@ -14,13 +14,12 @@ import { partitionChange } from "./partition-change.ts";
 import { TopicRuleCache } from "./topic-rules.ts";
 
 /**
- * Error codes: UNSUPPORTED_VERSION, STALE_BROKER_EPOCH for the whole request. For a partition:
+ * Error codes for the whole request: UNSUPPORTED_VERSION, STALE_BROKER_EPOCH. For a partition:
  * UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER (the broker has no replica).
  *
- * An assignment to a directory that the broker has never registered changes nothing. It comes from
- * another process with the same node id: its registration is refused, but it reads the epoch of the
- * registered broker from the log. The response is NONE, because a broker repeats a failed
- * assignment every 100 ms.
+ * We ignore an assignment to a directory that the broker has never registered. It comes from a
+ * second process with the same node ID, which cannot register but reads the real broker's epoch
+ * from the log. We still respond with NONE, because it would retry an error every 100 ms.
  */
 export function decideAssignReplicasToDirs(
   request: RequestOf<"assignReplicasToDirs">,

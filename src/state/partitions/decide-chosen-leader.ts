@@ -1,4 +1,8 @@
-/** An unclean election whose leader an operator has chosen. Kafka has no request for it. */
+/**
+ * Decides an unclean election in which the operator names the leader (`quorate election unclean`).
+ * Kafka has no request for this. A choice that may lose messages is refused, unless the operator
+ * has accepted the loss.
+ */
 
 import * as v from "valibot";
 import { ErrorCode } from "../../base/error-code.ts";
@@ -25,13 +29,13 @@ import { syncOrderOf, truncatedBy } from "./replica-evidence.ts";
 import { leaderCandidates } from "./replica-problems.ts";
 import { TopicRuleCache } from "./topic-rules.ts";
 
-/** For one partition. Each replica searches them within one step. */
+/** The most log ends per partition. They are searched for each replica without a pause. */
 export const MAX_LOG_ENDS = 100;
 
 const CHOSEN_PARTITION = v.object({
   topic: shortText,
   partitionIndex: int32,
-  /** What the caller has measured. The controller sees no logs. */
+  /** Where the replicas' logs end, as measured by the caller. The controller cannot see that. */
   logEnds: v.optional(
     v.pipe(listOf(v.object({ brokerId: int32, endOffset: natural })), v.maxLength(MAX_LOG_ENDS)),
   ),
@@ -47,7 +51,7 @@ export const LEADER_CHOICE = v.object({
   acceptsDataLoss: v.boolean(),
   partitions: v.pipe(
     listOf(CHOSEN_PARTITION),
-    // Two records that are based on the same state would not fit each other.
+    // A partition may appear only once, or its two records would conflict.
     v.check(
       (all) => new Set(all.map((one) => `${one.partitionIndex}/${one.topic}`)).size === all.length,
     ),

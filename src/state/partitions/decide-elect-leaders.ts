@@ -165,7 +165,7 @@ function* resultsOf(
   return results;
 }
 
-/** In the order of Kafka's hash table. */
+/** All topics, in the order of Kafka's hash table. */
 function* allTopics(view: MetadataView): Steps<TopicState[]> {
   const topics: TopicState[] = [];
   for (const topic of view.searchTopics("")) {
@@ -203,7 +203,10 @@ function* electRequested(
   return results;
 }
 
-/** `topic` is the one with that name, if any. Error code: UNKNOWN_TOPIC_OR_PARTITION. */
+/**
+ * Looks up a partition of `topic`, which is null if there is no topic called `name`. Error code:
+ * UNKNOWN_TOPIC_OR_PARTITION.
+ */
 export function findPartition(
   view: MetadataView,
   topic: TopicState | null,

@@ -1,11 +1,11 @@
 /**
- * Quorate's one addition to Kafka's election that concerns messages. Followers truncate their logs
- * to that of the leader, so a leader that has lost its disk would erase the surviving replicas. The
- * veto keeps such a replica from leading.
+ * Keeps a replica that has lost its disk (an "emptied" replica) from being elected. Followers
+ * truncate their logs to match the leader's, so an empty leader would erase the surviving replicas.
+ * Kafka has no such rule. `partitionChange` applies this "veto" before each election.
  *
- * A new directory id does not prove that the data is gone. The veto therefore never makes another
- * replica eligible: it can leave a partition offline, but only an operator or the config of the
- * topic accepts a loss.
+ * We infer the loss from a new directory ID, which does not prove that the data is gone. The veto
+ * therefore never makes another replica eligible. It may leave a partition offline, but only the
+ * operator or the topic's config can accept losing messages.
  */
 
 import { NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
@@ -24,7 +24,7 @@ export interface VetoRules {
 interface PendingChange {
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
-  /** One for each replica before the change. */
+  /** The new directory for each of the replicas that the partition had before the change. */
   readonly directories: PartitionState["directories"];
   /** The replicas that the leader reports in sync with this change. */
   readonly reportedInSync: readonly number[];
@@ -36,15 +36,16 @@ interface PendingChange {
 export const NO_VETO: Veto = { replicas: [], substitutes: [] };
 
 /**
- * The rules, for the state after the change:
- * - A replica that its leader reports in sync is not emptied.
- * - An emptied replica does not lead while a registered broker has a survivor.
- * - Where an unclean election is allowed, availability comes first, so only a survivor that can
- *   lead now counts.
+ * Returns the replicas that must not lead after a change:
+ * - An emptied replica is vetoed as long as a registered broker has a surviving replica.
+ * - A replica that the leader reports as in sync no longer counts as emptied.
+ * - If an unclean election is allowed, availability comes first. The veto then applies only if a
+ *   survivor can lead right now.
  */
 export function vetoOf(before: PartitionState, change: PendingChange, brokerOf: BrokerOf): Veto {
   const { replicas, isr, directories, reportedInSync, allowsUnclean, isAcceptable } = change;
-  // Replay never counts a leader as emptied, but this election decides whether it stays the leader.
+  // `historyAfter` never counts the leader as emptied. Pretend that there is no leader, because
+  // this election is about to decide whether it may stay.
   const history = historyAfter(
     before,
     { ...before, isr, directories, leader: NO_LEADER },

@@ -29,9 +29,8 @@ export interface Veto {
   /** These replicas leave the ISR, and are not elected. */
   readonly replicas: readonly number[];
   /**
-   * The candidates of an unclean election in place of a vetoed replica that could lead now, with
-   * the probably most complete one first. Empty if there is no such replica, or if no unclean
-   * election is allowed.
+   * If a vetoed replica would have been elected and an unclean election is allowed, the survivors
+   * to try instead, the most complete first. Otherwise empty.
    */
   readonly substitutes: readonly number[];
 }
@@ -140,7 +139,8 @@ export function isDirectoryOnline(
 }
 
 /**
- * The work budget does not count the search, which is repeated for each replica of each partition.
+ * With more directories than this, we look them up in a Set. The lookup runs for every replica of
+ * every partition, and the work budget does not count it.
  */
 const MAX_SEARCHED_DIRS = 16;
 const DIRECTORY_SETS = new WeakMap<readonly Uuid[], ReadonlySet<Uuid>>();

@@ -41,14 +41,12 @@ export function leaderlessStep(
 }
 
 /**
- * The leaderless partitions that are still to be looked at. When another broker becomes active, all
- * of them are to be looked at again. The search continues where it is and begins anew at its end,
- * so that it reaches every partition even if brokers keep arriving.
+ * Tracks a pass over the leaderless partitions that takes several events. Whenever another broker
+ * becomes active, all of them need another look. Starting over each time might never reach the last
+ * ones, so the pass continues to the end and then wraps around.
  */
 export class LeaderlessSearch {
-  /**
-   * The partitions from `from` to `until`; null for the last partition. In the order of the search.
-   */
+  /** The ranges that are left to search, in order. A null `until` means to the end. */
   #ranges: { readonly from: PartitionPosition; readonly until: PartitionPosition | null }[] = [];
   readonly #mark: LeaderlessMark;
 
@@ -61,8 +59,8 @@ export class LeaderlessSearch {
   }
 
   /**
-   * Looks at all partitions again, except for those before `from`, which were just looked at. Null
-   * for none.
+   * Schedules another look at the partitions from `from` on. The caller has just handled the
+   * earlier ones, or all of them if `from` is null.
    */
   restart(from: PartitionPosition | null): void {
     const [current] = this.#ranges;

@@ -24,11 +24,11 @@ export type MinIsrState = "at-min-isr" | "under-min-isr";
 
 export type MinIsrCounts = Record<MinIsrState, number>;
 
-/** The config of a topic, before brokers cap it at the number of replicas. */
+/** The topic's min.insync.replicas, before brokers cap it at the number of replicas. */
 export function configuredMinIsr(view: MetadataView, topicId: Uuid): number {
   const name = view.topicById(topicId)?.name ?? "";
   const value = Number(effectiveTopicConfig(view, name, MIN_ISR_CONFIG));
-  // Brokers' values are not validated when they are set.
+  // The value may come from a broker config, which is not validated when it is set.
   return Number.isInteger(value) ? Math.max(value, 1) : 1;
 }
 
@@ -65,9 +65,10 @@ export class MinIsr {
 }
 
 /**
- * The partitions that can have a `MinIsrState`, in the form of `searchMarked`. These states have no
- * index, because a change of one config would have to rewrite it. A replica that is being added can
- * raise the minimum, so reassignments are searched too.
+ * Finds the partitions that may be at or under their minimum ISR, in the same order as
+ * `searchMarked`. There is no index for that, because one config change would have to rewrite it.
+ * We merge the under-replicated partitions with those being reassigned, where a new replica can
+ * raise the minimum.
  */
 export function* searchIncompleteIsrs(
   view: MetadataView,

@@ -12,14 +12,14 @@ import { isActive } from "./leader-election.ts";
 import { hasUncordonedDirs } from "./placement.ts";
 import { diskProblemOf, leaderCandidates } from "./replica-problems.ts";
 
-/** The brokers or directories in one message. An OperationRecord stores up to 20 messages. */
+/** The most brokers or directories that a message names. An OperationRecord stores 20 messages. */
 const MAX_NAMED = 3;
-/** The brokers in a message about a whole plan. */
+/** The most brokers that a message about a whole plan names. */
 const MAX_NAMED_DESTINATIONS = 20;
 
 const REPAIR = "Repair or replace the disk, and restart the broker.";
 
-/** Null if the broker is active. */
+/** Says why a broker is not active, or returns null if it is. */
 export function absenceOf(view: MetadataView, brokerId: number): string | null {
   if (isActive(view, brokerId)) return null;
   const broker = view.broker(brokerId);
@@ -27,7 +27,7 @@ export function absenceOf(view: MetadataView, brokerId: number): string | null {
   return `Broker ${brokerId} is ${state}. Start it again.`;
 }
 
-/** Null unless the broker is reserved. */
+/** Says that a broker is in maintenance, or returns null if it is not. */
 export function reservationOf(view: MetadataView, brokerId: number): string | null {
   const broker = view.broker(brokerId);
   if (!isInMaintenance(broker)) return null;
@@ -81,7 +81,7 @@ export function lagReasons(
   );
 }
 
-/** Why the replicas of an offline partition cannot change, with the ways out. */
+/** Says that a partition is offline, why, and how to bring it back. */
 export function leaderlessReason(view: MetadataView, partition: PartitionState): string {
   const candidates = leaderCandidates(view, partition) ?? [];
   if (candidates.some(({ isRestored }) => isRestored))

@@ -1,6 +1,7 @@
 /**
- * A page that a batch changes. Only the changed partitions are decoded, unless an assignment or the
- * topic changes.
+ * A page of partitions while `PartitionWriter` applies a batch to it. The changes collect in
+ * memory, and `closing` writes them. Usually it just appends the changed partitions. It rewrites
+ * the whole page only if replicas, directories or the topic itself have changed.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -17,9 +18,9 @@ export class OpenPage implements PageAt {
   readonly page: number;
   /** The page before the batch; null if the batch creates it. */
   readonly stored: StoredPage | null;
-  /** Only the first page has it. */
+  /** The topic's name and partition count. Null except on the first page. */
   topic: PagedTopic | null;
-  /** By position. */
+  /** The new states of the changed partitions, by their position in the page. */
   readonly #changed = new Map<number, PartitionState>();
   /** The stored states of the changed partitions. */
   readonly #replaced: PartitionState[] = [];
@@ -37,13 +38,13 @@ export class OpenPage implements PageAt {
   }
 
   /**
-   * `before` is the result of `get`. An assignment counts as unchanged only if `after` has the same
-   * arrays.
+   * Changes a partition. `before` is what `get` returned. Replicas and directories are compared by
+   * identity, so `after` should reuse those arrays if they have not changed.
    */
   set(position: number, before: PartitionState | null, after: PartitionState): void {
     if (before !== null && !this.#changed.has(position)) this.#replaced.push(before);
     this.#changed.set(position, after);
-    // A former replica in the ELR is in the index by broker too.
+    // The index by broker also covers former replicas in the ELR, and only a rewrite updates it.
     this.#hasNewAssignment ||=
       before?.replicas !== after.replicas ||
       before.directories !== after.directories ||
@@ -59,7 +60,9 @@ export class OpenPage implements PageAt {
       : pages.changing(this, this.#changed);
   }
 
-  /** A page gets a mark with the first partition that has it, and loses it with the last. */
+  /**
+   * Updates the index by mark, which lists a page as long as any of its partitions has the mark.
+   */
   #updateMarks(indexes: IndexEdits): void {
     const { topicId, page } = this;
     const before = marksOf(this.#replaced);

@@ -41,8 +41,8 @@ export function partitionAfter(
 }
 
 /**
- * Records before metadata.version 17 have no directories: those of all replicas are MIGRATING until
- * the brokers report them.
+ * Returns a directory for each replica. Records before metadata.version 17 have none, so their
+ * replicas get Kafka's MIGRATING ID until the brokers report the real directories.
  */
 export function directoriesOf(
   replicas: readonly number[],

@@ -15,9 +15,9 @@ export function isReassigning({ addingReplicas, removingReplicas }: PartitionSta
 }
 
 /**
- * The target of a reassignment to `wanted`, also while another one is in progress: the new replicas
- * first, then those to remove. An empty list of adding or removing replicas is omitted, which keeps
- * that of the previous reassignment.
+ * The replica lists for a reassignment to `target`: the target replicas first, then those to
+ * remove. It may replace a reassignment in progress. An empty list of adding or removing replicas
+ * is omitted, so the partition keeps the previous reassignment's list.
  */
 export function reassignmentTo(
   { replicas }: PartitionState,

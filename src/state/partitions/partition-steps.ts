@@ -1,4 +1,7 @@
-/** Changes of very many partitions, in steps that respect the work budget of an event. */
+/**
+ * Changes many partitions without blocking the controller. Each step handles as many as the event's
+ * work budget allows, and says where the next step should continue.
+ */
 
 import { isPause, PAUSE, type Pause } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
@@ -87,7 +90,7 @@ export function partitionStep(
   return { records: records.inOrder(), next: null };
 }
 
-/** The results of a search up to those of the next topic. */
+/** Yields the results of a search until it reaches a different topic. */
 export function* onlyOfTopic<T extends PartitionPosition>(
   topicId: Uuid,
   found: Iterable<T>,
@@ -104,8 +107,8 @@ export function isBefore(a: PartitionPosition, b: PartitionPosition): boolean {
 }
 
 /**
- * Includes every partition with a replica on one of the brokers, each once; null stands for all
- * brokers. `from` is a partition that the same search has found at the same offset.
+ * Yields every partition with a replica on one of the brokers once, and possibly others too. Null
+ * means all brokers. To resume, pass a partition that the same search found at the same offset.
  */
 export function* searchPartitions(
   view: MetadataView,

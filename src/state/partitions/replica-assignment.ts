@@ -67,8 +67,8 @@ export function initialIsr(view: MetadataView, replicas: readonly number[]): num
 }
 
 /**
- * The directory of a new replica: the only one of its broker, else unassigned, because the broker
- * chooses it (KIP-858).
+ * The directory for a new replica. If the broker has several, it is left unassigned, and the broker
+ * chooses (KIP-858).
  */
 export function defaultDirectory(view: MetadataView, brokerId: number): Uuid {
   const broker = view.broker(brokerId);
@@ -82,7 +82,7 @@ interface NewPartition {
   readonly topicId: Uuid;
   readonly partitionIndex: number;
   readonly replicas: readonly number[];
-  /** Not empty; the first member is the leader. */
+  /** Must not be empty. Its first member becomes the leader, unless that is in maintenance. */
   readonly isr: readonly number[];
 }
 

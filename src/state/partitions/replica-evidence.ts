@@ -23,10 +23,12 @@ export interface ReplicaEvidence {
 }
 
 /**
- * The replicas of an offline partition that the last restore or recovery has brought back as in
- * sync, if its ISR has only shrunk since. Any of them can have fallen behind after the backup, and
- * they leave the ISR in the order in which their restored sessions expire. The state does not show
- * whether their brokers ran in between, so the first real outage after a restore counts too.
+ * The replicas of an offline partition whose place in the ISR dates from a restore or a recovery,
+ * provided that the ISR has only shrunk since.
+ *
+ * We cannot rank these replicas. Any of them may have fallen behind after the backup, and they left
+ * the ISR in whatever order their restored sessions expired. The state does not show whether their
+ * brokers ran in between, so this also applies to the first real outage after a restore.
  */
 export function restoredReplicas(view: MetadataView, partition: PartitionState): number[] {
   const gap = view.logGaps().at(-1);
@@ -34,8 +36,8 @@ export function restoredReplicas(view: MetadataView, partition: PartitionState):
   const epoch = gap.endOffset / OFFSETS_PER_EPOCH;
   if (partition.leaderEpoch < epoch) return [];
   const left = partition.replicas.filter((id) => leftIsrEpoch(partition, id) > epoch);
-  // A preferred election among silent brokers takes one further epoch. A broker that leaves and
-  // returns takes two.
+  // Each replica that left took one epoch, and we allow one more for a preferred election. A broker
+  // that left and returned would have taken two.
   const lastEpoch = epoch + left.length + 1;
   const hasRejoined = left.some((id) => leftIsrEpoch(partition, id) > lastEpoch);
   const hasLedAgain = partition.leaderEpoch > lastEpoch + 1;
@@ -43,9 +45,9 @@ export function restoredReplicas(view: MetadataView, partition: PartitionState):
 }
 
 /**
- * Highest for the members of the ISR and the ELR, and for all restored replicas alike. Otherwise
- * higher for a replica that was in the ISR later. `leftIsrEpoch` is 0 if the replica never was, or
- * that is unknown.
+ * Ranks a replica by how recently it was in sync. Members of the ISR or the ELR and all restored
+ * replicas share the highest rank. `leftIsrEpoch` is 0 if the replica was never in the ISR, or if
+ * we do not know.
  */
 export function syncOrderOf(
   { isr, elr, addingReplicas }: Pick<PartitionState, "isr" | "elr" | "addingReplicas">,
@@ -72,10 +74,12 @@ export function truncatedBy<Replica extends ReplicaEvidence>(
 function mayHaveMore(other: ReplicaEvidence, leader: ReplicaEvidence | undefined): boolean {
   if (other.endOffset === 0 || (other.endOffset === undefined && other.isEmptied)) return false;
   if (leader === undefined || leader.endOffset === 0) return true;
-  // However long the log of the leader is, it can end with messages that were never committed.
+  // The other replica was in sync later. Even if the leader's log is longer, its extra messages may
+  // never have been committed.
   if (other.syncOrder > leader.syncOrder) return true;
   if (other.endOffset !== undefined && leader.endOffset !== undefined)
     return other.endOffset > leader.endOffset;
-  // The order shows neither what is left of an emptied replica, nor what happened after a backup.
+  // Without both log ends we rely on the ISR order, but that says nothing about an emptied replica,
+  // or about what happened after a backup.
   return leader.isEmptied || other.isEmptied || (leader.isRestored && !other.isAvailable);
 }

@@ -1,7 +1,10 @@
 /**
- * Derives the history of replicas from Kafka's records. Each controller does so during replay, so
- * the log needs no further record, and the history also grows while an Apache controller leads.
- * Snapshots keep it (`snapshots/record-details.ts`).
+ * Records when each replica left the ISR, and whether it has lost its disk. Elections use this
+ * history to find the replicas that still have their data (`emptied-veto.ts`).
+ *
+ * Every controller derives it from Kafka's ordinary records as it applies them. It therefore needs
+ * no record of its own, and works under an Apache leader too. Snapshots preserve it
+ * (`snapshots/record-details.ts`).
  */
 
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
@@ -45,7 +48,7 @@ function afterAssignment(entry: Entry, from: Uuid, to: Uuid, broker: BrokerState
   const wasAway = entry.dataDirectory !== ZERO_UUID;
   const dataDirectory = wasAway ? entry.dataDirectory : from;
   const intact = { ...NOTHING, leftIsrEpoch: entry.leftIsrEpoch };
-  // A broker that was started without its disk can get it back.
+  // Nothing is lost if the broker has its old disk back, or if we never knew where the data was.
   if (to === dataDirectory || isReserved(dataDirectory)) return intact;
   if (to === LOST_DIR) return { ...entry, dataDirectory };
   const isMove = !wasAway && (broker === null || isDirectoryOf(broker, from));
@@ -53,8 +56,8 @@ function afterAssignment(entry: Entry, from: Uuid, to: Uuid, broker: BrokerState
 }
 
 /**
- * A replica on a new disk can catch up before its broker has reported the directory. That report
- * must not count as a loss.
+ * The history of a replica that has just joined the ISR. On a new disk, it can catch up before its
+ * broker reports the directory. That later report must not count as a loss of data.
  */
 function afterJoining(directory: Uuid, broker: BrokerState | null): Entry {
   const isOnNewDisk =

@@ -25,7 +25,7 @@ import { restoredReplicas } from "./replica-evidence.ts";
 export const DISK_PROBLEMS = ["failed", "missing", "emptied"] as const;
 export type DiskProblem = (typeof DISK_PROBLEMS)[number];
 
-/** Null for a replica without a problem. */
+/** What is wrong with the disk of a broker's replica, or null. */
 export function diskProblemOf(
   view: MetadataView,
   partition: PartitionState,
@@ -41,10 +41,7 @@ export function diskProblemOf(
 export interface Candidate {
   readonly brokerId: number;
   readonly isActive: boolean;
-  /**
-   * The partition gets this leader without an operator, once the broker and the directory are
-   * available.
-   */
+  /** This replica will be elected automatically once its broker and directory are available. */
   readonly isAwaited: boolean;
   /** See `leftIsrEpoch`. */
   readonly leftIsrEpoch: number;
@@ -74,8 +71,8 @@ export function leaderCandidates(
 }
 
 /**
- * The emptied replicas of the first partition that awaits a survivor. Without running brokers
- * nothing is awaited. A long search ends early without a result, and the next one gets further.
+ * Finds the first partition that is offline because of emptied replicas, and returns them. Returns
+ * none if all brokers are fenced. A long search also gives up early, and gets further next time.
  */
 export function firstBlockingReplicas(view: MetadataView): { brokerId: number }[] {
   if (view.markedCounts().offlinePartitions === 0 || !electsSurvivors(view.node)) return [];

@@ -1,7 +1,7 @@
 /**
- * Refuses invalid and impossible goals, and finds the risks of the others. It reads only the
- * partitions that the goal has to change, and costs much less than a plan, so the start of an
- * operation does not hold up other changes for long.
+ * Refuses a goal that is invalid or impossible, and otherwise finds its risks. Both the planner and
+ * the start of an operation call it. Other changes wait during that start, so this reads only the
+ * partitions that must change, and is much cheaper than a plan.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
@@ -28,8 +28,8 @@ import { Role } from "./replica-table.ts";
 import { RiskCheck } from "./risks.ts";
 
 /**
- * A refusal because of one partition. Its message lacks the topic, which the caller may not be
- * allowed to see.
+ * A refusal that one partition has caused. The message does not name the topic, which the caller
+ * may not be allowed to see. `namingPartition` adds it.
  */
 export class PartitionRefusal extends Refusal {
   readonly at: PartitionPosition & { readonly topic: string };
@@ -40,10 +40,7 @@ export class PartitionRefusal extends Refusal {
   }
 }
 
-/**
- * Adds the partition to the message of a refusal, if it has one whose topic the caller may
- * describe.
- */
+/** Adds the partition's name to a `PartitionRefusal`, if the caller may describe its topic. */
 export function namingPartition(
   refusal: Refusal,
   mayDescribe: (topic: string) => boolean,
@@ -63,16 +60,16 @@ export function* checkGoal(
   options: PlanOptions = {},
 ): Steps<Risk[] | Refusal> {
   const rules = new GoalRules(view, goal, options);
-  // An unregistered broker disappears from the metadata when the operation has moved its last
-  // replica.
+  // Check the brokers only at the start. Once the operation has emptied an unregistered broker, the
+  // metadata no longer mentions it, and the check would fail.
   const isRunning = options.destinationIds !== undefined;
   const refusal =
     (isRunning ? null : yield* checkBrokers(view, rules)) ??
     (goal.kind === "replication-factor" ? factorRefusal(view, goal) : null);
   if (refusal !== null) return refusal;
   if (goal.kind !== "rebalance") return yield* checkPartitions(view, rules);
-  // A rebalance skips the partitions that it would interrupt, and each of its moves keeps or
-  // improves the spread over the racks.
+  // A rebalance has no risks for single partitions. It skips those whose producers it would
+  // interrupt, and never makes the spread over racks worse.
   if (rules.receiverIds.length > 0) return mixedRacks(rules);
   const reasons = unusedBrokerReasons(view, rules) || "Start the brokers first.";
   return new Refusal(ErrorCode.INVALID_REQUEST, `No broker can take replicas. ${reasons}`);
@@ -136,8 +133,9 @@ function factorRefusal(
 }
 
 /**
- * The racks come first in every plan, so the racks of a partition do not depend on the search,
- * which chooses among their brokers.
+ * Checks that each affected partition has enough brokers, and finds the risks. This needs no plan:
+ * racks are the planner's first priority, so we can predict the spread over racks without knowing
+ * which brokers it will pick.
  */
 function* checkPartitions(view: MetadataView, rules: GoalRules): Steps<Risk[] | Refusal> {
   const check = new RiskCheck(view, rules.leavingIds);
@@ -160,7 +158,7 @@ function* checkPartitions(view: MetadataView, rules: GoalRules): Steps<Risk[] | 
     const kept = from.filter((_, i) => roles[i] === Role.STAYS);
     const to = check.racks.spread(kept, candidates, size);
     if (to.length < size && size >= from.length) return shortage(view, rules, at, to.length);
-    // The other partitions are blocked. The executor checks their moves when they can start.
+    // Skip a partition that is blocked now. The executor checks its move when it can start.
     if (partition.leader !== NO_LEADER && to.length === size)
       check.add({ topicId, partitionIndex, from, to });
     hasCopies ||= size >= from.length && kept.length < size;
@@ -173,7 +171,7 @@ function* checkPartitions(view: MetadataView, rules: GoalRules): Steps<Risk[] | 
   );
 }
 
-/** Yields each partition once. */
+/** Yields each partition that the goal may have to change, once. */
 function* affectedPartitions(view: MetadataView, rules: GoalRules): Iterable<PartitionAt | Pause> {
   const { goal } = rules;
   const firstLeaving = ({ partition }: PartitionAt) =>

@@ -1,4 +1,7 @@
-/** States the placement of replicas, and that of preferred leaders, as a `Distribution`. */
+/**
+ * The planner solves two problems with the same search: where the replicas go, and which replica is
+ * the preferred leader. This file presents each of them as a `Distribution`.
+ */
 
 import type { Distribution } from "./distribution.ts";
 import type { Layout } from "./layout.ts";
@@ -21,7 +24,7 @@ export function replicaDistribution({
       const size = table.sizes.get(partition);
       const fixed = select(before, (_, i) => table.role(partition, i) === Role.STAYS);
       const free = select(before, (_, i) => table.role(partition, i) === Role.MAY_LEAVE);
-      // A lower replication factor copies nothing.
+      // When the replication factor is lowered, only existing replicas are candidates.
       if (size < before.length) return { size, fixed, free, candidates: free };
       // A broker that has restarted without its failed directory is a destination, but cannot
       // replace its own replica.
@@ -45,8 +48,8 @@ export function replicaDistribution({
 }
 
 /**
- * Requires the final replicas. A preferred leader can change only if the goal allows its replica to
- * leave.
+ * The choice of preferred leaders, to be solved after the replicas are final. A preferred leader
+ * can change only if the goal would allow its replica to move.
  */
 export function leaderDistribution(layout: Layout): Distribution {
   const { table, racks, destinations, leaders } = layout;
@@ -55,7 +58,7 @@ export function leaderDistribution(layout: Layout): Distribution {
     return leader === NO_BROKER ? [] : [leader];
   };
   return {
-    // Racks do not restrict leaders.
+    // Racks do not matter for leaders, so put all brokers in the same rack.
     racks: racks.map(() => 0),
     destinations,
     totals: leaders.after,

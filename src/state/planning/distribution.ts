@@ -1,8 +1,12 @@
 /**
- * The problem that the planner solves twice, for replicas and then for preferred leaders: each
- * partition chooses some brokers. In order of priority, a solution spreads each partition over
- * racks, evens out each topic, evens out the totals, and has few new choices. Brokers, racks and
- * partitions are numbered from 0.
+ * The abstract problem that the planner solves, first for replicas and then for preferred leaders:
+ * each partition "chooses" some brokers. In order of priority, a good solution:
+ * 1. spreads each partition over the racks;
+ * 2. spreads each topic evenly over the brokers;
+ * 3. gives the brokers equal totals;
+ * 4. changes few choices.
+ *
+ * Brokers, racks and partitions are numbered from 0 here. These numbers are not their IDs.
  */
 
 /** What one partition may choose. */
@@ -30,9 +34,9 @@ export interface Distribution {
   readonly totals: Counts;
   topics(): Iterable<TopicRange>;
   choiceOf(partition: number): Choice;
-  /** At first these are the brokers before the plan, which need not satisfy the choice. */
+  /** The current choice. It starts as the brokers before the plan, which may violate the goal. */
   chosenBy(partition: number): readonly number[];
-  /** Also updates `totals`. */
+  /** Replaces a partition's choice, and updates `totals`. */
   choose(partition: number, brokers: readonly number[]): void;
 }
 

@@ -1,4 +1,7 @@
-/** Converts the computation of the planner into steps of the work budget. */
+/**
+ * Makes the planner yield in time. The core cannot read a clock, so the planner adds up estimated
+ * durations, and yields once for each step's worth of work.
+ */
 
 import type { Steps } from "../../base/steps.ts";
 

@@ -1,7 +1,10 @@
 /**
- * Turns the result of the local search into the optimum, which can need chains of moves. Each
- * choice is a unit of flow along partition -> rack of the partition -> broker of the topic ->
- * broker -> sink. A cost that rises with the flow evens out each layer.
+ * Improves the result of the local search. Some improvements need a chain of moves, such as one
+ * from broker 11 to 12 and another from 12 to 13, which single moves cannot find.
+ *
+ * We solve this as a minimum-cost flow. Each choice is one unit of flow along the path partition ->
+ * (partition, rack) -> (topic, broker) -> broker -> sink. Each further unit on an edge costs more
+ * than the last, so the cheapest flow is the most even one.
  */
 
 import { Prng } from "../../base/prng.ts";
@@ -10,9 +13,9 @@ import { type Choice, Counts, type Distribution, type TopicRange } from "./distr
 import { Cost, type Effort } from "./effort.ts";
 import { type FlowEdge, FlowNetwork, type FlowNode } from "./flow-network.ts";
 
-/** The candidates of all partitions in one network, which then takes about 3 MB. */
+/** The most candidates in one network, summed over its partitions. That takes about 3 MB. */
 const NETWORK_CANDIDATES = 12_000;
-/** Limits the time for a larger problem, which is improved in parts. */
+/** A larger problem is split into several networks. This limits their number, and so the time. */
 const MAX_NETWORKS = 16;
 const MAX_ROUNDS = 4;
 
@@ -28,9 +31,11 @@ interface Piece {
 const Weight = { RACK: 2 ** 44, TOPIC: 2 ** 28, TOTAL: 2 ** 8, COPY: 1 } as const;
 
 /**
- * Finds the optimum if the problem fits into one network. A larger problem is improved in random
- * groups of topics, and a very large one not at all. Other groups could find further moves, so they
- * only improve a plan that has moves anyway. Returns whether it has searched.
+ * Finds the optimum if the problem fits in one network. A larger problem is improved in random
+ * groups of topics, and a very large one is skipped. Returns whether it has searched.
+ *
+ * Another grouping could always find more moves, so we use groups only if the plan already
+ * `hasMoves`.
  */
 export function* searchExactly(
   problem: Distribution,
@@ -54,8 +59,8 @@ export function* searchExactly(
 }
 
 /**
- * The pieces of a divided topic each begin a group, because a network must have a single layer for
- * each topic.
+ * Packs the pieces into groups that each fit in one network. A network can contain a topic only
+ * once, so each piece of a split topic starts a new group.
  */
 function grouped(pieces: readonly Piece[]): Piece[][] {
   const groups: Piece[][] = [];
@@ -108,7 +113,7 @@ function isOpen({ size, fixed }: Choice): boolean {
   return fixed.length < size;
 }
 
-/** The pieces with partitions that can change; none if there are too many. */
+/** Splits the topics that can change into pieces. Returns none if the problem is too large. */
 function* openPieces(problem: Distribution, maxCandidates: number, effort: Effort): Steps<Piece[]> {
   const pieces: Piece[] = [];
   let total = 0;
@@ -148,7 +153,7 @@ function layer(network: FlowNetwork, next: Layer, flows: Counts, slope: number):
   };
 }
 
-/** Returns the edge of each candidate, or null if it is fixed. */
+/** Adds a partition to the network. Returns an edge for each candidate, or null for a fixed one. */
 function addPartition(
   network: FlowNetwork,
   problem: Distribution,

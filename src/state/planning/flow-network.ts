@@ -1,6 +1,7 @@
 /**
- * A flow with convex costs, which becomes a minimum-cost flow by cancelling cycles of negative cost
- * (Klein, 1967). Such a cycle appears among the parent edges of the Bellman-Ford algorithm.
+ * Solves the minimum-cost flow problem for `exact-search.ts`. It starts from a valid flow, and
+ * keeps sending one unit around a cycle of negative cost until there is none (Klein, 1967). It
+ * finds those cycles by running Bellman-Ford, and following the parent edges.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -42,8 +43,7 @@ export class FlowNetwork {
   }
 
   /**
-   * Keeps the difference between inflow and outflow at each node. A step inspects the whole
-   * network.
+   * Reroutes the flow until its cost is minimal. Each node's inflow minus outflow stays the same.
    */
   *minimizeCost(effort: Effort): Steps<void> {
     while (this.#relax()) {

@@ -38,7 +38,10 @@ function isUrgent(view: MetadataView, goal: Goal): boolean {
   });
 }
 
-/** A broker in maintenance is expected back, unlike a fenced one, which may be dead. */
+/**
+ * Whether only maintenance stands in the way of using a broker. Such a broker is expected back,
+ * whereas an ordinary fenced broker may be dead.
+ */
 function isOnlyInMaintenance(view: MetadataView, broker: BrokerState): boolean {
   return (
     isInMaintenance(broker) &&
@@ -49,7 +52,7 @@ function isOnlyInMaintenance(view: MetadataView, broker: BrokerState): boolean {
 
 export class GoalRules {
   readonly goal: Goal;
-  /** The brokers of a decommission. */
+  /** The brokers that the goal decommissions. */
   readonly leavingIds: SeededSet<number>;
   /** The brokers whose counts the plan evens out, by id. */
   readonly destinations: readonly BrokerState[];
@@ -90,7 +93,7 @@ export class GoalRules {
       : finalReplicas(partition).length;
   }
 
-  /** In the order of `finalReplicas`. */
+  /** Whether each replica must stay, may leave or must leave, in the order of `finalReplicas`. */
   rolesOf(partition: PartitionState): Role[] {
     const ids = finalReplicas(partition);
     const isShrinking = this.sizeOf(partition) < ids.length;
@@ -109,8 +112,8 @@ export class GoalRules {
    */
   mustLeave(partition: PartitionState, brokerId: number): boolean {
     if (this.goal.kind !== "repair") return this.leavingIds.has(brokerId);
-    // `checkGoal` finds the replicas to repair by their ISRs, and the search relies on that check
-    // for enough brokers.
+    // Leave a partition with a complete ISR alone. `checkGoal` does not look at those, and the
+    // search relies on it to have checked that there are enough brokers.
     const isComplete = !isUnderReplicated(partition) && !isReassigning(partition);
     if (isComplete && partition.leader !== NO_LEADER) return false;
     const problem = diskProblemOf(this.#view, partition, brokerId);

@@ -1,6 +1,6 @@
 /**
- * Reads the brokers and replicas of a cluster into the compact form of the planner, and marks what
- * a goal may change.
+ * Loads the cluster's brokers and replicas into the planner's compact form, and marks what the goal
+ * may change. Brokers and racks get consecutive numbers, so that they can index arrays.
  */
 
 import { present } from "../../base/assert.ts";
@@ -25,7 +25,7 @@ import { type BlockedPartition, MAX_LISTED_PARTITIONS, type NamedPartition } fro
 import { finalReplicas, RackRule } from "./rack-spread.ts";
 import { NO_BROKER, ReplicaTable, Role } from "./replica-table.ts";
 
-/** Decoding a partition from its page, which the store counts only in part. */
+/** The cost of decoding a partition, beyond what the store has already charged. */
 const DECODING_NS = 2000;
 
 const TOO_LARGE = new Refusal(
@@ -40,14 +40,14 @@ export class Layout {
   readonly racks: number[] = [];
   readonly destinations: readonly number[];
   /**
-   * The destinations that may get new replicas. It is the same array unless the scope names
-   * brokers.
+   * The destinations that may get new replicas: `destinations` itself, unless the scope limits
+   * them.
    */
   readonly receivers: readonly number[];
-  /** These also count the topics outside the goal, which are not in the table. */
+  /** The counts for each broker. They include topics outside the goal, which `table` does not. */
   readonly replicas = { before: new Counts(), after: new Counts() };
   readonly leaders = { before: new Counts(), after: new Counts() };
-  /** Takes broker ids. */
+  /** Unlike the rest of the layout, this works with broker IDs rather than numbers. */
   readonly rackRule: RackRule;
   rackViolations = 0;
   readonly blocked: BlockedPartition[] = [];
@@ -59,7 +59,9 @@ export class Layout {
   readonly #view: MetadataView;
   readonly #minIsr: MinIsr;
   readonly #numbers = new Map<number, number>();
-  /** An unregistered broker has a rack of its own, under its id. */
+  /**
+   * The number of each rack. An unregistered broker counts as a rack of its own, keyed by its ID.
+   */
   readonly #rackNumbers = new SeededMap<string | number | null, number>();
 
   constructor(view: MetadataView, rules: GoalRules) {

@@ -1,7 +1,11 @@
 /**
- * Solves a `Distribution` by single moves. Each move strictly improves the solution, so the search
- * ends, and a search from its result finds no move. The order of the moves keeps their cost low: a
- * broker should not give away what it later has to get back.
+ * Solves a `Distribution` by moving one replica at a time. `run` first makes the changes that the
+ * goal requires and evens out each topic. It then evens out the brokers' totals, and finally makes
+ * any move that still helps.
+ *
+ * That order saves copies, because a broker rarely gives away something that it later has to get
+ * back. Each optional move strictly improves the solution, so the search ends, and planning again
+ * from its result finds nothing to do.
  */
 
 import { present } from "../../base/assert.ts";
@@ -20,27 +24,26 @@ const NO_COPIES: CopyRule = { canGive: () => false, canTake: () => false };
 const ALL_COPIES: CopyRule = { canGive: () => true, canTake: () => true };
 
 /**
- * A move that only saves a copy passes a surplus to another broker, which can allow the next such
- * move. Without a limit, a large plan takes dozens of passes over all partitions for a few moves
- * each.
+ * Moves that merely save a copy are made only in this many passes. Each can enable another, so a
+ * large plan would otherwise take dozens of passes over all partitions, for a few moves each.
  */
 const MAX_SAVING_PASSES = 2;
 
-/** The lowest priority for which a move is made. */
+/** What a move has to improve: this priority, or a higher one. */
 type Purpose = "racks" | "topic" | "totals";
 
 export class LocalSearch {
   readonly #problem: Distribution;
   readonly #effort: Effort;
-  /** By broker, for the current topic. */
+  /** How many of the current topic's replicas each broker has. */
   readonly #inTopic = new Counts();
-  /** By rack, for the current partition. */
+  /** How many of the current partition's replicas each rack has. */
   readonly #inRack = new Counts();
   /** The sum of the totals of the destinations in each rack. */
   readonly #rackTotals = new Counts();
   /** The destinations of each rack. */
   readonly #rackMembers: number[][] = [];
-  /** Saves most comparisons between two moves. Null after a count has changed. */
+  /** Caches the emptiest destination in each rack. Reset to null whenever a count changes. */
   #emptiestOfRacks: number[] | null = null;
   /** The seed is constant, so equal metadata gives equal plans. */
   readonly #prng = Prng.fromNumber(0);
@@ -57,7 +60,7 @@ export class LocalSearch {
     }
   }
 
-  /** Returns whether it has made a move. */
+  /** Runs the whole search, and returns whether it has moved anything. */
   *run(): Steps<boolean> {
     for (const topic of this.#problem.topics()) {
       yield* this.#count(topic);
@@ -129,7 +132,9 @@ export class LocalSearch {
     }
   }
 
-  /** The partitions that each broker with too many could give away. */
+  /**
+   * For each broker with too many of the topic's replicas, the partitions that it could give away.
+   */
   *#offers(topic: TopicRange): Steps<Map<number, number[]>> {
     const offers = new Map<number, number[]>();
     const least = this.#least(this.#inTopic);
@@ -142,8 +147,8 @@ export class LocalSearch {
         else partitions.push(partition);
       }
     });
-    // Otherwise all brokers would give away the same partitions, and new brokers would replicate
-    // only each other.
+    // Without a shuffle, all brokers would give away the same partitions, and the new brokers would
+    // share partitions only with each other.
     for (const partitions of offers.values()) {
       this.#prng.shuffle(partitions);
       this.#effort.add(partitions.length * Cost.EDGE);
@@ -153,8 +158,9 @@ export class LocalSearch {
   }
 
   /**
-   * Admits more donors in each pass. Unequal racks end at different levels, so the mean of the
-   * cluster is not enough.
+   * Evens out the brokers' totals, in passes with increasingly loose rules for who may give and
+   * take. Racks of different sizes end up at different levels, so we compare each broker with its
+   * rack's mean as well as the cluster's.
    */
   *#levelTotals(): Steps<void> {
     const { totals, destinations } = this.#problem;
@@ -239,8 +245,8 @@ export class LocalSearch {
   }
 
   /**
-   * Positive if the move improves the first priority that it affects. A count improves if it is at
-   * least 2 higher at the source.
+   * Positive if the move improves the highest priority that it affects. A move evens out two counts
+   * only if the source has at least 2 more than the destination.
    */
   #gain(from: number, to: number, free: readonly number[], purpose: Purpose): number {
     const { totals } = this.#problem;

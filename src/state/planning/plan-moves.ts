@@ -17,9 +17,9 @@ import type { Goal, Plan, PlanOptions } from "./plan.ts";
 import { summarize } from "./plan-summary.ts";
 
 /**
- * Equal arguments give equal plans. The view must remain readable until the last step, which is
- * seconds later in a large cluster. Error codes: those of `checkGoal`, and POLICY_VIOLATION beyond
- * `SIZE.planBytes`.
+ * Plans the moves for a goal. The same arguments always give the same plan. The view must stay
+ * readable until the last step, which can be seconds later in a large cluster. Error codes: those
+ * of `checkGoal`, and POLICY_VIOLATION if the plan would exceed `SIZE.planBytes`.
  */
 export function* planMoves(
   view: MetadataView,

@@ -1,6 +1,6 @@
 /**
- * Compares the replicas before and after the search: the moves, their copies with a lower bound,
- * and the warnings.
+ * Turns the result of the search into a `Plan`, by comparing the replicas before and after. It also
+ * counts the copies, and computes a lower bound for the copies that any equally even plan needs.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -45,7 +45,7 @@ export function* summarize(
     brokers: brokerCounts(view, layout),
     destinationIds: idsOf(layout.destinations, brokerIds),
     copies,
-    // The other goals copy only the replicas that they require.
+    // Only a rebalance has a choice. Other goals copy exactly the replicas that they must.
     copiesLowerBound: layout.rules.goal.kind === "rebalance" ? lowerBound : copies,
     rackViolationsBefore: layout.rackViolations,
     rackViolationsAfter: summary.rackViolations,
@@ -100,8 +100,8 @@ function* addTopic(
 }
 
 /**
- * The fewest additions that turn some counts into any permutation of others: the largest becomes
- * the largest, and so on.
+ * The fewest additions that turn the counts `before` into the counts `after`, in any order. We pair
+ * the largest with the largest, and so on.
  */
 function growth(before: Counts, after: Counts): number {
   const former = before.descending();
@@ -116,7 +116,9 @@ function countByRack(brokers: readonly number[], racks: readonly number[]): Coun
   return counts;
 }
 
-/** A function of its own, so that the closure does not keep the view alive. */
+/**
+ * Builds `Plan.moveAt`. It is a separate function so that the closure does not keep the view alive.
+ */
 function moveDecoder(
   table: ReplicaTable,
   brokerIds: readonly number[],

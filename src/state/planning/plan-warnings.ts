@@ -13,7 +13,7 @@ import { canReceiveReplicas } from "./rack-spread.ts";
 export interface Findings {
   /** Partitions that violate the rack rule after the plan. */
   rackViolations: number;
-  /** Topics with copies that use tiered storage. */
+  /** How many topics with tiered storage have replicas to copy. */
   tieredTopics: number;
 }
 

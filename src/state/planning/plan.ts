@@ -50,7 +50,7 @@ export interface Move {
   readonly to: readonly number[];
 }
 
-/** Leaders are preferred leaders. */
+/** A broker's replicas and preferred leaderships, before and after the plan. */
 export interface BrokerCounts {
   readonly brokerId: number;
   readonly rack: string | null;
@@ -89,11 +89,11 @@ export interface Risk {
   readonly message: string;
   /** 0 for `mixed-racks`, which concerns the brokers. */
   readonly partitionCount: number;
-  /** The first `MAX_LISTED_PARTITIONS`. */
+  /** The affected partitions, up to `MAX_LISTED_PARTITIONS`. */
   readonly partitions: readonly NamedPartition[];
 }
 
-/** Does not refer to the view from which it was computed. */
+/** The planner's result. It holds no reference to the view, so it can be kept for long. */
 export interface Plan {
   readonly moveCount: number;
   /** Decodes one move. Indexes run from 0 to `moveCount - 1`, by topic name and partition index. */
@@ -104,21 +104,19 @@ export interface Plan {
   readonly destinationIds: readonly number[];
   /** The replicas that the moves add to partitions. */
   readonly copies: number;
-  /**
-   * No plan reaches the goal with equally even counts and fewer copies. The optimum can be higher.
-   */
+  /** Any plan with equally even counts needs at least this many copies, and possibly more. */
   readonly copiesLowerBound: number;
-  /** Numbers of partitions, see `rack-spread.ts`. */
+  /** How many partitions are badly spread over the racks (see `RackRule.isViolation`). */
   readonly rackViolationsBefore: number;
   readonly rackViolationsAfter: number;
   readonly blockedCount: number;
-  /** The first `MAX_LISTED_PARTITIONS`. */
+  /** The blocked partitions, up to `MAX_LISTED_PARTITIONS`. */
   readonly blocked: readonly BlockedPartition[];
   /**
    * The partitions that a rebalance leaves alone, because a copy would make them refuse producers.
    */
   readonly skippedCount: number;
-  /** The first `MAX_LISTED_PARTITIONS`. */
+  /** The skipped partitions, up to `MAX_LISTED_PARTITIONS`. */
   readonly skipped: readonly NamedPartition[];
   readonly risks: readonly Risk[];
   /**

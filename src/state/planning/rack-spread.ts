@@ -31,9 +31,10 @@ export function finalReplicas({ replicas, removingReplicas }: PartitionState): r
 }
 
 /**
- * Judges the racks of replicas against all brokers that can get replicas sooner or later, so the
- * restart or the maintenance of a broker changes no result. Brokers without a rack share one, as in
- * the placement of new partitions. Unregistered brokers are in no rack.
+ * Judges how well a partition is spread over the racks. It considers all brokers that can get
+ * replicas sooner or later, so a restart or maintenance does not change the verdict. Brokers
+ * without a rack count as one rack, as when placing new partitions. Unregistered brokers are in no
+ * rack.
  */
 export class RackRule {
   readonly #racksById = new Map<number, string | null>();
@@ -53,8 +54,7 @@ export class RackRule {
   }
 
   /**
-   * Whether one rack has at least two replicas more than another rack, in which a further broker
-   * could take one.
+   * Whether some rack has at least two more replicas than another rack that could still take one.
    */
   isViolation(replicas: readonly number[]): boolean {
     const racks = this.#racksOf(replicas);
@@ -68,8 +68,8 @@ export class RackRule {
   }
 
   /**
-   * Whether a change needlessly loses a rack, or adds to the fullest rack. Additional replicas may
-   * do the latter without a violation.
+   * Whether a change uses fewer racks than it could have kept, or makes the fullest rack fuller. If
+   * it raises the replication factor, a fuller rack counts only if the result is a violation.
    */
   isWorse(from: readonly number[], to: readonly number[]): boolean {
     const before = this.#racksOf(from);

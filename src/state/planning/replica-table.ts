@@ -1,6 +1,7 @@
 /**
- * The replicas of partitions before and after a plan: 7 bytes for each partition, 5 for each
- * replica and 20 for each topic.
+ * Stores every partition's replicas before and after a plan. To fit a large cluster in memory, it
+ * uses typed arrays: 7 bytes per partition, 5 per replica and 20 per topic. Partitions are numbered
+ * consecutively across all topics, and each replica occupies one "slot".
  */
 
 import { type Uuid, uuidFromBytes, uuidToBytes } from "../../base/uuid.ts";
@@ -11,14 +12,14 @@ import type { TopicRange } from "./distribution.ts";
 export const Role = { STAYS: 0, MAY_LEAVE: 1, LEAVES: 2 } as const;
 export type Role = (typeof Role)[keyof typeof Role];
 
-/** An empty slot. The numbers of brokers are smaller. */
+/** Marks an empty slot. Every real broker number is smaller. */
 export const NO_BROKER = 0xffff;
 
 const UUID_BYTES = 16;
 
 export class ReplicaTable {
   readonly #topicIds = new Column(Uint8Array);
-  /** The partition after the last one of each topic. */
+  /** By topic: where its partitions end (exclusive). */
   readonly #topicEnds = new Column(Uint32Array);
 
   /** By partition: the replication factor after the plan. */
@@ -26,8 +27,8 @@ export class ReplicaTable {
   /** By partition: the preferred leader after the plan. */
   readonly leaders = new Column(Uint16Array);
   /**
-   * The slot after the last one of each partition. A partition has slots for the larger of its two
-   * replication factors.
+   * By partition: where its slots end (exclusive). It has enough slots for the larger of its old
+   * and new replication factors.
    */
   readonly #slotEnds = new Column(Uint32Array);
 
@@ -90,7 +91,7 @@ export class ReplicaTable {
     return this.#roles.get(startOf(this.#slotEnds, partition) + position) as Role;
   }
 
-  /** In no particular order. */
+  /** The partition's brokers after the plan, in no particular order. */
   after(partition: number): number[] {
     return this.#brokersIn(this.#after, partition);
   }
@@ -106,7 +107,8 @@ export class ReplicaTable {
     const start = startOf(this.#slotEnds, partition);
     let end = this.#slotEnds.get(partition);
     while (end > start && column.get(end - 1) === NO_BROKER) end -= 1;
-    // An array that grows reserves 17 elements, and a large plan creates millions of these lists.
+    // Allocate the exact size. `push` would reserve 17 elements, and a large plan creates millions
+    // of these arrays.
     const brokers = new Array<number>(end - start);
     for (let slot = start; slot < end; slot++) brokers[slot - start] = column.get(slot);
     return brokers;

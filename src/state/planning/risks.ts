@@ -1,4 +1,7 @@
-/** The harm that moves can do. An operation needs the operator's acceptance of each risk. */
+/**
+ * Finds the harm that moves could do: interrupting producers, or spreading a partition worse over
+ * the racks. An operation starts only if the operator has accepted each of its risks.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { listed } from "../../base/name-list.ts";
@@ -35,8 +38,9 @@ export class RiskCheck {
   }
 
   /**
-   * Brokers cap min.insync.replicas at the number of replicas, and count a replica that is still
-   * being copied.
+   * The risks of one move. Brokers cap min.insync.replicas at the number of replicas, including any
+   * that is still being copied. If a partition has fewer replicas than that config, a move thus
+   * raises its minimum, and producers are refused until the copy is done.
    */
   risksOf({ topicId, from, to }: Move): MoveRisk[] {
     const risks: MoveRisk[] = [];

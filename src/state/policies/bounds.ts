@@ -1,16 +1,13 @@
 /**
- * Compares values with the bounds of a policy. A problem is the part of a sentence that names the
- * value and the bound.
+ * Compares values with a policy's bounds. A failed check returns a "problem": a clause for the
+ * error message, such as "partitions=200 is above the maximum of 100".
  */
 
 import type { PolicyBound, TopicPolicy } from "../model/topic-policy.ts";
 
 const RETENTION = /^(local\.)?retention\./;
 
-/**
- * The value of a number for comparisons: a negative retention is unlimited, and so is the highest
- * one.
- */
+/** Parses a value for comparison. For a retention, a negative or maximal value means unlimited. */
 export function magnitude(name: string, text: string): number {
   const value = Number(text);
   return (value < 0 || value >= 2 ** 63) && RETENTION.test(name) ? Infinity : value;
@@ -32,15 +29,16 @@ export function boundOf({ bounds }: TopicPolicy, name: string): PolicyBound | un
   return bounds.find((bound) => bound.name === name);
 }
 
-/** A value for a message. */
+/** Formats a value for a message. */
 export function valueText(name: string, text: string): string {
   if (text === "") return "empty";
   return magnitude(name, text) === Infinity ? `${text} (unlimited)` : text;
 }
 
 /**
- * Null if the value is within the bound, or no further outside than before, so that an old topic
- * can be repaired in steps. `before` is null for a new topic.
+ * Checks a value against a bound, and returns the problem or null. A value that is no further out
+ * of range than before is accepted, so that an old topic can be fixed in steps. `before` is null
+ * for a new topic.
  */
 export function boundProblem(
   bound: PolicyBound,
@@ -65,7 +63,7 @@ export function boundProblem(
     : null;
 }
 
-/** The same for one of `SIZE_BOUNDS`, which the policy need not have. */
+/** Like `boundProblem`, for one of `SIZE_BOUNDS`. Returns null if the policy has no such bound. */
 export function sizeProblem(
   policy: TopicPolicy,
   name: string,

@@ -1,7 +1,8 @@
 /**
- * The values of topic configs as brokers use them (KIP-226), and what policies say about their
- * changes. `effective-config.ts` has the values as this controller sees them, which omit the
- * configs of single brokers.
+ * Works out which value of a topic config each broker really uses (KIP-226), so that policies can
+ * check it. The value comes from the topic, the broker's dynamic configs, the cluster-wide defaults
+ * or the broker's properties file, in that order. `effective-config.ts` gives only this
+ * controller's view, which leaves out the configs of individual brokers.
  */
 
 import { present } from "../../base/assert.ts";
@@ -51,7 +52,7 @@ export function changedDefaults(before: Configs, after: Configs): string[] {
   );
 }
 
-/** A form in which equal values have equal texts. Error code: INVALID_CONFIG. */
+/** Normalizes a value, so that equal values have the same text. Error code: INVALID_CONFIG. */
 export function canonicalValue(config: TopicConfig, text: string): string | Refusal {
   const { name, type } = config;
   // Brokers accept any negative retention.
@@ -63,8 +64,8 @@ export function canonicalValue(config: TopicConfig, text: string): string | Refu
 }
 
 /**
- * The value on a broker that applies its dynamic configs. Null if its file decides, which no
- * controller can see.
+ * The value that the dynamic configs give. Null if it comes from the broker's properties file,
+ * which no controller can see.
  */
 export function dynamicValue(name: string, { topic, broker, cluster }: Layers): string | null {
   const config = present(TOPIC_CONFIGS_BY_NAME.get(name), "A policy names known configs");
@@ -109,8 +110,9 @@ export class ConfigValues {
   }
 
   /**
-   * The layers on a broker without defaults of its own, and on each broker with some. A replica can
-   * move to any of them.
+   * Every combination of layers that could apply to a topic, since a replica can move to any
+   * broker: one for the brokers without defaults of their own, and one for each broker that has
+   * some.
    */
   *findingLayers(topic: Configs): Steps<Layers[]> {
     if (this.#brokerNames === null) {
@@ -126,7 +128,10 @@ export class ConfigValues {
     return [NO_CONFIGS, ...own].map((broker) => ({ topic, broker, cluster }));
   }
 
-  /** Whether a stored config can make a broker drop its dynamic defaults. */
+  /**
+   * Whether some stored config might make a broker ignore its dynamic defaults (see
+   * `configs/broker-validation.ts`).
+   */
   *doubtingDefaults(): Steps<boolean> {
     if (this.#mayDropDefaults !== null) return this.#mayDropDefaults;
     this.#mayDropDefaults = false;
@@ -154,7 +159,10 @@ export class ConfigValues {
     return `an empty cleanup.policy deletes nothing, and ${problem}`;
   }
 
-  /** Null for the retention of a topic that is only compacted, where it has no effect. */
+  /**
+   * The value to check against a bound. Null for the retention of a topic that is only compacted,
+   * where retention has no effect.
+   */
   #effectiveValue(name: string, layers: Layers): string | null {
     if (name.startsWith("retention.")) {
       const cleanup = this.#assumedValue("cleanup.policy", layers);
@@ -165,8 +173,8 @@ export class ConfigValues {
   }
 
   /**
-   * Assumes that the files of the brokers agree with the properties of this controller, as the
-   * response to CreateTopics does.
+   * The value of a config, assuming that the brokers' properties files agree with this
+   * controller's. The CreateTopics response assumes the same.
    */
   #assumedValue(name: string, layers: Layers): string {
     const config = present(TOPIC_CONFIGS_BY_NAME.get(name), "A policy names known configs");

@@ -1,5 +1,6 @@
 /**
- * The requests of an operator: set and delete a policy, protect a topic, and exempt it for an hour.
+ * Decides an operator's requests to set or delete a topic policy, to protect a topic from deletion,
+ * or to exempt it from that protection for an hour (docs/operating/policies.md).
  */
 
 import * as v from "valibot";
@@ -59,7 +60,7 @@ export const POLICY_CHANGE = v.variant("what", [
 export type PolicyChange = v.InferOutput<typeof POLICY_CHANGE>;
 
 interface PolicyContext {
-  /** The time of the quorum. */
+  /** The current time by the quorum's clock. */
   readonly timeMs: number;
   /** The start of a sentence that names the Apache voters; null without any. */
   readonly mixedQuorum: string | null;
@@ -84,16 +85,17 @@ interface WrittenConfig {
 type PolicyDecision = Decision<PolicyResult | Refusal>;
 
 /**
- * Each change can be repeated; `unprotect` then begins a new hour. Error codes: INVALID_REQUEST,
- * UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION (mixed quorum, or too many policies or exemptions).
+ * Every change is safe to retry, although `unprotect` then restarts its hour. Error codes:
+ * INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION (mixed quorum, or too many policies
+ * or exemptions).
  */
 export function* decidePolicyChange(
   change: PolicyChange,
   view: MetadataView,
   { timeMs, mixedQuorum }: PolicyContext,
 ): Steps<PolicyDecision> {
-  // Policies from before a quorum became mixed still bind its Quorate leaders, so they can be
-  // lifted.
+  // In a mixed quorum, a Quorate leader still enforces older policies, so `delete` and `unprotect`
+  // remain allowed.
   if (mixedQuorum !== null && (change.what === "set" || change.what === "protect")) {
     const message = `${mixedQuorum}, which ignore policies. ${POLICY_ADVICE}`;
     return refused(ErrorCode.POLICY_VIOLATION, message);
@@ -113,8 +115,8 @@ export function* decidePolicyChange(
 }
 
 /**
- * A topic that the policy begins to protect loses its exemption, which was meant for the earlier
- * policies.
+ * Adds or replaces a policy. If it newly protects a topic, that topic loses its exemption, which
+ * was granted with only the earlier policies in mind.
  */
 function* decideSet(
   requested: TopicPolicy,
@@ -140,8 +142,8 @@ function* decideSet(
 }
 
 /**
- * The topic gets a policy of its own, also if another one protects it: that one may be deleted for
- * other reasons.
+ * Protects a topic, and copies its inherited retention settings onto it. The topic gets its own
+ * policy even if another already protects it, because that policy may be deleted later.
  */
 function* decideProtect(
   topic: TopicState,
@@ -191,8 +193,8 @@ function* decideProtect(
 }
 
 /**
- * Also removes the exemptions that have expired or whose topic is deleted, so that no periodic task
- * has to.
+ * Exempts a topic for an hour. Also removes the exemptions that have expired or whose topic is
+ * gone, which saves a periodic task.
  */
 function* decideUnprotect(
   topic: TopicState,

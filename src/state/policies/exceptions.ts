@@ -12,9 +12,9 @@ import { type Selection, selects } from "./policy-set.ts";
 const NAME_PREFIXES = "name_prefixes";
 
 /**
- * The policies that select a topic, each without the bounds that a more specific one has too.
- * Deletion protection and totals always stay. A policy that only warns is a trial, so it takes no
- * bound from a blocking one.
+ * The policies that select a topic, each without the bounds that a more specific policy overrides.
+ * Deletion protection and totals cannot be overridden. A policy that only warns is a trial, so it
+ * never overrides a blocking policy.
  */
 export function* applyingPolicies(
   policies: readonly TopicPolicy[],

@@ -1,6 +1,6 @@
 /**
- * Finds the topics that violate policies already, for example because they are older, and the gaps
- * in their protection.
+ * Finds existing topics that violate a policy, for example because they are older than it. Also
+ * finds protected topics that inherit their retention, and so could still lose messages.
  */
 
 import { countSteps, isPause, type Steps } from "../../base/steps.ts";
@@ -21,12 +21,12 @@ export interface InheritingTopic {
   readonly configs: readonly InheritedConfig[];
 }
 
-/** The result for some topics. */
+/** The result for one range of topics. */
 export interface ViolationsPart {
-  /** The first ones. */
+  /** The first violations, up to `MAX_REPORTED_VIOLATIONS`. */
   readonly violations: Violation[];
   violationCount: number;
-  /** The first ones. */
+  /** The first topics that inherit their retention, up to the same limit. */
   readonly inheriting: InheritingTopic[];
   inheritingCount: number;
   /** The share of these topics in the totals, in the order of the policies. */
@@ -108,7 +108,7 @@ function* notingInherited(values: ConfigValues, topic: string, part: ViolationsP
 interface Examination {
   /** The policies to check. */
   readonly policies: readonly TopicPolicy[];
-  /** All policies of the cluster, which can make exceptions from those. */
+  /** All of the cluster's policies, because any of them may override a bound that we check. */
   readonly all: readonly TopicPolicy[];
   readonly topic: TopicState;
   readonly part: ViolationsPart;
@@ -138,7 +138,7 @@ function* findingProblems(
   return problems;
 }
 
-/** The violations of a policy by its totals over all topics. */
+/** Checks a policy's caps on the total number of topics and partitions. */
 export function totalViolations(policy: TopicPolicy, { topics, partitions }: Total): Violation[] {
   return [
     sizeProblem(policy, "max_topics", null, topics),

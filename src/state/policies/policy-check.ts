@@ -1,4 +1,9 @@
-/** Applies the policies to the changes of one request, and collects the violations for the log. */
+/**
+ * Checks one request against the topic policies (docs/operating/policies.md). `PolicyEnforcer`
+ * creates a `PolicyCheck` for the request, and the decision calls it for each topic or config that
+ * it would change. A blocking policy refuses that change, while a warning policy lets it through.
+ * Both kinds of violation are collected for the log.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
@@ -39,11 +44,13 @@ export interface Violation {
 }
 
 interface CheckContext {
-  /** Must be settled for this request. */
+  /** `TopicTotals.settling` must already have run for this request. */
   readonly totals: TopicTotals;
   /** The time of the quorum, by which exemptions expire. */
   readonly timeMs: number;
-  /** Whether a message must not name a topic that the request does not name. */
+  /**
+   * Whether the caller may not see a topic. Changing a default can affect topics it never named.
+   */
   isHidden(name: string): boolean;
 }
 
@@ -51,7 +58,8 @@ interface Finding {
   readonly topic: string;
   readonly problem: string;
   /**
-   * An exemption of the topic lifts a protection, and an exception a bound. Neither lifts a total.
+   * The kind of rule, which determines the remedy. An exemption lifts a protection, and a more
+   * specific policy overrides a bound. Neither helps with a total.
    */
   readonly rule: "protection" | "bound" | "total";
   readonly isHidden?: boolean;
@@ -61,23 +69,25 @@ interface Finding {
 type Transition = readonly [before: Layers | null, after: Layers];
 
 const MAX_LISTED_VIOLATIONS = 100;
-/** Messages are cut, and a long list of allowed values must not displace the remedy. */
+/**
+ * Long messages are truncated, so keep a long list of allowed values from pushing out the remedy.
+ */
 const MAX_PROBLEM_LENGTH = 300;
 /**
- * If a change of other defaults than the cleanup policy affects neither of these topics, it affects
- * none.
+ * The configs of two imaginary topics that inherit as much as possible. If a new default harms
+ * neither, we need not scan the real topics. That shortcut does not hold for cleanup.policy.
  */
 const MOST_EXPOSED: readonly Configs[] = [NO_CONFIGS, new Map([["cleanup.policy", "delete"]])];
 
 export class PolicyCheck implements PolicyGuard {
-  /** The first ones of the request. */
+  /** The request's first violations, up to `MAX_LISTED_VIOLATIONS`. */
   readonly violations: Violation[] = [];
   readonly counts = { block: 0, warn: 0 };
   readonly #view: MetadataView;
   readonly #set: PolicySet;
   readonly #context: CheckContext;
   readonly #configs: ConfigValues;
-  /** The partitions of a topic mostly have the same change, which counts once. */
+  /** Caches `checkingFactor`, so that the same change to many partitions counts only once. */
   readonly #factorResults = new SeededMap<string, Refusal | null>();
 
   constructor(view: MetadataView, set: PolicySet, context: CheckContext) {
@@ -187,8 +197,8 @@ export class PolicyCheck implements PolicyGuard {
   }
 
   /**
-   * Finds the first topic of each policy that a change of the defaults of one broker, or of all,
-   * affects.
+   * Checks a change to the topic defaults of one broker, or of all brokers if `broker` is empty.
+   * For each policy, it looks for the first topic that would violate it.
    */
   *#checkingDefaults(broker: string, before: Configs, after: Configs): Steps<Refusal | null> {
     const all = yield* this.#configs.findingLayers(NO_CONFIGS);
@@ -248,7 +258,7 @@ export class PolicyCheck implements PolicyGuard {
     return null;
   }
 
-  /** For the partitions of a topic, and for the totals. `before` is null for a new topic. */
+  /** Checks a topic's partition count and the policy's totals. `before` is null for a new topic. */
   *#checkingSize(
     policy: TopicPolicy,
     topic: string,
@@ -277,8 +287,8 @@ export class PolicyCheck implements PolicyGuard {
   }
 
   /**
-   * The first blocking policy with a finding refuses. Only a change that none of them refuses gets
-   * warnings.
+   * Runs `find` for each policy, and refuses at the first blocking policy that is violated. Warning
+   * policies are checked only if none blocks.
    */
   *#judging(
     policies: readonly TopicPolicy[],

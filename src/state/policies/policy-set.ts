@@ -13,7 +13,7 @@ import type { TopicPolicy } from "../model/topic-policy.ts";
 import { inheritedNames } from "./retention.ts";
 
 export interface PolicySet {
-  /** In name order. */
+  /** Sorted by name. */
   readonly policies: readonly TopicPolicy[];
   /** The expiration of each exemption in ms, by topic id. It may have passed. */
   readonly exemptions: ReadonlyMap<Uuid, number>;
@@ -26,7 +26,7 @@ const POLICIES: ViewCache<{ set: PolicySet | null }> = {
   create: () => ({ set: null }),
 };
 
-/** Reads the rows only after one of them has changed. */
+/** Returns all policies and exemptions. They are cached until one of them changes. */
 export function* readingPolicies(view: MetadataView): Steps<PolicySet> {
   const cached = view.cached(POLICIES);
   if (cached.set !== null) return cached.set;
@@ -41,7 +41,7 @@ export function* readingPolicies(view: MetadataView): Steps<PolicySet> {
   return cached.set;
 }
 
-/** True if the view is known to have no policy, without a read. */
+/** True if the cache shows that there are no policies. Never reads the table. */
 export function lacksPolicies(view: MetadataView): boolean {
   return view.cached(POLICIES).set?.policies.length === 0;
 }
@@ -84,7 +84,7 @@ export interface TopicProtection {
   readonly inheritedConfigs: readonly string[];
 }
 
-/** `timeMs` is the time of the quorum. */
+/** Describes a topic's deletion protection at `timeMs`, by the quorum's clock. */
 export function protectionOf(
   view: MetadataView,
   { policies, exemptions }: PolicySet,

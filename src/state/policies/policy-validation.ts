@@ -9,16 +9,16 @@ import { boundOf, boundProblem, rangeOf } from "./bounds.ts";
 import { canonicalValue, TOPIC_CONFIGS_BY_NAME } from "./config-values.ts";
 import { type Selection, selects } from "./policy-set.ts";
 
-/** Leaves room for a prefix before the longest name of a topic. */
+/** Long enough for "protect-" followed by the longest topic name. */
 export const MAX_POLICY_NAME_LENGTH = 260;
-/** All policies are kept in memory. */
+/** The size of a policy as JSON is limited because all policies are kept in memory. */
 const MAX_POLICY_LENGTH = 4000;
 /** The pairs of name prefixes that one step compares. */
 const PAIRS_PER_STEP = 200;
 
 /**
- * Returns the policy with its values in their canonical form. `others` are the further policies.
- * Error code: INVALID_REQUEST.
+ * Validates a policy, by itself and against the cluster's `others`. Returns it with normalized
+ * values. Error code: INVALID_REQUEST.
  */
 export function* validatingPolicy(
   requested: TopicPolicy,
@@ -39,10 +39,11 @@ export function* validatingPolicy(
   const policy = { ...requested, bounds };
   const own = contradiction(policy, policy);
   if (own !== null) return invalid(own);
-  // A warning cannot prevent anything, and may announce the policy that replaces a blocking one.
+  // Only blocking policies can conflict. A warning prevents nothing, and may be a trial of the
+  // policy that will replace a blocking one.
   for (const other of policy.action === "block" ? others : []) {
     yield;
-    // Of two different selections, the more specific one decides.
+    // Policies with different patterns cannot conflict, because the more specific one wins.
     const isSame = other.patternType === policy.patternType && other.pattern === policy.pattern;
     if (other.action !== "block" || !isSame) continue;
     yield* countSteps((policy.namePrefixes.length * other.namePrefixes.length) / PAIRS_PER_STEP);
@@ -70,7 +71,7 @@ function problemOfForm(policy: TopicPolicy): string | null {
   return hasRule ? null : "it has no rule. Add deletion protection, a bound or a name prefix";
 }
 
-/** Returns a problem for an invalid bound. */
+/** Returns the bound with normalized values, or a string that says why it is invalid. */
 function canonicalBound(bound: PolicyBound): PolicyBound | string {
   const { name, min, max, allowed } = bound;
   const isRange = min !== null || max !== null;

@@ -1,7 +1,10 @@
 /**
- * The configs that decide how long a protected topic keeps its messages. Only those of the topic
- * itself are reliable: a broker can drop its dynamic defaults (`broker-validation.ts`), and then
- * uses its file, which no controller can see.
+ * A shorter retention destroys messages just as a deletion does, so deletion protection also covers
+ * the configs that decide how long they are kept.
+ *
+ * Only the topic's own configs are reliable. A broker can drop its dynamic defaults
+ * (`broker-validation.ts`), and then falls back on its properties file, which no controller can
+ * see.
  */
 
 import type { Steps } from "../../base/steps.ts";
@@ -22,18 +25,18 @@ export interface InheritedConfig {
   readonly value: string | null;
 }
 
-/** The retention counts unless the topic's own cleanup policy excludes deletion. */
+/** The retention configs that matter: none if the topic's own cleanup policy never deletes. */
 function retentionNames(topic: Configs): string[] {
   const mayDelete = topic.get(CLEANUP)?.includes("delete") ?? true;
   return mayDelete ? ["retention.ms", "retention.bytes"] : [];
 }
 
-/** The configs that can discard messages of a topic, and that are not among its own ones. */
+/** The configs that can discard a topic's messages, and that the topic does not set itself. */
 export function inheritedNames(topic: Configs): string[] {
   return [CLEANUP, ...retentionNames(topic)].filter((name) => !topic.has(name));
 }
 
-/** The same with the values that can be written on the topic without discarding a message. */
+/** Like `inheritedNames`, with the value that can safely be set on the topic, if we know one. */
 export function* findingInherited(values: ConfigValues, topic: Configs): Steps<InheritedConfig[]> {
   const names = inheritedNames(topic);
   if (names.length === 0) return [];
@@ -47,8 +50,8 @@ export function* findingInherited(values: ConfigValues, topic: Configs): Steps<I
       yield;
     }
     const [value = null] = onBrokers;
-    // A broker that has dropped a limited default can have older messages, which that value on the
-    // topic would delete.
+    // If a broker may be ignoring the default, it could hold older messages. Setting a limited
+    // value on the topic would then delete them.
     const isKnown = onBrokers.size === 1 && (value === "-1" || !mayBeDropped);
     inherited.push({ name, value: isKnown ? value : null });
   }
@@ -56,8 +59,8 @@ export function* findingInherited(values: ConfigValues, topic: Configs): Steps<I
 }
 
 /**
- * Why a change can discard messages, or null. An unknown value counts as the safest one before, and
- * as the worst one after.
+ * Says why a change could discard messages, or returns null. To be safe, we assume that an unknown
+ * old value kept everything, and that an unknown new value keeps nothing.
  */
 export function discardProblem(before: Layers, after: Layers): string | null {
   const values = (name: string) => [dynamicValue(name, before), dynamicValue(name, after)] as const;

@@ -1,7 +1,9 @@
 /**
- * The numbers of topics and partitions that policies with a total select, in the memory of the
- * active controller. The first request that needs a total counts it, and later requests only read
- * the topics that the previous one has changed.
+ * Counts the topics and partitions under each policy that caps their total. The counts are in the
+ * active controller's memory, and the first request that needs one has to scan the topics.
+ *
+ * After that, decisions report their changes with `assume`. A decision's records may never be
+ * appended, so `settling` checks those topics against the state before the next decision.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -19,10 +21,7 @@ export interface Total {
 
 interface Count extends Total {
   readonly selection: Selection;
-  /**
-   * The count covers the names up to this one. If a request reaches its limit of work, the next one
-   * continues here.
-   */
+  /** The last topic counted so far. An interrupted count continues from here. */
   lastName: string;
 }
 
@@ -32,14 +31,14 @@ export function hasTotal({ bounds }: TopicPolicy): boolean {
 
 export class TopicTotals {
   readonly #counts = new Map<string, Count>();
-  /**
-   * The numbers of partitions with which topics are counted since a decision, whose records may not
-   * have been appended.
-   */
+  /** The partition counts that `assume` has recorded, and `settling` has yet to confirm. */
   readonly #assumed = new SeededMap<string, number>();
   #policies: readonly TopicPolicy[] = [];
 
-  /** To be called before each decision that is given these totals. */
+  /**
+   * Corrects the previous decision's assumptions. Call it before each decision that uses the
+   * totals.
+   */
   *settling(view: MetadataView, policies: readonly TopicPolicy[]): Steps<void> {
     if (policies !== this.#policies) {
       this.#policies = policies;
@@ -54,8 +53,8 @@ export class TopicTotals {
   }
 
   /**
-   * The totals of a policy must be counted before `assume` is called for one of its topics in the
-   * same decision.
+   * Returns a policy's totals, counting them first if necessary. A decision must call this before
+   * it calls `assume` for one of the policy's topics.
    */
   *counting(view: MetadataView, selection: Selection): Steps<Readonly<Total>> {
     const key = keyOf(selection);
@@ -74,7 +73,7 @@ export class TopicTotals {
     return count;
   }
 
-  /** Counts a change of the number of partitions, which is 0 for a topic that does not exist. */
+  /** Records a change to a topic's partition count. Use 0 for a topic that does not exist. */
   assume(name: string, before: number, after: number): void {
     if (this.#counts.size === 0 || isInternal(name)) return;
     this.#adjust(name, before, after);

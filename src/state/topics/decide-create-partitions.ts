@@ -149,7 +149,7 @@ function* grow(
   if (topic === null) return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   const refusal = countRefusal(topic, requested);
   if (refusal !== null) return refusal;
-  // Kafka uses the first partition in the order of its hash table.
+  // Kafka takes the replication factor from whichever partition comes first in its hash table.
   const first = yield* firstPartition(topic.partitionCount);
   const replicationFactor = view.partition(topic.topicId, first)?.replicas.length ?? 0;
   const brokerCount = view.brokers().length;

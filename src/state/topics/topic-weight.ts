@@ -1,7 +1,7 @@
 /**
- * Estimates the cost of applying the records of a topic. Their size does not show it: one small
- * record deletes a topic with all its partitions. The unit is the deletion of one partition. A
- * large change is divided into batches by these weights.
+ * Estimates how much work it takes to apply a topic's records, so that a large request can be split
+ * into batches. Their size is no guide, because one small record deletes a topic with all its
+ * partitions. A weight of 1 is the cost of deleting one partition.
  */
 
 import { PARTITIONS_PER_PAGE } from "../table/rows/partition-page.ts";
@@ -10,16 +10,13 @@ import { PARTITIONS_PER_PAGE } from "../table/rows/partition-page.ts";
 export const MAX_TOPIC_WEIGHT = 200_000;
 
 /**
- * Covers the configs of a topic, and that its rows lie apart from those of the other topics in the
- * request.
+ * The least that changing an existing topic costs. It allows for the topic's configs, and for its
+ * rows lying far from those of the other topics in the request.
  */
 const MIN_EXISTING_TOPIC_WEIGHT = 64;
-/**
- * The entries of so many partitions in the index of one broker weigh as much as one rewritten
- * partition.
- */
+/** For each broker, we count one index update for every group of this many partitions. */
 const PARTITIONS_PER_GROUP = 128;
-/** For such a group of entries, or a partition that is decoded and encoded again. */
+/** The weight of one such index update, or of decoding a partition and encoding it again. */
 const REWRITE_WEIGHT = 4;
 
 interface TopicShape {
@@ -27,7 +24,7 @@ interface TopicShape {
   readonly replicationFactor: number;
 }
 
-/** The partitions, or their entries in the index by broker if those weigh more. */
+/** A topic's weight: its partition count, or the cost of its index updates if that is higher. */
 export function topicWeight(
   { partitions, replicationFactor }: TopicShape,
   brokerCount: number,
