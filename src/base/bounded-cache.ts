@@ -16,7 +16,7 @@ export function entrySize(key: unknown): number {
 }
 
 /** V8 hashes such a string by its length only, so each lookup would compare all of them. */
-function isUnhashed(key: unknown): boolean {
+export function isUnhashed(key: unknown): boolean {
   return typeof key === "string" && key.length > 16_383;
 }
 

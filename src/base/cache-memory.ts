@@ -9,6 +9,8 @@ export interface MeasuredCache {
   /** The memory of its entries. */
   readonly estimatedBytes: number;
   clear(): void;
+  /** Evicts some entries, and at least one. A host that needs memory prefers this to `clear`. */
+  shrink?(): void;
 }
 
 /** Growth is reported in steps of this size, so most entries and all small caches cost no call. */

@@ -75,14 +75,24 @@ class WeakCache extends WeakRef<MeasuredCache> {
   }
 }
 
-/** Returns an observer of caches that clears the oldest ones while their sum exceeds `maxBytes`. */
+/**
+ * Returns an observer that keeps the sum of all caches within `maxBytes`. The caches take turns to
+ * give up memory, oldest first. A cache that can shrink loses only a part of its entries in a turn.
+ */
 export function cacheLimit(maxBytes: number): (cache: MeasuredCache) => void {
   const limit = new BufferLimit<WeakCache>(maxBytes);
   const references = new WeakMap<MeasuredCache, WeakCache>();
   return (cache) => {
     const reference = references.get(cache) ?? new WeakCache(cache);
     references.set(cache, reference);
-    for (const oldest of limit.update(reference)) oldest.deref()?.clear();
+    const due = [...limit.update(reference)];
+    for (const oldest of due) {
+      const victim = oldest.deref();
+      if (victim?.shrink === undefined) victim?.clear();
+      else victim.shrink();
+      // The limit assumes that the cache is now empty, so count what is left of it again.
+      due.push(...limit.update(oldest));
+    }
   };
 }
 

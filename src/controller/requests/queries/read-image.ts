@@ -120,7 +120,7 @@ function* itemsFrom(
 }
 
 /**
- * The part of the image that a filter selects. `eventFor` selects the same items among the changes.
+ * The part of the image that a filter selects. `effectOn` selects the same items among the changes.
  */
 function sectionsOf(filter: WatchFilter): readonly Section[] {
   if (selectsAll(filter)) return SECTIONS;

@@ -208,7 +208,7 @@ export class WatchReads {
     if (!isLost) yield* part.advance(committed);
     if (isLost || this.#dueMs(read, part) <= committed.nowMs)
       return this.#end(read, this.#replyOf(read, part, committed));
-    const caller = part.hasPassedRights ? this.#authorize(request) : null;
+    const caller = part.hasSeenPermissionChange ? this.#authorize(request) : null;
     if (caller instanceof ApiRefusal) this.#end(read, caller.reply);
     else this.#keep(read);
   }

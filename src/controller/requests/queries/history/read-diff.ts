@@ -10,6 +10,7 @@ import { countSteps, isPause, PAUSE, type Pause } from "../../../../base/steps.t
 import { flag, integer, keyOf, listOf } from "../../../../limits/call-input.ts";
 import { decodeRecord, type MetadataRecord } from "../../../../protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../../../protocol/record-batch.ts";
+import type { MetadataView } from "../../../../state/model/metadata-view.ts";
 import { MAX_PAGE_SIZE, measuring } from "../../../../state/model/text-size.ts";
 import { pageOf } from "../../../../state/table/rows/partition-page.ts";
 import { PAGE } from "../../../call-data/api.ts";
@@ -110,7 +111,7 @@ export const diffReads = {
         if (subject === null || kinds?.includes(subject.kind) === false) continue;
         compared += 1;
         if (isOmitted(subject) || !isLastWrite(subject, lastOffset)) continue;
-        const found = changesOf(subject, views, lastOffset);
+        const found = yield* changesOf(subject, views, lastOffset);
         changes.push(...found);
         yield* countSteps(found.length);
         for (const change of found) size += yield* measuring(change);
@@ -144,17 +145,20 @@ function* placesFrom(
     }
     for (const batch of batches.filter(({ baseOffset }) => baseOffset <= lastOffset)) {
       if (batch.baseOffset !== offset) throw new InvalidPositionError();
-      yield* placesIn(past, batch, offset === start.offset ? start.index : 0);
+      yield* placesIn(past.view(offset - 1), batch, offset === start.offset ? start.index : 0);
       offset = batch.lastOffset + 1;
     }
   }
 }
 
-/** The distinct subjects of a batch, from an index on. */
-export function* placesIn(past: Past, batch: Batch, fromIndex: number): Iterable<Place | Pause> {
+/** The distinct subjects of a batch, from an index on. `before` is the state before the batch. */
+export function* placesIn(
+  before: MetadataView,
+  batch: Batch,
+  fromIndex: number,
+): Iterable<Place | Pause> {
   yield { batch, index: fromIndex, subject: null };
   if (batch.control) return;
-  const before = past.view(batch.baseOffset - 1);
   const seen = new Set<string>();
   for (const record of distinctRecords(batch)) {
     yield PAUSE;

@@ -5,7 +5,7 @@
  */
 
 import * as v from "valibot";
-import type { Steps } from "../../../../base/steps.ts";
+import { complete, type Steps } from "../../../../base/steps.ts";
 import { DEFAULT_UNITS } from "../../../../base/work-budget.ts";
 import { keyOf, natural, shortText } from "../../../../limits/call-input.ts";
 import { type RecordName, recordTypeOf } from "../../../../protocol/metadata-record.ts";
@@ -93,7 +93,7 @@ export const historyReads = {
         const views = { before: past.view(offset - 1), after };
         const subjects = subjectsOf(resource, [views.before, after]);
         const changes = past.measured(() =>
-          subjects.flatMap((one) => changesOf(one, views, offset)),
+          subjects.flatMap((one) => complete(changesOf(one, views, offset))),
         );
         if (changes.length > 0) {
           const batch = past.batch(offset);

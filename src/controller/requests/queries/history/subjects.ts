@@ -3,7 +3,9 @@
  * compare subjects.
  */
 
+import { countSteps, type Steps } from "../../../../base/steps.ts";
 import type { Uuid } from "../../../../base/uuid.ts";
+import { WorkCost } from "../../../../base/work-budget.ts";
 import {
   ConfigResource,
   type ConfigResourceType,
@@ -34,7 +36,13 @@ export interface Subject {
   readonly rows: KeyRange;
   /** Only for partitions. A small page is in a shared row instead of `rows`. */
   readonly page?: PageAt;
-  entries(view: MetadataView): readonly Entry[];
+  /** Reads the items. For partitions, `indexes` can name the only ones to read. */
+  entries(view: MetadataView, indexes?: readonly number[] | null): readonly Entry[];
+}
+
+export interface ComparedViews {
+  readonly before: MetadataReader;
+  readonly after: MetadataReader;
 }
 
 /** The offset at which a subject was last written, as `view` sees it; -1 for never. */
@@ -43,21 +51,26 @@ export function lastWriteOf({ rows, page }: Subject, view: MetadataReader): numb
 }
 
 /** The items of a subject that differ between two states. `offset` is that of the change. */
-export function changesOf(
+export function* changesOf(
   subject: Subject,
-  views: { readonly before: MetadataView; readonly after: MetadataView },
+  views: ComparedViews,
   offset: number,
-): MetadataChange[] {
-  const byId = (view: MetadataView) => new Map(subject.entries(view).map((one) => [one.id, one]));
+): Steps<MetadataChange[]> {
+  // A batch often changes just one of the 32 partitions on a page.
+  const indexes = subject.page && views.before.differingPartitions(subject.page, views.after);
+  const byId = (view: MetadataView) =>
+    new Map(subject.entries(view, indexes).map((one) => [one.id, one]));
   const before = byId(views.before);
   const after = byId(views.after);
-  return [...new Set([...before.keys(), ...after.keys()])]
-    .filter((id) => JSON.stringify(before.get(id)) !== JSON.stringify(after.get(id)))
-    .map((id) => ({
-      offset,
-      before: before.get(id)?.item ?? null,
-      after: after.get(id)?.item ?? null,
-    }));
+  yield* countSteps(Math.floor(WorkCost.PARTITION * (before.size + after.size)));
+  const isChanged = (id: Entry["id"]) =>
+    before.has(id) !== after.has(id) ||
+    JSON.stringify(before.get(id)) !== JSON.stringify(after.get(id));
+  return [...new Set([...before.keys(), ...after.keys()])].filter(isChanged).map((id) => ({
+    offset,
+    before: before.get(id)?.item ?? null,
+    after: after.get(id)?.item ?? null,
+  }));
 }
 
 /** A topic that is created again under the same name is another item. */
@@ -83,10 +96,11 @@ export function partitionsSubject(topicId: Uuid, first: number, count: number): 
     kind: "partition",
     rows: onlyKey(RowKeys.page(topicId, pageOf(first))),
     page: { topicId, page: pageOf(first) },
-    entries(view) {
+    entries(view, indexes) {
       const topic = view.topicById(topicId)?.name ?? "";
       const entries: Entry[] = [];
       for (let index = first; index < first + count; index++) {
+        if (indexes?.includes(index) === false) continue;
         const partition = view.partition(topicId, index);
         if (partition === null) break;
         entries.push({ id: index, item: { kind: "partition", topic, topicId, index, partition } });

@@ -1,34 +1,44 @@
 /**
- * The items of the image that each committed batch changes, for watchers. The changes do not depend
- * on a filter or a caller, so all watchers share them.
+ * Computes which metadata items each committed batch changes, and caches the result for all
+ * watchers (docs/internals/watches.md).
+ *
+ * A record says only what is different, but a watcher receives whole items. So the first
+ * `PartBuilder` to reach a batch compares the metadata before and after it. The result is one page
+ * of changes, or several for a large batch. Pages do not depend on the watcher or its filter.
  */
 
 import { BoundedCache } from "../../../../base/bounded-cache.ts";
-import { SeededMap } from "../../../../base/seeded-keys.ts";
+import { PageCache } from "../../../../base/page-cache.ts";
 import { countSteps, isPause, type Steps } from "../../../../base/steps.ts";
 import { decodeRecord, recordTypeOf } from "../../../../protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../../../protocol/record-batch.ts";
-import { ConfigResource, type MetadataView } from "../../../../state/model/metadata-view.ts";
 import { MAX_PAGE_SIZE, SIZE_PER_STEP, textSize } from "../../../../state/model/text-size.ts";
-import type { ImageItem, MetadataChange } from "../../../call-data/read-result.ts";
 import { isInTransactionAfter } from "../../../engine/metadata/spanning-transactions.ts";
 import { type Past, UnreadableOffsetError } from "../history/past.ts";
 import { placesIn } from "../history/read-diff.ts";
-import { changesOf, configSubject, topicSubject } from "../history/subjects.ts";
-import { itemJson } from "../item-json.ts";
-import { type EncodedChange, topicNameOf, type WatchedChange } from "./watched-change.ts";
+import { changesOf } from "../history/subjects.ts";
+import { ChangePacker, type PackedChanges } from "./packed-changes.ts";
+import { Placement, type TopicBrokersCache, type WatchedChange } from "./watched-change.ts";
 
-const READ_BYTES = 16_384;
-/** About the JSON of an item without its texts. */
+const LOG_READ_BYTES = 16_384;
+
+// These three sizes decide where a page ends, and the positions that clients hold refer to pages.
+/** Roughly the length of an item's JSON, without its names and other strings. */
 const ITEM_SIZE = 400;
-/** A batch or a compared row counts this much towards the size of a page, also without a change. */
+/** What the batch and each compared row add to the size of a page, even if nothing has changed. */
 const EXAMINED_SIZE = 256;
-/** The size of a broker id in a list. */
+/** What each broker of a change adds. */
 const ID_SIZE = 4;
-/** Enough for the pages that all waiting watchers read in turn. */
-const CACHED_SIZE = 2 * MAX_PAGE_SIZE;
-const BYTES_PER_SIZE = 3;
-const RECORDS_OF_RIGHTS: ReadonlySet<string> = new Set([
+
+/** Enough for about 100,000 changed partitions of large topics, or 30,000 of different topics. */
+const CACHED_PAGES_BYTES = 4 * 1024 * 1024;
+/** Enough for the JSON of two full pages and some small ones. */
+const CACHED_JSON_BYTES = 3 * MAX_PAGE_SIZE;
+/** The memory of a cached page, apart from its changes. */
+const PAGE_BYTES = 256;
+const CACHED_BROKER_IDS = 2048;
+
+const PERMISSION_RECORDS: ReadonlySet<string> = new Set([
   "accessControlEntry",
   "removeAccessControlEntry",
   "accessToken",
@@ -37,172 +47,115 @@ const RECORDS_OF_RIGHTS: ReadonlySet<string> = new Set([
 
 /** The changes of one batch of the log, or a part of them. */
 export interface ChangePage {
+  /** Identifies the page in the caches. */
+  readonly key: string;
+  /** The end (exclusive) and the time of the batch. */
   readonly endOffset: number;
   readonly timestampMs: number;
-  readonly changes: readonly EncodedChange[];
-  /** Where the next page of this batch begins; null for its last page. */
+  readonly changes: PackedChanges;
+  /** Where the next page of this batch begins, or null if this is its last page. */
   readonly nextIndex: number | null;
   /**
-   * Whether a metadata transaction (KIP-868) is open after the batch; null if the batch does not
-   * change that.
+   * Whether a metadata transaction (KIP-868) is open after the batch. Null if the batch neither
+   * begins nor ends a transaction.
    */
   readonly isInTransaction: boolean | null;
   /** Whether the batch changes an access token or an ACL. */
-  readonly changesRights: boolean;
-  /** About the characters of its JSON, and more for rows that were compared. */
+  readonly changesPermissions: boolean;
+  /** Roughly the length of the page's JSON, plus an amount for each row that was compared. */
   readonly size: number;
 }
 
 export class ChangePages {
-  /** By base offset and index. A committed batch never changes. */
-  readonly #pages = new BoundedCache<string, ChangePage>(CACHED_SIZE, BYTES_PER_SIZE);
-  /**
-   * The batches that followed the last one in its read of the log. A watcher that is behind needs
-   * them next.
-   */
+  /** A committed batch never changes, so a cached page is never out of date. */
+  readonly #pages = new PageCache<ChangePage>(CACHED_PAGES_BYTES);
+  readonly #json = new PageCache<(string | undefined)[]>(CACHED_JSON_BYTES);
+  readonly #topicBrokers: TopicBrokersCache = new BoundedCache(CACHED_BROKER_IDS);
+  /** The batches left over from the last read of the log. A watcher that is behind needs them next. */
   #following: Batch[] = [];
 
+  /** The result of an earlier call of `page` with these arguments, if it is still cached. */
+  cached(baseOffset: number, index: number): ChangePage | undefined {
+    return this.#pages.get(keyOf(baseOffset, index));
+  }
+
   /**
-   * `index` is 0, or the `nextIndex` of a page. Throws an UnreadableOffsetError unless a retained
-   * batch begins at the offset.
+   * Computes and caches a page of the batch at `baseOffset`. `index` is 0 for the first page, and
+   * otherwise the `nextIndex` of the previous page. Throws an UnreadableOffsetError unless a
+   * retained batch begins at the offset.
    */
   *page(past: Past, baseOffset: number, index: number): Steps<ChangePage> {
-    const key = `${baseOffset} ${index}`;
-    const cached = this.#pages.get(key);
-    if (cached !== undefined) return cached;
     past.requireState(baseOffset - 1);
     if (this.#following[0]?.baseOffset !== baseOffset)
-      this.#following = past.batches(baseOffset, READ_BYTES);
+      this.#following = past.batches(baseOffset, LOG_READ_BYTES);
     const batch = this.#following.shift();
     if (batch === undefined)
       throw new UnreadableOffsetError(`Offset ${baseOffset} is no longer in the log.`);
-    const page = yield* pageOf(past, batch, index);
+    const page: ChangePage = {
+      ...(yield* this.#compare(past, batch, index)),
+      key: keyOf(baseOffset, index),
+      endOffset: batch.lastOffset + 1,
+      timestampMs: batch.timestampMs,
+      isInTransaction: isInTransactionAfter(batch),
+      changesPermissions: !batch.control && readRecords(batch).some(isPermissionRecord),
+    };
     // The state may have been pruned between the steps.
     past.requireState(baseOffset - 1);
-    return this.#pages.set(key, page, page.size);
+    // Later batches have priority, because every watcher is heading for them. Otherwise a watcher
+    // that is just behind the cached pages would evict each of them shortly before it needs it.
+    return this.#pages.add(page.key, page, PAGE_BYTES + page.changes.estimateBytes(), baseOffset);
   }
-}
 
-function* pageOf(past: Past, batch: Batch, fromIndex: number): Steps<ChangePage> {
-  const { baseOffset, lastOffset, timestampMs } = batch;
-  const views = { before: past.view(baseOffset - 1), after: past.view(lastOffset) };
-  const placement = new Placement(views);
-  const changes: EncodedChange[] = [];
-  let size = EXAMINED_SIZE;
-  let nextIndex: number | null = null;
-  for (const place of placesIn(past, batch, fromIndex)) {
-    yield;
-    if (isPause(place) || place.subject === null) continue;
-    if (size >= MAX_PAGE_SIZE) {
-      nextIndex = place.index;
-      break;
-    }
-    size += EXAMINED_SIZE;
-    for (const change of changesOf(place.subject, views, lastOffset)) {
-      for (const watched of yield* placement.annotate(change)) {
-        changes.push({ ...watched, json: JSON.stringify(itemJson(watched.item)) });
-        size += yield* measure(watched);
+  /**
+   * An array in which watchers that receive the same changes of a page share their JSON. The first
+   * watcher to encode a change stores the result at the change's index.
+   */
+  sharedJson({ key, changes, size }: ChangePage): (string | undefined)[] {
+    return this.#json.get(key) ?? this.#json.add(key, new Array(changes.length), size);
+  }
+
+  /** Compares the rows that the batch has written, from `fromIndex` on, until the page is full. */
+  *#compare(past: Past, batch: Batch, fromIndex: number) {
+    const views = { before: past.view(batch.baseOffset - 1), after: past.view(batch.lastOffset) };
+    const placement = new Placement(views, this.#topicBrokers);
+    const packer = new ChangePacker();
+    let size = EXAMINED_SIZE;
+    let nextIndex: number | null = null;
+    for (const place of placesIn(views.before, batch, fromIndex)) {
+      yield;
+      if (isPause(place) || place.subject === null) continue;
+      if (size >= MAX_PAGE_SIZE) {
+        nextIndex = place.index;
+        break;
+      }
+      size += EXAMINED_SIZE;
+      for (const change of yield* changesOf(place.subject, views, batch.lastOffset)) {
+        for (const watched of yield* placement.annotate(change)) {
+          packer.add(watched);
+          size += yield* measure(watched);
+        }
       }
     }
+    views.before.releaseRows();
+    views.after.releaseRows();
+    return { changes: packer.finish(), nextIndex, size };
   }
-  const isInTransaction = isInTransactionAfter(batch);
-  const changesRights = !batch.control && readRecords(batch).some(({ value }) => isOfRights(value));
-  const endOffset = lastOffset + 1;
-  return { endOffset, timestampMs, changes, nextIndex, isInTransaction, changesRights, size };
 }
 
-function isOfRights(record: Uint8Array): boolean {
-  const type = recordTypeOf(record);
+function keyOf(baseOffset: number, index: number): string {
+  return `${baseOffset} ${index}`;
+}
+
+function isPermissionRecord({ value }: { readonly value: Uint8Array }): boolean {
+  const type = recordTypeOf(value);
   // An access token is an extension record, which Kafka sees as a NoOpRecord.
-  return RECORDS_OF_RIGHTS.has(type === "noOp" ? decodeRecord(record).type : type);
+  return PERMISSION_RECORDS.has(type === "noOp" ? decodeRecord(value).type : type);
 }
 
+/** Counts the work of packing a change, and returns what it adds to the size of its page. */
 function* measure({ item, brokers }: WatchedChange): Steps<number> {
   const size =
     textSize(item) + ID_SIZE * (brokers ? brokers.before.length + brokers.after.length : 0);
   yield* countSteps(1 + Math.floor(size / SIZE_PER_STEP));
   return ITEM_SIZE + size;
-}
-
-type Views = { readonly before: MetadataView; readonly after: MetadataView };
-type Brokers = NonNullable<WatchedChange["brokers"]>;
-
-/** Finds the brokers that have replicas of the topics which one batch changes. */
-class Placement {
-  readonly #views: Views;
-  /**
-   * By name. `isRepeated`: the unchanged items of the topic are among the changes, if they have to
-   * be.
-   */
-  readonly #topics = new SeededMap<string, { readonly brokers: Brokers; isRepeated: boolean }>();
-
-  constructor(views: Views) {
-    this.#views = views;
-  }
-
-  /**
-   * The change with its brokers. A watcher of one broker also needs the unchanged items of a topic
-   * that reaches or leaves it.
-   */
-  *annotate({ before, after }: MetadataChange): Steps<WatchedChange[]> {
-    const item = (after ?? before) as ImageItem;
-    const effect = after === null ? "delete" : "put";
-    const name = topicNameOf(item);
-    if (name === null) return [{ item, effect }];
-    if (item.kind !== "partition") {
-      const { brokers } = yield* this.#topic(name);
-      const existing = { before: before ? brokers.before : [], after: after ? brokers.after : [] };
-      return [{ item, effect, brokers: existing }];
-    }
-    const brokers = { before: replicasOf(before), after: replicasOf(after) };
-    const change: WatchedChange = { item, effect, brokers };
-    if (isSameSet(brokers)) return [change];
-    const topic = yield* this.#topic(name);
-    if (topic.isRepeated) return [change];
-    topic.isRepeated = true;
-    if (isSameSet(topic.brokers)) return [change];
-    const repeated = unchangedItems(name, this.#views).map(
-      (one): WatchedChange => ({ item: one, effect: "none", brokers: topic.brokers }),
-    );
-    return [...repeated, change];
-  }
-
-  *#topic(name: string) {
-    const known = this.#topics.get(name);
-    if (known !== undefined) return known;
-    const before = yield* brokersOf(this.#views.before, name);
-    const after = yield* brokersOf(this.#views.after, name);
-    const topic = { brokers: { before, after }, isRepeated: false };
-    this.#topics.set(name, topic);
-    return topic;
-  }
-}
-
-function* brokersOf(view: MetadataView, topicName: string): Steps<number[]> {
-  const topic = view.topicByName(topicName);
-  const brokerIds = new Set<number>();
-  for (const { partition } of topic === null ? [] : view.partitions(topic.topicId)) {
-    for (const brokerId of partition.replicas) brokerIds.add(brokerId);
-    yield;
-  }
-  return [...brokerIds];
-}
-
-/** The topic and those of its configs that are the same in both states. */
-function unchangedItems(topicName: string, { before, after }: Views): ImageItem[] {
-  const subjects = [topicSubject(topicName), configSubject(ConfigResource.TOPIC, topicName, null)];
-  return subjects.flatMap((subject) => {
-    const earlier = new Set(subject.entries(before).map((entry) => JSON.stringify(entry)));
-    const same = subject.entries(after).filter((entry) => earlier.has(JSON.stringify(entry)));
-    return same.map(({ item }) => item);
-  });
-}
-
-function replicasOf(item: ImageItem | null): readonly number[] {
-  return item?.kind === "partition" ? item.partition.replicas : [];
-}
-
-function isSameSet({ before, after }: Brokers): boolean {
-  const earlier = new Set(before);
-  return earlier.size === after.length && after.every((brokerId) => earlier.has(brokerId));
 }

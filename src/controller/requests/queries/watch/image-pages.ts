@@ -3,7 +3,7 @@
  * share its pages.
  */
 
-import { BoundedCache } from "../../../../base/bounded-cache.ts";
+import { PageCache } from "../../../../base/page-cache.ts";
 import { mapSteps, type Steps } from "../../../../base/steps.ts";
 import type { WatchFilter } from "../../../call-data/watch.ts";
 import type { Past } from "../history/past.ts";
@@ -13,7 +13,7 @@ import { imagePage, isCommonPage } from "../read-image.ts";
 /** About 200 KB of partitions. */
 const ITEMS_PER_PAGE = 500;
 /** Readers that start together stay within a few pages of each other. */
-const CACHED_CHARACTERS = 4 * 1024 * 1024;
+const CACHED_BYTES = 4 * 1024 * 1024;
 /** About the memory of an empty page. */
 const PAGE_OVERHEAD = 256;
 /**
@@ -31,7 +31,7 @@ export interface ImagePage {
 
 export class ImagePages {
   /** A committed state never changes, and no page depends on its reader. */
-  readonly #pages = new BoundedCache<string, ImagePage>(CACHED_CHARACTERS, 1);
+  readonly #pages = new PageCache<ImagePage>(CACHED_BYTES);
   #shared: { readonly offset: number; readonly untilMs: number } | null = null;
 
   /**
@@ -65,11 +65,13 @@ export class ImagePages {
     const cached = this.#pages.get(key);
     if (cached !== undefined) return cached;
     past.requireState(offset);
-    const page = yield* imagePage(past.view(offset), { after, limit }, filter);
+    const view = past.view(offset);
+    const page = yield* imagePage(view, { after, limit }, filter);
+    view.releaseRows();
     // The state may have been pruned between the steps.
     past.requireState(offset);
     const items = yield* mapSteps(page.items, (item) => JSON.stringify(itemJson(item)));
     const size = items.reduce((sum, item) => sum + item.length, PAGE_OVERHEAD + key.length);
-    return this.#pages.set(key, { items, next: page.next }, size);
+    return this.#pages.add(key, { items, next: page.next }, size);
   }
 }

@@ -14,15 +14,18 @@ import { FIRST_PAGE } from "../read-image.ts";
 import type { ChangePage, ChangePages } from "./change-pages.ts";
 import type { ImagePages } from "./image-pages.ts";
 import { AFTER_COMMIT, behindText, canCommit, type WatchPosition } from "./watch-position.ts";
-import { eventFor } from "./watched-change.ts";
 
-/**
- * The size of the pages after which `advance` returns. They are then still cached when the next
- * watcher needs them.
- */
+/** `advance` returns once it has computed pages of this total size, to give other reads a turn. */
 const MAX_EXAMINED_SIZE = MAX_PAGE_SIZE / 2;
-/** A step is the work of applying a filter to this many changes. */
-const CHANGES_PER_STEP = 64;
+/**
+ * A cached page counts towards that size with only these amounts. A watcher that is behind thus
+ * covers many pages per read, and catches up with the watchers that compute them.
+ */
+const CACHED_PAGE_SIZE = 256;
+const CACHED_CHANGE_SIZE = 16;
+/** One unit of the work budget applies a filter to this many changes, or unpacks this much JSON. */
+const CHANGES_PER_UNIT = 64;
+const UNPACKED_CHARACTERS_PER_UNIT = 1024;
 
 /** What all watchers of a controller share. */
 export interface WatchSources {
@@ -53,7 +56,7 @@ export class PartBuilder {
    */
   news: "none" | "other-brokers" | "own" = "none";
   /** Whether the last `advance` has passed a change of an access token or an ACL. */
-  hasPassedRights = false;
+  hasSeenPermissionChange = false;
 
   /** Without a position, the part begins an image. It can exceed `maxCharacters` by one item. */
   constructor(
@@ -88,7 +91,7 @@ export class PartBuilder {
    * Adds events, with limited work. Continues with an image if the position is no longer retained.
    */
   *advance(committed: Committed): Steps<void> {
-    this.hasPassedRights = false;
+    this.hasSeenPermissionChange = false;
     if (!this.#needsImage && (yield* this.#addPages(committed.past))) return;
     this.#beginImage(committed);
     // If this fails too, the next read begins another image.
@@ -131,9 +134,12 @@ export class PartBuilder {
         const { imagePage, endOffset, batchIndex } = this.#position;
         if (imagePage !== null) yield* this.#addItems(past, imagePage);
         else {
-          const page = yield* changes.page(past, endOffset, batchIndex);
+          const cached = changes.cached(endOffset, batchIndex);
+          const page = cached ?? (yield* changes.page(past, endOffset, batchIndex));
           this.#addChanges(page);
-          examinedSize += page.size;
+          examinedSize += cached
+            ? CACHED_PAGE_SIZE + CACHED_CHANGE_SIZE * page.changes.length
+            : page.size;
         }
         if (this.#committedEndOffset === null) this.#commit();
         if (budget.isSpent) yield;
@@ -150,23 +156,31 @@ export class PartBuilder {
     const position = this.#position;
     const { images } = this.#sources;
     const { items, next } = yield* images.page(past, position.endOffset - 1, this.#filter, after);
-    if (this.#pass(items, (item) => this.#add(item)))
-      this.#position = { ...position, imagePage: next, passed: 0 };
+    const add = (index: number) => this.#add(items[index] as string);
+    if (!this.#pass(items.length, items.keys(), add)) return;
+    this.#position = { ...position, imagePage: next, passed: 0 };
+    if (next === null || this.#filter.brokerId === null) return;
+    // Each broker has its own pages, and those of a starting fleet do not all fit in the cache. A
+    // page that is split over two parts would be computed twice, so stop if another may not fit.
+    const pageCharacters = items.reduce((sum, item) => sum + item.length, 0);
+    if (this.#freeCharacters < pageCharacters) this.#freeCharacters = 0;
   }
 
   #addChanges(page: ChangePage): void {
     const position = this.#position;
+    const { changes } = page;
     const { brokerId, topics } = this.#filter;
-    const comparisons = page.changes.length * (1 + (topics?.length ?? 0) / 8);
-    this.#sources.budget.spend(WorkCost.READ_BUFFERED_ROW + comparisons / CHANGES_PER_STEP);
-    this.hasPassedRights ||= page.changesRights;
-    const isPassed = this.#pass(page.changes, (change) => {
-      const event = eventFor(this.#filter, change);
-      if (event === null) return;
-      const { item } = change;
-      const isOfOther =
-        brokerId !== null && item.kind === "broker" && item.broker.brokerId !== brokerId;
-      this.#add(event, isOfOther ? "other-brokers" : "own");
+    const candidates = changes.candidates(brokerId);
+    const comparisons = candidates.length * (1 + (topics?.length ?? 0) / 8);
+    this.#sources.budget.spend(WorkCost.READ_BUFFERED_ROW + comparisons / CHANGES_PER_UNIT);
+    this.hasSeenPermissionChange ||= page.changesPermissions;
+    const jsonAt = this.#jsonReader(page);
+    const isPassed = this.#pass(changes.length, candidates, (index) => {
+      const effect = changes.effectOn(this.#filter, index);
+      if (effect === "none") return;
+      const event = effect === "put" ? jsonAt(index) : `{"type":"DELETED","item":${jsonAt(index)}}`;
+      const isAboutOther = brokerId !== null && changes.isAboutOtherBroker(brokerId, index);
+      this.#add(event, isAboutOther ? "other-brokers" : "own");
     });
     if (!isPassed) return;
     this.#position =
@@ -182,19 +196,38 @@ export class PartBuilder {
           };
   }
 
+  /** Returns a function that gives the JSON of the changed item at an index of the page. */
+  #jsonReader(page: ChangePage): (index: number) => string {
+    const { changes, budget } = this.#sources;
+    const unpack = (index: number) => {
+      const json = page.changes.json(index);
+      budget.spend(json.length / UNPACKED_CHARACTERS_PER_UNIT);
+      return json;
+    };
+    // Only the few brokers with a replica receive a partition, so its JSON is not worth keeping.
+    if (this.#filter.brokerId !== null) return unpack;
+    let shared: (string | undefined)[] | undefined;
+    return (index) => {
+      shared ??= changes.sharedJson(page);
+      shared[index] ??= unpack(index);
+      return shared[index];
+    };
+  }
+
   /**
-   * Visits the remaining entries of the current page. Returns false if the part is full before the
-   * last one.
+   * Visits those `indexes` of the current page that the watcher has not passed yet. If the part
+   * fills up before the last of the page's `length` entries, notes the position and returns false.
    */
-  #pass<T>(entries: readonly T[], visit: (entry: T) => void): boolean {
-    let { passed } = this.#position;
-    if (passed > entries.length) throw new InvalidPositionError();
-    for (; passed < entries.length; passed += 1) {
-      if (this.isFull) {
-        this.#position = { ...this.#position, passed };
+  #pass(length: number, indexes: Iterable<number>, visit: (index: number) => void): boolean {
+    const { passed } = this.#position;
+    if (passed > length) throw new InvalidPositionError();
+    for (const index of indexes) {
+      if (index < passed) continue;
+      visit(index);
+      if (this.isFull && index + 1 < length) {
+        this.#position = { ...this.#position, passed: index + 1 };
         return false;
       }
-      visit(entries[passed] as T);
     }
     return true;
   }
