@@ -25,7 +25,7 @@ type Resources = {
 const topic = (name: string | null) => `Topic:${name ?? ""}`;
 const broker = (id: number) => `Broker:${id}`;
 
-/** Has every change: a new one does not compile without an entry. */
+/** The type requires an entry for every audited API, so a new API cannot be forgotten. */
 const RESOURCES: Resources = {
   createTopics: ({ topics }) => topics.map(({ name }) => topic(name)),
   deleteTopics: ({ topics, topicNames }) =>
@@ -54,7 +54,7 @@ const RESOURCES: Resources = {
     [...deletions, ...upsertions].map(({ name }) => `User:${name}`),
   createDelegationToken: ({ ownerPrincipalName: owner }) =>
     owner === null ? [] : [`User:${owner}`],
-  // By id, because the HMAC in the request is a secret.
+  // Log the token's ID, because the HMAC in the request is a secret.
   renewDelegationToken: (_, id) => [`DelegationToken:${id}`],
   expireDelegationToken: (_, id) => [`DelegationToken:${id}`],
   brokerRegistration: ({ brokerId }) => [broker(brokerId)],
@@ -70,8 +70,8 @@ export function isAudited(api: ApiName): api is AuditedApi {
 }
 
 /**
- * For example "Topic:orders". `request` is decoded. It has no delegation token id, so that is
- * passed separately.
+ * Returns names such as "Topic:orders" for a decoded request. Requests identify a delegation token
+ * only by its HMAC, so the caller passes in its ID.
  */
 export function changedResources(
   api: ApiName,

@@ -12,7 +12,7 @@ import type { Request } from "./request.ts";
 import { WaitingLines } from "./waiting-lines.ts";
 
 export class KeyLocks {
-  /** By lock. The first task of a line holds it. */
+  /** One line per principal and key. The first task in a line holds the lock. */
   readonly #lines: WaitingLines;
   readonly #lockOf = new Map<Request, string>();
 

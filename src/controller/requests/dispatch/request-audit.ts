@@ -1,4 +1,4 @@
-/** Writes a line of the audit log with the response to a change. */
+/** Wraps a request's responder, so that responding to a change also writes its audit log entry. */
 
 import { errorName } from "../../../base/error-code.ts";
 import { APIS } from "../../../protocol/apis.ts";

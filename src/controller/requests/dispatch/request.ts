@@ -1,6 +1,6 @@
 /**
- * A request on its way through `RequestDispatcher`, from a Kafka connection, an Envelope, a voter
- * or the gateway.
+ * The interface that `RequestDispatcher` needs from a request, whether it came from a Kafka
+ * connection, an Envelope, a voter or the gateway.
  */
 
 import type { Steps } from "../../../base/steps.ts";
@@ -13,9 +13,9 @@ import type { Caller } from "../authorization/caller.ts";
 export type Scheduling = Pick<Task, "lane" | "isDivisible">;
 
 /**
- * The sender of an HTTP change. It is authenticated in the turn of its request, on the state by
- * which the change is decided, so a token that is revoked while the request waits is refused. A
- * null identity is the gateway itself.
+ * The sender of an HTTP change. We authenticate it only when the request's turn comes, against the
+ * state that decides the change, so a token that was revoked during the wait is refused. A null
+ * identity means the gateway itself.
  */
 export interface HttpSender {
   readonly kind: "http";
@@ -28,7 +28,7 @@ export type Heartbeat = RequestOf<"brokerHeartbeat">;
 /** What is known about a request once it has got its turn and is authenticated. */
 export interface Turn {
   readonly caller: Caller;
-  /** Also writes the audit line, unlike the responder of the request. */
+  /** Use this instead of `Request.responder`, because it also writes the audit log. */
   readonly responder: Responder;
   readonly nowMs: number;
   /** When the request arrived. */
@@ -45,18 +45,17 @@ export interface Request {
   readonly responder: Responder;
   readonly isAudited: boolean;
   /**
-   * True for the requests of brokers and for revocations, which the rate of their principal must
-   * not delay.
+   * True for brokers' requests and token revocations, which the write rate limit must not delay.
    */
   readonly isEssential: boolean;
   readonly heartbeat?: Heartbeat | undefined;
-  /** Only for an HTTP change. The request must call `RequestDispatcher.onResponded`. */
+  /** Only HTTP changes have a key. They must call `RequestDispatcher.onResponded` to release it. */
   readonly idempotencyKey?: string | undefined;
   /** Estimates the memory that the request occupies in the queue. */
   memoryBytes(): number;
   /**
-   * Completes the body for its caller, and returns the steps that fill a cache for the following
-   * methods.
+   * Prepares the request, for example by filling in defaults. May return steps that load data for
+   * the methods below.
    */
   load?(caller: Caller): Steps<void> | undefined;
   /**
@@ -74,8 +73,8 @@ export interface Request {
 }
 
 /**
- * The owner in the queue of an HTTP request that is not authenticated yet: its token, because its
- * principal is unknown.
+ * Who an HTTP request is charged to in the queue. Its principal is not known yet, so we use its
+ * token ID.
  */
 export function ownerOfIdentity(identity: RequestIdentity | null): string {
   return identity?.credentials?.tokenId ?? "";

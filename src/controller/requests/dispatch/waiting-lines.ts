@@ -1,6 +1,5 @@
 /**
- * Lets tasks with the same key take their turns one after the other, although the scheduler would
- * mix them.
+ * Makes tasks that share a key run one after the other, where the scheduler would interleave them.
  */
 
 import { SeededMap } from "../../../base/seeded-keys.ts";
@@ -9,7 +8,7 @@ import type { Task } from "../../engine/scheduling/task-queue.ts";
 
 export class WaitingLines {
   readonly #scheduler: Pick<Scheduler, "enqueue">;
-  /** In the order of their first turns. No line is empty. */
+  /** The tasks for each key, in the order in which they joined. Empty lines are removed. */
   readonly #lines = new SeededMap<string, Task[]>();
 
   constructor(scheduler: Pick<Scheduler, "enqueue">) {
@@ -21,7 +20,7 @@ export class WaitingLines {
   }
 
   /**
-   * Returns whether the task is the first of its line. Otherwise it gets another turn when it is.
+   * Returns true if the task is first in its line. If not, it is queued again when it gets there.
    */
   join(key: string, task: Task): boolean {
     const line = this.#lines.get(key) ?? [];
@@ -30,7 +29,7 @@ export class WaitingLines {
     return line[0] === task;
   }
 
-  /** Removes the first task of a line. */
+  /** Removes the first task from a line, and queues the next. */
   advance(key: string): void {
     const line = this.#lines.get(key) ?? [];
     line.shift();

@@ -1,5 +1,6 @@
 /**
- * The form of an entry of `call-table.ts`: one call of the gateway, with its input and its handler.
+ * Defines how a gateway call is declared: its input, who may serve it, and its handler.
+ * `call-table.ts` lists the calls.
  */
 
 import * as v from "valibot";
@@ -11,7 +12,10 @@ import type { RequestIdentity } from "../../call-data/request-identity.ts";
 import type { ApacheLeader } from "../../migration/following/apache-leader.ts";
 import { hashOfSecret } from "../sasl/plain-server.ts";
 
-/** Only the secret proves the ownership of a token: brokers read its hash in the log. */
+/**
+ * A relayed call must carry the token's secret. The hash would prove nothing, because brokers can
+ * read it in the log.
+ */
 const CREDENTIALS = v.pipe(
   v.object({ tokenId: shortText, secret: shortText }),
   v.transform(({ tokenId, secret }) => ({ tokenId, secretHash: hashOfSecret(secret) })),
@@ -26,15 +30,17 @@ export const SENDER: v.GenericSchema<unknown, RequestIdentity> = v.object({
 /** Null stands for the gateway itself, which has all permissions and gets no audit line. */
 export const SENDER_OR_GATEWAY = v.nullable(SENDER);
 
-/** The sender of a change. It can be null in a local call, but not in one from another machine. */
+/**
+ * The sender of a change. Only a local call may leave it null, never a call from another machine.
+ */
 export const CHANGE_SENDER: v.GenericSchema<unknown, RequestIdentity | null> = SENDER;
 
 /** To be called once, now or in a later event. */
 export type Send<Reply> = (reply: Reply | ApiFailure) => void;
 
 /**
- * `Parts` are the parts of a formatted controller that the call uses, or the node for
- * `servedBy: "node"`.
+ * `Parts` lists the parts of the node that the handler uses. With `servedBy: "node"`, it is
+ * `CalledNode`.
  */
 export interface CallEntry<Fields extends v.ObjectEntries, Parts, Reply> {
   /** The fields of the request besides `kind`. */
@@ -42,23 +48,25 @@ export interface CallEntry<Fields extends v.ObjectEntries, Parts, Reply> {
   /** Checks a relayed request beyond its fields. Returns the request to execute, or throws. */
   checkRelayed?(request: InputOf<Fields>): InputOf<Fields>;
   /**
-   * `node`: any controller, also before it is formatted and while it recovers. `member`: any
-   * formatted controller, also without a leader. `reader`: the active controller, or one that
-   * serves reads in its place. `leader`: only the active controller.
+   * Which controllers can serve the call:
+   * - `node`: any controller, even if it is unformatted or recovering.
+   * - `member`: any open controller, even without a leader.
+   * - `reader`: the active controller, or a controller that serves reads in its place.
+   * - `leader`: only the active controller.
    */
   readonly servedBy: "node" | "member" | "reader" | "leader";
   /** The call can append metadata records, so its outcome is unknown without a reply. */
   readonly isChange?: boolean;
-  /** The reply can have a megabyte. */
+  /** The reply can be as large as a megabyte. */
   readonly hasLargeReply?: true;
-  /** A reply that is no failure shows that the access token of the sender is valid. */
+  /** A successful reply proves that the sender's access token is valid. */
   readonly provesToken?: true;
-  /** The call must work without a majority, so its denial waits for no read barrier. */
+  /** The call must work without a majority, so a denial is sent without a read barrier. */
   readonly allowsStaleDenial?: true;
   /** The reply also has the current faults of the controller. */
   readonly reportsFaults?: true;
   /**
-   * For `leader`: what the sender gets from a follower of an Apache leader, in place of the general
+   * For a `leader` call: what to reply while an Apache controller leads, instead of the usual
    * refusal.
    */
   readonly underApache?: {

@@ -1,6 +1,6 @@
 /**
- * Recognizes the connections of registered brokers, which the failure detector monitors and a limit
- * on connections evicts last.
+ * Recognizes which connections belong to registered brokers. The failure detector watches those
+ * connections, and at the connection limit, other clients are evicted first.
  */
 
 import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
@@ -20,9 +20,9 @@ interface Sender {
 }
 
 /**
- * True when a client with CLUSTER_ACTION sends a request in the name of a registered broker, or
- * forwards one: an Envelope does not name its broker. Only the active controller has connections
- * that brokers depend on.
+ * Whether a client with CLUSTER_ACTION has sent this request in a registered broker's name. Any
+ * Envelope counts too, since it does not name its broker. Always false unless we are the active
+ * controller, the only one whose connections brokers depend on.
  */
 export function isFromBroker(
   { leadership, metadata, callers }: FrameParts,
@@ -42,8 +42,7 @@ export function mayActAsBroker(callers: FrameParts["callers"], client: Connectio
 }
 
 /**
- * Shows a request to the failure detector. A client without CLUSTER_ACTION never counts as a
- * broker.
+ * Tells the failure detector about a broker's fetch or heartbeat. The client needs CLUSTER_ACTION.
  */
 export function observeContact(
   parts: FrameParts,
@@ -64,9 +63,9 @@ export function observeContact(
 }
 
 /**
- * Notices a broker that has the node ID of a voter and will therefore never register: it exits as
- * soon as it learns that this ID leads, or when its fetch in the name of the voter is refused. The
- * active controller finds the other brokers with such an ID among the registered ones.
+ * Notices a broker that was given a voter's node ID, and fails before it can register. It exits as
+ * soon as it learns that its own ID is the leader, or when we refuse its fetch. If such a broker
+ * does register, `BrokerMonitor` finds it.
  */
 export function observeIdConflict(
   { replica, peerMessages, callers, brokerFaults, scheduler }: FrameParts,

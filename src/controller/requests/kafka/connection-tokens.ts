@@ -59,8 +59,9 @@ export class ConnectionTokens {
 }
 
 /**
- * The owner of the access token of a connection, for one request; null without a token. A refusal
- * closes the connection: its message is the reason, its error code is not sent.
+ * Checks a connection's access token for one request, and returns its owner, or null if there is no
+ * token. After a refusal, the caller closes the connection with the message as the reason. The
+ * error code is never sent.
  */
 export function connectionToken(
   parts: TokenParts,
@@ -69,9 +70,9 @@ export function connectionToken(
 ): TokenOwner | Refusal | null {
   if (credentials === null) return null;
   const { metadata, leadership } = parts;
-  // A controller that has lost contact with the quorum misses revocations, so it must not rely on
-  // what it knows. A new connection of the gateway is an exception: the active controller has just
-  // validated its token, even if this one lags.
+  // A controller that has lost contact with the quorum may have missed a revocation. We still
+  // accept a connection that the gateway has just opened, because the leader has validated its
+  // token.
   const contactMs = client.listener === null ? openedMs : undefined;
   const isRecent = leadership.isActive || metadata.isCaughtUp(nowMs, contactMs);
   if (!isRecent) return new Refusal(ErrorCode.SASL_AUTHENTICATION_FAILED, TOKEN_UNVERIFIABLE);
@@ -82,10 +83,10 @@ export function connectionToken(
 }
 
 /**
- * The principal of a valid token, or null. Reads the newest state, committed or not: the secret of
- * a token is not handed out before its record is committed, and revocations take effect sooner.
- * While this controller is behind the offset at which the active controller validated the token,
- * that result counts.
+ * Returns the token's principal, or null if it is invalid. We read the newest state, even if it is
+ * uncommitted. That makes revocations take effect sooner, and is safe because nobody gets a new
+ * secret before its commit. Until we reach the offset at which the leader validated the token, we
+ * rely on the leader's result.
  */
 function validPrincipal(
   { metadata, clock }: TokenParts,

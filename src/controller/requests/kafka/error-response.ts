@@ -22,10 +22,7 @@ type ErrorBodies = {
   readonly [N in ApiName]?: (request: RequestOf<N>, error: ErrorFields, version: number) => object;
 };
 
-/**
- * The APIs that do not just have an error code, or a code and a message, at the top of the
- * response.
- */
+/** The APIs whose error response needs more than a top-level code and message. */
 const ERROR_BODIES: ErrorBodies = {
   fetch: (request, { errorCode }, version) => fetchError(request, errorCode, version),
   createTopics: ({ topics }, error) => ({ topics: topics.map(({ name }) => ({ name, ...error })) }),
@@ -107,8 +104,8 @@ export function errorResponse(
     : isInternal
       ? null
       : message;
-  // The message is repeated for each entry, which would make the response many times larger than
-  // the request.
+  // With many entries, leave out the message. Repeating it for each would make the response far
+  // larger than the request.
   const hasManyEntries = itemCount(request) > MAX_REPEATED_MESSAGES;
   const error = { errorCode, errorMessage: hasManyEntries ? null : errorMessage };
   const errorBody = ERROR_BODIES[api];

@@ -27,8 +27,7 @@ export function readForwardedPrincipal(bytes: Uint8Array | null): ForwardedPrinc
       `The broker's principal.builder.class must serialize principals as DefaultKafkaPrincipalBuilder does: ${principal.message}`,
     );
   }
-  // The limits of each principal stay in memory under its name, and a broker can name any
-  // principal.
+  // We keep each principal's rate limits in memory under its name, and a broker can send any name.
   if (isLongName(principal.type) || isLongName(principal.name))
     return refusal(`The type and the name of a principal can have ${MAX_NAME_BYTES} bytes each.`);
   return principal;

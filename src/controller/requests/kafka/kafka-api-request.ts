@@ -1,6 +1,6 @@
 /**
- * A request of a Kafka API, from any transport. Its API selects the permission, the place in the
- * queue and the handler.
+ * Adapts a Kafka request to `RequestDispatcher`, whichever transport it came from. Its API
+ * determines the required permission, the lane in the queue and the handler.
  */
 
 import { ErrorCode } from "../../../base/error-code.ts";
@@ -92,7 +92,7 @@ export class KafkaApiRequest implements Request {
     const refusal = isRevoked ? TOKEN_REVOKED : authorizationRefusal(api, caller);
     if (refusal === null) return true;
     responder.refuse(refusal.errorCode, refusal.message ?? "", true);
-    // A refusal repeats each item of the request.
+    // The error response repeats every item of the request, so charge for building it.
     budget.spend(Math.min(WorkCost.REFUSED_ITEM * itemCount(this.body), budget.units));
     return false;
   }

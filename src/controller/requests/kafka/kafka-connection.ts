@@ -1,6 +1,7 @@
 /**
- * One Kafka connection: splits the byte stream into requests, and sends the responses in the order
- * of the requests, whichever is ready first (https://kafka.apache.org/protocol#protocol_network).
+ * The state of one Kafka connection. It splits incoming bytes into requests, and reserves a slot
+ * for each response. Responses can be ready in any order, but must be sent in the order of their
+ * requests (https://kafka.apache.org/protocol#protocol_network).
  */
 
 import { allocateBytes } from "../../../base/byte-slab.ts";
@@ -22,9 +23,11 @@ const LOOPBACK = "127.0.0.1";
 export interface ResponseSlot {
   /** The response with its length prefix; null until it is ready. */
   bytes: Uint8Array | null;
-  /** The request stays in memory until then. */
+  /** The size of the request, which stays in memory until the response is ready. */
   readonly requestBytes: number;
-  /** Until then, Raft can drop a waiting fetch by its responder. */
+  /**
+   * Set while the response is pending, so that Raft can cancel a fetch if the connection closes.
+   */
   responder: Responder | null;
 }
 
@@ -54,8 +57,8 @@ export interface ConnectionSource {
 type Listeners = ControllerConfig["listenerSecurity"];
 
 /**
- * The client of a new connection. As in Kafka, a certificate does not name the principal on a
- * listener with SASL.
+ * Identifies the client of a new connection. As in Kafka, a SASL listener ignores the certificate's
+ * principal.
  */
 export function initialClient(source: ConnectionSource, listeners: Listeners): ConnectionClient {
   const { host = LOOPBACK, listener = null, credentials, certificatePrincipal } = source;
@@ -93,16 +96,19 @@ export class KafkaConnection {
   client: ConnectionClient;
   /** The access token with which the client has authenticated, or null. */
   credentials: VerifiedCredentials | null;
-  /** The `ConnectionRank` that the host knows. It never falls. */
+  /** The `ConnectionRank` that we have reported to the host. It only ever rises. */
   rank: number;
   /** Whether the client has sent `identify`, as only a Quorate controller does. */
   isController = false;
-  /** What a controller has named in `identify`: null without a log. 0 for other clients. */
+  /**
+   * The generation that a controller sent in `identify`, or null if it has no log. 0 for other
+   * clients.
+   */
   generation: number | null = 0;
   /** The requests that wait to be decoded. Later ones must not overtake them. */
   readonly undecoded: UndecodedRequest[] = [];
   isClosed = false;
-  /** The longest time without a complete request, up to the last one. */
+  /** The longest gap so far between two complete requests. */
   longestSilenceMs = 0;
   /** When the last request was complete, or the connection was opened. */
   lastRequestMs: number;
@@ -121,8 +127,8 @@ export class KafkaConnection {
   }
 
   /**
-   * The memory of incomplete requests, of those without a response, and of responses that wait for
-   * an earlier one.
+   * The bytes held by incomplete requests, unanswered requests, and responses that cannot be sent
+   * yet.
    */
   get bufferedBytes(): number {
     let sum = this.#splitter.bufferedBytes;
@@ -167,8 +173,8 @@ export class KafkaConnection {
   }
 
   /**
-   * Removes a slot whose response is sent apart from the others. False if an earlier response is
-   * not sent yet.
+   * Removes a slot so that its response can be sent early. Returns false unless it is first in
+   * line.
    */
   removeIfFirst(slot: ResponseSlot): boolean {
     return this.#slots[0] === slot && this.#slots.shift() === slot;

@@ -1,6 +1,9 @@
 /**
- * Decodes requests, unwraps Envelopes (KIP-590) and encodes responses, for Kafka connections and
- * for peers.
+ * Takes a Kafka request from bytes to the dispatcher, and its response back to bytes. `readFrame`
+ * decodes the request, and `handleFrame` identifies the caller and submits it to
+ * `RequestDispatcher`. If a broker has forwarded a client's request in an Envelope (KIP-590), we
+ * unwrap it and run it as that client. Kafka connections and the internal link between controllers
+ * both use this path.
  */
 
 import { MessageTooLargeError } from "../../../base/byte-writer.ts";
@@ -63,13 +66,13 @@ interface FrameContext {
   /** Another controller over the link between controllers, or the client of a Kafka connection. */
   readonly sender: "voter" | ConnectionClient;
   /**
-   * For a request in the name of a voter on a controller listener: whether the client has the
-   * rights of that voter.
+   * Set if a request on a controller listener claims to be from a voter: the result of checking
+   * that.
    */
   readonly voterClaim?: "granted" | Refusal | undefined;
   /** Absent on the link between controllers. */
   readonly connection?: { readonly isClosed: boolean };
-  /** See `Received`. */
+  /** Checks the connection's access token again. Returns false after closing the connection. */
   readonly checkToken?: (() => boolean) | undefined;
   /** Called once, possibly after `handleFrame` has returned. */
   readonly reply: Reply;
@@ -158,8 +161,8 @@ export function handleFrame(
 }
 
 /**
- * The response of a controller that is unformatted or recovers. It serves only ApiVersions, so that
- * peers can connect.
+ * Answers ApiVersions while the node is unformatted or recovering, so that peers can connect.
+ * Returns null for any other request.
  */
 export function responseWithoutMetadata({ api, frame, body }: DecodedRequest): Uint8Array | null {
   if (api !== "apiVersions") return null;
@@ -198,8 +201,8 @@ function directResponder(
 }
 
 /**
- * Replaces a response that is too large by an error. That is small enough: the size of requests is
- * limited.
+ * Encodes a response, or an error if it is too large. The error always fits, because its size
+ * depends only on the request's.
  */
 function encodeAnswer(
   encode: typeof encodeResponse,
@@ -245,14 +248,17 @@ function handleEnvelope(
   const { frame, name: api, sender, request: body } = forwarded;
   const responder = envelopeResponder(forwarded, finish);
   const { version } = frame;
-  // The inner request shares its memory with the Envelope, whose principal can be much larger.
+  // Count the whole Envelope, which the inner request keeps in memory. Its principal can be large.
   const frameBytes = outer.sizeBytes;
   parts.dispatcher.submit(
     new KafkaApiRequest(parts, { api, version, body, frameBytes, sender, responder, checkToken }),
   );
 }
 
-/** An EnvelopeResponse has no message, and the broker's client sees only UNKNOWN_SERVER_ERROR. */
+/**
+ * Logs why we refused an Envelope, since nobody else can tell: the response has no message field,
+ * and the broker's client sees only UNKNOWN_SERVER_ERROR.
+ */
 function logRefusal({ events, scheduler }: FrameParts, broker: Caller, refusal: Refusal): void {
   const fields = {
     host: broker.host,

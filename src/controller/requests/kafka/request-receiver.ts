@@ -1,6 +1,7 @@
 /**
- * Decodes the requests of Kafka connections within the work budget, authenticates their connection,
- * and passes them on.
+ * Receives complete request frames from `NodeConnections`, checks the connection's token, decodes
+ * the request and passes it to `handleFrame`. Normally that happens at once. A large or pipelined
+ * request is queued if the work budget is spent, so that decoding cannot hog the thread.
  */
 
 import { attempt, MalformedError } from "../../../base/malformed-error.ts";
@@ -68,8 +69,8 @@ export class RequestReceiver {
     }
     const { scheduler } = parts;
     const isLarge = frame.length >= LARGE_FRAME_BYTES;
-    // The token of a connection, and the permission to send an Envelope, must reflect every
-    // acknowledged revocation.
+    // If a revocation may be in the log but not yet in the state, wait before checking a token or
+    // the permission to send an Envelope.
     const needsState =
       scheduler.isAdmissionBehind && (connection.credentials !== null || isEnvelope(frame));
     const needsTurn =
@@ -100,7 +101,8 @@ export class RequestReceiver {
     const { budget, scheduler } = parts;
     const { length } = request.frame;
     const decoding = length < LARGE_FRAME_BYTES ? 0 : (WorkCost.REQUEST_KILOBYTE * length) / 1024;
-    // The largest requests are decoded in parts, which count for themselves.
+    // Cap the charge, because the largest requests are decoded in parts that are charged
+    // separately.
     budget.spend(Math.min(decoding, budget.units / 2));
     const api = this.#submit(parts, connection, request);
     const pipelining = request.isPipelined && api !== null ? pipeliningCost(api) : 0;
@@ -149,7 +151,10 @@ export class RequestReceiver {
     return token;
   }
 
-  /** The closed connection tells a voter at once that its request of Raft has failed. */
+  /**
+   * While the node is not open, we answer only ApiVersions, and close the connection on anything
+   * else. A voter then knows at once that its Raft request has failed.
+   */
   #respondWithoutMetadata(connection: KafkaConnection, { frame, slot }: UndecodedRequest): void {
     const { respond, close } = this.#options;
     const isServed = connection.client.listener !== null && frame.length < LARGE_FRAME_BYTES;

@@ -19,7 +19,10 @@ export function isTooLarge(request: object): boolean {
   return exceeds(request);
 }
 
-/** The entries of the arrays of a request, together with the elements of the arrays inside them. */
+/**
+ * Counts the entries in a request's arrays, two levels deep: its topics and their partitions, for
+ * example.
+ */
 export function itemCount(request: object): number {
   let items = 0;
   for (const entries of Object.values(request)) {

@@ -1,6 +1,8 @@
 /**
- * Runs the SASL sessions of Kafka connections: passes requests to them, enforces their limits, and
- * applies their results.
+ * Handles logins on SASL listeners. `NodeConnections` offers each request to `intercepts`, which
+ * passes SASL requests to the connection's `SaslSession`. Until the login succeeds, only
+ * ApiVersions gets through to a handler. A connection is closed if it fails to log in, takes too
+ * long, or sends too much first.
  */
 
 import { networkOf } from "../../../base/ip-address.ts";
@@ -35,8 +37,8 @@ interface SaslConnectionsOptions {
 }
 
 /**
- * For the pending requests before the authentication. So few bytes never cause the eviction of
- * another connection.
+ * The most that a client may buffer before its login. This is too little to get another connection
+ * evicted.
  */
 const MAX_BYTES = UNCOUNTED_BYTES;
 const MAX_REQUESTS = 4;
@@ -44,7 +46,7 @@ const MAX_REQUESTS = 4;
 export class SaslConnections {
   readonly #options: SaslConnectionsOptions;
   readonly #sessions = new Map<KafkaConnection, SaslSession>();
-  /** What closes a connection that is authenticating, or has failed to. */
+  /** Timers that close a connection: the login timeout, or the delay after a failed login. */
   readonly #timers = new Map<KafkaConnection, { atMs: number; run(nowMs: number): void }>();
   /** No timer is due earlier. */
   #nextTimerMs = Number.POSITIVE_INFINITY;
@@ -169,8 +171,8 @@ export class SaslConnections {
   }
 
   /**
-   * Closes the connections that have used an outdated credential while this controller could not
-   * know that.
+   * Rechecks the logins that we accepted while our metadata may have been outdated. Once we have
+   * caught up, closes the connections whose credential has been changed or removed.
    */
   #confirm(nowMs: number): void {
     const parts = this.#options.parts();

@@ -16,7 +16,7 @@ import { SASL_HANDLERS } from "./handlers/sasl-handlers.ts";
 import { TOPIC_HANDLERS } from "./handlers/topic-handlers.ts";
 import { VOTER_HANDLERS } from "./handlers/voter-handlers.ts";
 
-/** One line for each API, from its name to the definition of its handler. */
+/** Spelled out one by one, so that you can jump from an API's name to its handler. */
 const HANDLERS: Handlers = {
   fetch: QUORUM_HANDLERS.fetch,
   vote: QUORUM_HANDLERS.vote,

@@ -1,7 +1,8 @@
 /**
- * The connections that act as voters on a controller listener: checks their rights for each
- * request, and serves ControllerCall. That needs no metadata, so it also works while the controller
- * recovers.
+ * Guards Raft on a controller listener, which voters share with brokers and other clients. `check`
+ * examines each Kafka request, and lets it speak for a voter only if the connection has that
+ * voter's rights and belongs to our generation. `serve` answers ControllerCall, Quorate's own API
+ * between controllers, and works even while the node is recovering.
  */
 
 import { ErrorCode } from "../../../base/error-code.ts";
@@ -29,7 +30,7 @@ import type { KafkaConnection } from "./kafka-connection.ts";
 import type { DecodedRequest } from "./kafka-requests.ts";
 import { claimedVoterId, isVoterId } from "./voter-impersonation.ts";
 
-/** What the node contributes. */
+/** What this file needs from the node. `NodePeers` implements it. */
 export interface CallHandlers {
   identity(): Omit<ControllerIdentity, "refusal">;
   /** See `migration/restore/generation.ts`. */
@@ -37,9 +38,9 @@ export interface CallHandlers {
   /** A client with the rights of this voter belongs to an earlier generation. */
   onFormerVoter(id: number, nowMs: number): void;
   /**
-   * The response to a ConfirmLeader request or a peer message of the controller `senderId`, which
-   * is empty after a failure. Null for other bytes: a request of Raft must pass the check of the
-   * voter that it names.
+   * Answers a ConfirmLeader request or a peer message from `senderId`, with no bytes if it fails.
+   * Returns null for anything else. Raft requests must not come this way, because they would bypass
+   * `check`.
    */
   respondToOwnMessage(request: Uint8Array, senderId: number, nowMs: number): Uint8Array | null;
   /**
@@ -64,10 +65,7 @@ interface VoterConnectionsOptions {
 
 interface CheckedRequest {
   readonly request: DecodedRequest;
-  /**
-   * Absent unless the request is sent on a controller listener, and is refused or in the name of a
-   * voter.
-   */
+  /** Set on a controller listener if the request claims to be from a voter, or must be refused. */
   readonly voterClaim?: "granted" | Refusal;
 }
 
@@ -78,8 +76,7 @@ const NO_LEADER_YET = new Refusal(
 );
 
 /**
- * Not CLUSTER_AUTHORIZATION_FAILED, which would end an Apache controller whose quorum may still
- * work.
+ * CLUSTER_AUTHORIZATION_FAILED would make an Apache controller exit, and its quorum may still work.
  */
 const OTHER_GENERATION = new Refusal(
   ErrorCode.UNKNOWN_SERVER_ERROR,
@@ -106,7 +103,8 @@ export class VoterConnections {
     const request = replica.waitsAsSoleVoter ? this.#withoutEvidence(connection, decoded) : decoded;
     const { api, body } = request;
     if (connection.client.listener === null || body === null) return { request };
-    // Even the refusal of an observer's fetch would name the epoch.
+    // Keep another generation's controllers away from Raft, even as observers. Raft's own refusal
+    // would tell them our epoch.
     const other = connection.isController ? this.#generationRefusal(connection) : null;
     if (other !== null) return { request, voterClaim: other };
     const { config } = this.#options;
@@ -119,15 +117,16 @@ export class VoterConnections {
     const voterClaim = refusal === null ? "granted" : this.#survivable(refusal, voterId);
     const isTrusted = config.voterPrincipals.size === 0 || config.voterPrincipals.has(voterId);
     if (api !== "beginQuorumEpoch" || isTrusted) return { request, voterClaim };
-    // Any listed principal can claim an unlisted id. This controller would present its password at
-    // the announced endpoint.
+    // Any principal in quorate.voter.principals can claim an ID that is not listed there. Drop the
+    // address that it announces, or we would send our password to it.
     const announcement = { ...(body as RequestOf<typeof api>), leaderEndpoints: [] };
     return { request: { ...request, body: announcement }, voterClaim };
   }
 
   /**
-   * A broker stores the highest epoch that it hears of, and could then never follow the former
-   * quorum again. It must not learn the epoch of a generation that may never elect a leader.
+   * Whether to hide our epoch from a broker, because this restored quorum has never elected a
+   * leader. A broker stores the highest epoch that it hears of, so it could not go back to the old
+   * quorum if the restore fails.
    */
   #hidesEpoch(connection: KafkaConnection, replica: Pick<Replica, "logEnd">): boolean {
     const generation = this.#options.calls.generation();
@@ -136,8 +135,8 @@ export class VoterConnections {
   }
 
   /**
-   * An Apache controller exits after CLUSTER_AUTHORIZATION_FAILED. A mistake in the properties of
-   * this one must not stop it.
+   * Changes the error code for an Apache controller, which would exit on
+   * CLUSTER_AUTHORIZATION_FAILED. A mistake in our properties must not stop it.
    */
   #survivable(refusal: Refusal, voterId: number): Refusal {
     if (this.#options.parts()?.peerMessages.apachePeers.has(voterId) !== true) return refusal;
@@ -145,8 +144,9 @@ export class VoterConnections {
   }
 
   /**
-   * The fetch of a controller can show a sole voter that its log is an older copy. That of any
-   * other client must not.
+   * A fetch from another controller can convince a sole voter that its own log is an older copy. If
+   * the client lacks a voter's rights, clear the replica epoch that marks its fetch as a
+   * controller's.
    */
   #withoutEvidence({ client }: KafkaConnection, request: DecodedRequest): DecodedRequest {
     if (request.api !== "fetch" || request.body === null) return request;
@@ -160,8 +160,8 @@ export class VoterConnections {
   }
 
   /**
-   * Returns the response with its length prefix, or the effect by which the host executes a call of
-   * a gateway.
+   * Serves a ControllerCall. Returns the response with its length prefix or, for a relayed gateway
+   * call, the effect that has the host execute it.
    */
   serve(
     connection: KafkaConnection,
@@ -176,7 +176,8 @@ export class VoterConnections {
     const refusal = this.#admit(connection, senderId, nowMs);
     const reason = refusal && (refusal.message ?? "");
     if (kind === "identify") {
-      // Brokers learn both ids too. A controller at a wrong address needs them to name its mistake.
+      // Identify ourselves even to a refused caller. The node and cluster IDs are no secret, and
+      // let a controller that dialed the wrong address explain the mistake.
       const identity: ControllerIdentity = { ...calls.identity(), refusal: reason };
       return encodeCallResponse(correlationId, new TextEncoder().encode(JSON.stringify(identity)));
     }
@@ -198,7 +199,8 @@ export class VoterConnections {
   }
 
   #mayReadLog({ client, credentials }: KafkaConnection): boolean {
-    // No controller uses an access token, and this path does not check whether it is still valid.
+    // Refuse access tokens: controllers never use them, and this path would not notice a
+    // revocation.
     if (credentials !== null) return false;
     const caller = this.#options
       .parts()
@@ -206,7 +208,10 @@ export class VoterConnections {
     return caller?.authorize(onCluster(AclOperation.CLUSTER_ACTION), { quiet: true }) === true;
   }
 
-  /** An Apache controller names no generation. After an import, it can only be a former voter. */
+  /**
+   * Refuses a controller from another generation. An Apache controller counts as generation 0,
+   * which is right: after an import, it can only be a former voter.
+   */
   #generationRefusal({ generation }: KafkaConnection): Refusal | null {
     const isSame = generation === null || generation === this.#options.calls.generation();
     return isSame ? null : OTHER_GENERATION;

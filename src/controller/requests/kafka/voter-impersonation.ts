@@ -26,8 +26,7 @@ export function isVoterId(
 }
 
 /**
- * The id of the voter in whose name a request is sent, or null. An invalid request for an election
- * has the id -1.
+ * Returns the voter that a request claims to be from, or null. -1 for a malformed election request.
  */
 export function claimedVoterId(
   api: ApiName,
@@ -57,8 +56,7 @@ export function claimedVoterId(
 }
 
 /**
- * The request with the replica id of a voter removed, or null for the APIs that only voters may
- * use.
+ * Makes a fetch anonymous if it uses a voter's ID. Returns null for APIs that only voters may use.
  */
 export function asObserver(
   api: ApiName,

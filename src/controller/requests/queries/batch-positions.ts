@@ -1,6 +1,7 @@
 /**
- * The offsets and times of committed batches. The log loads and verifies a whole batch to return
- * its header, so the positions of large ones are cached. A committed batch never changes.
+ * Looks up the offsets and the timestamp of a committed batch. The log has to load and verify a
+ * whole batch to return its header, so we cache the answer for large batches. Committed batches
+ * never change.
  */
 
 import type { Batch } from "../../../protocol/record-batch.ts";

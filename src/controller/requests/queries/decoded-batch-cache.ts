@@ -34,7 +34,7 @@ const MAX_CACHED_BYTES = 256 * 1024;
 
 export class DecodedBatchCache {
   readonly #log: ApplyingLog;
-  /** Contiguous. */
+  /** Consecutive batches, oldest first. */
   #cached: readonly DecodedBatch[] = [];
   /** `truncations` of the log when the cached batches were read. */
   #truncations = 0;
@@ -69,8 +69,8 @@ export class DecodedBatchCache {
   }
 
   /**
-   * The batches that end with the one that contains `lastOffset`, back to `firstOffset` as far as
-   * one read returns them.
+   * Reads the batches from `firstOffset` to `lastOffset`. If one read cannot hold them all, leaves
+   * out the oldest.
    */
   readUntil(firstOffset: number, lastOffset: number): readonly DecodedBatch[] {
     const endOffset = (this.#log.batchAt(lastOffset)?.lastOffset ?? lastOffset) + 1;

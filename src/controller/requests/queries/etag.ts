@@ -18,8 +18,8 @@ export function topicEtag(topic: TopicState, replicationFactor: number): string 
 }
 
 /**
- * A `TopicState` is immutable, and a view returns the same object for each read. Another object
- * only costs the hash again.
+ * A view returns the same immutable `TopicState` on each read, so we can cache the ETag by
+ * identity.
  */
 const topicEtags = new WeakMap<TopicState, { replicationFactor: number; etag: string }>();
 

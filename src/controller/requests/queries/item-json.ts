@@ -1,6 +1,6 @@
 /**
- * The items of the image in the JSON of the HTTP API. A controller encodes them once for all
- * watchers.
+ * Converts metadata items to the JSON of the HTTP API. The controller does this rather than the
+ * gateway, so that it happens once for all watchers.
  */
 
 import {
@@ -136,8 +136,8 @@ function listenersJson(endpoints: readonly Endpoint[]) {
 }
 
 /**
- * Omits the ranges that repeat that of `ANY_FEATURE`, because each broker's watch has the items of
- * all brokers.
+ * Leaves out features with the same range as `ANY_FEATURE`. Size matters here, because every broker
+ * receives every other broker's registration.
  */
 function featuresJson(features: readonly FeatureRange[]) {
   const any = features.findLast(({ name }) => name === ANY_FEATURE);

@@ -1,6 +1,6 @@
 /**
- * Recognizes the record after which no replica of a partition has its former disk. The record
- * itself has only directory ids.
+ * Marks the log record at which a partition lost its last copy, because every replica is now on a
+ * new disk. The record itself only lists directory IDs, so we compare it with the state before it.
  */
 
 import { NO_LEADER } from "../../../state/model/metadata-view.ts";
@@ -10,7 +10,7 @@ import type { LogRecordJson } from "../../call-data/log-record.ts";
 import { dataOf, type StateAroundBatch } from "./log-filter.ts";
 
 /**
- * Reads the state only for an assignment of directories. False once the state before the batch is
+ * Whether `record` puts the last surviving replica on a new disk. False if the earlier state is
  * pruned.
  */
 export function emptiesLastReplica(record: LogRecordJson, state: () => StateAroundBatch): boolean {
@@ -21,7 +21,7 @@ export function emptiesLastReplica(record: LogRecordJson, state: () => StateArou
   if (view.offset >= record.offset) return false;
   const before = view.partition(String(topicId), Number(partitionId));
   if (before === null) return false;
-  // The same record can elect the emptied replica, which then no longer counts as emptied.
+  // Ignore the leader. The same record may elect the emptied replica, which would clear its mark.
   const assigned = { ...before, directories: directories as string[], leader: NO_LEADER };
   const after = { ...assigned, history: historyAfter(before, assigned, (id) => view.broker(id)) };
   const survivors = before.replicas.filter((id) => !isEmptied(before, id));

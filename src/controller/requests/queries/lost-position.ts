@@ -1,11 +1,10 @@
 /**
- * Decides whether the position of a client is from a lost history: from records that this log has
- * never had. A client that continued there would skip changes, and a broker would take its newer
- * replicas for removed ones.
+ * Detects a client whose position comes from a "lost history": records that are not in this log. If
+ * the client simply continued, it would miss changes, and a broker would think that its newer
+ * replicas had been removed.
  *
- * A restore skips the offsets that the lost records may have had, so the offset alone tells. A
- * cluster that was formatted again uses its offsets again, so an event id also has the time of its
- * batch.
+ * A restore skips the offsets that the lost records may have used, so the offset alone gives such a
+ * position away. A reformatted cluster reuses offsets, so we also compare the batch's timestamp.
  */
 
 import { isInGap } from "../../../protocol/log-gap.ts";
@@ -21,8 +20,8 @@ interface ClientPosition {
 /** What the caller knows about this log. An absent fact is not checked. */
 interface LogFacts {
   /**
-   * The end of the committed log after a read barrier. Without one, a new or a replaced leader may
-   * know less than a client.
+   * The committed end offset, confirmed by a read barrier. Without the barrier, a new or replaced
+   * leader might simply know less than the client.
    */
   readonly confirmedEndOffset?: number | undefined;
   /** The time of the batch that this log has at the position. */
@@ -30,8 +29,8 @@ interface LogFacts {
 }
 
 /**
- * Returns the message for a client whose position is from a lost history; null for any other, also
- * one that is cleaned.
+ * Returns an error message if the position is from a lost history, or else null. A position that is
+ * merely too old is not lost.
  */
 export function lostPositionMessage(
   metadata: LocalMetadata,
@@ -39,7 +38,7 @@ export function lostPositionMessage(
   { confirmedEndOffset = endOffset, timestampMs: ownTimestampMs = null }: LogFacts = {},
 ): string | null {
   const lost = (reason: string) => `Offset ${endOffset - 1} is from a lost history: ${reason}.`;
-  // Most reads are inside the log, which has no gap, and need not scan the table.
+  // Gaps lie before the start of the log, so most reads need not load them.
   const gaps = endOffset < metadata.log.startOffset ? metadata.committedView().logGaps() : [];
   const gap = gaps.find((one) => isInGap(one, endOffset - 1));
   if (gap !== undefined)

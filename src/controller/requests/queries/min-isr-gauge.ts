@@ -1,6 +1,6 @@
 /**
- * The numbers of partitions at and under min ISR for the metrics. A scrape starts a count, and does
- * not wait for a long one.
+ * Counts the partitions at and under min ISR for the metrics. A scrape starts a new count if the
+ * metadata has changed. If that takes a while, the scrape gets the previous result.
  */
 
 import { isPause, type Steps } from "../../../base/steps.ts";
@@ -48,7 +48,8 @@ export class MinIsrGauge {
     const { metadata } = this.#parts;
     const { log } = metadata;
     const view = metadata.committedView();
-    // `changes` includes records that are not committed yet.
+    // `log.changes` includes uncommitted records, so it describes our view only if all are
+    // committed.
     const changes = metadata.committedEndOffset === log.endOffset ? log.changes : null;
     const minIsr = new MinIsr(view);
     const counts = { "at-min-isr": 0, "under-min-isr": 0 };

@@ -1,4 +1,4 @@
-/** Divides long lists into pages. A page costs the controller little, however long the list is. */
+/** Splits long lists into pages. The work for one page is bounded, however long the list is. */
 
 import { encodeUtf8 } from "../../../base/byte-writer.ts";
 import { isPause, type Pause, type Steps } from "../../../base/steps.ts";
@@ -9,14 +9,20 @@ import { type PositionParts, positionText } from "./page-position.ts";
 /** The items that one page examines when the caller may see the whole list. */
 const MAX_EXAMINED = 20_000;
 /**
- * The same for lists that are filtered by permission. With many ACLs one check takes some 50 us.
+ * The lower limit for lists that are filtered by permission. With many ACLs, a check takes about 50
+ * µs.
  */
 const MAX_AUTHORIZED = 1000;
-/** A page token is part of a URL, which is limited to 8 KiB. Few names are as long as this. */
+/**
+ * A position goes into a page token, and thus into a URL of at most 8 KiB. Few names are this long.
+ */
 const MAX_POSITION_BYTES = 2048;
-/** The items that a page may have beyond its limit until it reaches one with a short position. */
+/**
+ * If the last item's position is too long, the page grows by up to this many items to end on a
+ * shorter one.
+ */
 const MAX_EXCESS = 1000;
-/** The same as a size of the whole page. */
+/** The size beyond which a page stops growing for that purpose. */
 const MAX_EXCESS_SIZE = 8 * MAX_PAGE_SIZE;
 
 interface PageOfItems<T> extends NextPage {
@@ -35,8 +41,8 @@ interface Selection<T> {
 }
 
 /**
- * The next matching items. A page may have fewer than `limit` items when many do not match or they
- * have long texts, and more so that its position fits into a URL.
+ * Takes the next page of matching items. It can have fewer than `limit` items if many do not match
+ * or they are large, and more if that is needed for its position to fit into a URL.
  */
 export function* takePage<T extends object | string>(
   items: Iterable<T | Pause>,
@@ -96,8 +102,8 @@ export function* takeVisiblePage<T extends object>(
   for (const item of items) {
     yield;
     if (isPause(item)) continue;
-    // A page that ends with a visible item has `next` equal to `shown`, which means that more
-    // visible items follow.
+    // Stop early only on an item that we did not take. Otherwise `next` would equal `shown`, which
+    // promises that more visible items follow.
     if (examined >= maxExamined && last !== taken.at(-1)) return pageUntil(last);
     last = item;
     examined += 1;

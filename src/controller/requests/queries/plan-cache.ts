@@ -1,8 +1,10 @@
 /**
- * Computes a plan in parts, one for each read, so that other reads do not wait for seconds. To
- * bound its memory, a controller computes one requested plan at a time, and keeps only the last
- * result for the following pages. It drops a large result before it computes the next plan.
- * Principals take turns.
+ * Computes and caches the replica move plans that clients ask to see. A plan can take seconds, so
+ * each read does only part of the work, and the gateway repeats the read until the plan is done.
+ * Other reads can run in between.
+ *
+ * To limit memory, we compute one plan at a time, with principals taking turns, and keep only the
+ * last plan for paging. If that plan is large, we drop it before starting the next.
  */
 
 import { Refusal } from "../../../base/refusal.ts";
@@ -25,7 +27,7 @@ const RETENTION_MS = 30_000;
  * The time that a client has to request the next page of a large plan, while another plan waits.
  */
 const NEXT_PAGE_MS = 1000;
-/** A plan is large if it takes more than this part of the share. */
+/** A plan counts as large if it takes more than this fraction of the memory for plans. */
 const LARGE_PART = 0.1;
 
 export class PlanCache {
@@ -33,7 +35,7 @@ export class PlanCache {
   readonly #shareBytes: number;
   #computation: { readonly key: string; readonly steps: Steps<Plan | Refusal> } | null = null;
   #last: { readonly key: string; readonly plan: Plan | Refusal } | null = null;
-  /** The time of the last read of each principal that waits, in the order of their first ones. */
+  /** When each waiting principal last asked, in the order in which they began to wait. */
   readonly #waiting = new SeededMap<string, number>();
   #continuedMs = 0;
   #readMs = 0;

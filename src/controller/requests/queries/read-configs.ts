@@ -1,5 +1,5 @@
 /**
- * Reads configs: for brokers the dynamic ones that the metadata contains, for other resources the
+ * Reads configs. For a broker we return only its dynamic configs, and for any other resource the
  * effective values.
  */
 
@@ -75,7 +75,7 @@ export const configReads = {
       return { topics, shown, next };
     },
   }),
-  /** A page ends early once it has many configs: each broker repeats the defaults of all. */
+  /** A page may end early, because every broker repeats the cluster-wide defaults. */
   "all-broker-configs": metadataRead({
     input: { page: PAGE },
     permission: describeClusterConfigs,
@@ -141,8 +141,8 @@ function configsOfBroker(view: MetadataView, name: string): readonly DescribedCo
 }
 
 /**
- * For sensitive configs the ETag contains the offset at which they were set instead of the value,
- * because a hash would allow to guess the value.
+ * Computes the ETag of a resource's configs. For a sensitive config we hash the offset at which it
+ * was set, because a hash of its value would let clients test guesses.
  */
 export function etagOfConfigs(
   view: MetadataView,
@@ -159,8 +159,8 @@ export function etagOfConfigs(
 }
 
 /**
- * Counts the work for the stored values of a resource, and returns their size in a result. Each is
- * also its own synonym.
+ * Estimates how much a resource's stored values add to a result, and yields in proportion. Each
+ * value counts twice, because it is repeated among its synonyms.
  */
 function* measuringValues(
   view: MetadataView,

@@ -1,6 +1,7 @@
 /**
- * Reads all metadata at one offset, page by page. The image consists of sections, and a position is
- * the number of a section followed by a position in it. Secrets are omitted.
+ * Reads the "image", which is all the metadata at one offset, page by page and without secrets. The
+ * image is a sequence of sections, such as brokers, topics and ACLs. A position is a section's
+ * number followed by a position within that section.
  */
 
 import { assert } from "../../../base/assert.ts";
@@ -70,8 +71,8 @@ const SECTIONS: readonly Section[] = [
 ];
 
 /**
- * The sections with which the images of all filters begin. They have pages of their own, which
- * those images share.
+ * Every filtered image begins with these sections. They get pages of their own, which all filters
+ * share.
  */
 const COMMON_SECTIONS: readonly Section[] = [features, brokers];
 

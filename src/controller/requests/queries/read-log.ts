@@ -1,4 +1,8 @@
-/** The committed metadata log as the HTTP API shows it: decoded records or raw batches. */
+/**
+ * Builds the replies to log reads for `LogReads`: either raw batches, or records that are decoded,
+ * filtered and annotated with topic names. Many clients follow the end of the log, so reads share
+ * as much of this work as possible.
+ */
 
 import * as v from "valibot";
 import { BoundedCache } from "../../../base/bounded-cache.ts";
@@ -25,8 +29,8 @@ const MAX_RAW_BYTES = 1024 * 1024;
  */
 const MAX_DECODED = 2000;
 /**
- * The work after which a read ends early: the name of a topic or a filter by broker can cost a page
- * for each record.
+ * A read ends early after this much work. Finding a topic's name or filtering by broker can load a
+ * page of the state for every record.
  */
 const MAX_UNITS = 2 * DEFAULT_UNITS;
 
@@ -45,11 +49,11 @@ export const LOG_READ = {
   filter: v.optional(LOG_FILTER),
   /** The time of the batch with the offset before `fromOffset`, as the client has seen it. */
   timestampMs: v.optional(v.nullable(integer(Number.MIN_SAFE_INTEGER))),
-  /** For the first read of a feed: the end of the log by a linearizable read. */
+  /** Set on a feed's first read: the end of the log according to a linearizable read. */
   confirmedEndOffset: v.optional(integer(0)),
   /**
-   * Whether the read may share a call with equal reads. The replies to all of them, also refusals,
-   * then arrive together.
+   * Lets the gateway combine identical reads in one call. Their replies, even refusals, arrive
+   * together.
    */
   together: flag,
 };
@@ -86,11 +90,13 @@ interface LogRange {
   timestampMsAt?(offset: number): number | null;
 }
 
-/** The batches whose surrounding state is kept. A filter may load many rows of it. */
+/**
+ * For how many batches we keep the views before and after. A filter can load many rows into each.
+ */
 const MAX_STATES = 4;
 /** Replies that are kept for equal reads in the same event. */
 const MAX_REPLIES = 16;
-/** The records of a shared reply that cost as much as examining one. */
+/** Copying this many records of a shared reply costs as much as examining one. */
 const COPIES_PER_STEP = 4;
 const MAX_TOPIC_NAMES = 1024;
 
@@ -135,7 +141,7 @@ export class CommittedLog {
     const key = JSON.stringify([fromOffset, maxRecords, filter, together, highWatermark, epoch]);
     const cached = this.#replies.get(key);
     if (cached !== undefined) {
-      // The host serializes each reply by itself.
+      // Even a cached reply costs something, because the host serializes it again.
       this.#budget.spend(WorkCost.STEP * Math.floor(cached.records.length / COPIES_PER_STEP));
       return cached;
     }
@@ -213,7 +219,8 @@ export class CommittedLog {
 
   #matching(unnamed: LogRecordJson, batch: DecodedBatch, filter?: LogFilter): LogRecordJson | null {
     if (filter?.types?.includes(unnamed.type) === false) return null;
-    // After a start the index is incomplete. The result must not depend on it.
+    // Also skip idle batches that are not indexed yet, so that the result does not depend on the
+    // index.
     const isIdle = unnamed.type === "NO_OP_RECORD" && batch.baseOffset === batch.lastOffset;
     if (isIdle && unnamed.cause === undefined && this.#skipped(filter) !== undefined) return null;
     const record = this.#withTopicName(this.#withVoterChange(unnamed), batch);
@@ -222,13 +229,16 @@ export class CommittedLog {
     return emptiesLastReplica(record, state) ? { ...record, emptiesLastReplica: true } : record;
   }
 
-  /** The batches that a read of records with this filter leaves out. */
+  /** The index of idle batches to skip, or undefined if this read includes them. */
   #skipped(filter?: LogFilter): IdleRuns | undefined {
     const isSkipping = this.#idleRuns?.isNeeded && !filter?.types?.includes("NO_OP_RECORD");
     return isSkipping ? this.#idleRuns : undefined;
   }
 
-  /** The records that a read examines. A number is the next offset after idle batches. */
+  /**
+   * Yields the records to examine. After skipping idle batches, it yields the new offset as a
+   * number.
+   */
   #examined(range: LogRange, offset: number, endOffset: number): Iterable<Examined | number> {
     const { maxRecords, filter, backwards } = range;
     const count = filter === undefined ? maxRecords : MAX_DECODED;
@@ -305,8 +315,8 @@ export class CommittedLog {
   }
 
   /**
-   * A topic that the batch deletes exists only before it. When the states around the batch are
-   * pruned, the newest may know it.
+   * Looks for the topic after the batch, then before it in case the batch deleted it, and finally
+   * in the newest state in case the others are pruned.
    */
   #findName(topicId: string, batch: DecodedBatch): string | undefined {
     const state = this.#stateAround(batch);

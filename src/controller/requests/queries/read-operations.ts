@@ -34,8 +34,8 @@ const PLAN_READ = { goal: PLAN_GOAL, page: PAGE };
 
 type PlanResult =
   /**
-   * The read has to be repeated at the same offset: at once, or later if another plan is being
-   * computed.
+   * The gateway must repeat the read at the same offset: at once for "computing", or after a pause
+   * for "waiting", when another plan is being computed.
    */
   | { readonly progress: "computing" | "waiting" }
   | { readonly progress: "refused"; readonly error: ErrorName; readonly message: string | null }
@@ -64,8 +64,9 @@ export const operationReads = {
 };
 
 /**
- * Refuses unknown topics. A topic of the scope counts as unknown if the caller may not describe it.
- * A decommission includes the one that it would extend.
+ * Turns a client's goal into the planner's. Refuses unknown topics, and treats a topic in the scope
+ * as unknown if the caller may not describe it. A decommission is merged with the running
+ * decommission that it would extend.
  */
 export function* resolvingTopics(
   view: MetadataView,
@@ -132,7 +133,8 @@ function* movesAfter(view: MetadataView, plan: Plan, after: string | null): Iter
 }
 
 /**
- * A position is a partition rather than an index, which would reveal where the hidden topics are.
+ * Finds where the next page starts. Positions name a partition, because an index into the plan
+ * would reveal where the hidden topics are.
  */
 function indexAfter(view: MetadataView, plan: Plan, position: PositionReader): number {
   const lastTopic = position.text();
@@ -175,7 +177,7 @@ function visiblePartition(
     : { topic: null, partitionIndex: null };
 }
 
-/** Does not log denials: the caller has not requested these topics. */
+/** Logs no denial, because we are only deciding what to show. */
 export function mayDescribe(caller: Caller, topic: string | null): boolean {
   return topic !== null && caller.authorize(onTopic(AclOperation.DESCRIBE, topic), { quiet: true });
 }

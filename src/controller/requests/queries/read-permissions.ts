@@ -40,9 +40,9 @@ export function isBroker(caller: Caller): boolean {
 }
 
 /**
- * A watch requires the permission of the log. For a watch of named topics it suffices that the
- * caller may describe the cluster, the topics and their configs. Returns an action that is still to
- * be authorized, or null.
+ * Returns the permission that a watch still has to be checked for, or null if it is allowed. A
+ * watch needs the same permission as the decoded log. If it names its topics, it is enough to be
+ * able to describe the cluster, those topics and their configs.
  */
 export function watchAction(
   topics: readonly string[] | null,
@@ -73,7 +73,7 @@ export function permissionDenial(
   caller: Caller,
 ): ApiRefusal | null {
   if (action === null) return null;
-  // A broker can decode the raw log itself.
+  // A broker may read the decoded log too, since it could decode the raw log itself.
   const isLogRead = action.operation === READ && action.resourceType === ResourceType.CLUSTER;
   if (isLogRead && isBroker(caller)) return null;
   return caller.authorize(action) ? null : denied(action);

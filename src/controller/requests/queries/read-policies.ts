@@ -34,7 +34,7 @@ export const policyReads = {
       };
     },
   }),
-  /** The current ones, by the name of the topic. */
+  /** The exemptions that have not expired, sorted by topic name. */
   exemptions: metadataRead({
     input: {},
     permission: describeCluster,
@@ -51,8 +51,8 @@ export const policyReads = {
     },
   }),
   /**
-   * One part of a survey of one policy or all. Only the last part has the policies, for their
-   * totals.
+   * Searches part of the topics for violations of one policy, or of all. The last part also returns
+   * the policies, so that their caps can be compared with the totals.
    */
   "policy-violations": metadataRead({
     input: { policyName: v.nullable(shortText), from: v.nullable(shortText) },

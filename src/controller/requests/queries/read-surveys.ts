@@ -1,6 +1,7 @@
 /**
- * Reads that pass over many partitions. The gateway adds up their parts, so that other reads do not
- * wait for the whole pass.
+ * Surveys are reads that visit many partitions, for example to count each broker's replicas. Each
+ * call covers only part of them, and the gateway adds up the results, so that other reads can run
+ * in between.
  */
 
 import * as v from "valibot";
@@ -92,8 +93,8 @@ export const surveyReads = {
     },
   }),
   /**
-   * The first read of a stop check. Only the active controller has `sessions`, whereas any
-   * controller can serve the further reads.
+   * The first read in checking whether brokers can be stopped safely. It needs the sessions, which
+   * only the active controller has. Any controller can serve the "stop-risks" reads that follow.
    */
   "absent-brokers": metadataRead({
     input: {},
@@ -112,11 +113,10 @@ export const surveyReads = {
       );
       return {
         absent,
-        /** Of the oldest heartbeat among the other brokers; 0 unless this controller is active. */
+        /** The age of the oldest heartbeat among the running brokers. 0 unless we are active. */
         heartbeatAgeMs: Math.ceil(Math.max(0, ...agesMs)),
         /**
-         * False if the controller knows no min.insync.replicas for all topics, so that the files of
-         * brokers decide.
+         * False if we know no default min.insync.replicas, so that each broker's own file decides.
          */
         hasMinIsrDefault: config?.configSource !== ConfigSource.DEFAULT_CONFIG,
       };

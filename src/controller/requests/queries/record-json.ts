@@ -27,7 +27,10 @@ export const LOG_RECORD_SCHEMAS: ReadonlyMap<string, Schema> = new Map<string, S
   ),
 ]);
 
-/** A cause, a stored response and the expiry of older ones follow the records of a change. */
+/**
+ * A change can be followed by three records: its cause, its stored response, and the removal of
+ * expired responses.
+ */
 const MAX_TRAILING_RECORDS = 3;
 
 /**
@@ -43,7 +46,7 @@ export function causeOf(batch: Batch, records: readonly BatchRecord[]): BatchCau
     if (cause !== undefined) return cause;
     if (type !== "rememberedAnswer") continue;
     const api = apiNameOf(data.apiKey);
-    // The response to a change that Kafka does not have names no request.
+    // For Quorate's own changes, the stored response does not say which request it answers.
     if (api === "envelope") continue;
     const request = api === null ? String(data.apiKey) : APIS[api].name;
     return { reason: "http-request", principal: data.principal, request };

@@ -1,6 +1,6 @@
 /**
- * Kafka stores no replication factor for a topic: after a reassignment its partitions can have
- * different ones.
+ * Finds the replication factors of listed topics. Kafka stores none for a topic, and after a
+ * reassignment its partitions can differ.
  */
 
 import type { Steps } from "../../../base/steps.ts";

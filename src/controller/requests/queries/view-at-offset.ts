@@ -23,8 +23,8 @@ export function hasOffset(metadata: LocalMetadata, { kind, offset }: OffsetConsi
 }
 
 /**
- * Refuses an offset that is lost, is not committed, is inside a batch of the log, is pruned or
- * precedes the first metadata.
+ * Returns the state that a read asks for. Refuses an offset that is lost, uncommitted or pruned,
+ * lies in the middle of a batch, or precedes the first metadata.
  */
 export function viewAtOffset(
   metadata: LocalMetadata,
@@ -35,7 +35,8 @@ export function viewAtOffset(
   const newest = metadata.committedEndOffset - 1;
   const refuse = (message: string, more: { readonly isLost?: true } = {}) =>
     new ApiRefusal({ kind: "offset-refused", message, offset: newest, epoch, ...more });
-  // A minimum comes from a response, so it was committed.
+  // A client gets its minimum offset from an earlier response, so it was once committed. If it is
+  // beyond our confirmed end, it has been lost.
   const log = isEndConfirmed && kind === "min-offset" ? { confirmedEndOffset: newest + 1 } : {};
   const lost = lostPositionMessage(metadata, { endOffset: offset + 1 }, log);
   if (lost !== null) return refuse(lost, { isLost: true });
@@ -72,7 +73,9 @@ function hasMetadata(view: MetadataView): boolean {
   return view.featureLevel(METADATA_FEATURE) > 0;
 }
 
-/** A binary search: metadata.version stays finalized after the first metadata. */
+/**
+ * Finds the first offset with metadata. Binary search works, since metadata.version is never unset.
+ */
 function firstWithMetadata(metadata: LocalMetadata, newest: number): number {
   let low = metadata.log.oldestOffset;
   if (hasMetadata(metadata.log.view(low, null).reader)) return low;

@@ -1,6 +1,6 @@
 /**
- * The voter sets in the log. A KRaftVoters record has the whole set and no cause, so both come from
- * the batches around it.
+ * Reads the history of the voter set from the log. A KRaftVoters record only lists the new voters,
+ * so we get the change from the previous set, and its cause from the next batch.
  */
 
 import { isPause, PAUSE, type Pause, type Steps } from "../../../base/steps.ts";
@@ -66,8 +66,8 @@ export function* describeVoterSet(
 }
 
 /**
- * The leader appends both batches in one event, so the cause is true even while it is not
- * committed.
+ * Finds the request behind a voter change in the next batch. The leader appends both batches in one
+ * event, so we can trust the second even before it is committed.
  */
 function requestAfter(log: ApplyingLog, batch: Batch, budget: WorkBudget): BatchCause | undefined {
   const next = log.batchAt(batch.lastOffset + 1);

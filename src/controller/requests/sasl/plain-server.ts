@@ -20,7 +20,7 @@ import {
 import { isCurrent, type SaslParts } from "./sasl-parts.ts";
 
 interface PlainContext {
-  /** Of sasl.jaas.config. */
+  /** The options in sasl.jaas.config. */
   readonly options: ReadonlyMap<string, string>;
   readonly parts: SaslParts | null;
   readonly host: string;

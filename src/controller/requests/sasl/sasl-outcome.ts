@@ -1,4 +1,4 @@
-/** The results of one message of a client in a SASL exchange. */
+/** What a SASL mechanism can make of a client's message: a challenge, a success or a failure. */
 
 import type { Steps } from "../../../base/steps.ts";
 import type { Credentials } from "../../call-data/request-identity.ts";
@@ -47,25 +47,20 @@ export interface Failure {
   readonly message: string | null;
   /** As in `Success`; absent if no secret was checked. */
   readonly account?: string;
-  /**
-   * For the log. Only the name of an existing user, because a client may send its password in place
-   * of its name.
-   */
+  /** For the log. Set only if the user exists, in case the client sent its password as its name. */
   readonly user?: string | undefined;
   /** Added to connection.failed.authentication.delay.ms after repeated failures. */
   readonly delayMs?: number;
 }
 
-/**
- * The failure for a message that breaks the rules of the protocol. The client may know the reason.
- */
+/** The failure for a message that breaks the protocol. The reason is safe to tell the client. */
 export function violation(reason: string): Failure {
   return { kind: "failure", reason, message: `Authentication failed: ${reason}` };
 }
 
 /**
- * The credentials may be valid. Kafka's clients give up after a failed authentication, but not
- * after a disconnect.
+ * The failure for credentials that we cannot check yet. We just disconnect, because Kafka's clients
+ * retry after that, whereas they give up after a failed login.
  */
 export const UNVERIFIABLE: Failure = {
   kind: "failure",

@@ -19,8 +19,7 @@ export interface SaslParts {
 }
 
 /**
- * Whether the newest state has the changes of credentials that the quorum has committed, apart from
- * the last moments.
+ * Whether our state is recent enough to check credentials, give or take the last moment's commits.
  */
 export function isCurrent(parts: SaslParts | null, nowMs: number): boolean {
   if (!isUsable(parts)) return false;

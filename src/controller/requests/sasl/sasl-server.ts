@@ -1,6 +1,6 @@
 /**
- * What the SASL sessions of a controller share: the mechanisms with their credentials, and the
- * limit on wrong secrets.
+ * Starts the PLAIN or SCRAM exchange for each SASL session, and limits failed logins across all of
+ * them.
  */
 
 import { FailedLogins } from "../../../limits/failed-logins.ts";
@@ -49,8 +49,8 @@ export class SaslServer {
   }
 
   /**
-   * Beyond the limit the right secret fails like a wrong one, so that parallel connections do not
-   * speed up guessing.
+   * Counts a failed login. Once the limit is reached, even the right secret fails, so that an
+   * attacker cannot guess faster by using parallel connections.
    */
   #limited(outcome: SaslOutcome, host: string, nowMs: number): SaslOutcome {
     if (outcome.kind === "challenge" || outcome.account === undefined) return outcome;

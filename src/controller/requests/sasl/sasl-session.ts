@@ -1,7 +1,7 @@
 /**
- * The SASL state of one connection (KIP-43, KIP-152, KIP-368): ApiVersions, SaslHandshake,
- * SaslAuthenticate until the mechanism is complete, and the same without ApiVersions for each
- * re-authentication.
+ * The SASL state machine of one connection (KIP-43, KIP-152). A client sends ApiVersions, then
+ * SaslHandshake to choose a mechanism, and then SaslAuthenticate until the mechanism is satisfied.
+ * To re-authenticate, it starts again from SaslHandshake (KIP-368).
  */
 
 import { ErrorCode } from "../../../base/error-code.ts";
@@ -13,7 +13,7 @@ import type { SaslServer } from "./sasl-server.ts";
 
 /** The response to a request of SASL, and what it does to the session. */
 export interface SaslResult {
-  /** Null closes the connection without one. */
+  /** Null closes the connection without a response. */
   readonly response: ResponseInit<"saslHandshake"> | ResponseInit<"saslAuthenticate"> | null;
   readonly success?: Success;
   readonly failure?: Pick<Failure, "reason" | "user" | "delayMs">;
@@ -29,7 +29,7 @@ type Phase =
 const MAX_API_VERSIONS_REQUESTS = 2;
 /** As in Kafka. */
 const MIN_REAUTHENTICATION_INTERVAL_MS = 1000;
-/** Kafka's clients convert a lifetime to nanoseconds in a long. */
+/** Kafka's clients convert the lifetime to nanoseconds, which must not overflow a long. */
 const MAX_LIFETIME_MS = 365 * 24 * 3_600_000;
 
 export class SaslSession {
@@ -57,7 +57,8 @@ export class SaslSession {
   route(api: ApiName | null, nowMs: number): "handler" | "session" | { readonly reason: string } {
     const { kind } = this.#phase;
     if (kind === "authenticated") {
-      // Without a lifetime the handler responds with ILLEGAL_SASL_STATE, as in Kafka.
+      // A session that never expires cannot be renewed. As in Kafka, its SaslHandshake goes to the
+      // handler, which responds with ILLEGAL_SASL_STATE.
       const mayRenew =
         this.#expiresMs < Number.POSITIVE_INFINITY &&
         nowMs >= this.#reauthenticatedMs + MIN_REAUTHENTICATION_INTERVAL_MS;
@@ -81,8 +82,8 @@ export class SaslSession {
     };
     this.#phase = { kind: "blocked" };
     if (this.#principal !== null) this.#reauthenticatedMs = nowMs;
-    // After version 0 the messages of SASL have no Kafka header. Every client that knows KRaft has
-    // version 1.
+    // With version 0, the SASL messages that follow would have no Kafka header. We need not support
+    // that, because every client that knows KRaft has version 1.
     if (version === 0) {
       return refused(ErrorCode.UNSUPPORTED_VERSION, "SaslHandshake version 0 is not supported");
     }

@@ -30,7 +30,9 @@ interface SaltedKeys extends ScramKeys {
 }
 
 export interface ScramCredential extends SaltedKeys {
-  /** Null for a user or token that does not exist. No proof fits the keys then. */
+  /**
+   * Null if the user or token does not exist. The keys are then random, so that no proof matches.
+   */
   readonly login: Pick<Success, "principal" | "proof" | "lifetimeMs" | "unconfirmed"> | null;
 }
 
@@ -42,7 +44,7 @@ const STEPS_PER_ITERATION = 2;
 export class ScramCredentials {
   readonly #random: SecretRandom;
   readonly #parts: () => SaslParts | null;
-  /** The keys of secrets that the metadata has no keys for. */
+  /** Keys that we had to derive ourselves: for delegation tokens, and for our own password. */
   readonly #derived = new BoundedCache<string, SaltedKeys>(MAX_DERIVED);
 
   constructor(random: SecretRandom, parts: () => SaslParts | null) {
@@ -51,8 +53,8 @@ export class ScramCredentials {
   }
 
   /**
-   * Null if this controller cannot tell. `options` are those of its own sasl.jaas.config for the
-   * mechanism.
+   * Finds a user's credential, or returns null if we cannot tell yet. `options` comes from our own
+   * sasl.jaas.config for the mechanism.
    */
   *ofUser(
     mechanism: ScramMechanism,
@@ -66,8 +68,8 @@ export class ScramCredentials {
     let keys: SaltedKeys | null;
     if (isUsable(parts)) keys = storedKeys(parts, name, number);
     else {
-      // The bootstrap credentials may have been replaced long ago. The password with which this
-      // controller logs in has not.
+      // Without a usable state, accept only the user that we log in as ourselves. Its password is
+      // current, whereas the bootstrap credentials may have been replaced long ago.
       const password = options.get("username") === name ? options.get("password") : undefined;
       if (!password) return null;
       keys = yield* this.#deriving(mechanism, `user ${name}`, () => password);
@@ -79,8 +81,8 @@ export class ScramCredentials {
   }
 
   /**
-   * Null if this controller cannot tell. The password of a delegation token is its HMAC in base64
-   * (KIP-48).
+   * Finds a delegation token's credential, or returns null if we cannot tell yet. Its password is
+   * its HMAC in base64 (KIP-48).
    */
   *ofToken(
     mechanism: ScramMechanism,
@@ -93,8 +95,8 @@ export class ScramCredentials {
     const hmacs = parts.settings.tokenHmacs;
     const token = parts.metadata.view().delegationToken(tokenId);
     const timeMs = parts.clock.timeMs(nowMs);
-    // A token can be requested for an owner of any type, and `Broker:<name>` has permissions
-    // without an ACL.
+    // Accept only `User:` owners. A token can be requested for any type of principal, and
+    // `Broker:<name>` would get a broker's permissions without an ACL.
     if (hmacs === null || !token?.owner.startsWith("User:") || isExpired(token, timeMs)) {
       return this.#unknown(mechanism, account);
     }
@@ -103,7 +105,7 @@ export class ScramCredentials {
     return { ...keys, login: { principal: token.owner, proof: "delegation-token", lifetimeMs } };
   }
 
-  /** The exchange with an unknown user continues like that with a wrong password. */
+  /** Makes up a credential, so that an unknown user looks just like a wrong password. */
   #unknown(mechanism: ScramMechanism, account: string): ScramCredential {
     const keys = keysOf(SCRAM_ALGORITHMS[mechanism].hash, this.#random.next());
     return { ...keys, ...this.#salting(mechanism, account), login: null };
@@ -116,7 +118,7 @@ export class ScramCredentials {
 
   *#deriving(mechanism: ScramMechanism, account: string, secret: () => string): Steps<SaltedKeys> {
     const key = `${mechanism} ${account}`;
-    // Other connections with this account may be ahead in the queue of tasks.
+    // Yield first, and look again. Another login ahead of us in the queue may derive the same keys.
     if (this.#derived.get(key) === undefined) yield;
     const cached = this.#derived.get(key);
     if (cached !== undefined) return cached;
@@ -142,7 +144,7 @@ function storedKeys(
   const view = metadata.view();
   if (view.features().size > 0) {
     const stored = view.scramCredential(name, mechanism);
-    // An import can have stored a longer salt.
+    // Ignore a credential whose salt exceeds our limit, which can happen after an import.
     return stored !== null && stored.salt.length <= MAX_SALT_BYTES ? stored : null;
   }
   const found = settings.document.scramCredentials?.findLast(

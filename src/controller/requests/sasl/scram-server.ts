@@ -32,7 +32,7 @@ import type { SecretRandom } from "./secret-random.ts";
 
 interface ScramServerOptions {
   readonly mechanism: ScramMechanism;
-  /** Of this controller's sasl.jaas.config. */
+  /** The options in this controller's sasl.jaas.config. */
   readonly options: ReadonlyMap<string, string>;
   readonly credentials: ScramCredentials;
   readonly random: SecretRandom;
@@ -45,7 +45,9 @@ interface Challenge {
   readonly text: string;
 }
 
-/** The state escapes and caches each name that it is asked for, which any client can cause. */
+/**
+ * Anyone can make us look up a name, and the state escapes and caches it, so names must be short.
+ */
 const MAX_NAME_BYTES = 255;
 
 export function scramServer(server: ScramServerOptions): MechanismServer {

@@ -1,7 +1,6 @@
 /**
- * Bytes that a client must not predict: HMAC-SHA-256 under a secret seed. `Prng` cannot provide
- * them, and its seed cannot be used here: its state, and from that its seed, can be computed from a
- * few outputs, such as topic ids.
+ * Unpredictable bytes for SCRAM, generated with HMAC-SHA-256 from a secret seed. We can use neither
+ * `Prng` nor its seed, because a client can work both out from a few outputs, such as topic IDs.
  */
 
 import { hmac } from "@noble/hashes/hmac.js";

@@ -1,6 +1,11 @@
 /**
- * A change that the gateway sends as a Kafka request. The handlers that serve Kafka connections
- * decide it.
+ * The `write` call, which carries every HTTP change that has a Kafka equivalent, such as creating a
+ * topic or registering a broker. The gateway sends the body of the Kafka request. We wrap it in a
+ * `WriteRequest` and submit it to `RequestDispatcher`, so the same handler decides it for both
+ * protocols.
+ *
+ * HTTP adds three things, which this file takes care of: idempotency keys, preconditions, and the
+ * metadata updates that an HTTP broker receives in the response to its heartbeat.
  */
 
 import * as v from "valibot";
@@ -28,19 +33,27 @@ import { checkPrecondition, checkRegistrationOrder } from "./precondition.ts";
 const WRITE_INPUT = {
   sender: CHANGE_SENDER,
   api: WRITE_API,
-  /** The `RequestInit` of the API. */
+  /** The Kafka request (`RequestInit` of `api`). Omitted fields get their defaults. */
   body: v.unknown(),
   precondition: v.optional(PRECONDITION),
   idempotency: v.optional(IDEMPOTENCY),
-  /** Only for a registration: a committed offset from after the start of its process. */
+  /**
+   * For a broker registration: a committed offset that was read after the broker's process started.
+   * If the broker has been registered again since, this request is refused as outdated.
+   */
   observedOffset: v.optional(natural),
-  /** Only for a heartbeat: the read of its broker's watch, which follows it. */
+  /**
+   * For a heartbeat: where the broker's metadata updates continue, and how long to wait for some.
+   */
   watch: v.optional(v.object(WATCH_START)),
 };
 type Write = InputOf<typeof WRITE_INPUT>;
 type WriteParts = ChangeParts & { readonly reads: ApiReads };
 
-/** The longest wait of a broker that needs a further heartbeat to be unfenced or to shut down. */
+/**
+ * A broker that is waiting to be unfenced or to shut down needs another heartbeat to get there, so
+ * we hold its response no longer than this.
+ */
 const PENDING_WAIT_MS = 200;
 
 export const writeCalls = {
@@ -60,8 +73,8 @@ export const writeCalls = {
 };
 
 /**
- * Adds the next events of the broker to the reply to an accepted heartbeat. A refusal of that read
- * replaces the reply.
+ * Wraps `reply` so that an accepted heartbeat goes on to read the broker's next metadata updates,
+ * and returns them in the same reply. If that read is refused, the broker gets the refusal instead.
  */
 function withWatch(parts: WriteParts, write: Write, reply: Send<WrittenReply>): Send<WrittenReply> {
   const { api, sender, watch } = write;
@@ -70,7 +83,8 @@ function withWatch(parts: WriteParts, write: Write, reply: Send<WrittenReply>): 
   return (written) => {
     if (written.kind !== "written") return reply(written);
     const { errorCode, isFenced } = written.body as ResponseOf<"brokerHeartbeat">;
-    // If a restore has lost the registration, only the read reports the broker as ahead.
+    // A stale epoch may mean that a restore has lost the broker's registration. We still do the
+    // read and discard its result, because it is what reports the broker as ahead of the quorum.
     const isStale = errorCode === ErrorCode.STALE_BROKER_EPOCH;
     if (errorCode !== ErrorCode.NONE && !isStale) return reply(written);
     const isPending = isStale || wantShutDown || isFenced !== Boolean(wantFence);
@@ -86,7 +100,10 @@ function withWatch(parts: WriteParts, write: Write, reply: Send<WrittenReply>): 
   };
 }
 
-/** Uses the newest version of its API. Adds what only HTTP has: idempotency keys and `If-Match`. */
+/**
+ * A Kafka request, in the newest version of its API, that also checks idempotency keys and
+ * preconditions.
+ */
 class WriteRequest extends KafkaApiRequest {
   readonly idempotencyKey: string | undefined;
   readonly #write: Write;
@@ -111,8 +128,9 @@ class WriteRequest extends KafkaApiRequest {
     });
     this.#write = write;
     this.idempotencyKey = write.idempotency?.key;
-    // The gateway sends no key with a heartbeat. A relayed call that has one appends a record, so
-    // it must take its turn.
+    // Setting `heartbeat` lets the request skip the queue. That is unsafe with an idempotency key,
+    // because storing the response appends a record. Our gateway never sends a key with a
+    // heartbeat, but a relayed call could.
     const isHeartbeat = name === "brokerHeartbeat" && write.idempotency === undefined;
     this.heartbeat = isHeartbeat ? (normalized(api.request, write.body) as Heartbeat) : undefined;
   }
@@ -132,7 +150,8 @@ class WriteRequest extends KafkaApiRequest {
     }
     const active = activeOf(this.parts);
     const version = APIS[api].request.maxVersion;
-    // Before the precondition, which no longer holds after the first execution.
+    // Look for a stored response first. If this is a retry, the first attempt has changed the
+    // resource, so the precondition would now fail.
     const responseRecords =
       idempotency &&
       replayStoredResponse(active, { api, version, body, idempotency, precondition, ...turn });
@@ -150,7 +169,7 @@ class WriteRequest extends KafkaApiRequest {
   }
 }
 
-/** Gives a request or response every field, as on a Kafka connection. */
+/** Fills in the defaults of omitted fields, as decoding the Kafka message would. */
 function normalized(schema: Api["request"], value: unknown): object {
   return withDefaults(schema, schema.maxVersion, value as never);
 }

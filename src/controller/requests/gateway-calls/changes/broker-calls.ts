@@ -1,4 +1,6 @@
-/** The changes of brokers and their leaderships for which Kafka has no request. */
+/**
+ * Two changes that Kafka has no request for: broker maintenance, and choosing a partition's leader.
+ */
 
 import { withCause } from "../../../../protocol/batch-cause.ts";
 import {
@@ -31,7 +33,7 @@ export const brokerCalls = {
         isOverdue: (broker) => sessions.isOverdue(broker, nowMs),
         isStuck: (broker) => sessions.isStuck(broker, nowMs),
       });
-      // The check can take many events.
+      // The decision can take many events, so start the timeout now.
       const decidedMs = parts.scheduler.nowMs;
       return {
         ...withReply(withCause(decision, cause), (broker) => ({ broker })),
@@ -40,8 +42,8 @@ export const brokerCalls = {
       };
     },
     underApache: {
-      // Not an error that clients retry: a Quorate leader of this quorum would refuse a reservation
-      // too.
+      // Use an error that clients do not retry. In a mixed quorum, a Quorate leader would refuse to
+      // start a maintenance too.
       reply: (): ApiFailure => ({
         kind: "refused",
         error: "POLICY_VIOLATION",

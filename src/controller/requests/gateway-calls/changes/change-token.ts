@@ -29,7 +29,7 @@ const LAST_TOKEN = new Refusal(
   "Cannot revoke the administrator's last access token that does not expire. Create another one for the same principal first.",
 );
 
-/** The names of the requests in the log. */
+/** What the requests are called in the audit log. */
 const TOKEN_REQUESTS: { readonly [W in TokenChange["what"]]: string } = {
   create: "CreateAccessToken",
   rotate: "RotateAccessToken",
@@ -51,7 +51,7 @@ export const tokenCalls = {
     },
     denial: ({ change }, { metadata }, sender) =>
       replacedSecretDenial(metadata.view(), change, sender?.credentials ?? null),
-    // A leaked token may have used up the rate of its principal.
+    // A leaked token may have used up its principal's write rate. That must not delay revoking it.
     isEssential: ({ change }) => change.what === "revoke",
     *decide({ change }, { parts, nowMs }) {
       const { settings, metadata, clock, peerMessages } = parts;
@@ -74,8 +74,9 @@ export const tokenCalls = {
 };
 
 /**
- * A controller that installs a snapshot of Apache loses its tokens. So none is added, and a token
- * that this controller does not know is revoked at the others.
+ * Adapts a token change to a quorum with Apache voters. A controller that installs an Apache
+ * snapshot loses its tokens, so we refuse to create or rotate any. We also write a revocation for a
+ * token that we do not know, because other voters may still have it.
  */
 function inMixedQuorum(
   decided: Decision<AccessTokenState | Refusal>,

@@ -1,6 +1,11 @@
 /**
- * What all changes of the gateway have in common, and the request class of those that Kafka does
- * not have.
+ * The framework for changes that Kafka has no request for, such as rotating an access token.
+ * `changeCall` turns a short declaration into a gateway call. At run time, the call submits a
+ * `ChangeRequest` to `RequestDispatcher`, which checks the permission and the idempotency key, runs
+ * `decide`, and replies after the commit.
+ *
+ * `api-changes.ts` handles the changes that Kafka does have, and shares the responder at the end of
+ * this file.
  */
 
 import * as v from "valibot";
@@ -33,7 +38,7 @@ import { type CallEntry, CHANGE_SENDER, type Send } from "../call-entry.ts";
 import { replayStoredResponse } from "./idempotent-changes.ts";
 import { fromEnvelope, toEnvelope } from "./stored-reply.ts";
 
-/** Below the gateway's timeout for one attempt. */
+/** How long a change waits for its commit. Shorter than the gateway's timeout for one attempt. */
 export const CHANGE_TIMEOUT_MS = 3000;
 
 export type ChangeParts = HandlerParts & { readonly dispatcher: RequestDispatcher };
@@ -78,11 +83,11 @@ interface Change<Fields extends v.ObjectEntries, Kind, Body> {
     parts: HandlerParts,
     sender: RequestIdentity | null,
   ): ApiRefusal | null;
-  /** Whether the rate of the principal must not delay the change. */
+  /** True if the principal's write rate limit must not delay the change. */
   isEssential?(input: InputOf<Fields>): boolean;
   /** Whether the request only validates a change. Its response is then not stored. */
   isValidation?(input: InputOf<Fields>): boolean;
-  /** Returns null if it has arranged the response by itself, with the responder of the turn. */
+  /** Decides the change. Returns null if it responds by itself, through `turn.responder`. */
   decide(
     input: InputOf<Fields>,
     turn: ChangeTurn,
@@ -203,7 +208,7 @@ class ChangeRequest implements Request {
   }
 }
 
-/** The same decision with the body of the reply in place of its response. A refusal stays. */
+/** Converts a decision's response into the body of the reply. A refusal is left as it is. */
 export function withReply<Response, Body>(
   decision: Decision<Response | Refusal>,
   bodyOf: (response: Response) => Body,
@@ -212,14 +217,13 @@ export function withReply<Response, Body>(
   return { ...decision, response: response instanceof Refusal ? response : bodyOf(response) };
 }
 
-/** The active controller in the turn of an authenticated HTTP change. */
+/** Returns the active controller. It exists whenever an HTTP change has just been authenticated. */
 export function activeOf({ leadership }: { readonly leadership: Leadership }): ActiveController {
   return present(leadership.active, "Only the active controller authenticates a change");
 }
 
 /**
- * The responder of a change of the gateway. `replyOf` creates the reply from the response of its
- * decision.
+ * Creates the responder for an HTTP change. `replyOf` turns the decision's response into the reply.
  */
 export function gatewayResponder<Reply>(
   replica: RoleStatus & LeaderHint,
@@ -228,15 +232,15 @@ export function gatewayResponder<Reply>(
 ): HttpResponder {
   return {
     transport: "http",
-    // A `WrittenReply` is passed only for a stored response, which both kinds of changes expect.
+    // The cast is safe: a `WrittenReply` is a replayed response, which both our callers handle.
     reply: reply as HttpResponder["reply"],
     respond(response, asOf) {
       const { offset, epoch } = asOf ?? lastCommitted(replica);
       reply(replyOf(response, { offset, epoch }));
     },
     refuse(error, message, nothingWritten = false) {
-      // The gateway takes `not-controller` as proof that nothing was written. A pending write has
-      // an unknown outcome.
+      // The gateway takes `not-controller` as proof that nothing was written, so we must not send
+      // it for a write that may still be committed.
       if (nothingWritten && error === ErrorCode.NOT_CONTROLLER) reply(notControllerReply(replica));
       else reply({ kind: "refused", error: errorName(error), message });
     },

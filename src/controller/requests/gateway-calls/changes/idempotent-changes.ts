@@ -1,7 +1,10 @@
 /**
- * Changes with an idempotency key. The response is stored in the batch of the change itself, and a
- * retry with the same key gets the stored response. A refusal is stored too, so that an attempt
- * that arrives after it cannot make the change.
+ * Makes it safe to retry an HTTP change (docs/internals/authorization.md#idempotency). A change
+ * with an idempotency key calls `replayStoredResponse` just before it is decided.
+ *
+ * Normally the key is new, so the change runs, and its response is stored in the same batch as its
+ * records. A retry finds that response, and gets it again. Most refusals are stored too, so that a
+ * delayed attempt cannot succeed after the client was told that the change failed.
  */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
@@ -59,19 +62,19 @@ const KEY_REUSED: ApiFailure = {
 const FINGERPRINT_BYTES = 32;
 const MIN_RETENTION_MS = 1000;
 /**
- * A response with at most this retention is stored even if the limits are reached, because it
- * expires soon. So clients cannot block the keys that the gateway generates for its own retries.
+ * A response that expires this soon is stored even when the limits are reached. Clients therefore
+ * cannot crowd out the short-lived keys that the gateway uses for its own retries.
  */
 const UNLIMITED_RETENTION_MS = 30_000;
-/** Short, so that a client that polls with new keys does not use up its share of the limits. */
+/** Refusals expire early, so that a client that polls with new keys does not use up its share. */
 const REFUSAL_RETENTION_MS = 60_000;
 /** One principal can use a quarter of the limits on stored responses. */
 const MAX_PRINCIPAL_SHARE = 1 / 4;
 
 /**
- * Replies with the stored response if there is one, or refuses the key. Otherwise the change must
- * be executed, and the returned function creates the records that store its response. Only the
- * active controller does this.
+ * Checks a change's idempotency key. Returns "replied" if it has taken care of the reply, by
+ * replaying the stored response or refusing the key. Otherwise the caller must execute the change,
+ * and pass the returned function to the commit pipeline, which uses it to store the response.
  */
 export function replayStoredResponse(
   active: ActiveController,
@@ -94,10 +97,11 @@ export function replayStoredResponse(
   const { limit, canRemoveExpired } = checkLimits(active, write);
   const isNew = earlier === null || isCorrection;
   const isAtLimit = isNew && limit !== null && idempotency.retentionMs > UNLIMITED_RETENTION_MS;
-  // Other clients must not keep an operator from cancelling an operation or protecting a topic.
+  // Quorate's own changes go through even at the limit, with a short retention. Other clients must
+  // not be able to keep an operator from cancelling an operation or protecting a topic.
   const isStorable = !isAtLimit || api === "envelope";
-  // A caller without permission is not told about keys: the change is executed, and refused as it
-  // is without a key.
+  // A caller without permission learns nothing about keys. Its request goes on to the handler,
+  // which denies it as usual.
   if ((isTaken || !isStorable) && isAuthorized(write)) {
     if (isTaken && isSameRequest(earlier, write)) replay(active, write, earlier);
     else {
@@ -110,14 +114,18 @@ export function replayStoredResponse(
     const retentionMs = retentionMsOf(write, response, records.length > 0);
     if (retentionMs === null) return [];
     const removed = canRemoveExpired ? [removeExpiredResponsesRecord(nowMs)] : [];
-    // By a clock that is behind, the key would expire as soon as the time is corrected.
+    // If the voters' clocks disagree, use the latest. With a clock that is behind, the key would
+    // expire as soon as that clock was corrected.
     const expirationMs =
       clock.latestTimeMs(nowMs) + (isAtLimit ? UNLIMITED_RETENTION_MS : retentionMs);
     return [...removed, storedResponseRecord(write, response, expirationMs)];
   };
 }
 
-/** Whether the quorum is mixed, or may have been during an earlier attempt of this change. */
+/**
+ * Whether an earlier attempt may have left no stored response, because the quorum had Apache
+ * voters.
+ */
 function isKeyUnreliable(
   { isMixed, mixedMs }: Pick<ApachePeers, "isMixed" | "mixedMs">,
   write: IdempotentWrite,
@@ -127,10 +135,13 @@ function isKeyUnreliable(
 }
 
 /**
- * A mixed quorum stores no responses, because a controller that installs a snapshot of Apache would
- * forget them. It executes only the attempt that the gateway knows to be the first. The changes
- * that Kafka does not have are always executed: a repetition in order does no harm, and a
- * revocation must not fail. So are the gateway's retries of a registration.
+ * Handles a key in a quorum with Apache voters. We store no responses there, because a controller
+ * that installs an Apache snapshot would forget them. We cannot recognize a retry, so we execute
+ * only:
+ * - an attempt that the gateway knows to be the first;
+ * - the gateway's retries of a broker registration;
+ * - Quorate's own changes, because repeating them in order is harmless, and a revocation must not
+ *   fail.
  */
 function withoutStoring(
   { description }: Pick<ApachePeers, "description">,
@@ -145,8 +156,8 @@ function withoutStoring(
 }
 
 /**
- * For how long a response is stored; null if it is not. Most are stored also without a change:
- * another attempt may run after other clients have written, and must not take effect then.
+ * How long to store a response, or null to not store it. We usually store it even if nothing
+ * changed, because a delayed attempt could otherwise take effect after other clients have written.
  */
 function retentionMsOf(
   write: IdempotentWrite,
@@ -154,7 +165,7 @@ function retentionMsOf(
   isChanged: boolean,
 ): number | null {
   const { api, version, body, idempotency } = write;
-  // A broker may repeat its registration with one key until its predecessor is removed.
+  // A broker may retry its registration with the same key until its previous process is gone.
   if (api === "brokerRegistration" && !isSuccess(response)) return null;
   if (isChanged) return idempotency.retentionMs;
   const { validateOnly = false } = body as { readonly validateOnly?: boolean };
@@ -175,7 +186,7 @@ function isRefusal(stored: StoredResponse): boolean {
   return body !== null && !isSuccess(body);
 }
 
-/** Null if this release does not know the API or its version. */
+/** Decodes a stored response. Null if this release does not know its API or version. */
 function bodyOf({ apiKey, apiVersion, response }: StoredResponse): object | null {
   const api = apiNameOf(apiKey);
   if (api === null) return null;
@@ -253,7 +264,8 @@ function isSameRequest(stored: StoredResponse, write: IdempotentWrite): boolean 
   if (stored.fingerprint.some((byte, i) => byte !== requested[i])) return false;
   const failed = failedPreconditionOf(stored);
   if (failed === null) return stored.apiKey === APIS[write.api].key;
-  // The fingerprint does not cover `If-Match`, and a request with a newer ETag is a corrected one.
+  // The fingerprint does not cover `If-Match`. A request with other ETags is a correction, not a
+  // retry.
   return failed.expected === etagOf(write.precondition?.etags ?? null);
 }
 
@@ -306,15 +318,14 @@ function replay(
       ? ({ kind: "written", api, body, ...at } as const)
       : ({ kind: "precondition-failed", etag: failed.etag, ...at } as const);
   pipeline.confirm(
-    // Without `nothingWritten`: until the change is committed, its outcome is unknown.
+    // Drop `nothingWritten`, because the first attempt may still be committed.
     (error, message) => responder.refuse(error, message),
     () => replyToGateway(responder, reply),
   );
 }
 
 /**
- * Whether the caller has permission for a part of the change. Denials are logged later, when the
- * change is refused.
+ * Whether the caller may make at least part of the change. Logs no denial, since the handler will.
  */
 function isAuthorized({ api, body, caller }: IdempotentWrite): boolean {
   const quiet: Caller = {

@@ -17,7 +17,7 @@ import { mayDescribe, resolvingTopics, visibleOperation } from "../../queries/re
 import { alterCluster } from "../../queries/read-permissions.ts";
 import { changeCall, withReply } from "./gateway-change.ts";
 
-/** The names of the requests in the log. */
+/** What the requests are called in the audit log. */
 const REQUEST_NAMES: Readonly<Record<RequestedChange["what"], string>> = {
   start: "StartOperation",
   pause: "PauseOperation",

@@ -9,7 +9,7 @@ import {
 import { alterCluster } from "../../queries/read-permissions.ts";
 import { changeCall } from "./gateway-change.ts";
 
-/** The names of the requests in the log. */
+/** What the requests are called in the audit log. */
 const REQUEST_NAMES = {
   set: "SetPolicy",
   delete: "DeletePolicy",

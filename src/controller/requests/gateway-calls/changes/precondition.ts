@@ -1,6 +1,7 @@
 /**
- * Preconditions of changes (`If-Match`, and the offset that a registering broker has observed),
- * checked on the state by which the change is decided.
+ * Checks the two kinds of precondition that an HTTP change can have: an `If-Match` header, and the
+ * offset that a registering broker has observed. `WriteRequest` calls these right before the
+ * decision, on the same state.
  */
 
 import { present } from "../../../../base/assert.ts";
@@ -63,7 +64,8 @@ export function checkPrecondition(
     const { offset, epoch } = present(asOf, "A write has an offset");
     replyToGateway(responder, { kind: "precondition-failed", etag, offset, epoch });
   };
-  // The refusal is stored, because a resource can return to its former ETag before a late attempt.
+  // Store the refusal. The resource could return to its old ETag, and a delayed attempt would then
+  // succeed.
   pipeline.write(
     responseOnly(new FailedPrecondition(etagOf(precondition.etags), etag)),
     { respond, refuse: responder.refuse },
@@ -73,10 +75,12 @@ export function checkPrecondition(
 }
 
 /**
- * Returns false after refusing a registration that a newer one has overtaken. Its sender may be
- * dead, and must not replace its successor. No session protects the successor before its first
- * heartbeat, or while it is fenced after a failover. A live sender observes a newer offset and
- * tries again, so the refusal needs no read barrier.
+ * Stops a delayed registration from a crashed process from evicting its successor. A session does
+ * not always prevent that: the successor has none before its first heartbeat, or while it is fenced
+ * after a failover.
+ *
+ * Returns false after refusing the request with DUPLICATE_BROKER_REGISTRATION. The refusal needs no
+ * read barrier, because a live sender just reads a newer offset and retries.
  */
 export function checkRegistrationOrder(
   { scope }: ActiveController,
@@ -87,7 +91,7 @@ export function checkRegistrationOrder(
   const view = scope.metadata.view();
   const current = view.broker(request.brokerId);
   if (current === null || current.registrationOffset <= observedOffset) return true;
-  // That decision writes nothing.
+  // A retry of the current registration is harmless, because it writes nothing.
   if (decideRepeatedHttpRegistration(request, view) !== null) return true;
   const message = `Another request has registered broker ${request.brokerId} after offset ${observedOffset}. Repeat the request, and if it has an observed_offset, read that again first.`;
   responder.refuse(ErrorCode.DUPLICATE_BROKER_REGISTRATION, message, true);

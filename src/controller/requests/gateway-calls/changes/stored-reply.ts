@@ -1,6 +1,6 @@
 /**
- * The stored form of the responses that Kafka does not have. A stored response must be one of a
- * Kafka API, so it is JSON inside an Envelope response.
+ * Lets us store replies that have no Kafka equivalent under an idempotency key. The record can only
+ * hold a Kafka response, so we wrap the reply's JSON in an Envelope response.
  */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
@@ -10,8 +10,8 @@ import type { ResponseOf } from "../../../../protocol/apis.ts";
 type Envelope = ResponseOf<"envelope">;
 
 /**
- * Of a larger response only the key is stored, so that the change still fits into its batch. Only
- * the results for thousands of partitions are that large.
+ * For a larger response we store only the key, so that the change still fits into one batch. It
+ * takes results for thousands of partitions to get this large.
  */
 const MAX_STORED_BYTES = 1_000_000;
 /** The gateway reports this as an unknown outcome. */
@@ -32,7 +32,7 @@ export class FailedPrecondition {
     this.etag = etag;
   }
 
-  /** Null for the envelope of any other response. */
+  /** Returns null if the envelope holds some other response. */
   static fromEnvelope({ errorCode, responseData }: Envelope): FailedPrecondition | null {
     if (errorCode !== ErrorCode.INVALID_UPDATE_VERSION || responseData === null) return null;
     const value = JSON.parse(new TextDecoder().decode(responseData));

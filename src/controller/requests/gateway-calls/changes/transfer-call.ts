@@ -1,4 +1,4 @@
-/** Transfers the leadership for the gateway. Kafka has no such request. */
+/** The call that hands the quorum's leadership to another voter. Kafka has no such request. */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
 import { Refusal } from "../../../../base/refusal.ts";
@@ -9,7 +9,7 @@ import { notControllerMessage } from "../../../quorum/not-controller.ts";
 import { alterCluster } from "../../queries/read-permissions.ts";
 import { changeCall } from "./gateway-change.ts";
 
-/** Without an error the requested voter leads. After REQUEST_TIMED_OUT the leader is unchanged. */
+/** The response when the requested voter is the leader. */
 const LEADS: { errorCode: number; errorMessage: string | null } = {
   errorCode: ErrorCode.NONE,
   errorMessage: null,
@@ -17,8 +17,9 @@ const LEADS: { errorCode: number; errorMessage: string | null } = {
 
 export const transferCalls = {
   /**
-   * Hands over to a voter and replies `not-controller`, so that the call is repeated at the
-   * successor.
+   * Hands over and replies `not-controller`, so the gateway retries at the new leader, which
+   * reports the success. If the voter cannot catch up, the reply has REQUEST_TIMED_OUT, and we keep
+   * leading.
    */
   "transfer-leadership": changeCall({
     input: { controllerId: int32 },
@@ -36,12 +37,13 @@ export const transferCalls = {
       }
       const lag = active.transfer.lagRefusal(successor, nowMs);
       if (lag === null) {
-        // The successor has to store this record, so an idle leader does not resign for a voter
-        // that has just stopped.
+        // Make the successor fetch one more record. In an idle cluster, a voter that has just
+        // stopped would otherwise look caught up.
         active.pipeline.append({ records: [causeRecord(cause)], atomic: true });
         active.transfer.begin(successor, nowMs, responder);
       } else if (active.isNew(nowMs)) {
-        // The gateway repeats its call until a new leader knows how far the voter is.
+        // We were only just elected, and may not know the voter's progress yet. Have the gateway
+        // retry.
         responder.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1), true);
       } else responder.respond(errorFields(lag), null);
       return null;

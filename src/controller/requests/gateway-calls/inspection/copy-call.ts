@@ -1,6 +1,6 @@
 /**
- * Reads the snapshot and the log of one controller with their uncommitted records, for the recovery
- * of a quorum without a leader.
+ * The call that downloads one controller's snapshot and log in chunks, including uncommitted
+ * records. It works without a leader, so that a quorum that has lost its majority can be recovered.
  */
 
 import { WorkCost } from "../../../../base/work-budget.ts";
@@ -40,7 +40,10 @@ export const copyCalls = {
   }),
 };
 
-/** Checks the permission again for each chunk, by a state that may be outdated; see SECURITY.md. */
+/**
+ * Checks the permission for every chunk. Without a leader, that check may be outdated
+ * (SECURITY.md).
+ */
 function executeCopyCall(
   parts: CopyParts,
   request: CopyRequest,
@@ -48,7 +51,7 @@ function executeCopyCall(
 ): CopyReply | ApiFailure {
   const { authentication, replica, metadata, storageTasks, settings } = parts;
   const { log } = metadata;
-  // Its log may lack records that it has acknowledged.
+  // While we refetch our log, it may lack records that we have acknowledged.
   if (replica.isRefetching)
     return { kind: "behind", endOffset: log.endOffset, epoch: replica.epoch };
   const context = { request: "Read copy", nowMs, allowsStaleState: true };

@@ -1,6 +1,6 @@
 /**
- * The Raft state of one controller, for a quorum that may have no leader. Only this request and
- * `copy-call.ts` are authorized by a state that may be outdated; see SECURITY.md.
+ * The call that reports one controller's Raft state, even if the quorum has no leader. Like
+ * `copy-call.ts`, it therefore accepts tokens and ACLs that may be outdated. See SECURITY.md.
  */
 
 import * as v from "valibot";
@@ -40,7 +40,7 @@ interface MemberReply {
 }
 
 export const memberCalls = {
-  /** The host serves `probe`. */
+  /** The node ignores `probe`. Its host adds the measurements to the reply. */
   member: gatewayCall({
     input: { sender: SENDER, probe: v.optional(PROBE_REQUEST) },
     servedBy: "member",
@@ -55,14 +55,15 @@ export const memberCalls = {
 };
 
 /**
- * The reply has the state also for a refused caller: the gateway follows the controller with the
- * newest log.
+ * We include our state even if we refuse the caller. The gateway needs it to find the controller
+ * with the newest log, whose verdict counts.
  */
 function memberState(parts: MemberParts, caller: Caller | ApiRefusal): MemberReply {
   const { replica, metadata } = parts;
   const { role, leaderId, epoch, votedId, withholdReason } = replica;
   const { controllerId, document } = parts.settings;
-  // A follower cannot ask the voters. It lists itself, with the end of what it can serve.
+  // A read replica cannot call the voters, so it lists only itself, with the offset that it can
+  // serve.
   const highWatermark = document.isFollower ? metadata.committedEndOffset : replica.highWatermark;
   const { endOffset: logEndOffset, lastEpoch: logEndEpoch } = metadata.log;
   const refusal =
@@ -94,8 +95,8 @@ export function denialWithoutLeader(
   operation: Parameters<typeof onCluster>[0],
 ): ApiRefusal | null {
   const action = onCluster(operation);
-  // A controller that has started without a leader knows no high watermark, so the ACLs in its log
-  // decide.
+  // A controller that has not seen a leader since its start does not know what is committed. Use
+  // the newest ACLs in its log.
   const isDecidedByLog = !caller.isAuthorizerReady && !isBrokerPrincipal(caller.principal);
   const isAllowed =
     isDecidedByLog && allows(decidingRule(metadata.view(), settings.config, caller, action));

@@ -22,7 +22,10 @@ import { permissionDenial } from "../../queries/read-permissions.ts";
 import { gatewayCall, SENDER_OR_GATEWAY, type Send } from "../call-entry.ts";
 import type { ReadSource } from "../reads/read-source.ts";
 
-/** A snapshot contains secrets, as the raw log does. */
+/**
+ * The permission for each action. Reading needs CLUSTER_ACTION, because a snapshot contains
+ * secrets.
+ */
 const OPERATIONS = {
   list: AclOperation.DESCRIBE,
   create: AclOperation.ALTER,

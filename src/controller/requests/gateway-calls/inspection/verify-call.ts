@@ -45,8 +45,8 @@ export const verifyCalls = {
 };
 
 /**
- * The report needs ALTER as well: two digests would allow guessing a secret that was changed
- * between them.
+ * Even reading the report needs ALTER, because comparing two digests could confirm a guess at a
+ * secret that changed between them.
  */
 function executeVerifyCall(
   { replica, authentication, verification: { comparisons } }: VerifyParts,

@@ -1,6 +1,12 @@
 /**
- * The entry to the reads of the gateway. It executes those of the newest committed state, and owns
- * the reads at an offset, the reads of the log and the watches.
+ * Where the gateway's reads arrive, from `read-calls.ts`. A normal metadata read is authorized,
+ * waits for a read barrier (`ReadSource`), and is then computed from the committed state
+ * (`ViewReads`).
+ *
+ * This class also owns the parts that serve the other kinds of read:
+ * - `OffsetReads`, for a read that names an offset and so needs no barrier;
+ * - `LogReads`, for the log itself;
+ * - `WatchReads`, for metadata updates.
  */
 
 import * as v from "valibot";
@@ -86,8 +92,8 @@ export class ApiReads {
     reply: Send<Authenticated>,
   ): void {
     const { readSource } = this.#parts;
-    // The call may have waited. A former leader refuses every token, and a bridge does not try a
-    // refused one again.
+    // We may have lost the leadership while this call waited. Redirect instead of refusing the
+    // token, because a bridge treats a refusal as final.
     if (!readSource.isServing) {
       reply(readSource.redirection());
       return;
@@ -145,10 +151,11 @@ export class ApiReads {
       return;
     }
     const checkedEndOffset = this.#parts.readSource.authorizedEndOffset;
-    // A missing offset may have been written just now. Only a read barrier shows that it has not.
+    // A read for an offset that we do not have also comes here. That offset may have been written
+    // just now, so we can refuse it only after a read barrier.
     this.#readCommitted<ReadReply>(authorized, reply, (view, at) => {
-      // The state may be newer than the one by which the permissions were checked, so a revocation
-      // in between must apply.
+      // If records have been added since we checked the permissions, check again, in case one of
+      // them is a revocation.
       const isCheckCurrent = at.offset < checkedEndOffset;
       const current = isCheckCurrent ? authorized : authorizeAgain(this.#parts, request, nowMs);
       if (current instanceof ApiRefusal) return current.reply;

@@ -1,6 +1,7 @@
 /**
- * Executes the gateway's reads of the log at the active controller, at once or after the next
- * commit.
+ * Serves the gateway's reads of the committed log. If the requested records exist, the read is
+ * queued at once. Otherwise it is a long poll, and waits in `WaitingLogReads` for a commit or its
+ * timeout. `CommittedLog` builds the reply.
  */
 
 import { BoundedCache } from "../../../../base/bounded-cache.ts";
@@ -28,12 +29,12 @@ import { NO_ROOM, type WaitingRoom } from "./waiting-room.ts";
 
 type Reply = Send<LogReply>;
 
-/** The name of the request in the log. */
+/** What the request is called in log messages. */
 const READ_LOG = "Read log";
 const MAX_LOG_WAIT_MS = 30_000;
 const CACHED_TIMESTAMPS = 64;
 const MAX_UNINDEXED_RECORDS = 2000;
-/** About half a second, for which other reads wait. */
+/** This many scans take about half a second, during which other reads wait. */
 const MAX_SCANS_PER_READ = 128;
 
 export interface LogReadParts {
@@ -52,7 +53,10 @@ export class LogReads {
   readonly #source: ReadSource;
   readonly #log: CommittedLog;
   readonly #waitingLogReads: WaitingLogReads;
-  /** By offset. All waiting streams are at the same few positions. */
+  /**
+   * Batch timestamps by offset. A small cache is enough, since waiting streams share a few
+   * positions.
+   */
   readonly #timestampsMs = new BoundedCache<number, number>(CACHED_TIMESTAMPS);
 
   constructor(parts: LogReadParts, room: WaitingRoom) {
@@ -83,7 +87,8 @@ export class LogReads {
       return;
     }
     const waitMs = Math.min(Math.max(request.maxWaitMs, 0), MAX_LOG_WAIT_MS);
-    // Feeds advance with every batch, which keeps them at one offset, where they share their calls.
+    // Most reads sleep through idle batches. Feeds (`together`) advance with every batch instead,
+    // so that they stay at the same offset and can share their calls.
     const awaitsChange =
       request.form === "records" &&
       !request.together &&
@@ -145,8 +150,8 @@ export class LogReads {
   }
 
   /**
-   * Whether the read may meet many idle batches that are not indexed. A client that follows the end
-   * of the log does not.
+   * Whether the read could run into many idle batches that are not indexed yet. That does not
+   * happen to a client that follows the end of the log.
    */
   #needsIndex({ form, fromOffset, backwards }: LogRead): boolean {
     const { idleRuns } = this.#parts;
@@ -156,8 +161,8 @@ export class LogReads {
   }
 
   /**
-   * The index passes an idle batch far faster than a read does. After a start, a series of reads
-   * would otherwise leave it no time.
+   * Extends the index of idle batches before reading. Indexing passes over them far faster than a
+   * read does, but after a start, a series of reads could leave it no time.
    */
   *#readAfterScans(request: LogRead, reply: Reply): Steps<void> {
     const { idleRuns, scheduler } = this.#parts;
@@ -182,15 +187,15 @@ export class LogReads {
   }
 
   /**
-   * Refuses a position that is not one of this log. `barrierEndOffset` is the end of the log after
-   * a read barrier.
+   * Refuses a position that comes from a different log (`lost-position.ts`). `barrierEndOffset` is
+   * the end of our log as a read barrier has confirmed it.
    */
   positionRefusal(
     { endOffset, timestampMs }: LogPosition,
     barrierEndOffset?: number,
   ): Extract<ApiFailure, { kind: "offset-refused" }> | null {
     const { metadata } = this.#parts;
-    // Without a read barrier, the log can merely be behind the client.
+    // A read replica has no barrier, so a position beyond its log may just mean that it is behind.
     const confirmedEndOffset = this.#source.hasBarrier ? barrierEndOffset : undefined;
     const ownTimestampMs = timestampMs === null ? null : this.#timestampMsAt(endOffset - 1);
     const message = lostPositionMessage(
@@ -199,8 +204,8 @@ export class LogReads {
       { confirmedEndOffset, timestampMs: ownTimestampMs },
     );
     if (message === null) return null;
-    // At the start of the log the time comes from a snapshot, which another program may have
-    // written. So such a position only counts as cleaned.
+    // At the start of the log, our timestamp comes from a snapshot that another program may have
+    // written. A mismatch there proves nothing, so treat the position as expired rather than lost.
     const isLost = endOffset !== metadata.log.startOffset;
     const { committedEndOffset, epoch } = metadata;
     return { kind: "offset-refused", message, isLost, offset: committedEndOffset - 1, epoch };

@@ -20,7 +20,9 @@ import {
 import { replying, scheduleRead } from "./read-scheduling.ts";
 import type { AuthorizedRead, ReadReply, ViewReads } from "./view-reads.ts";
 
-/** After this time the gateway asks the active controller: a follower may be cut off. */
+/**
+ * How long a follower waits for the offset. It may be cut off, so the gateway then asks the leader.
+ */
 const OFFSET_TIMEOUT_MS = 1000;
 
 interface OffsetRead {
@@ -69,8 +71,8 @@ export class OffsetReads {
   }
 
   /**
-   * Executes a read now. It refuses an offset beyond the committed end, so such a read must have
-   * passed `ReadSource.readCommitted`.
+   * Executes a read now. An offset that is not committed yet is refused, so a read for such an
+   * offset must go through `ReadSource.readCommitted` first.
    */
   *execute(authorized: AuthorizedRead, consistency: OffsetConsistency): Steps<ReadReply> {
     const isEndConfirmed = this.#parts.readSource.hasBarrier;

@@ -1,4 +1,4 @@
-/** The input of a read of the metadata, and the checks of its caller. */
+/** The input of a metadata read, and the functions that authenticate and authorize its caller. */
 
 import * as v from "valibot";
 import { flag, type InputOf } from "../../../../limits/call-input.ts";
@@ -19,10 +19,7 @@ export const READ_INPUT = {
    * of waiting for an offset.
    */
   waits: flag,
-  /**
-   * True for the check of readiness: the active controller replies `stalled` while it cannot commit
-   * changes.
-   */
+  /** Set by the readiness check. The leader then replies `stalled` if it cannot commit changes. */
   requiresProgress: flag,
 };
 

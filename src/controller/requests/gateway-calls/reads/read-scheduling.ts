@@ -12,7 +12,9 @@ import type { Caller } from "../../authorization/caller.ts";
 
 type Reply = (reply: ApiFailure) => void;
 
-/** The gateway would repeat a read with REQUEST_TIMED_OUT at once, and look for another leader. */
+/**
+ * Not REQUEST_TIMED_OUT, which would make the gateway retry at once and look for another leader.
+ */
 const OVERLOADED: ApiFailure = { kind: "throttled", retryAfterMs: 1000 };
 
 /** Queues a read that needs no read barrier. */
@@ -27,15 +29,16 @@ export function scheduleRead(
 }
 
 /**
- * The gateway's own reads, such as that for `/readyz`, do not wait behind those of any principal.
+ * Who a read is charged to. The gateway has its own share, so `/readyz` does not queue behind
+ * clients.
  */
 export function ownerOf(caller: Caller): string {
   return caller.kind === "gateway" ? "" : caller.principal;
 }
 
 /**
- * Ends a read after `WORK.readBacklogMs`. The gateway combines reads, so those of others may wait
- * for its reply.
+ * Returns the callback that throttles a read after it has waited for `WORK.readBacklogMs`. The
+ * gateway batches reads, so a slow read would also hold up other clients' replies.
  */
 export function timingOut(
   metrics: ControllerMetrics,

@@ -1,13 +1,12 @@
 /**
- * Says whether and how this controller serves the reads of the gateway. There are three ways:
+ * Gives a read the committed state, whichever role this controller has. It can serve reads in three
+ * ways:
+ * - As the leader, once a majority has confirmed that it still leads.
+ * - As a read replica (`quorate follow`), right away, saying how stale its copy is.
+ * - As the follower of an Apache leader, once it has reached that leader's high watermark.
  *
- * - As the leader. A read waits until a majority has confirmed the leadership.
- * - Under `quorate follow`. A read gets the copy at once, together with its age.
- * - Beside an Apache leader, which the gateway cannot call. A read waits for that leader's high
- *   watermark.
- *
- * Any other controller refers the gateway to the leader. It serves only reads at an offset, which
- * need no source.
+ * Any other controller refers the gateway to the leader, except for reads that name an offset
+ * (`offset-reads.ts`).
  */
 
 import { ErrorCode, errorName } from "../../../../base/error-code.ts";
@@ -62,12 +61,14 @@ export class ReadSource {
     return this.isLeader || apacheLeader.isServing;
   }
 
-  /** Whether this is the active controller. Only that knows the newest tokens and ACLs. */
+  /** Whether this is the active controller, the only one that knows the newest tokens and ACLs. */
   get isLeader(): boolean {
     return this.#parts.leadership.isActive;
   }
 
-  /** Whether `readCommitted` is linearizable, and so proves that a later offset is not written. */
+  /**
+   * Whether `readCommitted` is linearizable. If so, it proves that no later offset was committed.
+   */
   get hasBarrier(): boolean {
     return this.#parts.following === null;
   }
@@ -83,7 +84,7 @@ export class ReadSource {
     return this.isLeader ? replica.highWatermark : metadata.committedEndOffset;
   }
 
-  /** The end of the records by which a caller is authorized now. */
+  /** The end offset of the state against which permissions are checked right now. */
   get authorizedEndOffset(): number {
     const { metadata } = this.#parts;
     return this.isLeader ? metadata.log.endOffset : metadata.committedEndOffset;
@@ -115,13 +116,13 @@ export class ReadSource {
   }
 
   /**
-   * The age of the copy of `quorate follow` in ms; null for a current source, or without a copy.
+   * How stale a read replica's copy is, in ms. Null on other controllers, or before it has a copy.
    */
   stalenessMs(nowMs: number): number | null {
     return this.#parts.following?.stalenessMs(nowMs) ?? null;
   }
 
-  /** Returns a `reply` that adds the age of its result, if the source is a copy. */
+  /** On a read replica, wraps `reply` to add `stalenessMs`. */
   withStaleness<Reply extends object>(
     call: ReadReplicaCall,
     reply: (reply: Reply) => void,

@@ -1,6 +1,6 @@
 /**
- * The table of the metadata reads of the gateway. Their types, their schema and their dispatch
- * follow from it.
+ * Lists every metadata read that the gateway can make. The types, the validation and the dispatch
+ * are all derived from this table.
  */
 
 import type * as v from "valibot";
@@ -77,7 +77,10 @@ export function readDenial(read: MetadataRead, caller: Caller): ApiRefusal | nul
   return permissionDenial(onTopic(AclOperation.DESCRIBE, topic), caller);
 }
 
-/** Throws an InvalidPositionError or an UnreadableOffsetError. */
+/**
+ * Runs a read. Throws an InvalidPositionError for a bad page position, and an UnreadableOffsetError
+ * for an offset that cannot be read.
+ */
 export function* readMetadata(
   read: MetadataRead,
   view: MetadataView,

@@ -10,9 +10,9 @@ import type { ResultJson } from "../../../call-data/result-json.ts";
 import type { Caller } from "../../authorization/caller.ts";
 import type { MetadataRead, ReadResult } from "./read-table.ts";
 
-/** Of all results together: some 30,000 topics, or 10,000 partitions. */
+/** The total size of the cached JSON: enough for about 30,000 topics or 10,000 partitions. */
 const MAX_CHARACTERS = 4_000_000;
-/** For the text, and for the objects of the result. */
+/** The memory that we estimate per character, for the JSON text plus the result's objects. */
 const BYTES_PER_CHARACTER = 3;
 
 interface CachedResult {
@@ -21,12 +21,12 @@ interface CachedResult {
 }
 
 /**
- * What a result depends on besides the read. `offset` is the newest committed one and `epoch` the
- * current epoch of this controller. Both are needed: the active controller judges permissions by
- * ACLs that are not committed yet, and these can only be truncated in a later epoch.
+ * What a result depends on, apart from the read itself. `offset` is the last committed offset. The
+ * `epoch` matters too, because the leader also applies uncommitted ACLs, and those can be truncated
+ * when the epoch changes.
  */
 interface ReadState extends OffsetAndEpoch {
-  /** The offset of the result. The later pages of a complete list have that of the first one. */
+  /** The offset that is read. All pages of a complete list use the first page's offset. */
   readonly readOffset: number;
   readonly caller: Pick<Caller, "principal" | "host" | "kind">;
 }
@@ -55,7 +55,7 @@ export class ResultCache {
     const json = JSON.stringify(result);
     // The state may have changed between the steps.
     if (offset !== this.#offset || epoch !== this.#epoch) return { result, json };
-    // Clients choose the keys, for example by page tokens, so these count as well.
+    // Count the key's size too, because clients control it through page tokens, for example.
     return this.#results.set(key, { result, json }, key.length + json.length);
   }
 }

@@ -1,15 +1,18 @@
-/** Finds out, without a write, whether the active controller makes progress with changes. */
+/**
+ * For the readiness check: finds out whether the leader can commit changes, without writing
+ * anything.
+ */
 
 import type { Replica } from "../../../../raft/replica.ts";
 import type { ApiFailure } from "../../../call-data/api.ts";
 import type { Scheduler } from "../../../engine/scheduling/scheduler.ts";
 
 /**
- * The gateway asks again for 1.5 s, so a slow majority still counts as ready if it commits every
+ * The gateway keeps asking for 1.5 s, so a slow quorum still counts as ready if it commits every
  * 2.5 s.
  */
 const MAX_UNCOMMITTED_MS = 1000;
-/** After this time the gateway gives up a change. */
+/** The gateway gives up on a change after this long. */
 const MAX_BLOCKED_MS = 5000;
 
 interface StallParts {
@@ -18,8 +21,8 @@ interface StallParts {
 }
 
 /**
- * Null while changes make progress. Both times begin again with each step, so load alone never
- * reaches them.
+ * Returns a `stalled` reply if commits or the queue of changes have stopped moving, or else null.
+ * Any progress resets the two timers, so a controller that is merely busy stays ready.
  */
 export function stalledReply({ replica, scheduler }: StallParts, nowMs: number): ApiFailure | null {
   if (nowMs - (replica.uncommittedSinceMs ?? nowMs) > MAX_UNCOMMITTED_MS) {

@@ -22,7 +22,8 @@ interface Entry {
 const NONE: readonly WaitingLogRead[] = [];
 
 /**
- * `take` runs after each event, so the lowest offset and the earliest deadline are kept up to date.
+ * `take` runs after every event, so we track the lowest offset and the earliest deadline to let it
+ * return quickly.
  */
 export class WaitingLogReads {
   readonly #room: WaitingRoom;

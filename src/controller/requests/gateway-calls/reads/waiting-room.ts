@@ -1,16 +1,13 @@
 /**
- * Limits the reads that wait at one controller, by their number and their memory. One principal
- * cannot exclude the others.
+ * Limits the number and the memory of the long polls that wait at a controller, in a way that keeps
+ * one principal from crowding out the others.
  */
 
 import { requestMemoryBytes } from "../../../../limits/memory-budget.ts";
 import { MemoryPool } from "../../../../limits/memory-pool.ts";
 import type { ApiFailure } from "../../../call-data/api.ts";
 
-/**
- * A read is refused rather than answered without records: its client would send the next one at
- * once.
- */
+/** We refuse the read, because a client that got an empty response would ask again at once. */
 export const NO_ROOM: ApiFailure = {
   kind: "refused",
   error: "THROTTLING_QUOTA_EXCEEDED",
@@ -27,7 +24,10 @@ export class WaitingRoom {
     this.#memory = memory;
   }
 
-  /** Returns the function with which the read leaves, once; null if its principal has no room. */
+  /**
+   * Reserves a place, and returns the function that frees it. Null if the principal has no room
+   * left.
+   */
   enter(principal: string, request: object): (() => void) | null {
     if (!this.#places.hasRoom(principal) || this.#memory?.hasRoom(principal) === false) return null;
     const bytes = requestMemoryBytes(request);

@@ -38,8 +38,8 @@ export const BROKER_HANDLERS = {
     const endsHold = scope.detector.isAllSilent(view) && isNewIncarnation(request, view, context());
     return endsHold ? afterEndingHold(scope, nowMs, register) : register();
   }),
-  // The session is renewed from now, not from the arrival: a broker sends no further heartbeat
-  // while this one waits.
+  // Renew the session from now rather than from the heartbeat's arrival, because the broker sends
+  // no other heartbeat while this one is queued.
   brokerHeartbeat: mutation((view, request, { nowMs, responder }, scope) => {
     const context = departureContext(scope, nowMs);
     const decide = responder.transport === "http" ? decideHttpHeartbeat : decideBrokerHeartbeat;
@@ -49,7 +49,7 @@ export const BROKER_HANDLERS = {
     const { broker, metadataOffset } = accepted;
     const { sessions, metadata } = scope;
     sessions.stalls.onHeartbeat(broker, metadataOffset, metadata.committedEndOffset, nowMs);
-    // An HTTP broker has no connection whose end would show that its process is gone.
+    // An HTTP broker has no connection that closes when it exits, so count it as gone right away.
     if (decision.response.shouldShutDown && responder.transport === "http") sessions.onGone(broker);
     return decision;
   }),

@@ -43,8 +43,8 @@ const MAX_SORTED_AHEAD = 100;
 type AlterApi = "alterConfigs" | "incrementalAlterConfigs";
 
 /**
- * A mutation for the active controller. When no resource is left to decide, any controller responds
- * immediately.
+ * Builds the handler for a config change. It first sorts out the resources that are invalid or
+ * denied. If none is left, any controller can respond. Otherwise the active controller decides.
  */
 function alteration<N extends AlterApi>(
   _api: N,
@@ -67,7 +67,8 @@ function alteration<N extends AlterApi>(
   }, LINEARIZABLE);
   return function* handleAlteration(parts, request, context) {
     const { caller, responder } = context;
-    // Authorizing many resources is work that the limits on changes have to see.
+    // Skip the first pass for a large request, so that authorizing it counts towards the work
+    // limit.
     if (parts.leadership.isActive && request.resources.length > MAX_SORTED_AHEAD) {
       yield* decideWhenActive(parts, request, context) ?? [];
       return;
@@ -81,7 +82,8 @@ function alteration<N extends AlterApi>(
       yield* decideWhenActive(parts, request, context) ?? [];
       return;
     }
-    // A permission can be granted between two steps, but this path cannot write.
+    // This path cannot write, so deny ALTER_CONFIGS even if it has been granted since the first
+    // pass.
     const denying: ConfigPermissions = {
       authorize: (action) =>
         caller.authorize(action) && action.operation !== AclOperation.ALTER_CONFIGS,

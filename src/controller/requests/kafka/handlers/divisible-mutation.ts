@@ -1,4 +1,7 @@
-/** Changes of brokers that are not atomic: a large request is decided and appended in parts. */
+/**
+ * Handles very large AlterPartition and AssignReplicasToDirs requests. These need not be atomic, so
+ * we decode, decide and append them in parts, and merge the responses.
+ */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
 import { MalformedError } from "../../../../base/malformed-error.ts";
@@ -19,16 +22,15 @@ interface Group {
   readonly partitions?: object[];
 }
 
-/**
- * The entries of a response stay in memory until the last part. A broker has far fewer partitions.
- */
+/** Limits the merged response, which stays in memory until the last part. No broker comes close. */
 const MAX_ENTRIES = 1_000_000;
 
 type PartResponse = { readonly errorCode?: number | undefined };
 
 /**
- * Each part is decided on the state after the previous one, and other changes may come in between.
- * The response is sent when the last part is committed. `groupsName` is the array of the response.
+ * Like `mutation`, but decides each part on the state that the previous part has left. Other
+ * changes may run in between. We respond when the last part is committed. `groupsName` is the
+ * response field whose entries are merged.
  */
 export function divisibleMutation<N extends DivisibleApi>(
   groupsName: "topics" | "directories",
@@ -72,7 +74,7 @@ function entryCount(groups: readonly Group[] = []): number {
   return count;
 }
 
-/** Null after the last part. */
+/** Decodes the next part. Returns a MalformedError if that fails, and null after the last part. */
 function nextPart(parts: Iterator<object>): object | null {
   try {
     const { done, value } = parts.next();

@@ -15,7 +15,7 @@ import {
   mutation,
 } from "./handler.ts";
 
-/** Replaces the timeout of the request, which an Apache controller ignores too. */
+/** Like an Apache controller, we ignore the request's own timeout, and use this instead. */
 const TIMEOUT_MS = 60_000;
 
 const updateFeatures: Handler<"updateFeatures"> = (parts, given, context) => {
@@ -29,7 +29,7 @@ const updateFeatures: Handler<"updateFeatures"> = (parts, given, context) => {
   return undefined;
 };
 
-/** Of several updates of one feature the last one counts. */
+/** Whether the request upgrades a static quorum to a dynamic one. A feature's last entry counts. */
 function upgradesQuorum({ replica }: HandlerParts, request: RequestOf<"updateFeatures">): boolean {
   const update = request.featureUpdates.findLast(({ feature }) => feature === KRAFT_FEATURE);
   return replica.kraftVersion === 0 && update?.maxVersionLevel === KRAFT_VERSION;
@@ -58,7 +58,7 @@ function updating(
     // Kafka's response has no place for a warning, so users of Kafka's tools find it in the log.
     const reason = minIsrWarningFor(view, decision.records);
     if (reason !== null) events.add("configuration-warning", { reason });
-    // The response waits for the records of the decision, which follow the control batch.
+    // The decision's records follow this control batch, so the response waits for both to commit.
     if (upgrade !== null && typeof upgrade !== "string" && decision.records.length > 0)
       replica.upgradeVoters(upgrade, scheduler.nowMs);
     return decision;

@@ -1,6 +1,11 @@
 /**
- * The kinds of handlers: mutations and reads at the active controller, reads at any controller, and
- * requests for Raft.
+ * Wraps the functions in `src/state` as handlers for Kafka APIs. There are four kinds:
+ * - `mutation`: a change, which the active controller decides, and answers after the commit.
+ * - `leaderRead`: a linearizable read on the active controller.
+ * - `localRead`: a read of the committed state that any controller can serve.
+ * - `consensus`: a request that goes straight to Raft.
+ *
+ * `served-apis.ts` maps each API to its handler.
  */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
@@ -43,19 +48,19 @@ export interface RequestContext extends Turn {
   readonly api: ApiName;
   readonly version: number;
   /**
-   * The listener whose endpoints the response contains: that of the request, or else that of the
-   * voters.
+   * The listener whose addresses belong in the response: the one that the request arrived on, or by
+   * default the one that voters use.
    */
   readonly listenerName: string;
   /** Only for a change with an idempotency key. */
   readonly responseRecords?: ResponseRecords | undefined;
-  /** The further parts of a large request of a broker. The request itself is the first part. */
+  /** The remaining parts of a broker's large request. See `divisible-mutation.ts`. */
   readonly moreParts?: Iterator<object> | undefined;
 }
 
 /**
- * What the kinds of handlers in this file use. The functions that they call get a `DecisionScope`
- * or a `ReadScope`.
+ * The parts that the wrappers use. The wrapped functions get only a `DecisionScope` or a
+ * `ReadScope`.
  */
 export interface HandlerParts {
   readonly guard: ObserverGuard;
@@ -131,8 +136,9 @@ export function mutation<N extends ApiName>(
 }
 
 /**
- * A gateway can return to a replaced leader, and an HTTP broker acts on each response, for
- * example by exiting. Only an accepted heartbeat may be outdated, because the next one corrects it.
+ * Whether an HTTP response must be confirmed by a read barrier. The gateway may reach a leader that
+ * has been replaced, and an HTTP broker acts on what it is told, even by exiting. Only an accepted
+ * heartbeat is exempt, because the next heartbeat corrects it.
  */
 function isFinalOverHttp(decision: ReturnType<Decide<ApiName>>, context: RequestContext): boolean {
   if (context.responder.transport !== "http") return false;
@@ -141,8 +147,9 @@ function isFinalOverHttp(decision: ReturnType<Decide<ApiName>>, context: Request
 }
 
 /**
- * Adds the cause to the records of a decision: its own, or else the principal of a client. No
- * record is spent on a principal that is anonymous, or that the stored response contains.
+ * Records why a change was made: the client that asked for it, or else the decision's own cause. We
+ * do not spend a record on an anonymous client, or on a principal that the stored response already
+ * names.
  */
 function explained(decision: Decision<object>, context: RequestContext): Decision<object> {
   const { api, caller, responseRecords } = context;
@@ -158,9 +165,9 @@ export function causeOf({ principal }: Turn["caller"], request: string, isHttp: 
 }
 
 /**
- * The steps of a decision in parts, each of which is consistent by itself: the records of a part
- * are appended before the next part is decided. If its API is divisible (see
- * `request-scheduling.ts`), other changes can come in between.
+ * Runs a decision that yields its records in parts, and appends each part before the next is
+ * decided. Each part must be consistent on its own. If the API is divisible
+ * (`request-scheduling.ts`), other changes can run in between.
  */
 export function* inParts(
   { pipeline }: DecisionScope,
@@ -184,7 +191,8 @@ function* writing(
   const decided = yield* steps;
   if (decided === null) return;
   const decision = explained(decided, context);
-  // Another change could run in a pause between the decision and its records, and invalidate them.
+  // Write without yielding. While a divisible request is paused, another change could run and
+  // invalidate these records.
   if (decision.records.length > 0 && schedulingOf(context.api)?.isDivisible === true) {
     pipeline.write(decision, context.responder, options);
     return;
@@ -193,7 +201,9 @@ function* writing(
   yield* pipeline.writing(decision, context.responder, options);
 }
 
-/** Returns false after refusing a request whose response is too large. */
+/**
+ * Encodes a large response in steps. Returns false after refusing the request if it is too large.
+ */
 function* encodingAhead(response: object, context: RequestContext): Steps<boolean> {
   const schema: Schema = APIS[context.api].response;
   if (yield* encodeAhead(schema, context.version, response as never)) return true;
@@ -202,8 +212,8 @@ function* encodingAhead(response: object, context: RequestContext): Steps<boolea
 }
 
 /**
- * For the mutations of clients: their refusals are linearizable too. Otherwise a controller that
- * has been replaced could refuse a request because of outdated state.
+ * Makes a refusal wait for a read barrier too. Clients' changes use this, so that a replaced leader
+ * cannot refuse them because of its outdated state.
  */
 export const LINEARIZABLE = { linearizable: true } as const;
 

@@ -30,8 +30,8 @@ export const QUORUM_HANDLERS = {
     return describeQuorum(parts, request, context);
   },
   fetchSnapshot: consensus("fetchSnapshot"),
-  // Kafka's admin client does not ask again after a response without a leader, and its call hangs
-  // until it times out.
+  // Wait for an election to finish. If the response names no leader, Kafka's admin client does not
+  // ask again, and hangs until it times out.
   describeCluster(parts, request, context): undefined {
     parts.leadership.whenLeaderIsKnown(context.nowMs, () =>
       describeClusterNow(parts, request, context),

@@ -1,7 +1,4 @@
-/**
- * How the requests of each API share the work budget of a controller's events (see
- * `task-queue.ts`).
- */
+/** Assigns each Kafka API to a lane of the task queue (`task-queue.ts`). */
 
 import { WorkCost } from "../../../../base/work-budget.ts";
 import type { ApiName } from "../../../../protocol/apis.ts";
@@ -64,8 +61,8 @@ export function schedulingOf(api: ApiName): Scheduling | null {
 }
 
 /**
- * The work, in units, of a request that its client has sent before the previous response. Other
- * small requests need no charge: the limit on connections bounds their number.
+ * The work units to charge for a pipelined request, one sent before the previous response. Other
+ * small requests are free, because the connection limit already bounds their number.
  */
 export function pipeliningCost(api: ApiName): number {
   // The request in an Envelope takes its own turn.

@@ -1,6 +1,6 @@
 /**
- * The responses of an Apache controller to SASL requests on a connection that needs no
- * authentication, or has completed it. `sasl-connections.ts` handles the others.
+ * Refuses SASL requests on a connection that needs no login or has completed it, as an Apache
+ * controller does. Real logins are handled in `sasl-connections.ts`.
  */
 
 import { ErrorCode } from "../../../../base/error-code.ts";

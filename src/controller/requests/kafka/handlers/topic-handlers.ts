@@ -77,7 +77,7 @@ export const TOPIC_HANDLERS = {
         decideCreateTopics(request, view, {
           prng: scope.prng,
           version: context.version,
-          // The gateway does not use them, and its responses are stored in the log, where the
+          // The gateway does not use the configs. Its responses are stored in the log, where the
           // configs would take five times as much space as the topic.
           omitsConfigs: context.responder.transport === "http",
           defaults: {
@@ -133,7 +133,7 @@ function capacityRefusal(
 ): Refusal | null {
   const { maxPartitions } = settings.config;
   const { endOffset, counter } = metadata.log;
-  // Each partition has taken an offset, so a shorter log needs no count.
+  // Every partition takes at least one record, so a log this short cannot exceed the limit.
   if (endOffset + added <= maxPartitions) return null;
   counter.onCommit(metadata.committedEndOffset);
   const existing = counter.newestPartitions(() => metadata.committedView(), nowMs) ?? 0;

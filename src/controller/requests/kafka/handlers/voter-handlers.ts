@@ -1,4 +1,8 @@
-/** Handlers for AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter (KIP-853). */
+/**
+ * Handles AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter (KIP-853). All three go through
+ * `handleChange`, which validates the request, checks that the new voters respond
+ * (`voter-changes.ts`), and then has Raft append the new voter set.
+ */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
 import { Refusal } from "../../../../base/refusal.ts";
@@ -27,15 +31,17 @@ interface ChangeRequest {
   readonly voterId: number;
   readonly voterDirectoryId: string;
   readonly listeners?: readonly Endpoint[];
-  /** False: the response follows the append. */
+  /** If false, we respond right after the append, without waiting for the commit. */
   readonly ackWhenCommitted?: boolean;
 }
 
-/** From the append. As in Kafka, the timeout of AddRaftVoter has no effect. */
+/** How long we wait for the commit. As in Kafka, AddRaftVoter's own timeout has no effect. */
 const COMMIT_TIMEOUT_MS = 30_000;
-/** For the commit of a stored refusal. Below the gateway's timeout for one attempt. */
+/**
+ * How long we wait to commit a stored refusal. Shorter than the gateway's timeout for one attempt.
+ */
 const REFUSAL_TIMEOUT_MS = 3000;
-/** Each voter is part of one record, which every replica and every snapshot holds. */
+/** All voters' listeners go into a single record, which every replica and snapshot must hold. */
 const MAX_LISTENERS = 16;
 const MAX_NAME_LENGTH = 255;
 
@@ -54,7 +60,7 @@ function handleUpdate(
   const finish = (errorCode: number): void => {
     const { leaderId, epoch: leaderEpoch } = replica;
     const { host = "", port = 0 } = leaderEndpointOn(parts, context.listenerName, leaderId) ?? {};
-    // An Apache controller exits on INVALID_REQUEST, and retries after these two.
+    // Send errors that an Apache controller retries. INVALID_REQUEST would make it exit.
     const retried: Record<number, number> = {
       [ErrorCode.INVALID_REQUEST]: ErrorCode.REQUEST_TIMED_OUT,
       [ErrorCode.NOT_CONTROLLER]: ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -69,7 +75,7 @@ function handleUpdate(
   };
   if (request.currentLeaderEpoch < replica.epoch) finish(ErrorCode.FENCED_LEADER_EPOCH);
   else if (request.currentLeaderEpoch > replica.epoch) finish(ErrorCode.UNKNOWN_LEADER_EPOCH);
-  // Apache's static voters report their directory ids to each leader, until one accepts them.
+  // In a static quorum, Apache voters keep reporting their directory IDs until the leader accepts.
   else if (replica.isLeader && replica.kraftVersion === 0) finish(ErrorCode.NONE);
   else {
     const change = { ...request, ackWhenCommitted: false };
@@ -113,10 +119,9 @@ function handleChange(
   }
   const voters = replica.voters();
   confirmVoters(parts, change, next, (silence) => {
-    // An append must not fall between the steps of another decision.
+    // Queue the append as a task, so that it cannot fall between the steps of another decision.
     const run = (nowMs: number): undefined => {
-      // The responses confirm `next` only. Another change may have been committed while they were
-      // awaited.
+      // If another request has changed the voters meanwhile, we have checked the wrong set.
       const isOvertaken = replica.voters() !== voters;
       if (leadership.active !== active) refuseAsNotController(replica, responder);
       else if (silence !== null || isOvertaken) respondWith(active, silence ?? OVERTAKEN, context);
@@ -127,8 +132,8 @@ function handleChange(
 }
 
 /**
- * Calling a controller of a hosted quorum creates it. Only the gateway may therefore add a voter or
- * change its address.
+ * In a hosted quorum, merely calling a controller creates it. Only the gateway may therefore add a
+ * voter or change its address.
  */
 function hostedQuorumRefusal(
   { settings }: HandlerParts,
@@ -182,8 +187,10 @@ function append(
 }
 
 /**
- * A temporary refusal waits for nothing, because the quorum may be unable to commit. A new leader
- * has the client repeat its request instead: it may have been elected to remove its predecessor.
+ * Sends a refusal. A final refusal goes through the commit pipeline. A temporary one
+ * (REQUEST_TIMED_OUT) is sent at once, because the quorum may be unable to commit. If we were only
+ * just elected, we make the client retry instead, since our predecessor may have handed over so
+ * that we can remove it.
  */
 function respondWith(active: ActiveController, refusal: Refusal, context: RequestContext): void {
   const { responder, responseRecords, nowMs } = context;

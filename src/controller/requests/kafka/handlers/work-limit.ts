@@ -1,7 +1,6 @@
 /**
- * Limits the total work of one request. Changes run one at a time, and so do reads. The limits on
- * the size of a request do not bound that time, because the cost of each entry depends on the
- * stored metadata.
+ * Limits the total work of one request, because other changes or reads wait while it runs. Limiting
+ * its size is not enough, since the cost of each entry depends on the stored metadata.
  */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
@@ -19,8 +18,8 @@ interface Parts {
 }
 
 /**
- * Runs the steps of a read, or of a decision of which nothing is appended yet. Returns null after
- * refusing the request with POLICY_VIOLATION.
+ * Runs a read or a decision. If that takes too much work, refuses the request with POLICY_VIOLATION
+ * and returns null. A decision that has already appended records always runs to its end.
  */
 export function* withinWorkLimit<T>(
   { budget, metadata }: Parts,

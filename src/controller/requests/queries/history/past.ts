@@ -1,6 +1,7 @@
 /**
- * The committed log and the versions of the state, for reads that take several events. Both can be
- * cleaned between two events, so every access checks what is retained.
+ * Gives the history, diff and timeline reads access to the committed log and to earlier states.
+ * Such a read spans several events, and the cleaner may delete old data in between, so it must keep
+ * checking what is still retained.
  */
 
 import type * as v from "valibot";
@@ -27,7 +28,7 @@ import { describeVoterSet, type StoredVoters, voterSetsBefore } from "../voter-h
 /** A read needs a state or records that do not exist. The message is for the client. */
 export class UnreadableOffsetError extends Error {}
 
-/** The offset is from a lost history. */
+/** The offset belongs to records that this cluster has lost. See `lost-position.ts`. */
 export class LostOffsetError extends UnreadableOffsetError {}
 
 export class Past {
@@ -93,7 +94,10 @@ export class Past {
     }
   }
 
-  /** The caller checks at the end of its read that this state is still retained. */
+  /**
+   * The state at `offset`. When it has finished, the caller must check that this state is still
+   * retained.
+   */
   view(offset: number): MetadataReader {
     return this.#metadata.log.view(offset, null).reader;
   }
@@ -122,7 +126,7 @@ export class Past {
     return this.batches(offset, 1)[0] ?? null;
   }
 
-  /** The same without its records, which is cheaper. */
+  /** Like `batch`, but without the records, which is cheaper. */
   position(offset: number): BatchPosition | null {
     return positionAt(this.#metadata.log, offset, () => this.batch(offset));
   }
@@ -142,8 +146,8 @@ export class Past {
   }
 
   /**
-   * The time of the batch that ends at `offset`, also of the last one before the log; null for
-   * earlier ones.
+   * The timestamp of the batch at `offset`. Also works for the last offset before the log starts,
+   * but returns null for earlier offsets.
    */
   timestampMsAt(offset: number): number | null {
     const isCleaned = offset >= 0 && offset === this.logStartOffset - 1;

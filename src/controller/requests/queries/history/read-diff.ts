@@ -1,7 +1,8 @@
 /**
- * The difference between the states at two offsets. The records in between name the rows to
- * compare, so the cost does not depend on the size of the cluster. A row is compared at the last
- * batch that wrote it: each item appears once, and a page needs no memory of earlier pages.
+ * Computes the difference between the states at two offsets. We walk the records in between to find
+ * out which rows to compare (`subjects.ts`), so the cost does not depend on the size of the
+ * cluster. A row is reported only at the last batch that wrote it. Each item therefore appears
+ * once, without one page having to know about the others.
  */
 
 import * as v from "valibot";
@@ -34,7 +35,10 @@ const INDEX_START = 3;
 const INDEX_END = 7;
 const TOPIC_ID_END = 23;
 
-/** A subject of a batch. The first place in a batch has none; index 0 is its start. */
+/**
+ * A step in the walk: the `index`th subject of a batch, counting from 1. The first place that we
+ * yield for a batch has no subject.
+ */
 interface Place {
   readonly batch: Batch;
   readonly index: number;
@@ -85,7 +89,7 @@ export const diffReads = {
         (older.topicById(at.topicId) === null || newer.topicById(at.topicId) === null);
       const isLastWrite = (subject: Subject, offset: number): boolean => {
         const topicId = subject.page?.topicId;
-        // A shared row keeps no trace of a deleted page.
+        // If a deleted topic shared its row with others, the row does not show when it was deleted.
         const isDeleted = topicId !== undefined && newer.topicById(topicId) === null;
         return isDeleted
           ? past.view(offset).topicById(topicId) === null
@@ -171,9 +175,7 @@ export function* placesIn(
   }
 }
 
-/**
- * The records of a batch; of consecutive partitions on one page only the first.
- */
+/** Decodes a batch's records, but only the first of consecutive partitions that share a page. */
 function* distinctRecords(batch: Batch): Iterable<MetadataRecord | Pause> {
   let previous: Uint8Array | null = null;
   for (const [index, { value }] of readRecords(batch).entries()) {
@@ -186,8 +188,8 @@ function* distinctRecords(batch: Batch): Iterable<MetadataRecord | Pause> {
 }
 
 /**
- * Whether a record has the type, topic and page of a partition record, and so the same subjects. It
- * decodes neither.
+ * Whether two encoded records have the same type, topic and page, and hence the same subjects. We
+ * compare bytes to avoid decoding them.
  */
 function isOnSamePage(partitionRecord: Uint8Array, other: Uint8Array): boolean {
   for (let at = 0; at < TOPIC_ID_END; at++) {

@@ -36,7 +36,10 @@ import {
  */
 const MAX_VERSIONS = 500;
 const MAX_LOG_BYTES = 8_000_000;
-/** Other reads wait for a page. A version of one broker costs the decoding of all of them. */
+/**
+ * Limits the work for one page, since other reads wait for it. A broker's history is expensive,
+ * because each version decodes all brokers.
+ */
 const MAX_UNITS = 10 * DEFAULT_UNITS;
 const MAX_BROKER_RECORDS = 10;
 /** Only the type of most records is decoded. */
@@ -57,8 +60,8 @@ const BROKER_RECORDS: ReadonlySet<RecordName> = new Set([
 ]);
 
 /**
- * A resource with its configs, or only one partition or config of it. The empty name of a broker
- * stands for all.
+ * A resource and its configs, or just one of its partitions or configs. An empty broker name means
+ * all brokers.
  */
 const HISTORY_RESOURCE = v.object({
   type: keyOf(ConfigResource),
@@ -116,7 +119,7 @@ function subjectsOf(resource: HistoryResource, views: readonly MetadataView[]): 
   const { type, name, partitionIndex, configName } = resource;
   if (partitionIndex !== null) {
     const topicIds = new Set(views.flatMap((view) => view.topicByName(name)?.topicId ?? []));
-    // The row of the name leads to earlier topics of that name.
+    // Also follow the topic name's row, which leads us to earlier topics with the same name.
     const lifetime = { ...topicSubject(name), entries: () => [] };
     return [lifetime, ...[...topicIds].map((id) => partitionsSubject(id, partitionIndex, 1))];
   }

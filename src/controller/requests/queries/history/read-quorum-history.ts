@@ -53,7 +53,7 @@ export const quorumHistoryReads = {
   }),
 };
 
-/** Where a page of a list that goes back in the log ends, exclusive. */
+/** The exclusive end offset for the next page. These lists run backwards through the log. */
 function endOffsetOf(past: Past, { after }: Page): number {
   const endOffset = past.offset + 1;
   if (after === null) return endOffset;

@@ -25,7 +25,8 @@ export const timelineReads = {
           : yield* lastOffsetUntil(past, read.timestampMs);
       const batch = nearestBatch(past, wanted);
       const retained = past.retained();
-      // Before the start of the log, every offset with a state can be read.
+      // Round down to the end of a batch. Before the log's start there are no batches to round to,
+      // and any retained offset can be read.
       const complete =
         wanted >= batch.lastOffset ? batch.lastOffset : Math.min(wanted, batch.baseOffset - 1);
       const atOffset = Math.max(complete, retained.oldestOffset);
@@ -60,17 +61,17 @@ function nearestBatch(past: Past, offset: number): BatchPosition {
 }
 
 /**
- * The last offset with a timestamp of at most `timestampMs`. Timestamps can decrease where another
- * leader begins, which writes a control batch. The search therefore goes back from one control
- * batch to the previous one.
+ * Finds the last offset whose timestamp is at most `timestampMs`. Timestamps can jump back when the
+ * leader changes, so one binary search is not enough. Each leader begins with a control batch, so
+ * we search between control batches, newest first.
  */
 function* lastOffsetUntil(past: Past, timestampMs: number): Steps<number> {
   let endOffset = past.offset + 1;
   let endMs = nearestBatch(past, past.offset).timestampMs;
   if (endMs <= timestampMs) return past.offset;
   for (const first of past.controlBatches(endOffset)) {
-    // A leader can correct its time just after its first batch. That batch is then later than the
-    // end of its epoch.
+    // A leader may correct its clock right after its first batch, whose timestamp is then too late
+    // to rule out this epoch.
     if (first.timestampMs <= timestampMs || first.timestampMs > endMs) {
       const found = yield* search(past, timestampMs, first.lastOffset + 1, endOffset);
       if (found > first.lastOffset || first.timestampMs <= timestampMs) return found;
@@ -103,7 +104,7 @@ function* search(
   return low - 1;
 }
 
-/** The numbers below `count`, in an order in which every prefix covers the whole range. */
+/** Orders the numbers below `count` so that, wherever we stop, the samples span the whole range. */
 function coarseToFine(count: number): Set<number> {
   const order = new Set([0, count - 1]);
   for (let stride = 2 ** Math.floor(Math.log2(count)); stride >= 1; stride /= 2) {

@@ -1,6 +1,6 @@
 /**
- * The rows of the image that each type of record can write. This mirrors
- * `src/state/metadata-writer.ts`.
+ * Maps each type of record to the subjects that it can change, so that a diff knows what to
+ * compare. Keep this in step with `src/state/metadata-writer.ts`.
  */
 
 import { isPause, PAUSE, type Pause } from "../../../../base/steps.ts";
@@ -81,12 +81,12 @@ const delegationToken = ({ tokenId }: { readonly tokenId: string }) => [
   ),
 ];
 
-/** Has every type: a new one does not compile without an entry. */
+/** The type requires an entry for every record type, so a new type cannot be forgotten. */
 const SUBJECTS: Subjects = {
   topic: ({ name }) => [topicSubject(name)],
   *partition({ topicId, partitionId }, before) {
     const grown = before.topicById(topicId);
-    // Both rows contain the number of partitions.
+    // A new partition also changes the partition count, which is stored in both of these rows.
     if (grown !== null) yield* [topicSubject(grown.name), pageSubject(topicId, 0)];
     yield pageSubject(topicId, pageOf(partitionId));
   },

@@ -1,6 +1,8 @@
 /**
- * Subjects: rows of the state together with the items of the image that they hold. History and diff
- * compare subjects.
+ * A subject is something whose changes we can track, such as a topic, a config or a page of
+ * partitions. It knows which rows of the state hold it, which tells us when it was last written,
+ * and how to read its items from a view. History and diff reads compare those items between two
+ * views.
  */
 
 import { countSteps, type Steps } from "../../../../base/steps.ts";
@@ -27,14 +29,20 @@ interface Entry {
   /** Identifies the item within its subject. */
   readonly id: string | number;
   readonly item: ImageItem;
-  /** What the item omits. A change of it is a change of the item. */
+  /**
+   * Data that the item hides from clients, such as a password. Changing it still counts as a
+   * change.
+   */
   readonly secret?: unknown;
 }
 
 export interface Subject {
   readonly kind: ImageItem["kind"];
   readonly rows: KeyRange;
-  /** Only for partitions. A small page is in a shared row instead of `rows`. */
+  /**
+   * Set for partitions, because a small page is stored in a row shared with other topics, not in
+   * `rows`.
+   */
   readonly page?: PageAt;
   /** Reads the items. For partitions, `indexes` can name the only ones to read. */
   entries(view: MetadataView, indexes?: readonly number[] | null): readonly Entry[];
@@ -50,7 +58,7 @@ export function lastWriteOf({ rows, page }: Subject, view: MetadataReader): numb
   return page === undefined ? view.lastWriteOffset(rows) : view.pageWriteOffset(page);
 }
 
-/** The items of a subject that differ between two states. `offset` is that of the change. */
+/** Returns the subject's items that differ between two states, labelled with `offset`. */
 export function* changesOf(
   subject: Subject,
   views: ComparedViews,
