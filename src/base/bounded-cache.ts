@@ -1,13 +1,13 @@
 /**
- * A cache of bounded size that is cleared when it is full: no order of use is kept, so a hit costs
- * one map lookup.
+ * A cache that simply empties itself when it is full. It does not track which entries were used, so
+ * a hit costs just one map lookup.
  */
 
 import { assert } from "./assert.ts";
 import { type MeasuredCache, reportGrowth } from "./cache-memory.ts";
 import { SeededMap } from "./seeded-keys.ts";
 
-/** Clients choose many keys, and a name can have 32 KB. */
+/** A long key counts as several entries, because clients can send names of 32 KB. */
 const CHARACTERS_PER_ENTRY = 512;
 
 /** The default size of an entry: 1, and more for a long key. */
@@ -15,7 +15,10 @@ export function entrySize(key: unknown): number {
   return typeof key === "string" ? 1 + Math.floor(key.length / CHARACTERS_PER_ENTRY) : 1;
 }
 
-/** V8 hashes such a string by its length only, so each lookup would compare all of them. */
+/**
+ * Whether a key is too long to cache. V8 hashes such strings only by their length, so a lookup
+ * would have to compare all keys of that length.
+ */
 export function isUnhashed(key: unknown): boolean {
   return typeof key === "string" && key.length > 16_383;
 }
@@ -28,9 +31,9 @@ export class BoundedCache<K, V> implements MeasuredCache {
   #bytes = 0;
 
   /**
-   * `maxSize` is the sum of the sizes that are passed to `set`: a number of entries unless callers
-   * choose another unit. `bytesPerUnit` estimates the memory for that unit. With it, a host can
-   * clear the cache at any time (`cache-memory.ts`).
+   * `maxSize` limits the sum of the sizes passed to `set`, which by default count entries.
+   * `bytesPerUnit` estimates the memory for a size of 1. If it is given, the host may clear the
+   * cache at any time to save memory (`cache-memory.ts`).
    */
   constructor(maxSize: number, bytesPerUnit = 0) {
     assert(maxSize > 0, "a cache holds at least one entry");

@@ -10,8 +10,9 @@ import { type Uuid, uuidFromBytes } from "./uuid.ts";
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /**
- * V8 hashes a key of more than 16,383 characters by its length, and escaping can make a name six
- * times as long.
+ * A request may contain only a few names that are longer than this. Escaping can make a name six
+ * times as long, and V8 hashes strings of more than 16,383 characters only by their length, so many
+ * such keys would make a Map very slow.
  */
 const LONG_NAME_BYTES = 2048;
 const MAX_LONG_NAMES = 32;

@@ -1,7 +1,7 @@
 /**
- * Allocates small byte arrays as views of larger buffers. A separate buffer costs several times as
- * much as filling the array, and a change needs many arrays. A retained view retains its whole
- * buffer.
+ * Allocates small byte arrays as views into a larger shared buffer, a "slab". One change needs many
+ * arrays, and creating a buffer for each would cost several times as much as filling it. The catch
+ * is that keeping one view keeps its whole slab in memory.
  */
 
 const SHARED_BYTES = 16_384;
@@ -24,7 +24,7 @@ class ByteSlab {
 }
 
 const shared = new ByteSlab();
-/** For long-lived arrays, so that they do not retain the buffers of short-lived ones. */
+/** Long-lived arrays have their own slabs, so that they do not pin slabs of short-lived data. */
 const retained = new ByteSlab();
 
 /** Returns a new array of zeros. Arrays above 2 KB have their own buffer. */
@@ -46,7 +46,7 @@ export function retainedCopyOf(bytes: Uint8Array): Uint8Array {
   return copy;
 }
 
-/** `bytes`, or a copy with its own buffer if keeping them would retain a much larger one. */
+/** Returns `bytes`, or a copy if keeping them would pin a much larger buffer. */
 export function withoutSlab(bytes: Uint8Array): Uint8Array {
   return bytes.buffer.byteLength > 2 * bytes.length ? bytes.slice() : bytes;
 }

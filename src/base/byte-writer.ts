@@ -15,7 +15,7 @@ const SHARED_BYTES = 4096;
 /** The shared writer is replaced when its buffer exceeds this size. */
 const MAX_SHARED_BYTES = 262_144;
 
-/** The bytes exceed the limit of their writer. */
+/** Thrown when a write would exceed the writer's `maxBytes`. */
 export class MessageTooLargeError extends Error {
   override readonly name = "MessageTooLargeError";
 }
@@ -227,7 +227,7 @@ export class ByteWriter {
 
   #grow(needed: number): void {
     if (needed > this.maxBytes) throw new MessageTooLargeError(`More than ${this.maxBytes} bytes`);
-    // Only a few bytes usually follow a large value. The reserve avoids a second copy for them.
+    // A large value is usually followed by a few more bytes. Leave room, to avoid another copy.
     const capacity = Math.max(needed + 64, this.#bytes.length * 2);
     const grown = new Uint8Array(Math.min(capacity, this.maxBytes));
     grown.set(this.#bytes.subarray(0, this.#length));

@@ -1,7 +1,7 @@
 /**
- * Tells a host about the growth of large caches, so that it can limit their sum over all
- * controllers of an isolate. Nothing is observed unless a host asks for it, so the controllers of
- * the simulator do not affect each other.
+ * Several controllers can share one isolate's memory. Caches report their growth here, so that the
+ * host can limit their total size. This does nothing unless the host calls `observeCaches`, so
+ * controllers in the simulator do not affect each other.
  */
 
 /** A cache that can be cleared at any time without an effect on results. */
@@ -13,7 +13,7 @@ export interface MeasuredCache {
   shrink?(): void;
 }
 
-/** Growth is reported in steps of this size, so most entries and all small caches cost no call. */
+/** The observer is called only when a cache's size crosses a multiple of this. */
 export const STEP_BYTES = 65_536;
 
 let observer: ((cache: MeasuredCache) => void) | null = null;
@@ -23,7 +23,7 @@ export function observeCaches(onGrowth: typeof observer): void {
   observer = onGrowth;
 }
 
-/** To be called after a cache has got an entry of `addedBytes`. */
+/** Call this after adding an entry of `addedBytes` to a cache. */
 export function reportGrowth(cache: MeasuredCache, addedBytes: number): void {
   if (observer !== null && cache.estimatedBytes % STEP_BYTES < addedBytes) observer(cache);
 }

@@ -1,18 +1,20 @@
 /**
- * Reads JSON that contains strings of clients: their requests, and replies that repeat or list
- * them.
+ * Safely parses JSON that contains strings chosen by clients.
+ *
+ * JSON.parse puts short strings into a global hash table in V8. Strings of digits are hashed
+ * without a random seed, so a client could make thousands of them collide and slow down later
+ * requests. We put a mark in front of such strings before parsing, and remove it afterwards.
  */
 
 const MARK = "#";
-/** An escape can stand for a digit or for the mark. */
+/**
+ * Matches a string that is all digits or already begins with the mark. It also matches if an escape
+ * sequence could be hiding either case.
+ */
 const NEEDS_MARK = /"(?:#|\d*\\|\d+")/y;
 const BEFORE_COLON = /\s*:/y;
 
-/**
- * As JSON.parse, which enters short strings into V8's table of all names. Strings of digits have no
- * seed in their hash, so clients could fill one chain of that table, which slows down later
- * requests. Such strings are therefore parsed with a prefix.
- */
+/** Returns the same value as JSON.parse. Throws a SyntaxError if the text is invalid. */
 export function parseClientJson(json: string): unknown {
   const cuts = markedValues(json);
   if (cuts.length === 0) return JSON.parse(json);
@@ -27,8 +29,8 @@ export function parseClientJson(json: string): unknown {
 }
 
 /**
- * Where the string values begin that could consist of digits, or that begin with the mark. V8
- * stores keys of digits as numbers.
+ * The positions at which to insert a mark. Object keys need none, because V8 stores numeric keys as
+ * numbers.
  */
 function markedValues(json: string): number[] {
   const starts: number[] = [];
@@ -42,7 +44,7 @@ function markedValues(json: string): number[] {
   return starts;
 }
 
-/** Without recursion, because the nesting has no limit. */
+/** Removes the marks again. It avoids recursion, because the JSON can be nested to any depth. */
 function withoutMarks(value: unknown): unknown {
   const root = [value];
   const open: object[] = [root];

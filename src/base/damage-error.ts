@@ -5,9 +5,10 @@
  */
 
 /**
- * The stores of a controller; "database" for a file that is unusable or has lost transactions;
- * "committed-records" for a log with committed records that the leader lacks; "copy" for a database
- * that is valid in itself, but outdated or in use twice.
+ * What is damaged. Most values name one of the controller's stores. The others are:
+ * - "database": the file is unusable, or has lost transactions.
+ * - "copy": the database is valid, but is out of date or in use twice.
+ * - "committed-records": this log has committed records that the leader lacks.
  */
 export type StoragePart =
   | "state"

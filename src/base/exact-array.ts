@@ -1,11 +1,11 @@
 /**
- * Arrays without spare capacity. V8 reserves 17 elements for an empty array at the first `push`,
- * and most lists have three.
+ * Builds short arrays without spare capacity. The first `push` to an empty array makes V8 reserve
+ * 17 elements, but most of our lists have only three.
  */
 
 /**
- * Returns `length` elements, each the result of `next(source)`. `next` may throw before a large
- * array is allocated.
+ * Calls `next(source)` `length` times, and returns the results. Nothing is allocated up front, so
+ * with a bogus length, `next` can throw before much memory is used.
  */
 export function exactArray<S, T>(length: number, source: S, next: (source: S) => T): T[] {
   if (length === 0) return [];

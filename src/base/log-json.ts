@@ -1,4 +1,4 @@
-/** JSON for log lines, which contain text of clients and are read in terminals. */
+/** Encodes log lines as JSON that is safe to show in a terminal, even if it quotes a client. */
 
 /**
  * JSON.stringify leaves these unchanged: DEL, the C1 controls, line separators, and characters that
@@ -15,8 +15,8 @@ export function logJson(value: object | string): string {
 }
 
 /**
- * The longest start of a text that has at most `maxLength` characters, if each unprintable one
- * counts as its escape sequence.
+ * Truncates a text so that it has at most `maxLength` characters once its unprintable characters
+ * are escaped.
  */
 export function escapedWithin(text: string, maxLength: number): string {
   const start = text.slice(0, maxLength);

@@ -8,15 +8,15 @@ export class MalformedError extends Error {
 }
 
 /**
- * Marks the errors about the data of a newer build. When a Durable Object fails, its caller gets
- * nothing but the message, in which `faultOfError` looks for these words.
+ * These words identify an error about data from a newer build. When a Durable Object fails, its
+ * caller gets only the message, so `faultOfError` looks for them there.
  */
 export const OF_NEWER_BUILD = "written by a newer build";
 
 /**
- * The bytes have passed their checksum, but have a type or a version that this build does not know.
- * They are not damaged, so no repair may discard them, and no older copy may silently take their
- * place.
+ * Thrown for data that passes its checksum, but has a type or version that this build does not
+ * know. It is not damaged, so a repair must not discard it or silently replace it with an older
+ * copy.
  */
 export class NewerFormatError extends MalformedError {
   /** `subject` is for example "version 2 of TopicRecord". */

@@ -19,8 +19,8 @@ export function listed(
 }
 
 /**
- * The first names without the number of the others: "a, b and others". For a message that is
- * printed, logged or stored again whenever its text changes.
+ * Like `listed`, but without a count: "a, b and others". Use it for a message that is printed,
+ * logged or stored again whenever its text changes.
  */
 export function listedWithoutCount(names: readonly (string | number)[], limit: number): string {
   return `${names.slice(0, limit).join(", ")}${names.length > limit ? " and others" : ""}`;

@@ -8,7 +8,7 @@ import { assert } from "./assert.ts";
 export class Prng {
   readonly #state = new Uint32Array(4);
 
-  /** `seed` has 16 bytes. Zeros are replaced, because the generator would return zeros only. */
+  /** `seed` must have 16 bytes. An all-zero seed is changed, as it would produce only zeros. */
   constructor(seed: Uint8Array) {
     assert(seed.length === 16, `Cannot seed with ${seed.length} bytes: 16 are needed`);
     const view = new DataView(seed.buffer, seed.byteOffset, 16);
@@ -17,7 +17,7 @@ export class Prng {
     for (let i = 0; i < 8; i++) this.next();
   }
 
-  /** A generator for tests and simulations. */
+  /** A generator with a fixed numeric seed, for tests and for results that must be repeatable. */
   static fromNumber(seed: number): Prng {
     const bytes = new Uint8Array(16);
     const view = new DataView(bytes.buffer);

@@ -1,4 +1,6 @@
-/** An expected failure as data, the only form in which the core returns one. */
+/**
+ * The core returns an expected failure, such as an invalid request, as a value and never throws it.
+ */
 
 /**
  * The reason why a request, or one entry of it, is refused. Functions that can refuse return

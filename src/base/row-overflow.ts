@@ -1,6 +1,7 @@
 /**
- * The bytes of a value that do not fit in its row. Such values are rare, so the table
- * does not exist before the first one. The checksum of the value covers these bytes too.
+ * Stores values that are too large for one SQLite row. The first bytes stay in the row, and the
+ * rest go into an overflow table. Such values are rare, so that table is created on demand. It
+ * needs no checksums, because the value's own checksum covers all its bytes.
  */
 
 import { concatBytes } from "./concat-bytes.ts";
@@ -19,7 +20,7 @@ export class RowOverflow {
   readonly #sql: Sql;
   readonly #table: string;
   readonly #inRowBytes: number;
-  /** Undefined until it is needed. */
+  /** Whether the overflow table exists. Undefined until we have looked. */
   #hasTable: boolean | undefined;
 
   /** The first `inRowBytes` of a value stay in its row. */
@@ -43,7 +44,7 @@ export class RowOverflow {
     return bytes.subarray(0, this.#inRowBytes);
   }
 
-  /** The whole value, from the bytes in its row. */
+  /** Takes the bytes from a value's row, and returns the whole value. */
   completed({ key, offset }: RowId, bytes: Uint8Array): Uint8Array {
     if (bytes.length !== this.#inRowBytes || !this.#exists()) return bytes;
     const parts = this.#sql

@@ -1,13 +1,13 @@
 /**
- * Maps and sets for keys that a client chooses. V8 hashes integers, and texts such as "65536",
- * without its random seed, so a client can put thousands of them into one bucket. These classes
- * store such keys as other texts.
+ * Use these maps and sets for keys that a client chooses. V8 hashes integers, and strings such as
+ * "65536", without its random seed. A client could put thousands of them into one bucket and make
+ * every lookup slow. These classes add a prefix to such keys, so that they get a seeded hash.
  */
 
 const MARK = "#";
 const TEXT = `${MARK}t`;
 const NUMBER = `${MARK}n`;
-/** Among the integers below it, at most a few dozen share a bucket. */
+/** Smaller integers need no prefix, because at most a few dozen of them share a bucket. */
 const SMALL_INTEGERS = 1024;
 
 function masked<K>(key: K): K {
@@ -87,13 +87,13 @@ export class SeededSet<K> implements Iterable<K> {
 }
 
 /**
- * Short keys for combinations of names, for the duration of one request. Joined names can exceed
- * 16,383 characters, and V8 hashes such a text by its length only.
+ * Gives each combination of names a short Map key, for use within one request. Simply joining the
+ * names could exceed 16,383 characters, and V8 hashes such strings only by their length.
  */
 export class CompoundKeys {
   readonly #numbers = new SeededMap<string | number | null, number>();
 
-  /** Equal for equal parts. */
+  /** Returns the same key whenever it is given the same parts. */
   of(parts: readonly (string | number | null)[]): string {
     return `k${parts.map((part) => this.#numberOf(part)).join()}`;
   }

@@ -12,14 +12,14 @@ export type SqlValue = string | number | Uint8Array | null;
 /** One row of a result, by column name. */
 export type Row = Record<string, SqlValue>;
 
-/** Pages that deletions have freed count as free, although the file does not shrink. */
+/** The size of a database. Freed pages count as free, although the file does not shrink. */
 export interface DatabaseSpace {
   readonly usedBytes: number;
   /** The room up to the size limit of the database; Infinity if only the disk limits it. */
   readonly freeBytes: number;
 }
 
-/** A database, or stores in one. Those in the memory of a test have no size. */
+/** Something that can report its database's size. The in-memory stores of tests cannot. */
 export interface Measurable {
   space?(): DatabaseSpace;
 }
@@ -46,9 +46,9 @@ export interface Sql extends Measurable {
 const DAMAGE_MESSAGES = /database disk image is malformed|no query solution/;
 
 /**
- * Throws DamageError for the damage that SQLite itself finds in the tables of `part`, so that it is
- * repaired like any other. If the damage reaches further, dropping those tables fails with SQLite's
- * error.
+ * Wraps `sql` so that SQLite's own corruption errors become a DamageError for `part`, and are
+ * repaired like any other damage. If more than that part is corrupt, dropping its tables will fail
+ * with SQLite's error.
  */
 export function reportingDamage(sql: Sql, part: StoragePart): Sql {
   const reporting = <T>(run: () => T): T => {

@@ -1,13 +1,17 @@
 /**
- * Long computations that an event can interrupt. A generator yields between two steps; its caller
- * decides whether to continue now or in a later event.
+ * A controller has one thread, so a long computation must be able to pause. We write it as a
+ * generator of type `Steps<T>`, which yields after each small step and returns a `T`. At each
+ * `yield`, the caller decides whether to continue now or in a later event (`work-budget.ts`).
+ *
+ * Many such functions have names that end in -ing, such as `flushing`. Call them with `yield*`, or
+ * with `complete` to run them in one go.
  */
 
 export type Steps<T> = Generator<undefined, T, undefined>;
 
 /**
- * The end of a step in a generator that yields results, such as a search. It lets the caller
- * interrupt a long search that finds nothing. A pause can also say where a new search continues.
+ * A search yields its results, and yields a `Pause` when it has worked for a while without finding
+ * any. That gives the caller a chance to stop. Some pauses also say where to resume.
  */
 export interface Pause {
   readonly isPause: true;
@@ -33,9 +37,7 @@ export function complete<T>(steps: Generator<unknown, T, undefined>): T {
   }
 }
 
-/**
- * Maps the items in order. Can be interrupted between two of them, so a single item takes one step.
- */
+/** Like `Array.map`, but yields between items. With a single item, it never yields. */
 export function* mapSteps<T, R>(items: Iterable<T>, map: (item: T) => R): Steps<R[]> {
   const mapped: R[] = [];
   for (const item of items) {
@@ -45,10 +47,7 @@ export function* mapSteps<T, R>(items: Iterable<T>, map: (item: T) => R): Steps<
   return mapped;
 }
 
-/**
- * Counts work that was done in one go as a number of steps, so that long tasks are interrupted in
- * time.
- */
+/** Yields `count` times, to charge the work budget for something that was done in one go. */
 export function* countSteps(count: number): Steps<void> {
   for (let i = 0; i < count; i++) yield;
 }

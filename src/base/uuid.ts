@@ -53,7 +53,7 @@ export function uuidToBytes(uuid: Uuid, target: Uint8Array, position = 0): void 
     const sixtet = SIXTETS[uuid.charCodeAt(i)] ?? -1;
     isValid = sixtet >= 0;
     bits = (bits << 6) | sixtet;
-    // Of four characters, all but the first complete a byte.
+    // In each group of four characters, every character but the first completes a byte.
     if (i % 4 > 0) target[at++] = bits >> (6 - 2 * (i % 4));
   }
   if (!isValid || (bits & 15) !== 0) {

@@ -1,4 +1,4 @@
-/** What the tables of a controller share: a verified schema, and checksums of rows. */
+/** Functions that the controller's tables share for detecting damage to their columns and rows. */
 
 import { crc32c } from "./crc32c.ts";
 import { DamageError, type StoragePart } from "./damage-error.ts";
@@ -29,8 +29,8 @@ export function openTable(sql: Sql, { name, part, columns, constraint }: Table):
 }
 
 /**
- * The row of a table that has at most one, with id 0. Searching for the id would miss a row whose
- * id is damaged.
+ * Reads a table that has at most one row, with ID 0. We do not search for that ID, because a row
+ * with a damaged ID would then look absent.
  */
 export function onlyRow(sql: Sql, { name, part }: Table): Row | null {
   const [row, other] = sql.all(`SELECT * FROM ${name} LIMIT 2`);
@@ -74,7 +74,7 @@ export function parseObject(value: SqlValue | undefined, { name, part }: Table):
   try {
     if (typeof value === "string") parsed = JSON.parse(value);
   } catch {
-    // The message of the parser quotes the text, which may contain secrets.
+    // Do not pass on the parser's message. It quotes the text, which may contain secrets.
   }
   if (typeof parsed === "object" && parsed !== null) return parsed;
   throw new DamageError(part, `table ${name} has a row that is not a JSON object`);

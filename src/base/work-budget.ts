@@ -8,12 +8,12 @@
 import { WORK } from "../limits/limits.ts";
 
 /**
- * About 15 ms, so that an event stays below 50 ms with a garbage collection or with code that is
- * not compiled yet.
+ * About 15 ms of work, so that an event takes less than 50 ms even with a garbage collection or
+ * code that is not yet optimized.
  */
 export const DEFAULT_UNITS: number = WORK.eventUnits;
 
-/** The cost of storage accesses, in units. */
+/** What each kind of work costs, in units. */
 export const WorkCost = {
   /** Reading one row, or looking for a row that does not exist. */
   READ_ROW: 1.6,
@@ -94,7 +94,9 @@ export class WorkBudget {
     return this.isSpentAfter(0);
   }
 
-  /** The same once work of `units` is done that the event has to finish. */
+  /**
+   * Whether the budget will be spent after `units` more, for work that this event must still do.
+   */
   isSpentAfter(units: number): boolean {
     return this.#spent + units >= this.#limit;
   }

@@ -10,20 +10,20 @@ interface Buffering {
 }
 
 /**
- * Smaller amounts are bounded by the number of connections. Heartbeats and fetches therefore never
- * cause an eviction.
+ * We ignore clients that buffer no more than this, as the connection limit already bounds their
+ * total. A heartbeat or a fetch therefore never causes an eviction.
  */
 export const UNCOUNTED_BYTES = 8192;
 const NONE: readonly never[] = [];
 
 export class BufferLimit<T extends Buffering> {
   readonly #share: MemoryShare;
-  /** In the order in which the clients began to occupy memory. */
+  /** Each client's bytes, in the order in which the clients began to use memory. */
   readonly #counted = new Map<T, number>();
   #bytes = 0;
   #allowedBytes: number;
 
-  /** A number is a fixed limit in bytes. */
+  /** Takes a share of the memory budget, or a fixed limit in bytes. */
   constructor(share: MemoryShare | number) {
     this.#share = typeof share === "number" ? { maxBytes: share } : share;
     this.#allowedBytes = this.#share.maxBytes;
@@ -46,9 +46,9 @@ export class BufferLimit<T extends Buffering> {
   }
 
   /**
-   * Counts the current bytes of a client. Removes and returns the clients to evict: those that have
-   * occupied memory for the longest time, so that slow clients cannot lock out fast ones. The only
-   * client of the whole share is never evicted.
+   * Recounts a client's bytes. If the total is too high, removes and returns the clients to evict.
+   * Those that have held memory longest go first, so that slow clients cannot lock out fast ones. A
+   * client that has the whole share to itself is never evicted.
    */
   update(client: T): readonly T[] {
     this.#count(client, client.bufferedBytes);
@@ -56,8 +56,8 @@ export class BufferLimit<T extends Buffering> {
   }
 
   /**
-   * To be called after each event. Removes and returns the clients to evict because other
-   * controllers use the same share.
+   * Call this after each event. Other controllers may have taken more of the share, so it removes
+   * and returns the clients that no longer fit.
    */
   settle(): readonly T[] {
     return this.#share.allowedBytes === undefined ? NONE : this.#takeExcess();

@@ -1,7 +1,7 @@
 /**
- * The schemas of which the inputs of the gateway's calls are made. A controller trusts the types
- * and the ranges of a call, so it parses each call that another machine relays. For a local call
- * the schemas only give the types.
+ * Building blocks for the Valibot schemas of the calls from the gateway to a controller. The
+ * controller relies on a call's types and ranges, so it validates every call that another machine
+ * relays. For local calls, the schemas only provide the TypeScript types.
  */
 
 import * as v from "valibot";
@@ -11,7 +11,7 @@ export const MAX_TEXT_BYTES = 32_767;
 /** The largest page of any route. */
 export const MAX_CALL_ITEMS = 10_000;
 
-/** The object that has these fields. */
+/** The TypeScript type of an object with these fields. */
 export type InputOf<Fields extends v.ObjectEntries> = Readonly<
   v.InferOutput<v.ObjectSchema<Fields, undefined>>
 >;
@@ -29,23 +29,23 @@ export const sha256 = v.pipe(anyBytes, v.length(32));
 export const listOf = <Item extends v.GenericSchema>(item: Item) =>
   v.pipe(v.array(item), v.maxLength(MAX_CALL_ITEMS), v.readonly());
 
-/** One of the keys. A record makes the compiler check that none is missing. */
+/** Accepts any key of `record`. Unlike a list, a record lets the compiler notice a missing key. */
 export const keyOf = <Key extends string>(record: Readonly<Record<Key, unknown>>) =>
   v.picklist(Object.keys(record) as Key[]);
 
-/** An option of a variant by `what`. */
+/** One case of a union that is discriminated by the field `what`. */
 export const withWhat = <const Name extends string, Fields extends v.ObjectEntries>(
   name: Name,
   fields: Fields,
 ) => v.object({ what: v.literal(name), ...fields });
 
-/** An option of a variant by `kind`. */
+/** One case of a union that is discriminated by the field `kind`. */
 export const withKind = <const Name extends string, Fields extends v.ObjectEntries>(
   name: Name,
   fields: Fields,
 ) => v.object({ kind: v.literal(name), ...fields });
 
-/** The input of any entry of a table. The field `key` has the name of the entry. */
+/** The union of the inputs of all entries in a table. The field `key` names the entry. */
 export function inputOfAny<Input>(
   key: string,
   table: Readonly<Record<string, { readonly input: v.ObjectEntries }>>,

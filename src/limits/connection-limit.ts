@@ -1,15 +1,12 @@
 /**
- * Limits the open connections, in total and for each address. At a limit, a new connection evicts
- * an open one, so that idle connections cannot lock out other clients. It never evicts a connection
- * of a higher rank: then it is refused itself.
+ * Limits the open connections, in total and per address. At a limit, a new connection evicts an
+ * existing one, so that idle connections cannot lock out other clients. If all the existing ones
+ * have a higher rank, the new connection is refused instead.
  */
 
 import type { LimitName } from "./limit-counts.ts";
 
-/**
- * The order in which connections are evicted. Those of the first and of the last rank have limits
- * of their own.
- */
+/** Lower ranks are evicted first. Unauthenticated connections and voters have separate limits. */
 export const ConnectionRank = {
   /** On a listener with SASL, before the authentication. */
   UNAUTHENTICATED: -1,

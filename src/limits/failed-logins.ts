@@ -1,10 +1,10 @@
 /**
- * Limits the guessing of passwords and tokens. Failures count for each address, so that they cannot
- * lock out an account elsewhere.
+ * Slows down attempts to guess passwords and tokens. Failures are counted per address, so an
+ * attacker cannot lock an account out from elsewhere.
  *
- * Honest clients can share an address and an account, and one of them may retry with an old
- * password. Delaying its failures slows it down to the allowed rate, so it never blocks the others.
- * Only a client that does not wait for its responses reaches the block.
+ * Honest clients can share an address and an account, and one of them may keep retrying an old
+ * password. We delay its failure responses, which slows it to the allowed rate without affecting
+ * the others. Logins are blocked only if a client keeps trying without waiting for the responses.
  */
 
 import { RATE } from "./limits.ts";
@@ -17,10 +17,7 @@ export class FailedLogins {
   readonly #ofAccount = new RateLimit(RATE.failedLoginsPerSecond, BURST);
   readonly #ofAddress = new RateLimit(RATE.failedLoginsOfAddressPerSecond, BURST);
 
-  /**
-   * For how long the caller must refuse logins without revealing whether their secret is right, in
-   * ms; usually 0.
-   */
+  /** How long logins must be refused without checking the secret, in ms. Usually 0. */
   blockedMs(address: string, account: string, nowMs: number): number {
     return Math.max(this.#delayMs(address, account, nowMs) - MAX_DELAY_MS, 0);
   }

@@ -1,13 +1,13 @@
 /**
- * A queue that divides the work among its owners equally, however many or expensive items each of
- * them adds (deficit round robin). The items of one owner keep their order.
+ * A queue that gives each owner an equal share of the work, no matter how many items it adds or how
+ * expensive they are (deficit round robin). Each owner's items stay in order.
  */
 
 /** The items of one owner. The consumer adds the cost of each item to `spent`. */
 export interface Share<T> {
   readonly owner: string;
   items: T[];
-  /** Work since the owner last had no item waiting. */
+  /** The work done for this owner since its queue was last empty. */
   spent: number;
   granted: number;
 }

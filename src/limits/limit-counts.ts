@@ -14,7 +14,7 @@ const LIMIT_NAMES = [
 
 export type LimitName = (typeof LIMIT_NAMES)[number];
 
-/** Every limit has a count from the start, so that an alert on its increase sees the first one. */
+/** Starts every count at 0, so that an alert on an increase also notices the first occurrence. */
 export function newLimitCounts(): Record<LimitName, number> {
   return Object.fromEntries(LIMIT_NAMES.map((name) => [name, 0])) as Record<LimitName, number>;
 }

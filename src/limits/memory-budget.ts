@@ -1,5 +1,6 @@
 /**
- * Gives one controller its part of the shares in `MEMORY`, and estimates the memory of requests.
+ * Memory is divided into "shares" for different purposes (see `MEMORY`). This file tells a
+ * controller how much of each share it may use, and estimates how much a request occupies.
  */
 
 import { MEMORY } from "./limits.ts";
@@ -45,7 +46,7 @@ export class MemoryBudget {
   }
 }
 
-/** For the caller, the responder and the queue entry of a request. */
+/** The memory that each request needs for its caller, its responder and its queue entry. */
 const REQUEST_OVERHEAD_BYTES = 1024;
 const OBJECT_BYTES = 48;
 const VALUE_BYTES = 16;

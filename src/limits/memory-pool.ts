@@ -5,7 +5,7 @@
 
 import type { MemoryShare } from "./memory-budget.ts";
 
-/** An owner can use this part of what the other owners leave free, so it cannot exclude them. */
+/** An owner may use this fraction of what the others leave free, so it cannot lock them out. */
 const PART_OF_OWNER = 3 / 4;
 
 export class MemoryPool {

@@ -3,7 +3,7 @@
  * controller.
  */
 
-/** The least recently used bucket is evicted. Its principal starts again with a full one. */
+/** Beyond this many, the least recently used bucket is dropped, and so becomes full again. */
 const MAX_BUCKETS = 10_000;
 /** Levels are integers, in thousandths of a request, so that no rounding errors add up. */
 const ONE_REQUEST = 1000;

@@ -1,7 +1,7 @@
 /**
- * Why a batch was written. The cause is in tagged fields of a NoOpRecord at the end of the batch.
- * It changes no state, so unlike an extension record it stays a NoOpRecord when it is decoded, and
- * only readers of the history look at the fields.
+ * Records why a batch was written, such as an expired session, for `quorate log` and `quorate why`.
+ * The cause goes in the tagged fields of a NoOpRecord at the end of the batch. It does not change
+ * the state, so it normally decodes as a plain NoOpRecord. `decodeCause` reads the fields.
  */
 
 import { int32, schema, string } from "./schema/schema.ts";
@@ -56,7 +56,7 @@ export function withCause<D extends { readonly records: readonly object[] }>(
   return { ...decision, records: [...decision.records, causeRecord(cause)] };
 }
 
-/** The field `sinceContactMs` within the range of its type; empty when the time is unknown. */
+/** Builds the `sinceContactMs` field, clamped to an int32. Omits it if the time is unknown. */
 export function sinceContact(ms: number | null): Pick<BatchCause, "sinceContactMs"> {
   return ms === null ? {} : { sinceContactMs: Math.min(Math.max(Math.round(ms), 0), 2 ** 31 - 1) };
 }

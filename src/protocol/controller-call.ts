@@ -20,13 +20,13 @@ import { readRequest } from "./request-frame.ts";
 export const CONTROLLER_CALL = { apiKey: 0x5151, minVersion: 0, maxVersion: 0 } as const;
 export const CONTROLLER_SOFTWARE_NAME = "quorate-controller";
 
-/** A call contains the body of an HTTP request, and the defaults that the gateway has added. */
+/** A call has to fit an HTTP request body, plus the defaults that the gateway adds. */
 export const MAX_CALL_PAYLOAD_BYTES = 2 * SIZE.httpBodyBytes;
 
 const MAX_GENERATION_BYTES = 10;
 
 /**
- * By their number on the wire.
+ * The kinds of call. A kind's index is its number on the wire.
  * - `identify`: the generation of the sender as decimal text, or "empty". The response is a
  *   `ControllerIdentity`.
  * - `peer`: a ConfirmLeader request or a message of `peer-messages.ts`.
@@ -45,7 +45,10 @@ export interface ControllerIdentity {
   readonly nodeId: number;
   /** Null while the controller does not know it. */
   readonly clusterId: string | null;
-  /** Null for a controller without a log, which can join any generation. */
+  /**
+   * Which restore or recovery the log comes from (docs/internals/transport.md#generations). Null if
+   * the controller has no log, and so can join any generation.
+   */
   readonly generation: number | null;
   /** The `RestoreOrigin` of a generation above 0. */
   readonly origin?: unknown;
@@ -63,7 +66,7 @@ export function encodeGeneration(generation: number | null): Uint8Array {
   return new TextEncoder().encode(String(generation ?? "empty"));
 }
 
-/** 0 for an invalid payload. */
+/** Reverses `encodeGeneration`. An invalid payload counts as generation 0. */
 export function decodeGeneration(payload: Uint8Array): number | null {
   const text = new TextDecoder().decode(payload.subarray(0, MAX_GENERATION_BYTES));
   return text === "empty" ? null : Number(text) || 0;

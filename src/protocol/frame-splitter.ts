@@ -19,9 +19,9 @@ export function withLengthPrefix(message: Uint8Array): Uint8Array {
 }
 
 /**
- * A frame within one chunk is a view of the chunk. An incomplete frame is copied into a buffer that
- * doubles its size. So small chunks cost neither quadratic time nor an object each, and a large
- * length prefix alone does not allocate memory.
+ * A frame that lies within one chunk is returned as a view of it. An incomplete frame is collected
+ * in a buffer that doubles as needed. Many tiny chunks thus stay cheap, and a client cannot make us
+ * allocate memory just by sending a large length.
  */
 export class FrameSplitter {
   readonly #maxFrameBytes: number;

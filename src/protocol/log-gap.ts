@@ -1,12 +1,14 @@
 /**
- * The offsets that a restore or a recovery has skipped, because the lost quorum may have used them.
+ * A backup does not show which offsets the lost quorum went on to use. A restore or a recovery
+ * therefore skips far ahead, and leaves a "gap" in the log (docs/internals/storage.md#renumbering).
+ * The "source" is the log that it restored from.
  */
 
 import type { MetadataRecord } from "./metadata-record.ts";
 
 /**
- * A gap ends at this multiple of the epoch at which the quorum and all partitions continue. With
- * the highest epoch, offsets stay below 2^46.
+ * After a restore, the log continues at its new epoch times this number. Even with the highest
+ * epoch, that is below 2^46.
  */
 export const OFFSETS_PER_EPOCH = 2 ** 15;
 
@@ -28,9 +30,10 @@ export function gapRecord({ sourceEndOffset, sourceEpoch, endOffset }: LogGap): 
 }
 
 /**
- * For a copy of the log that ends before a gap, in the epoch of its source or a later one: the end
- * of that source. The copy has lost records unless it has the same epoch and is not longer. Null
- * for other copies. `gaps` are ascending.
+ * Checks whether a copy of the log, such as a broker's, dates from before a restore. If it ends
+ * before the end of a gap, in the source's last epoch or later, this returns the end of that
+ * source, and otherwise null. If the copy is longer than the source or in a later epoch, it has
+ * records that the quorum has lost. `gaps` must be ascending.
  */
 export function sourceEndBefore(
   gaps: readonly LogGap[],
@@ -47,7 +50,9 @@ export function isLostOffset(gaps: readonly LogGap[], offset: number): boolean {
   return gaps.some((gap) => isInGap(gap, offset));
 }
 
-/** The last offset of a gap is that of the restored state. */
+/**
+ * Whether an offset was skipped. The gap's last offset was not: it belongs to the restored state.
+ */
 export function isInGap({ sourceEndOffset, endOffset }: LogGap, offset: number): boolean {
   return sourceEndOffset <= offset && offset < endOffset - 1;
 }

@@ -17,16 +17,16 @@ import {
 } from "./records/topics.ts";
 import type { Init, Schema } from "./schema/schema.ts";
 
-/** A codec for some of the messages of one version. */
+/** A fast codec that handles only the common cases of one message version. */
 export interface PartialCodec {
   readonly schema: Schema;
   readonly version: number;
   /**
-   * Null for other messages; the position of the reader is then undefined. Throws MalformedError if
-   * the input is too short.
+   * Returns null for a message that it cannot handle, and the caller must then rewind the reader.
+   * Throws MalformedError if the input is too short.
    */
   readonly read: (reader: ByteReader) => object | null;
-  /** False for other messages; the caller must then discard what was written. */
+  /** Returns false for a message that it cannot handle. The caller must then rewind the writer. */
   readonly write: (writer: ByteWriter, message: object) => boolean;
 }
 
@@ -161,7 +161,7 @@ function writeIds(writer: ByteWriter, ids: readonly number[] = []): void {
   for (const id of ids) writer.int32(id);
 }
 
-/** For the versions with directories (KIP-858). */
+/** The hand-written codecs, for the record versions that have directories (KIP-858). */
 export const PARTITION_RECORDS: readonly PartialCodec[] = [1, 2].flatMap(
   (version): PartialCodec[] => [
     { schema: partitionRecord, version, read: readPartition, write: writePartition },

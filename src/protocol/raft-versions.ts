@@ -16,8 +16,9 @@ const OLDEST_VERSION: { readonly [N in ApiName]?: number } = {
 };
 
 /**
- * The request, without a length prefix, in the newest version that both sides have. Null if there
- * is none, and for a pre-vote to a receiver without them (KIP-996), which would take it for a vote.
+ * Converts a request, without its length prefix, to the newest version that both sides support.
+ * Returns null if there is none. Also returns null for a pre-vote if the receiver predates them
+ * (KIP-996), because it would mistake it for a real vote.
  */
 export function inCommonVersion(
   request: Uint8Array,

@@ -25,7 +25,7 @@ export interface RequestFrame {
   readonly correlationId: number;
   readonly clientId: string | null;
   readonly body: ByteReader;
-  /** Of header and body. */
+  /** The size of the header and the body together. */
   readonly sizeBytes: number;
 }
 
@@ -99,7 +99,7 @@ function isDivisibleApi(name: ApiName): name is DivisibleApi {
 }
 
 export const ENTRIES_PER_PART = 250;
-/** A smaller request is decoded as a whole. It has no more valid entries than about one part. */
+/** A smaller request cannot hold much more than one part's entries, so it is decoded whole. */
 const MIN_DIVIDED_BYTES = { alterPartition: 8192, assignReplicasToDirs: 5 * ENTRIES_PER_PART };
 
 /** Whether the request is large enough to be decoded with `readRequestParts`. */
@@ -129,7 +129,7 @@ export function encodeRequest<N extends ApiName>(
   return encodeRequestOf(APIS[request.api] as Api, request as NewRequest<Init<Fields>>);
 }
 
-/** The same for any API, also one that only brokers serve. */
+/** Like `encodeRequest`, for any API, including those that only brokers serve. */
 export function encodeRequestOf<Q extends Fields>(
   api: Api<Q>,
   request: NewRequest<Init<Q>>,

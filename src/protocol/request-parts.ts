@@ -19,12 +19,12 @@ interface Level {
    */
   readonly head: Schema;
   readonly arrayName: string;
-  /** The structs in the array can be divided themselves, or are entries. */
+  /** The array's elements: either another level to divide, or the schema of the final entries. */
   readonly element: Level | Schema;
 }
 
 interface Part {
-  /** Has one element as soon as the part has an entry. */
+  /** The request that this part is building. Empty until it has content, then one element. */
   roots: Struct[];
   entries: number;
   number: number;

@@ -1,4 +1,6 @@
-/** The records about brokers. Those with a record type are as Apache Kafka defines them. */
+/**
+ * The records about brokers. Unless marked as extensions, they are as Apache Kafka defines them.
+ */
 
 import {
   array,

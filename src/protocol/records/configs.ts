@@ -1,7 +1,4 @@
-/**
- * The records about configs and features. Those with a record type are as Apache Kafka
- * defines them.
- */
+/** The records about configs, quotas and features, as Apache Kafka defines them. */
 
 import { array, bool, float64, int8, int16, schema, string } from "../schema/schema.ts";
 

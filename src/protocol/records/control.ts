@@ -18,13 +18,14 @@ export const kRaftVersionRecord = schema("KRaftVersionRecord", "0", "0+", {
   kRaftVersion: int16("0+"),
 });
 
-// LeaderChangeMessage, a control record of the metadata log (KIP-595, KIP-630, KIP-853).
+// A voter, as LeaderChangeMessage lists it.
 
 const voterFields = {
   voterId: int32("0+"),
   voterDirectoryId: uuid("1+"),
 } as const;
 
+/** LeaderChangeMessage, the control record that begins each epoch (KIP-595). */
 export const leaderChangeMessage = schema("LeaderChangeMessage", "0-1", "0+", {
   version: int16("0+"),
   leaderId: int32("0+"),

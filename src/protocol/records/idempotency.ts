@@ -26,7 +26,10 @@ export const rememberedAnswerRecord = schema("RememberedAnswerRecord", "0-1", "0
   apiVersion: int16("0+"),
   answer: bytes("0+"),
   expirationTimestamp: int64("0+"),
-  /** Only in snapshots: the last offset and the epoch of the batch with the change. */
+  /**
+   * The last offset and the epoch of the original change. They are needed when the response is
+   * written again, for example to a snapshot.
+   */
   offset: int64("1+"),
   epoch: int32("1+"),
 });

@@ -18,10 +18,7 @@ export const topicPolicyRecord = schema("TopicPolicyRecord", "0", "0+", {
   namePrefixes: array("0+", "string"),
 });
 
-/**
- * The policy need not exist: the snapshots of Apache's controllers omit it, and their log can still
- * remove it.
- */
+/** Removes a policy. It may already be missing, because Apache's snapshots leave out policies. */
 export const removeTopicPolicyRecord = schema("RemoveTopicPolicyRecord", "0", "0+", {
   name: string("0+"),
 });

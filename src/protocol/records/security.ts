@@ -1,5 +1,5 @@
 /**
- * The records about ACLs, credentials and quotas. Those with a record type are as Apache Kafka
+ * The records about ACLs and credentials. Unless marked as extensions, they are as Apache Kafka
  * defines them.
  */
 

@@ -1,7 +1,4 @@
-/**
- * The records about topics and partitions. Those with a record type are as Apache Kafka
- * defines them.
- */
+/** The records about topics and partitions, as Apache Kafka defines them. */
 
 import { array, type Decoded, int8, int32, schema, string, uuid } from "../schema/schema.ts";
 

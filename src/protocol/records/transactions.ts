@@ -1,6 +1,5 @@
 /**
- * The records about transactions, and those without content. Those with a record type are as Apache
- * Kafka defines them.
+ * Transaction markers, the no-op and the ZooKeeper migration state, as Apache Kafka defines them.
  */
 
 import { int8, schema, string } from "../schema/schema.ts";

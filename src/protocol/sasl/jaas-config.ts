@@ -23,8 +23,8 @@ type Sign = "=" | ";" | "{" | "}";
 const CONTROL_FLAGS = ["required", "requisite", "sufficient", "optional"];
 
 /**
- * As Kafka configures java.io.StreamTokenizer: a single slash begins a comment too, and a line
- * break ends a quoted text.
+ * Splits the text as Kafka's java.io.StreamTokenizer does: even a single slash starts a comment,
+ * and a line break ends a quoted string.
  */
 const TOKEN =
   /[\0- ]+|\/\*[\s\S]*?(?:\*\/|$)|\/.*|(?<sign>[=;{}])|(?<quote>["'])(?<quoted>(?:\\[\s\S]|(?!\k<quote>)[^\\\r\n])*)\k<quote>?|(?<word>[^\0- =;{}"'/]+)/g;
@@ -40,8 +40,8 @@ const ESCAPED: Readonly<Record<string, string>> = {
 };
 
 /**
- * Throws a RangeError that names `property`. Its message has no part of the text, which contains
- * passwords.
+ * Parses a `sasl.jaas.config` value. Throws a RangeError that names `property`, but never quotes
+ * the text, which contains passwords.
  */
 export function parseJaasConfig(text: string, property: string): JaasConfig {
   const tokens = tokensOf(text);
@@ -86,8 +86,8 @@ export function loginModuleOf(mechanism: string): string {
 }
 
 /**
- * Both modules only pass on `username` and `password`, so Kafka logs in with either of them for
- * PLAIN and SCRAM.
+ * Whether the module is Kafka's for PLAIN or for SCRAM. A client can use either for both
+ * mechanisms, because they only pass on `username` and `password`.
  */
 export function isPasswordModule({ loginModule }: JaasConfig): boolean {
   return loginModule === PLAIN_MODULE || loginModule === SCRAM_MODULE;

@@ -9,7 +9,7 @@ export type SaslMechanism = (typeof SASL_MECHANISMS)[number];
 export type ScramMechanism = Exclude<SaslMechanism, "PLAIN">;
 
 interface ScramAlgorithm {
-  /** As in UserScramCredentialRecord. */
+  /** The mechanism's number in a UserScramCredentialRecord. */
   readonly number: number;
   readonly hash: CHash;
   /** The name of the hash in `node:crypto`. */

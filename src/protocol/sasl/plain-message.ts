@@ -4,7 +4,7 @@ import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { MalformedError } from "../../base/malformed-error.ts";
 
 export interface PlainMessage {
-  /** The user as which the client wants to act; empty for `username`. */
+  /** The user that the client wants to act as. Empty means `username`. */
   readonly authorizationId: string;
   readonly username: string;
   readonly password: string;

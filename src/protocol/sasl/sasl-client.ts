@@ -75,7 +75,7 @@ function* scramClient(
   if (!nonce.startsWith(ownNonce) || nonce === ownNonce) {
     throw new MalformedError("the SCRAM nonce of the server does not continue that of the client");
   }
-  // Fewer make the proof cheap to crack, and more let a server occupy the client.
+  // Too few iterations would make the proof easy to crack. Too many would tie up the client.
   if (iterations < MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
     const allowed = `${MIN_ITERATIONS} to ${MAX_ITERATIONS} are allowed`;
     throw new MalformedError(`the server demands ${iterations} SCRAM iterations: ${allowed}`);

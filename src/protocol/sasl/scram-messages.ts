@@ -1,7 +1,7 @@
 /**
  * The four messages of SCRAM (RFC 5802, section 7), as texts. As in Kafka there is no channel
  * binding, and names and passwords are not normalized. Parsers throw MalformedError, whose message
- * has no part of the input.
+ * never quotes the input.
  */
 
 import { decodeBase64, encodeBase64 } from "../../base/base64.ts";
@@ -32,7 +32,7 @@ interface ClientFirst {
 }
 
 export interface ParsedClientFirst extends ClientFirst {
-  /** The user as which the client wants to act; empty for `username`. */
+  /** The user that the client wants to act as. Empty means `username`. */
   readonly authorizationId: string;
   readonly gs2Header: string;
   /** The message without its header. */

@@ -5,12 +5,12 @@ import type { CHash } from "@noble/hashes/utils.js";
 import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { isSameHash } from "../../base/same-hash.ts";
 
-/** Kafka's range for both mechanisms. */
+/** The range of iterations that Kafka allows for both mechanisms. */
 export const MIN_ITERATIONS = 4096;
 export const MAX_ITERATIONS = 16_384;
 /**
- * Every client that names the user gets its salt, before any authentication. Kafka has no limit,
- * and draws about 26 bytes.
+ * Limited because the salt is sent to anyone who names the user, before authentication. Kafka has
+ * no limit, but generates about 26 bytes.
  */
 export const MAX_SALT_BYTES = 512;
 
@@ -50,7 +50,7 @@ export function clientProof(
   return xor(hmac(hash, hash(clientKey), authMessage), clientKey);
 }
 
-/** Takes constant time. */
+/** Checks a client's proof, in constant time. */
 export function isValidProof(
   hash: CHash,
   { storedKey }: ScramKeys,

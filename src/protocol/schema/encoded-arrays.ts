@@ -1,4 +1,8 @@
-/** Encodes the long arrays of a message in steps, before the message itself is encoded in one. */
+/**
+ * Encoding a message cannot pause, so a huge response would block the controller. `encodeAhead`
+ * therefore first encodes its long arrays in steps, and caches their bytes. Encoding the message
+ * itself then only has to copy them.
+ */
 
 import { ByteWriter } from "../../base/byte-writer.ts";
 import { SIZE } from "../../limits/limits.ts";
@@ -11,12 +15,12 @@ export const RESPONSE_TOO_LARGE = `The response exceeds ${SIZE.responseBytes} by
 
 /** Arrays of at least this length are encoded in steps. */
 const MIN_LONG_ARRAY = 100;
-/** Takes about as long as one unit of the work budget. */
+/** Encoding this many elements takes about one unit of the work budget. */
 const ELEMENTS_PER_STEP = 4;
 
 type Struct = Record<string, unknown>;
 
-/** For a struct with these members, which are or contain arrays. */
+/** Encodes a struct's long arrays ahead. `members` are its fields that are or contain arrays. */
 export function structAhead(members: readonly { name: string; ahead: Ahead }[]): Ahead {
   return {
     isNeeded(value) {
@@ -37,7 +41,7 @@ export function structAhead(members: readonly { name: string; ahead: Ahead }[]):
   };
 }
 
-/** For an array whose elements have the codec `element`. */
+/** Encodes an array ahead if it is long, and otherwise any long arrays inside its elements. */
 export function arrayAhead(element: Codec, isFlexible: boolean): Ahead {
   const { ahead } = element;
   return {

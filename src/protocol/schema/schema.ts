@@ -74,7 +74,7 @@ export type Init<F> =
 interface Options {
   readonly nullable?: Versions;
   readonly tag?: number;
-  /** Default with `tag`: the versions of the field. */
+  /** The versions in which the field is tagged. Defaults to all its versions if `tag` is set. */
   readonly tagged?: Versions;
   readonly default?: unknown;
   readonly ignorable?: boolean;

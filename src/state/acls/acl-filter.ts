@@ -19,7 +19,7 @@ import type {
 import { disjointInOrder } from "../table/acl-order.ts";
 import { coveringPatterns } from "./acl-index.ts";
 
-/** The types that an ACL can have. */
+/** The resource types that an ACL can have. ANY is only for filters. */
 const RESOURCE_TYPES = Object.values<number>(ResourceType).filter(
   (type) => type > ResourceType.ANY,
 );
@@ -113,8 +113,8 @@ function covers(acl: AclState, resourceName: string): boolean {
 }
 
 /**
- * The patterns that a filter matches, at least those with ACLs; null for a filter without a
- * resource name.
+ * The resource patterns that a filter matches. Patterns without ACLs may be left out. Returns null
+ * if the filter has no resource name, and so cannot be narrowed down.
  */
 export function patternsOf(view: MetadataView, filter: AclFilter): AclPattern[] | null {
   const { resourceName, patternType: wanted } = filter;
@@ -127,8 +127,8 @@ export function patternsOf(view: MetadataView, filter: AclFilter): AclPattern[] 
       return patternTypes.map((patternType) => ({ resourceType, patternType, resourceName }));
     }
     const found = coveringPatterns(view, resourceType, resourceName).map(({ pattern }) => pattern);
-    // The wildcard pattern does not cover names that begin with an asterisk, but a MATCH filter
-    // includes it.
+    // `coveringPatterns` leaves out the wildcard for names that begin with an asterisk, but a MATCH
+    // filter still has to include it.
     const isMissing = resourceName.startsWith(WILDCARD) && resourceName !== WILDCARD;
     if (isMissing) found.push({ resourceType, patternType: LITERAL, resourceName: WILDCARD });
     return found;
@@ -142,7 +142,7 @@ export function scopesOf(view: MetadataView, filter: AclFilter): AclScope[] | nu
 }
 
 /**
- * The ACLs of these scopes, or all without scopes: each once, in the order of `MetadataView.acls`.
+ * Yields each ACL in these scopes once, in the order of `MetadataView.acls`. Null means all ACLs.
  */
 export function* aclCandidates(
   view: MetadataView,

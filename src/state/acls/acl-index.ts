@@ -1,7 +1,9 @@
 /**
- * Finds the ACLs whose patterns cover a resource name without reading all ACLs: those of the
- * literal name, of the wildcard, and of the prefixes of the name. Of a pattern with many ACLs it
- * reads only those of the requester. Results are cached until an ACL changes.
+ * Finds the ACLs that cover a resource, without reading all ACLs. For the topic `orders`, those are
+ * the ACLs on that literal name, on the wildcard, and on prefixes such as `ord`.
+ *
+ * Most patterns have few ACLs, and we "read ahead" all of them. If a pattern has many, we read only
+ * those for the requester. Results are cached until an ACL changes.
  */
 
 import { BoundedCache, entrySize } from "../../base/bounded-cache.ts";
@@ -9,16 +11,13 @@ import { PatternType, WILDCARD, WILDCARD_PRINCIPAL } from "../../protocol/acl-vo
 import type { AclPattern, AclState, MetadataView, ViewCache } from "../model/metadata-view.ts";
 import type { PrincipalAndHost } from "./authorizer.ts";
 
-/**
- * The ACLs of a pattern, or of the prefixed patterns below a prefix, are read together when there
- * are at most this many.
- */
+/** We read ahead at most this many ACLs, for one pattern or for all patterns under a prefix. */
 const MAX_READ_AHEAD = 16;
-/** Of the nested prefixes of one name, only this many are read ahead. */
+/** If many prefixes of a name have ACLs, we read ahead only for this many of them. */
 const MAX_READ_AHEAD_PATTERNS = 4;
 /** Names come from clients, so the cache is bounded. A long name counts as several patterns. */
 const MAX_CACHED = 4096;
-/** With a few ACLs, and the decisions that the authorizer keeps for them. */
+/** The memory for a cached pattern with a few ACLs, including the authorizer's cached results. */
 const BYTES_PER_ENTRY = 1024;
 /** Enough for the CIDR blocks on all prefixes of one name. */
 const MAX_CACHED_BLOCKS = 32_768;
@@ -26,7 +25,7 @@ const BYTES_PER_ACL = 256;
 
 export interface PatternAcls {
   readonly pattern: AclPattern;
-  /** Null when they are too many to read ahead. */
+  /** The pattern's ACLs, or null if there are too many to read ahead. */
   readonly acls: readonly AclState[] | null;
 }
 
@@ -45,8 +44,8 @@ const SUBTREES: ViewCache<BoundedCache<string, Subtree>> = {
   create: () => new BoundedCache(MAX_CACHED, BYTES_PER_ENTRY),
 };
 /**
- * The ACLs of a pattern and principal for any host or a CIDR block. Each new address of a client
- * needs them.
+ * Caches a principal's ACLs on a pattern whose host is the wildcard or a CIDR block. They have to
+ * be checked for every new client address.
  */
 const BLOCKS: ViewCache<BoundedCache<string, readonly AclState[]>> = {
   group: "acls",
@@ -72,7 +71,7 @@ export function coveringPatterns(
   return found.filter(({ acls }) => acls?.length !== 0);
 }
 
-/** Those ACLs of a pattern that may apply to a requester, and possibly others. */
+/** The ACLs of a pattern that may apply to a requester. The result can include others too. */
 export function aclsFor(
   view: MetadataView,
   { pattern, acls }: PatternAcls,
@@ -94,13 +93,13 @@ function blocksOf(view: MetadataView, pattern: AclPattern, principal: string): r
   return blocks.set(key, acls, (1 + acls.length) * entrySize(key));
 }
 
-/** Shorter prefixes first. */
+/** The prefixed patterns that cover a name and have ACLs, the shortest first. */
 function prefixesOf(view: MetadataView, resourceType: number, name: string): PatternAcls[] {
   const found: PatternAcls[] = [];
   let nextSubtreeLength = 0;
   for (const prefix of beginningsOf(name)) {
-    // Only when the length has doubled, or the same ACLs and deleted rows would be read again for
-    // each character.
+    // Try to read everything under this prefix at once, but only each time its length has doubled.
+    // Otherwise we would read the same rows again for every character.
     const isDue = prefix.length >= nextSubtreeLength;
     const subtree = isDue ? subtreeOf(view, resourceType, prefix) : null;
     if (isDue) nextSubtreeLength = 2 * prefix.length;
@@ -116,7 +115,7 @@ function prefixesOf(view: MetadataView, resourceType: number, name: string): Pat
   return found;
 }
 
-/** From the empty text to the name, by code point: half of a surrogate pair is not a prefix. */
+/** Yields every prefix of a name, from the empty string on. It never splits a surrogate pair. */
 function* beginningsOf(name: string): Iterable<string> {
   let prefix = "";
   yield prefix;

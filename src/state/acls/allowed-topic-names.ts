@@ -1,6 +1,6 @@
 /**
- * The ranges of topic names on which the ACLs allow an operation. A list reads only these ranges,
- * so its duration does not reveal which other topics exist.
+ * Works out the ranges of topic names on which the ACLs allow an operation. A topic listing reads
+ * only these ranges, so the time that it takes does not reveal which other topics exist.
  */
 
 import { isPause, type Steps } from "../../base/steps.ts";
@@ -18,7 +18,7 @@ const TOPIC_ACLS = [PatternType.LITERAL, PatternType.PREFIXED].map((patternType)
   return { resourceType: TOPIC, patternType, namePrefix: "" };
 });
 
-/** Returns disjoint ranges in order. Reads all ACLs on topics, and no topic. */
+/** Returns disjoint ranges, in order. It reads all topic ACLs, but no topics. */
 export function* allowedTopicNames(
   view: MetadataView,
   settings: AuthorizerSettings,

@@ -15,6 +15,6 @@ export interface AuthorizerSettings {
 export interface PrincipalAndHost {
   /** For example "User:alice". */
   readonly principal: string;
-  /** As java.net.InetAddress prints it. */
+  /** The client's IP address, formatted as java.net.InetAddress does. */
   readonly host: string;
 }

@@ -1,4 +1,4 @@
-/** CIDR ranges such as 10.0.0.0/8 as hosts of ACLs. */
+/** Parses and matches CIDR ranges such as 10.0.0.0/8, which an ACL can use as its host. */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { isMappedIpv4, parseIpv4, parseIpv6 } from "../../base/ip-address.ts";

@@ -86,7 +86,7 @@ function isFilter(creation: Creation): boolean {
   );
 }
 
-/** Kafka checks the resources of all ACLs first. */
+/** Validates an ACL's resource. Kafka does this for all ACLs before any other check. */
 function resourceRefusal({ resourceType, resourceName }: Creation): Refusal | null {
   if (resourceType === ResourceType.CLUSTER && resourceName !== CLUSTER_NAME) {
     return invalid(`The only valid name for the CLUSTER resource is ${CLUSTER_NAME}`);
@@ -128,8 +128,8 @@ function invalid(message: string): Refusal {
 }
 
 /**
- * The existing ACLs and those that the request has added. Of a pattern, it reads the ACLs of the
- * same principal and host, once.
+ * Detects duplicates among the existing ACLs and those that the request has added. It reads only
+ * the ACLs with the same pattern, principal and host, and reads each such group once.
  */
 class KnownAcls {
   readonly #view: MetadataView;

@@ -27,8 +27,8 @@ interface Search {
 }
 
 /**
- * Each scope costs a scan, and all are sorted in one step. Beyond this number, one pass over all
- * ACLs replaces them.
+ * With more scopes than this, we make one pass over all ACLs instead. Each scope costs a scan, and
+ * they are all sorted without a pause.
  */
 const MAX_SCOPES = 20_000;
 
@@ -117,8 +117,8 @@ function* search(view: MetadataView, searches: readonly Search[]): Steps<boolean
 }
 
 /**
- * The ACLs to remove, filter by filter; null when they are too many. As in Kafka, even a repeated
- * match exceeds a full request.
+ * The distinct ACLs to remove, or null if there are too many. As in Kafka, once the limit is
+ * reached, even a repeated match exceeds it.
  */
 function* distinctMatches(searches: readonly Search[]): Steps<AclState[] | null> {
   const removed = new Set<AclState>();

@@ -37,7 +37,7 @@ export function* describeAcls(
   return { resources };
 }
 
-/** `acls` all have the same pattern. */
+/** Builds the response entry for ACLs that share one pattern. */
 function* resourceOf(acls: readonly AclState[]): Steps<Resource> {
   const { resourceType = 0, patternType = 0, resourceName = "" } = acls[0] ?? {};
   return {

@@ -1,6 +1,6 @@
 /**
- * Finds the filters that match an ACL without comparing it with each of them: a tree with one level
- * for each field.
+ * Finds the filters of a DeleteAcls request that match an ACL, without trying each in turn. The
+ * filters form a tree with one level for each field.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -18,7 +18,7 @@ type Field = string | number | null;
 
 interface Branch<T> {
   children?: Map<Field, Branch<T>>;
-  /** Only below the last field. */
+  /** The values of the filters that end here. Set only on leaves. */
   values?: T[];
 }
 

@@ -27,7 +27,7 @@ export type Rule =
 
 export const DENIED_BY_DEFAULT: Rule = { kind: "default", allowed: false };
 
-/** By operation, those whose ALLOW implies it; a DENY implies no other operation. */
+/** For each operation, the operations that imply it when allowed. A DENY implies nothing. */
 const IMPLIED_BY: ReadonlyMap<number, readonly number[]> = new Map([
   [
     AclOperation.DESCRIBE,
@@ -77,8 +77,7 @@ export function decidingRule(
 }
 
 /**
- * Results are cached by pattern: the wildcard pattern, for example, covers every topic of a
- * request.
+ * Caches results by pattern. The wildcard, for example, is checked for every topic in a request.
  */
 const DECIDING_ACLS = new WeakMap<PatternAcls, BoundedCache<string, AclState | null>>();
 const MAX_CACHED = 64;

@@ -4,7 +4,7 @@ import type { ConfigType } from "./config-key.ts";
 
 export type BrokerConfigType = ConfigType | "SHORT" | "CLASS" | "PASSWORD";
 
-/** Names by type; those that can only be set before the start, then those that can be changed. */
+/** The names for each type: first the configs that need a restart, then the dynamic ones. */
 export const BROKER_CONFIG_NAMES: Readonly<
   Record<BrokerConfigType, readonly [fixed: string, dynamic: string]>
 > = {
@@ -227,7 +227,9 @@ export const BROKER_CONFIG_NAMES: Readonly<
   ],
 };
 
-/** These can be changed although no config of brokers is defined by that name. */
+/**
+ * Dynamic configs that Kafka accepts, although they are not among its broker config definitions.
+ */
 export const UNDEFINED_DYNAMIC_CONFIGS = [
   "leader.replication.throttled.rate",
   "follower.replication.throttled.rate",

@@ -31,9 +31,9 @@ function namesIn(text: string): string[] {
   return text.trim().split(/\s+/);
 }
 
-/** Dynamic for a single broker only. */
+/** Configs that can be set dynamically for one broker, but not as a cluster-wide default. */
 const PER_BROKER = /^(ssl\.|sasl\.|listener|principal\.builder\.class$|cordoned\.log\.dirs$)/;
-/** Dynamic for all brokers, also with a listener prefix. */
+/** Configs that can be a cluster-wide default even with a listener prefix. */
 const CLUSTER_LEVEL: ReadonlySet<string> = new Set([
   "max.connections",
   "max.connection.creation.rate",
@@ -41,7 +41,7 @@ const CLUSTER_LEVEL: ReadonlySet<string> = new Set([
 ]);
 const LISTENER_CONFIG = /^listener\.name\.[^.]*\.(.*)$/;
 
-/** Brokers' configs that are the defaults of topic configs have the limits of those. */
+/** A broker config that sets the default for a topic config has the same limits as that config. */
 const TOPIC_LIMITS: ReadonlyMap<string, ConfigKey> = new Map(
   TOPIC_CONFIGS.flatMap((config) =>
     config.synonyms
@@ -132,8 +132,8 @@ export function brokerListDefault(name: string): string | null {
 }
 
 /**
- * The dynamic configs of one broker, or those of all brokers, that a node applies; it ignores the
- * others.
+ * Filters stored dynamic configs down to those that a node would apply. `perBroker` says whether
+ * they are one broker's configs or the cluster-wide defaults.
  */
 export function appliedDynamicConfigs(
   configs: ReadonlyMap<string, string>,
@@ -180,7 +180,9 @@ function staticAdvice(name: string): string {
     : `Set ${dynamic} instead.`;
 }
 
-/** For example log.retention.ms for log.retention.hours; null if there is none. */
+/**
+ * The dynamic equivalent of a config, such as log.retention.ms for log.retention.hours, or null.
+ */
 export function dynamicSynonymOf(name: string): string | null {
   const { synonyms = [] } =
     TOPIC_CONFIGS.find((config) => config.synonyms.some((one) => one.name === name)) ?? {};
@@ -188,8 +190,8 @@ export function dynamicSynonymOf(name: string): string | null {
 }
 
 /**
- * Checks the types of the properties that are read only when a request needs them, where an invalid
- * value would count as the default. Returns an error message, or null.
+ * Some properties are read only when a request needs them, and an invalid value would then silently
+ * count as the default. This checks their types up front. Returns an error message, or null.
  */
 export function typeProblem(properties: ReadonlyMap<string, string>): string | null {
   for (const [name, text] of properties) {

@@ -1,7 +1,8 @@
 /**
- * Which dynamic configs only a broker can validate. A broker checks them against its file, its
- * stores and its running threads. If one check fails, it drops all the other dynamic configs too
- * (KAFKA-20890), among them its retention and `min.insync.replicas`.
+ * Tells which dynamic configs only a broker can validate, because it checks them against its
+ * properties file, its key stores or its running threads. Storing such a value unchecked is
+ * dangerous. A broker that rejects one dynamic config drops all the others too (KAFKA-20890),
+ * including its retention and `min.insync.replicas`.
  */
 
 import { brokerConfigType, isDynamicBrokerConfig, listenerConfig } from "./broker-config.ts";
@@ -11,7 +12,7 @@ import { TOPIC_CONFIGS } from "./topic-config.ts";
 
 const THROTTLES: readonly string[] = UNDEFINED_DYNAMIC_CONFIGS;
 
-/** The topic configs whose limit is another config, which the file of a broker can set. */
+/** Topic configs that are limited by another config, which a broker's properties file may set. */
 const HAS_RELATIVE_LIMIT = /^(local\.retention|remote\.copy\.lag|(min|max)\.compaction\.lag)\./;
 
 /** Kafka's own JMX reporter and config providers read these names. */
@@ -22,11 +23,14 @@ const VALIDATED_BY_CONTROLLER: ReadonlySet<string> = new Set([
     ({ synonyms }) => synonyms[0]?.name ?? [],
   ),
   ...THROTTLES,
-  // Without a broker, the controller only lets this list shrink.
+  // Safe because the controller only lets this list shrink, unless a broker forwarded the change.
   "cordoned.log.dirs",
 ]);
 
-/** False for a name that Kafka does not define: it belongs to a plugin, or to an HTTP broker. */
+/**
+ * Whether only a broker can validate a config. False for a name that Kafka does not define, which
+ * belongs to a plugin or an HTTP broker.
+ */
 export function needsBrokerValidation(name: string): boolean {
   if (listenerConfig(name) !== null || OF_BUNDLED_PLUGIN.test(name)) return true;
   if (!isDynamicBrokerConfig(name) || brokerConfigType(name) === "BOOLEAN") return false;
@@ -40,7 +44,7 @@ export function needsBrokerValidation(name: string): boolean {
 export function rejectionRisk(name: string, value: string): string | null {
   if (needsBrokerValidation(name))
     return `Only a broker can validate ${name}, and a value that it rejects disables its other dynamic configs too. Set it with \`kafka-configs.sh --bootstrap-server <broker>\`.`;
-  // A topic accepts 0.
+  // Brokers reject 0 here, although it is a valid retention.ms for a topic.
   if (name === "log.retention.ms" && Number(value) === 0)
     return invalidValue(name, value, "Value must be -1 (unlimited) or at least 1");
   if (THROTTLES.includes(name) && Number(value) < 0)

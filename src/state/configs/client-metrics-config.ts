@@ -15,7 +15,7 @@ export const CLIENT_METRICS_CONFIGS: readonly ConfigKey[] = [
 
 const MIN_INTERVAL_MS = 100n;
 const MAX_INTERVAL_MS = 3_600_000n;
-/** V8 needs up to cubic time to parse a regular expression: 6.6 s for one of 32 KB. */
+/** Limited because V8 can take cubic time to parse a regular expression: 6.6 s for 32 KB. */
 const MAX_MATCH_LENGTH = 1024;
 
 /** The client attributes that a match pattern can select. */

@@ -38,7 +38,9 @@ interface AlterationContext {
 
 const namesOf = (keys: readonly ConfigKey[]) => new Set(keys.map(({ name }) => name));
 
-/** By resource type. A broker accepts configs of any name. */
+/**
+ * The valid config names for each resource type. Brokers have no entry, as they accept any name.
+ */
 const KNOWN_NAMES = new Map<number, ReadonlySet<string>>([
   [ConfigResource.TOPIC, namesOf(TOPIC_CONFIGS)],
   [ConfigResource.GROUP, namesOf(GROUP_CONFIGS)],
@@ -46,8 +48,7 @@ const KNOWN_NAMES = new Map<number, ReadonlySet<string>>([
 ]);
 
 /**
- * The configs that are set on a resource, without those that Kafka does not define for topics,
- * client metrics and groups.
+ * A resource's stored configs. Except for brokers, names that Kafka does not define are left out.
  */
 export function knownConfigs(
   view: MetadataView,
@@ -109,8 +110,8 @@ function changeProblem(
     if (view.metadataVersion() < MetadataVersion.CORDONED_LOG_DIRS) {
       return "The cordoned.log.dirs configuration value cannot be set because it requires metadata.version >= 4.3-IV0";
     }
-    // Only the broker knows its directories. Without it the controller can only remove directories
-    // from the list.
+    // Only the broker knows its directories. Unless it has validated and forwarded the request, we
+    // can only allow removals from the list.
     if (!forwarded && !isSubset(value, before.get(CORDONED))) {
       return "When updating cordoned.log.dirs via controllers,  the new value must be a subset of the current configuration value.";
     }
@@ -159,8 +160,8 @@ function resourceRefusal(
 }
 
 /**
- * Imported configs with longer names can be changed and deleted. Kafka writes a record even to
- * delete a broker's unknown config.
+ * Refuses overlong names, except for configs that already exist, such as imported ones. Even a
+ * deletion is checked, because deleting a broker config that is not set still writes a record.
  */
 function longNameRefusal(
   { resourceType, resourceName, changes }: ConfigAlteration,
@@ -173,8 +174,8 @@ function longNameRefusal(
 }
 
 /**
- * A broker accepts configs of any name, and all of them are read in one step. Kafka defines
- * about 350.
+ * A broker accepts any config name, and we read all its configs without a pause, so their number
+ * needs a limit. Kafka defines about 350.
  */
 const MAX_BROKER_CONFIGS = 1000;
 
@@ -191,7 +192,7 @@ function growthRefusal(
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }
 
-/** The empty name stands for all brokers. */
+/** Checks that a broker resource names a known node. The empty name stands for all brokers. */
 function brokerRefusal(view: MetadataView, name: string): Refusal | null {
   if (name === "") return null;
   const id = parseInteger(name, "INT");

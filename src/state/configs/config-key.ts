@@ -13,12 +13,12 @@ export type ConfigType = "BOOLEAN" | "STRING" | "INT" | "LONG" | "DOUBLE" | "LIS
 export interface ConfigKey {
   readonly name: string;
   readonly type: ConfigType;
-  /** As Kafka prints it; null when there is none. */
+  /** The default value as Kafka prints it, or null if there is none. */
   readonly default: string | null;
   readonly min?: bigint;
   readonly max?: bigint;
   readonly oneOf?: readonly string[];
-  /** True for a list without duplicates and empty items. */
+  /** For a list: duplicates are removed, and empty items are refused. */
   readonly distinct?: boolean;
   /** Checks limits that are neither a range nor a choice. Returns an error message or null. */
   readonly check?: (name: string, value: ConfigValue) => string | null;

@@ -18,21 +18,21 @@ export interface ConfigResourceName {
 
 type ConfigRecord = Extract<NewRecord, { type: "config" }>;
 
-/** Null for a config that is deleted. */
+/** The record that sets a config, or deletes it if `text` is null. */
 export function configRecord(
   { resourceType, resourceName }: ConfigResourceName,
   name: string,
   text: string | null,
 ): ConfigRecord {
-  // Brokers report " true" as true, but controllers elect as if it were false. A trimmed record
-  // means the same to all of them.
+  // For this config, brokers report " true" as true, but controllers treat it as false. Trim the
+  // value so that they agree.
   const value = text !== null && name === UNCLEAN_ELECTION_CONFIG ? trimJava(text) : text;
   return { type: "config", version: 0, data: { resourceType, resourceName, name, value } };
 }
 
 /**
- * The ELR depends on min.insync.replicas (KIP-966), so a change clears it: for one topic, or for
- * all topics.
+ * The records that must follow a change of min.insync.replicas. The eligible leader replicas (ELR,
+ * KIP-966) depend on it, so they are cleared for that topic, or for all if a default has changed.
  */
 export function clearElrRecords(view: MetadataView, configs: readonly ConfigRecord[]): NewRecord[] {
   if (view.featureLevel(ELR_FEATURE) === 0) return [];

@@ -86,8 +86,7 @@ export function* sortResources<R extends RequestedResource>(
 }
 
 /**
- * The ACL resource that a request for the configs of a resource is authorized on, and the refusal
- * when the permission is missing.
+ * The ACL resource that guards a resource's configs, and the refusal for an unauthorized caller.
  */
 export function requiredPermission({ resourceType, resourceName }: RequestedResource) {
   switch (resourceType) {
@@ -129,8 +128,8 @@ interface LoggerChange {
 }
 
 /**
- * Validates changes of loggers. All of them fail, because a controller has no loggers; null when
- * there are no changes.
+ * Refuses any change to a log level, because Quorate has no named loggers. Returns null only for a
+ * valid request that changes nothing.
  */
 export function loggerRefusal(
   { resourceName, configs }: RequestedResource & { readonly configs: readonly LoggerChange[] },

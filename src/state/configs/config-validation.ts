@@ -29,10 +29,7 @@ export function isTooLong(value: string): boolean {
   return value.length > MAX_STRING_BYTES || encodeUtf8(value).length > MAX_STRING_BYTES;
 }
 
-/**
- * Validating a resource checks all configs that Kafka defines, and parses lists and patterns in the
- * given values.
- */
+/** The fixed cost of validating a resource, which goes through every config that Kafka defines. */
 const STEPS_PER_RESOURCE = 4;
 const CHARACTERS_PER_STEP = 32;
 
@@ -50,8 +47,8 @@ export function validationSteps(
 const MIN_COUNTED_LENGTH = 256;
 
 /**
- * The work for the values that a resource has already. Each alteration parses them again, also one
- * without changes.
+ * The work of parsing a resource's stored values. Every request repeats that, even if it changes
+ * nothing.
  */
 export function storedValueSteps(stored: ReadonlyMap<string, string>): number {
   let characters = 0;
@@ -65,11 +62,11 @@ export function newTopicConfigRefusal(view: MetadataView, configs: Texts): Refus
   return topicConfigRefusal(view, configs) ?? sizeRefusal(ConfigResource.TOPIC, configs);
 }
 
-/** For the names and values of one resource: enough for 16 key stores of the greatest length. */
+/** The total length of one resource's config names and values. Enough for 16 maximal key stores. */
 const MAX_CHARACTERS = 512 * 1024;
 /**
- * Each change of a partition reads the configs of its topic. Enough for two lists of throttled
- * replicas of the greatest length.
+ * Topics have a lower limit, because every partition change reads their configs. It is enough for
+ * two maximal lists of throttled replicas.
  */
 const MAX_TOPIC_CHARACTERS = 72 * 1024;
 
@@ -90,13 +87,13 @@ function charactersOf(configs: Texts | undefined): number {
 type Texts = ReadonlyMap<string, string>;
 type Values = ReadonlyMap<string, ConfigValue>;
 
-/** Local retention equals the retention of the topic. */
+/** As a local retention, this value means the same as the topic's total retention. */
 const AS_RETENTION = -2n;
 const UNLIMITED = -1n;
 
 /**
- * Validates the configs of a topic; `before` has its present ones. Error code: INVALID_CONFIG.
- * Limits between two configs also apply to the defaults that the properties of the controller set.
+ * Validates a topic's new configs. `before` holds its current ones. Rules that relate two configs
+ * also take the defaults from the controller's properties into account. Error code: INVALID_CONFIG.
  */
 export function topicConfigRefusal(
   view: MetadataView,
@@ -139,7 +136,7 @@ interface ValidationBasis {
   refusalWithoutConfigs: Refusal | null | undefined;
 }
 
-/** By the properties of the controller, so that thousands of topics share one. */
+/** Caches the basis for the controller's properties, so that it is not rebuilt for every topic. */
 const BASES = new WeakMap<Texts, ValidationBasis>();
 
 function validationBasis(view: MetadataView): ValidationBasis {

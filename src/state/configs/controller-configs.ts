@@ -1,7 +1,7 @@
 /**
- * The dynamic configs of a controller (KIP-919). Quorate applies the defaults of topics and groups.
- * Apache also reconfigures its listeners, threads and metrics, for which Quorate reads only its
- * properties.
+ * Kafka lets you set dynamic configs on a controller (KIP-919). Apache then reconfigures its
+ * listeners, threads and metrics, but Quorate applies only the defaults for topics and groups. This
+ * file recognizes the configs that would have no effect, and says what to do instead.
  */
 
 import { isOfApache } from "../features/metadata-version.ts";
@@ -18,8 +18,8 @@ const noReporters = (): string => "Read the metrics of the controller from /metr
 type Alternatives = ReadonlyMap<string, (key: string) => string>;
 
 /**
- * What Apache 4.3 applies to a controller (`DynamicBrokerConfig.addReconfigurables`,
- * `SocketServer`), with the alternative.
+ * The configs that Apache 4.3 applies to a controller, each with advice for Quorate. The sources
+ * are `DynamicBrokerConfig.addReconfigurables` and `SocketServer`.
  */
 const OF_NODE: Alternatives = new Map([
   ["max.connections", asProperty],
@@ -35,7 +35,7 @@ const OF_NODE: Alternatives = new Map([
 ]);
 
 /**
- * The same with the prefix of a controller listener. The stores are
+ * Like `OF_NODE`, for configs with the prefix of a controller listener. The TLS entries are Kafka's
  * `SslConfigs.RECONFIGURABLE_CONFIGS`.
  */
 const OF_LISTENER: Alternatives = new Map([
@@ -55,8 +55,8 @@ const OF_LISTENER: Alternatives = new Map([
 ]);
 
 /**
- * Why `name` cannot be set for one node; null if it can. A broker with the same id applies the
- * config, and so does an Apache controller of a mixed quorum.
+ * Says why a config would have no effect on a Quorate controller, or returns null. We accept any
+ * config if the ID belongs to a broker or an Apache controller, which would apply it.
  */
 export function controllerConfigProblem(
   view: MetadataView,
@@ -88,7 +88,10 @@ export interface IgnoredConfig {
   readonly alternative: string;
 }
 
-/** Those of one broker resource. `listenerNames` are the listeners of the controller. */
+/**
+ * The ignored configs that are stored for one node, or as cluster-wide defaults. `listenerNames`
+ * are the controller's listeners.
+ */
 export function ignoredConfigs(
   view: MetadataView,
   resourceName: string,

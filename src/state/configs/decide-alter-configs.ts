@@ -46,7 +46,7 @@ function plan(
   resource: ConfigResourceName,
   configs: readonly RequestedConfig[],
 ): PlannedChanges {
-  // Of duplicate names the last one wins.
+  // If a name is repeated, the last value wins.
   const requested = new HashedMap<string | null>();
   for (const { name, value } of configs) requested.set(name, value);
   const current = view.configs(resource.resourceType, resource.resourceName);

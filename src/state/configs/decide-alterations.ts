@@ -50,7 +50,7 @@ interface DecidedAlterations {
   readonly responses: readonly AlterConfigsResult[];
 }
 
-/** Returns a refusal when it applies to every resource of the request. */
+/** Decides each resource in turn. Returns a refusal only if it applies to the whole request. */
 export function* decideAlterations<
   R extends RequestedResource & { readonly configs: readonly ConfigChange[] },
 >(
@@ -90,8 +90,8 @@ export function* decideAlterations<
   if (records.length > MAX_RECORDS_PER_USER_OP) return TOO_LARGE;
   return {
     records: validateOnly ? [] : records,
-    // An ELR must not outlive a change of min.insync.replicas, and Kafka writes the records that
-    // clear it last.
+    // An ELR must not outlive a change of min.insync.replicas. The records that clear it come last,
+    // as in Kafka, so if there are any, the decision must not be split.
     groups: clearedElrs.length === 0 ? groups : [{ recordCount: records.length }],
     responses,
   };

@@ -74,11 +74,11 @@ function plan(
   resource: ConfigResourceName,
   configs: readonly RequestedConfig[],
 ): PlannedChanges {
-  // Of duplicate names the last operation wins.
+  // If a name is repeated, the last operation wins.
   const requested = new HashedMap<RequestedConfig>();
   for (const config of configs) requested.set(config.name, config);
-  // With the configs that a release has removed: older brokers still use them, until a record
-  // deletes them.
+  // Include configs that newer Kafka releases no longer define. Older brokers still use them, so it
+  // must be possible to delete them.
   const configured = view.configs(resource.resourceType, resource.resourceName);
   const changes: ConfigChange[] = [];
   for (const { name, configOperation, value } of requested.values()) {
@@ -99,14 +99,17 @@ function plan(
   return changes;
 }
 
-/** Applies APPEND or SUBTRACT to a list. Error code: INVALID_CONFIG when the config is no list. */
+/**
+ * Applies APPEND or SUBTRACT to a list. Error code: INVALID_CONFIG when the config is not a list.
+ */
 function changedList(
   { resourceType }: ConfigResourceName,
   { name, configOperation, value }: RequestedConfig,
   current: string | null,
 ): string | Refusal {
   const operation = OPERATION_NAMES.get(configOperation);
-  // In an Apache controller these errors are unexpected faults, after which it resigns.
+  // Apache's controller treats an unknown operation or a null value as an unexpected fault, and
+  // resigns. We only return the same error code.
   const failure = new RequestRefusal(ErrorCode.UNKNOWN_SERVER_ERROR);
   if (operation === undefined) return failure;
   const defaultValue = listDefault(resourceType, name);

@@ -7,7 +7,7 @@ import { knownConfigs } from "./config-alteration.ts";
 import { type DescribedConfig, describeConfig, plainText } from "./described-config.ts";
 import { ConfigSource } from "./effective-config.ts";
 
-/** In the order of Kafka's hash table. */
+/** Returns every config of the subscription, in the order of Kafka's hash table. */
 export function describeClientMetricsConfigs(
   view: MetadataView,
   resourceName: string,

@@ -82,10 +82,7 @@ export function* describeConfigs(
   return { results: [...results, ...denied] };
 }
 
-/**
- * Counts the work for one resource. Each stored value is parsed in full, also if the request does
- * not select it.
- */
+/** Counts the work for one resource. All its values are parsed, even if the request selects few. */
 function describingSteps(
   view: MetadataView,
   { resourceType, resourceName }: RequestedResource,

@@ -16,7 +16,7 @@ import {
 import { ConfigSource } from "./effective-config.ts";
 import { GROUP_CONFIGS, type GroupConfig } from "./group-config.ts";
 
-/** In the order of Kafka's hash table. */
+/** Returns the group's effective configs, in the order of Kafka's hash table. */
 export function describeGroupConfigs(view: MetadataView, resourceName: string): DescribedConfig[] {
   const own = knownConfigs(view, { resourceType: ConfigResource.GROUP, resourceName });
   const layers = nodeLayers(view);

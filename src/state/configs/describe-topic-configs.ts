@@ -14,7 +14,7 @@ import {
 import { ConfigSource } from "./effective-config.ts";
 import { inMilliseconds, TOPIC_CONFIGS, type TopicConfig } from "./topic-config.ts";
 
-/** In the order of Kafka's hash table. */
+/** Returns the topic's effective configs, in the order of Kafka's hash table. */
 export function describeTopicConfigs(view: MetadataView, resourceName: string): DescribedConfig[] {
   const own = knownConfigs(view, { resourceType: ConfigResource.TOPIC, resourceName });
   const layers = nodeLayers(view);

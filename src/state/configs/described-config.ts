@@ -1,4 +1,7 @@
-/** Config entries of DescribeConfigs, and the synonyms from which they take their values. */
+/**
+ * Builds the entries of a DescribeConfigs response. Each lists its "synonyms" (KIP-226): all the
+ * places that set a value for the config, in order of precedence.
+ */
 
 import { Refusal } from "../../base/refusal.ts";
 import { SeededSet } from "../../base/seeded-keys.ts";
@@ -105,7 +108,10 @@ export function plainText(
   return configText(distinct && typeof value === "object" ? [...new SeededSet(value)] : value);
 }
 
-/** The sources of brokers' configs of the node that responds; earlier ones take precedence. */
+/**
+ * Where a node's broker configs come from, in order of precedence: its own dynamic configs, the
+ * cluster-wide defaults, and its properties.
+ */
 export interface NodeLayers {
   readonly own: ReadonlyMap<string, string>;
   readonly shared: ReadonlyMap<string, string>;
@@ -114,7 +120,7 @@ export interface NodeLayers {
 
 type Configs = ReadonlyMap<string, string>;
 
-/** By the stored configs, which the view caches. Each topic and group of a request needs them. */
+/** Caches `appliedDynamicConfigs`, which every topic and group in a request needs. */
 const APPLIED = { own: new WeakMap<Configs, Configs>(), shared: new WeakMap<Configs, Configs>() };
 
 function applied(stored: Configs, layer: keyof typeof APPLIED): Configs {
@@ -136,9 +142,8 @@ export function nodeLayers(view: MetadataView, node: NodeConfig = view.node): No
 }
 
 /**
- * The values of brokers' configs by precedence, and at the same precedence in the order of `names`.
- * The result begins with the first value of the config `first` itself, and is empty when only its
- * synonyms are set.
+ * The values that are set for any of `names`, in order of precedence and then in the order of
+ * `names`. The list starts at the first value for `first`, and is empty if that has no value.
  */
 export function nodeSynonyms(
   { own, shared, properties }: NodeLayers,

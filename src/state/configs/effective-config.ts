@@ -1,6 +1,6 @@
 /**
- * Resolves the effective value of a topic config: the value of the topic, else of the brokers'
- * configs that apply to this controller, else Kafka's default (KIP-226).
+ * Finds the effective value of a topic config (KIP-226). The topic's own value comes first, then
+ * the broker configs that apply to this controller, and finally Kafka's default.
  */
 
 import { present } from "../../base/assert.ts";
@@ -51,10 +51,7 @@ interface Defaults {
   readonly configs: readonly EffectiveConfig[];
 }
 
-/**
- * The configs of topics without overrides, by the properties of the controller. Most topics are
- * created without overrides.
- */
+/** Caches the result for topics without configs of their own, which is most new topics. */
 const DEFAULTS = new WeakMap<ReadonlyMap<string, string>, Defaults>();
 
 function defaultsOf(view: MetadataView, layers: readonly Layer[]): readonly EffectiveConfig[] {

@@ -15,14 +15,14 @@ import {
 interface ConfigSynonym {
   readonly name: string;
   readonly type: ConfigType;
-  /** As Kafka prints it; null when there is none. */
+  /** The default value as Kafka prints it, or null if there is none. */
   readonly default: string | null;
-  /** Milliseconds in the unit of the broker config, where the value needs a conversion. */
+  /** If the broker config uses another unit, such as hours, the milliseconds in that unit. */
   readonly unitMs?: number;
 }
 
 export interface TopicConfig extends ConfigKey {
-  /** Earlier ones take precedence; only the first can be set dynamically on brokers. */
+  /** The broker configs that set the default, by precedence. Only the first can be dynamic. */
   readonly synonyms: readonly ConfigSynonym[];
 }
 

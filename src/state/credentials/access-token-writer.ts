@@ -16,7 +16,7 @@ export function putAccessToken(
   edits.set(key, recordRow, record);
 }
 
-/** The token may be unknown: the snapshots of Apache's controllers have none. */
+/** Removes a token if it exists. It may not, because Apache's snapshots leave out access tokens. */
 export function removeAccessToken(edits: RowEdits, tokenId: string): void {
   const key = RowKeys.accessToken(tokenId);
   if (edits.get(key, recordRow) === null) return;

@@ -7,8 +7,8 @@ import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { AccessTokenState } from "../model/metadata-view.ts";
 
 /**
- * No known secret has this SHA-256. It is compared when there is no token, so that the time of the
- * check reveals nothing.
+ * If there is no token, we compare against this hash, so that the timing does not reveal that. No
+ * known secret has this SHA-256.
  */
 const DUMMY_HASH = new Uint8Array(32);
 

@@ -40,17 +40,14 @@ export interface CreateTokenContext extends TokenContext {
    * quarter of them.
    */
   readonly maxTokens: number;
-  /** The limit on the names of all renewers of the token, in UTF-8. */
+  /** The most UTF-8 bytes that the names of a token's renewers may have together. */
   readonly maxRenewersBytes: number;
   authorize(action: AuthorizedAction): boolean;
 }
 
-/**
- * One owner may have this fraction of all tokens, because creating a token for oneself needs no
- * permission.
- */
+/** Anyone may create tokens for themselves, so one owner gets only a quarter of the total limit. */
 const SHARES = 4;
-/** An empty name has no length, but is a string in the record and an entry in each description. */
+/** The byte limit alone would allow any number of renewers with empty names. */
 const MAX_RENEWERS = 100;
 
 /**
@@ -69,8 +66,8 @@ export function decideCreateDelegationToken(
   const anonymous = { owner: ANONYMOUS, requester: ANONYMOUS, version };
   if (owner === null) return responseOnly(refused(ErrorCode.UNKNOWN_SERVER_ERROR, anonymous));
   const renewers = request.renewers.map(({ principalName }) => `User:${principalName}`);
-  // A request has a string for the type and one for the name, the record has one for both. A
-  // refusal could not repeat them either.
+  // The request has separate strings for a principal's type and name, but the record joins them,
+  // and the result may be too long. The refusal cannot echo such principals, so it is anonymous.
   if ([owner, principal, ...renewers].some((one) => encodeUtf8(one).length > MAX_STRING_BYTES)) {
     return responseOnly(refused(ErrorCode.POLICY_VIOLATION, anonymous));
   }
@@ -176,10 +173,7 @@ function partiesOf({ owner, requester, version }: Parties): Response {
   };
 }
 
-/**
- * A response of the authorization, before the controller handles the request: its timestamps are
- * -1.
- */
+/** The response for an error that Kafka finds before its controller runs. The timestamps are -1. */
 function refused(errorCode: number, parties: Parties): Response {
   return {
     ...partiesOf(parties),
@@ -190,7 +184,7 @@ function refused(errorCode: number, parties: Parties): Response {
   };
 }
 
-/** A response of the controller: its timestamps are 0. */
+/** The response for an error that Kafka's controller finds. The timestamps are 0. */
 function failed(errorCode: number, parties: Parties): Response {
   return { ...partiesOf(parties), errorCode };
 }

@@ -1,23 +1,23 @@
-/** The removal of expired tokens, which delegation tokens and access tokens have in common. */
+/** Removes expired tokens in steps. Delegation tokens and access tokens share this code. */
 
 import { isPause } from "../../base/steps.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { TaskStep } from "../model/decision.ts";
 import type { PauseAfterName } from "../model/metadata-view.ts";
 
-/** Tokens read in one step, which takes about the work budget of an event. */
+/** How many tokens one step reads. That uses up roughly one event's work budget. */
 const MAX_EXAMINED = 1000;
-/** A window of the table, whose tokens may all be deleted, counts as this many. */
+/** Scanning a window of the table counts as this many tokens, even if they are all deleted. */
 const EXAMINED_PER_WINDOW = 500;
 
 export interface ExpiryStep extends TaskStep {
-  /** With `again`: the next step continues after this token. */
+  /** If `again` is true, the next step continues after this token. */
   readonly afterId?: string;
 }
 
 /**
- * Returns the records that remove the expired ones among the first tokens; null when there is
- * nothing to do or to continue.
+ * Examines the next tokens, and returns the records that remove the expired ones. Returns null if
+ * it reaches the end without finding any.
  */
 export function removeExpiredTokens<T extends { readonly tokenId: string }>(
   tokens: Iterable<T | PauseAfterName>,

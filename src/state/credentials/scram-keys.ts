@@ -12,9 +12,7 @@ export function isMechanism(mechanism: number): boolean {
   return HASHES.has(mechanism);
 }
 
-/**
- * Null when the mechanism is unknown, or the salted password is empty and therefore no valid key.
- */
+/** Derives the keys. Returns null if the mechanism is unknown or the salted password is empty. */
 export function scramKeys(mechanism: number, saltedPassword: Uint8Array): ScramKeys | null {
   const hash = HASHES.get(mechanism);
   return hash === undefined || saltedPassword.length === 0 ? null : keysOf(hash, saltedPassword);

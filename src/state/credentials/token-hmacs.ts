@@ -1,4 +1,8 @@
-/** The HMACs of delegation tokens, which clients present as passwords (KIP-48). */
+/**
+ * Computes the HMACs of delegation tokens, which clients use as passwords (KIP-48). A request to
+ * renew or expire a token names it only by its HMAC, which is not stored, so this file also finds
+ * the token for an HMAC.
+ */
 
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha512 } from "@noble/hashes/sha2.js";
@@ -10,7 +14,7 @@ import type { DelegationTokenState, MetadataView, ViewCache } from "../model/met
 const HMAC_BYTES = 64;
 /** The work of computing one HMAC. */
 const STEPS_PER_HMAC = 5;
-/** Another object after each change of a token. */
+/** An empty object that the view replaces whenever a token changes, so we can detect changes. */
 const TOKENS: ViewCache<object> = { group: "delegation-tokens", create: () => ({}) };
 
 /**
@@ -22,10 +26,7 @@ export class TokenHmacs {
   /** Token ids by HMAC in hexadecimal. */
   #ids = new Map<string, string>();
   #hmacs = new Map<string, Uint8Array>();
-  /**
-   * The value of `TOKENS` when all tokens were read; until it changes, reading them again would
-   * find nothing new.
-   */
+  /** The value of `TOKENS` when we last read all tokens. While it stays the same, so do they. */
   #loaded: object | null = null;
 
   /** `secretKey` is delegation.token.secret.key, the same on every controller and broker. */
@@ -47,8 +48,8 @@ export class TokenHmacs {
   }
 
   /**
-   * The long part of `find`, in steps: for an unknown HMAC, computes missing ones and removes those
-   * of deleted tokens.
+   * Does the slow part of `find` in steps. If the HMAC is unknown and tokens have changed, it
+   * computes the HMACs of new tokens, and forgets those of deleted tokens.
    */
   *loadingFor(presented: Uint8Array, view: MetadataView): Steps<void> {
     if (presented.length !== HMAC_BYTES || this.#ids.has(bytesToHex(presented))) return;

@@ -23,7 +23,7 @@ export interface TokenContext {
   readonly nowMs: number;
 }
 
-/** Of CreateDelegationToken and DescribeDelegationToken (KIP-373). */
+/** From this version on, the Create and Describe responses name a token's requester (KIP-373). */
 export const FIRST_VERSION_WITH_REQUESTER = 3;
 
 /** The timestamps of a response that was refused before the controller handled the request. */

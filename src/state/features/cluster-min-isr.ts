@@ -1,8 +1,10 @@
 /**
- * With eligible leader replicas, min.insync.replicas is a cluster-wide config (KIP-966). If the
- * cluster has none, the controller's own value becomes that config and overrides the brokers'
- * files. Apache does the same, but its controllers often share a file with the brokers. Ours rarely
- * do, so everything that turns the feature on tells the user.
+ * With eligible leader replicas, min.insync.replicas must be a cluster-wide config (KIP-966). If it
+ * is not set, turning the feature on copies the controller's own value there, which then overrides
+ * the brokers' properties files.
+ *
+ * Apache does the same, but its controllers often share a file with the brokers. Ours rarely do, so
+ * we warn the user.
  */
 
 import type { NewRecord } from "../../protocol/metadata-record.ts";

@@ -30,7 +30,9 @@ interface UpdateFeaturesContext {
   readonly controllerId: number;
   /** Each voter must be registered, so that its supported levels are known. */
   readonly voterIds: readonly number[];
-  /** Why Raft cannot raise the kraft.version now; null if it can. The caller has Raft do that. */
+  /**
+   * Why kraft.version cannot be raised now, or null. The caller does the actual upgrade in Raft.
+   */
   readonly quorumUpgradeProblem: string | null;
   /** The min.insync.replicas of this controller's properties. */
   readonly minInsyncReplicas: string;
@@ -142,8 +144,8 @@ function unsupportedBy(
   }
   for (const other of timelineOrder(view.controllers(), (one) => one.controllerId)) {
     if (other.controllerId === controllerId) continue;
-    // A combined node has become a broker. Below 4.4-IV2 nothing can remove the registration of its
-    // controller.
+    // Skip a former combined node that is now only a broker. Before 4.4-IV2, there is no way to
+    // remove its controller registration.
     if (!voterIds.includes(other.controllerId) && view.broker(other.controllerId) !== null)
       continue;
     const problem = supportProblem(
@@ -166,7 +168,7 @@ function supportProblem(
   level: number,
   supported: readonly FeatureRange[],
 ): string | null {
-  // Of duplicate ranges the last one wins.
+  // If a feature is listed twice, the last range wins.
   const { minVersion, maxVersion } =
     supported.findLast(({ name }) => name === feature) ??
     supported.findLast(({ name }) => name === ANY_FEATURE) ??

@@ -9,8 +9,8 @@ import { METADATA_FEATURE, MetadataVersion } from "./metadata-version.ts";
 export const ELR_FEATURE = "eligible.leader.replicas.version";
 export const KRAFT_FEATURE = "kraft.version";
 /**
- * In a registration, the name of the range for all features that it does not list. HTTP brokers
- * use it; Kafka ignores it.
+ * In a registration, this name stands for every feature that is not listed. HTTP brokers use it,
+ * and Kafka ignores it.
  */
 export const ANY_FEATURE = "*";
 
@@ -35,7 +35,7 @@ interface Feature extends FeatureRange {
   readonly needsMetadataVersion: number;
 }
 
-/** By name; without metadata.version and kraft.version. */
+/** All features except metadata.version and kraft.version, sorted by name. */
 export const FEATURES: readonly Feature[] = [
   feature(ELR_FEATURE, 1, [[26, 1]], MetadataVersion.ELIGIBLE_LEADER_REPLICAS),
   feature("group.version", 1, [[22, 1]]),

@@ -11,7 +11,7 @@ export const METADATA_FEATURE = "metadata.version";
 /** "records" when the level introduced records or fields that lower levels would lose. */
 type Change = "records" | null;
 
-/** By level, beginning with level 7. */
+/** The level of the first entry in `LEVELS`. */
 const FIRST_LEVEL = 7;
 const LEVELS: readonly (readonly [name: string, change: Change])[] = [
   ["3.3-IV3", "records"],
@@ -173,8 +173,8 @@ export function partitionChangeRecordVersion(metadataVersion: number): number {
 }
 
 /**
- * Whether the registration of a controller is that of Apache Kafka, all of whose releases support
- * older levels than Quorate does.
+ * Whether a controller registration comes from Apache Kafka. We can tell because every Apache
+ * release supports older metadata versions than Quorate does.
  */
 export function isOfApache(controller: {
   readonly features: readonly { readonly name: string; readonly minVersion: number }[];

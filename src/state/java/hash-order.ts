@@ -1,6 +1,6 @@
 /**
- * The iteration orders of Java's and Kafka's hash tables. An Apache controller writes records and
- * response entries in these orders, and so does this one.
+ * Reproduces the iteration order of Java's and Kafka's hash tables. Apache's controller writes
+ * records and response entries in whatever order its tables yield them, and we match its output.
  */
 
 import { mapSteps, type Steps } from "../../base/steps.ts";
@@ -63,7 +63,7 @@ const MEMBERS_PER_STEP = 50;
 const HASHES_PER_STEP = 256;
 const BUCKET_BITS = 10;
 
-/** The same in steps. */
+/** Like `timelineOrder`, in steps. */
 export function* timelineOrderInSteps<T>(
   members: readonly T[],
   hashCodeOf: (member: T) => number,
@@ -79,9 +79,9 @@ export function* timelineOrderInSteps<T>(
 }
 
 /**
- * Some of the `count` partitions of a topic, in the order of the timeline table into which all were
- * inserted one by one, after one of them has changed: by slot, and within a slot the last one
- * first.
+ * Sorts some of a topic's `count` partitions as Kafka's timeline table would: by slot, and within a
+ * slot the highest index first. That is its order once all partitions have been inserted one by
+ * one, and one of them has changed.
  */
 export function partitionOrder(count: number, indexes: Iterable<number>): number[] {
   const bits = slotBitsOf(count);
@@ -90,7 +90,7 @@ export function partitionOrder(count: number, indexes: Iterable<number>): number
     .map(({ index }) => index);
 }
 
-/** The first of all partitions in that order: the last one in the slot of partition 0. */
+/** The partition that `partitionOrder` would put first: the highest index in slot 0. */
 export function* firstPartition(count: number): Steps<number> {
   const bits = slotBitsOf(count);
   for (let index = count - 1; index > 0; index--) {

@@ -12,8 +12,7 @@ interface Entry<V> {
 }
 
 /**
- * Keys are compared as text. A key whose Java hash code is not that of its text can be added with
- * its hash code.
+ * Keys are strings. If a key stands for another Java object, pass that object's hash code to `set`.
  */
 export class HashedMap<V> {
   readonly #entries = new SeededMap<string, Entry<V>>();

@@ -1,4 +1,4 @@
-/** The hosts that java.net.InetAddress resolves without a name server. */
+/** Recognizes the hosts that java.net.InetAddress can resolve without a DNS lookup. */
 
 import { parseIpv6 } from "../../base/ip-address.ts";
 
@@ -12,7 +12,7 @@ export function isHostAddress(host: string): boolean {
   return parseIpv6(/^\[(.*)\]$/.exec(host)?.[1] ?? host) !== null;
 }
 
-/** The last part fills the remaining bytes: 10.1 is 10.0.0.1. */
+/** As in Java, the last part fills all remaining bytes, so 10.1 means 10.0.0.1. */
 function isIpv4(host: string): boolean {
   const parts = host.split(".");
   if (parts.length > 4 || !parts.every((part) => /^\d+$/.test(part))) return false;

@@ -1,4 +1,7 @@
-/** Checks regular expressions for java.util.regex. */
+/**
+ * Checks whether Java would accept a regular expression. We replace the syntax that only Java has,
+ * and then let JavaScript compile the result.
+ */
 
 /** Constructs that only Java has, each with an equivalent that JavaScript accepts. */
 const REWRITINGS: readonly (readonly [RegExp, string])[] = [
@@ -25,8 +28,7 @@ export function isJavaPattern(pattern: string): boolean {
 
 /** In Java an unescaped '{' outside of a class always begins a quantifier. */
 function hasBareBrace(pattern: string): boolean {
-  // An unterminated class extends to the end. Otherwise each of many brackets would scan the rest
-  // of the pattern.
+  // Let an unclosed "[" match to the end. Otherwise many of them would take quadratic time.
   const outside = pattern.replace(/\\./g, "e").replace(/\[[^\]]*(?:\]|$)/g, "c");
   return /\{/.test(outside.replace(/[^*+?{(|]\{\d+(?:,\d*)?\}/g, "q"));
 }

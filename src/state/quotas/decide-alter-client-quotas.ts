@@ -44,7 +44,7 @@ const IP_QUOTAS: ReadonlyMap<string, Kind> = new Map([
 ]);
 const ENTITY_TYPES: ReadonlySet<string> = new Set(["user", "client-id", "ip"]);
 
-/** The quotas that an IP address can have, or else a user or a client id. */
+/** The quotas that are valid for an IP address, or for a user or client ID. */
 export function allowedQuotas({ isIp }: { readonly isIp: boolean }): ReadonlyMap<string, Kind> {
   return isIp ? IP_QUOTAS : USER_QUOTAS;
 }
@@ -87,7 +87,7 @@ export function* decideAlterClientQuotas(
   };
 }
 
-/** A quota entity as a map from types to names. Of duplicate types the last name wins. */
+/** A quota entity, as a map from types to names. If a type is repeated, the last name wins. */
 class Entity {
   readonly parts: readonly QuotaEntityPart[];
   readonly names: ReadonlyMap<string, string | null>;
@@ -99,7 +99,7 @@ class Entity {
     this.parts = [...this.names].map(([entityType, entityName]) => ({ entityType, entityName }));
   }
 
-  /** Equal for equal entities. */
+  /** The types and names in a fixed order, for comparing entities. */
   get sortedNames(): (string | null)[] {
     return [...this.names].sort(([a], [b]) => (a < b ? -1 : 1)).flat();
   }

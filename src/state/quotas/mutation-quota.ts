@@ -1,7 +1,7 @@
 /**
  * Enforces the mutation quotas for creating and deleting partitions (KIP-599), with a token bucket
- * for each client that has a quota. The buckets are memory of the active controller; a new one
- * begins with full buckets.
+ * for each client that has a quota. The buckets are only in the active controller's memory, so they
+ * are full again after a failover.
  */
 
 import { sha256 } from "@noble/hashes/sha2.js";
@@ -138,7 +138,7 @@ export class QuotaUsage {
     return true;
   }
 
-  /** Sets the throttle time to the time until the bucket is no longer overdrawn. */
+  /** Whether the bucket is overdrawn. If so, sets the throttle time to how long that will last. */
   #isOverdrawn(): boolean {
     const missing = this.partitions - this.#quota.tokens;
     if (missing <= 0) return false;
