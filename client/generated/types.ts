@@ -3076,7 +3076,8 @@ export interface StartReassignmentRequest {
 /**
  * The request body of createTopic ("Create a topic"). Takes partitions_count and
  * replication_factor, or replicas_assignments. A request that has both must not contradict
- * itself. Absent values are the defaults of the cluster.
+ * itself. Absent values are the defaults of the cluster. The response shows such a default
+ * as -1 unless you have DESCRIBE_CONFIGS on the topic.
  */
 export interface CreateTopicRequest {
   /** The name of the topic. */

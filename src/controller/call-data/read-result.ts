@@ -71,6 +71,8 @@ export interface ListedTopic extends TopicState {
    * not count.
    */
   readonly replicationFactors?: readonly number[];
+  /** Bit n is set if the caller may perform ACL operation n (KIP-430). */
+  readonly authorizedOperations?: number;
 }
 
 export interface DescribedPartition extends PartitionState {

@@ -5,6 +5,7 @@ import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
 import { MAX_STRING_BYTES } from "../../protocol/schema/value-codec.ts";
+import { NO_TIERED_STORAGE } from "../model/kafka-wording.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import {
   type ConfigValue,
@@ -165,7 +166,7 @@ function remoteStorageProblem(view: MetadataView, values: Values, before: Texts)
     return "It is invalid to disable remote storage without deleting remote data. If you want to keep the remote data and turn to read only, please set `remote.storage.enable=true,remote.log.copy.disable=true`. If you want to disable remote storage and delete all remote data, please set `remote.storage.enable=false,remote.log.delete.on.disable=true`.";
   }
   if (view.node.properties.get("remote.log.storage.system.enable")?.toLowerCase() !== "true") {
-    return "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.";
+    return `${NO_TIERED_STORAGE}. Topic cannot be configured with remote log storage.`;
   }
   const policy = values.get("cleanup.policy") as readonly string[];
   if (policy.some((item) => item !== "delete")) {

@@ -6,6 +6,7 @@
 
 export const NOT_HOSTED = "This server does not host this topic";
 export const ALL_FENCED = "All brokers are currently fenced";
+export const NO_TIERED_STORAGE = "Tiered Storage functionality is disabled in the broker";
 
 /** The message for a topic or a partition that cannot be placed. */
 export function unableToReplicate(replicationFactor: number, reason: string | null): string {

@@ -145,7 +145,8 @@ function operationOf(route: Route, components: SchemaComponents): JsonObject {
     parameters: parametersOf(route, components),
     requestBody: media ? { required: true, content: { [JSON_TYPE]: media } } : undefined,
     responses: { ...successesOf(route, components), ...failuresOf(route) },
-    security: permission === null ? [] : [{ accessToken: [] }, { basic: [] }],
+    // Basic works too, but if we listed it, some generated clients would send the token wrongly.
+    security: permission === null ? [] : [{ accessToken: [] }],
     "x-required-right": permission,
     "x-also-required-right": secondPermission,
     "x-codeSamples": source && [{ lang: "TypeScript", source }],
@@ -170,7 +171,8 @@ export function openApiDocument(routes: readonly Route[]): JsonObject {
       description:
         "Paths and schemas follow Confluent's REST API v3 where it defines them. Every error has the body {error_code, message}.",
     },
-    servers: [{ url: "/" }],
+    // Relative to the document, which is also served under each cluster's URL.
+    servers: [{ url: "." }],
     tags: Object.entries(TAGS)
       .filter(([name]) => routes.some(({ tag }) => tag === name))
       .map(([name, description]) => ({ name, description })),
@@ -186,11 +188,6 @@ export function openApiDocument(routes: readonly Route[]): JsonObject {
           bearerFormat: "kr_<id>_<secret>",
           description:
             "An access token. POST access-tokens creates one; the response to creating the cluster has the first.",
-        },
-        basic: {
-          type: "http",
-          scheme: "basic",
-          description: "The token as the password, with any user name. Not for browsers.",
         },
       },
     },

@@ -1,7 +1,12 @@
 /** Maps Kafka errors to HTTP statuses and error codes. */
 
 import { ErrorCode, type ErrorName, errorName } from "../../../src/base/error-code.ts";
-import { ALL_FENCED, NOT_HOSTED, placementReason } from "../../../src/state/model/kafka-wording.ts";
+import {
+  ALL_FENCED,
+  NO_TIERED_STORAGE,
+  NOT_HOSTED,
+  placementReason,
+} from "../../../src/state/model/kafka-wording.ts";
 
 export type ErrorStatus =
   | 400
@@ -143,6 +148,8 @@ export const NO_USABLE_BROKER =
  */
 function plainMessage(message: string): string {
   if (message.startsWith(NOT_HOSTED)) return "";
+  if (message.startsWith(NO_TIERED_STORAGE))
+    return "Tiered storage is disabled. Set remote.log.storage.system.enable=true in the controllers' properties as well as the brokers'.";
   const reason = placementReason(message);
   return reason.startsWith(ALL_FENCED) ? NO_USABLE_BROKER : reason;
 }

@@ -64,6 +64,9 @@ export interface ConfigRouteOptions<One extends v.GenericSchema<object> = v.Gene
   ): NoInfer<v.InferOutput<One>>;
 }
 
+export const BROKERS_MAY_DIFFER =
+  "A value whose source is DEFAULT_CONFIG or STATIC_BROKER_CONFIG is not in the metadata log. It comes from Kafka's defaults or the controller's properties, and the brokers' properties files may set another one.";
+
 export const READ = "DESCRIBE_CONFIGS";
 export const CHANGE = "ALTER_CONFIGS";
 export const CHANGED = { 204: { description: "Changed.", schema: null } };

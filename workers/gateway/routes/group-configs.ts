@@ -10,7 +10,12 @@ import { freeText } from "../routing/input.ts";
 import { consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
 import { type Route, route } from "../routing/route.ts";
 import { CONFIG_SCHEMAS } from "../schemas/config-schemas.ts";
-import { type ConfigRouteOptions, configRoutes, READ } from "./config-routes.ts";
+import {
+  BROKERS_MAY_DIFFER,
+  type ConfigRouteOptions,
+  configRoutes,
+  READ,
+} from "./config-routes.ts";
 
 const GROUPS = `${CLUSTER}/groups`;
 const SUBSCRIPTIONS = `${CLUSTER}/client-metrics`;
@@ -20,8 +25,7 @@ const MAX_NAME = 1000;
 const ofGroup: ConfigRouteOptions = {
   operationNoun: "Group",
   resourceLabel: "a group",
-  description:
-    "A group without configs of its own has the defaults, whether or not the group exists.",
+  description: `A group without configs of its own has the defaults, whether or not the group exists. ${BROKERS_MAY_DIFFER}`,
   path: `${GROUPS}/{group_id}/configs`,
   params: { group_id: v.pipe(freeText(MAX_NAME), v.description("The id of a group.")) },
   schemas: { one: CONFIG_SCHEMAS.KafkaGroupConfig, list: CONFIG_SCHEMAS.KafkaGroupConfigList },

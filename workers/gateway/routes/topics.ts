@@ -67,6 +67,7 @@ const list = route({
     ),
     ...pageQuery(1000),
     ...consistencyQuery,
+    ...operationsQuery,
     include_replication_factors: v.optional(
       booleanText("Include replication_factors, which takes a read of every partition."),
       "false",
@@ -84,13 +85,19 @@ const list = route({
           page,
           prefix: call.query.prefix,
           ...(call.query.include_replication_factors && { includesFactors: true }),
+          ...(call.query.include_authorized_operations && { includesOperations: true }),
         });
         return { ...result, json };
       },
       ({ topics }) => topics,
     );
     return call.okCached(onlyPart?.json, () => {
-      const data = items.map((topic) => topicJson(call.links, topic));
+      const data = items.map((topic) =>
+        Object.assign(
+          topicJson(call.links, topic),
+          operationsJson(topic.authorizedOperations ?? 0, call.query),
+        ),
+      );
       const link = call.nextLink(next);
       return call.links.list("KafkaTopicList", [], "topics", data, link);
     });
@@ -187,7 +194,7 @@ const create = route({
   tag: "Topics",
   summary: "Create a topic",
   description:
-    "Takes partitions_count and replication_factor, or replicas_assignments. A request that has both must not contradict itself. Absent values are the defaults of the cluster.",
+    "Takes partitions_count and replication_factor, or replicas_assignments. A request that has both must not contradict itself. Absent values are the defaults of the cluster. The response shows such a default as -1 unless you have DESCRIBE_CONFIGS on the topic.",
   body: fields({
     topic_name: text(1000),
     partitions_count: v.optional(integer(-1, MAX_PARTITIONS), -1),
@@ -254,11 +261,16 @@ const create = route({
     const [created] = topics;
     if (created === undefined) throw new Error("Cannot read the response: it has no topic");
     requireNoError(created.errorCode, withSuggestion(created, body.configs));
+    // Kafka returns -1 to a caller without DESCRIBE_CONFIGS, so we repeat what it has asked for.
+    const assigned = Object.values(body.replicas_assignments);
+    const askedCount = assigned.length || body.partitions_count;
+    const askedFactor = assigned[0]?.length ?? body.replication_factor;
+    const isHidden = created.numPartitions === -1;
     const topic = topicJson(links, {
       name: created.name,
       topicId: created.topicId === ZERO_UUID ? null : created.topicId,
-      partitionCount: created.numPartitions,
-      replicationFactor: created.replicationFactor,
+      partitionCount: isHidden ? askedCount : created.numPartitions,
+      replicationFactor: isHidden ? askedFactor : created.replicationFactor,
     });
     return body.validate_only ? call.ok(topic) : call.created(topic, topic.metadata.self);
   },

@@ -170,9 +170,11 @@ export function areDistinct<T>(items: readonly T[], keyOf: (item: T) => unknown)
 export function readQuery(url: string, entries: v.ObjectEntries): unknown {
   if (!url.includes("?")) return emptyQuery(entries);
   const given: Record<string, string> = Object.create(null);
-  for (const [name, value] of new URL(url).searchParams) {
+  for (const [sent, value] of new URL(url).searchParams) {
+    // Confluent's API has both spellings, depending on the route.
+    const name = sent === "includeAuthorizedOperations" ? "include_authorized_operations" : sent;
     if (!Object.hasOwn(entries, name)) {
-      throw badRequest(`Query parameter ${quoted(name)} is unknown. ${allowed(entries)}`);
+      throw badRequest(`Query parameter ${quoted(sent)} is unknown. ${allowed(entries)}`);
     }
     if (name in given) throw badRequest(`Duplicate query parameter ${quoted(name)}.`);
     given[name] = value;

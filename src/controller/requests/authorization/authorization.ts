@@ -106,7 +106,7 @@ const CLUSTER_OPERATIONS = [
 ];
 
 /** The operations that Kafka defines on a topic. */
-const TOPIC_OPERATIONS = [
+export const TOPIC_OPERATIONS = [
   AclOperation.READ,
   AclOperation.WRITE,
   AclOperation.CREATE,

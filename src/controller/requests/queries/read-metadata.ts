@@ -1,7 +1,7 @@
 /** Reads of the cluster, its brokers and its topics. */
 
 import * as v from "valibot";
-import { mapSteps, type Steps } from "../../../base/steps.ts";
+import { countSteps, mapSteps, type Steps } from "../../../base/steps.ts";
 import {
   flag,
   int32,
@@ -18,11 +18,16 @@ import { SUPPORTED_FEATURES } from "../../../state/features/features.ts";
 import type { MetadataView, TopicState } from "../../../state/model/metadata-view.ts";
 import { MinIsr } from "../../../state/partitions/min-isr.ts";
 import { PAGE } from "../../call-data/api.ts";
-import type { ClusterResult, DescribedPartition } from "../../call-data/read-result.ts";
+import type {
+  ClusterResult,
+  DescribedPartition,
+  ListedTopic,
+} from "../../call-data/read-result.ts";
 import {
   clusterOperations,
   onCluster,
   onTopic,
+  TOPIC_OPERATIONS,
   topicOperations,
 } from "../authorization/authorization.ts";
 import { etagOf, topicEtag } from "./etag.ts";
@@ -140,17 +145,20 @@ export const clusterReads = {
       prefix: v.optional(shortText),
       /** Reads every partition, for `replicationFactors`. */
       includesFactors: flag,
+      /** Adds `authorizedOperations` to each topic. */
+      includesOperations: flag,
     },
     permission: filtered,
     isBatched: true,
     isCached: true,
-    *run(view, { page, prefix, includesFactors }, context) {
+    *run(view, { page, prefix, includesFactors, includesOperations }, context) {
       const visibility = yield* topicVisibility(context, AclOperation.DESCRIBE);
       const { items, shown, next } = yield* visibleTopics(view, page, visibility, prefix);
-      const topics = yield* mapSteps(items, (topic) => ({
+      const listed = yield* mapSteps(items, (topic) => ({
         ...topic,
         replicationFactor: view.replicationFactor(topic.topicId),
       }));
+      const topics = includesOperations === true ? yield* withOperations(listed, context) : listed;
       const result: TopicPage = { topics, shown, next };
       return includesFactors === true ? yield* withReplicationFactors(view, result) : result;
     },
@@ -171,6 +179,18 @@ export const clusterReads = {
     },
   }),
 };
+
+function* withOperations(
+  topics: readonly ListedTopic[],
+  { caller }: ReadContext,
+): Steps<ListedTopic[]> {
+  const described: ListedTopic[] = [];
+  for (const topic of topics) {
+    described.push({ ...topic, authorizedOperations: topicOperations(caller, topic.name) });
+    yield* countSteps(TOPIC_OPERATIONS.length);
+  }
+  return described;
+}
 
 export function readCluster(
   view: MetadataView,

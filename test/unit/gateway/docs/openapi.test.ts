@@ -71,3 +71,10 @@ test("the OpenAPI document has the ranges of query parameters and the required f
     resource: { in: "body", name: "topic_name" },
   });
 });
+
+test("generated clients send a bearer token to the cluster whose document they have read", async () => {
+  const { servers, paths } = await document();
+  const cluster = "https://example.com/quorate/clusters/staging/";
+  expect(new URL(servers[0].url, `${cluster}openapi.json`).href).toBe(cluster);
+  expect(paths["/kafka/v3/clusters"].get.security).toEqual([{ accessToken: [] }]);
+});

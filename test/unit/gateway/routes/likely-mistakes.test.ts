@@ -184,3 +184,10 @@ test("a broker cannot register over HTTP with the id of a voter", async () => {
   });
   expect(await client.brokers.list().all()).toMatchObject([{ broker_id: 11 }]);
 });
+
+test("the refusal of a tiered topic names the property that the controllers need", async () => {
+  const configs = [{ name: "remote.storage.enable", value: "true" }];
+  await expect(client.topics.create({ topic_name: "tiered", configs })).rejects.toThrow(
+    "Tiered storage is disabled. Set remote.log.storage.system.enable=true in the controllers' properties as well as the brokers'.",
+  );
+});
