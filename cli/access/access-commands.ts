@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { firstTokenText } from "../../host/storage/secrets/first-token.ts";
 import { addValue, integerOf } from "../command/arguments.ts";
-import { addClientCommand, run } from "../command/client-command.ts";
+import { addClientCommand, connectionArguments, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
 import { show } from "../command/output.ts";
 import { aclsOf, allowRoles, listAcls, type Roles, removeRoles } from "./acl.ts";
@@ -16,16 +16,20 @@ interface CreateOptions {
   readonly expiresIn?: number;
 }
 
+const OPEN_RESOURCES_WARNING =
+  "Take care if your brokers have allow.everyone.if.no.acl.found=true: the first ACL on a resource closes it to everyone else, so --read-only stops all producers and consumers that have no ACLs";
+
 export function addAccessCommands(program: Command): void {
   addTokenCommands(program);
   const acl = program.command("acl").description("grant and remove roles, list ACLs");
   const add = (name: string, description: string): Command =>
     addClientCommand(acl, `${name} <principal>`, description)
-      .option("--read-only", "read all metadata, including the decoded log; no messages")
+      .option("--read-only", "read all metadata, including the decoded log, but no messages")
       .option("--monitor", "describe the cluster and read its metrics")
       .option("--create-prefix <prefix>", "create and describe topics with this prefix", addValue)
       .option("--manage-prefix <prefix>", "also change and delete them", addValue);
-  add("allow", "grant roles to a principal, such as User:bob").action(run(allowRoles));
+  const grant = "grant roles to a principal, such as User:bob";
+  add("allow", `${grant}. ${OPEN_RESOURCES_WARNING}`).summary(grant).action(run(allowRoles));
   add("remove", "remove the ACLs of roles from a principal")
     .addOption(yesOption())
     .action(run(remove));
@@ -61,9 +65,10 @@ function addTokenCommands(program: Command): void {
     .option("--description <text>", "description, shown by `token list`")
     .option("--expires-in <seconds>", "lifetime in seconds (default: unlimited)", integerOf)
     .action(
-      run((client, { principal, description, expiresIn }: CreateOptions) =>
-        createToken(client, { principal, description, expires_in_seconds: expiresIn }),
-      ),
+      run((client, { principal, description, expiresIn }: CreateOptions, command: Command) => {
+        const request = { principal, description, expires_in_seconds: expiresIn };
+        return createToken(client, request, connectionArguments(command));
+      }),
     );
   token
     .command("first")

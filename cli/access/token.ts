@@ -7,15 +7,22 @@ import type {
 } from "../../client/generated/types.ts";
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
+import { shellWord } from "../../host/output/shell-word.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
 import { isBrokerPrincipal } from "../../src/controller/requests/authorization/broker-principal.ts";
+import { WILDCARD_PRINCIPAL } from "../../src/protocol/acl-vocabulary.ts";
 import { checkPrincipal } from "../command/arguments.ts";
 import { usageError } from "../command/exit-status.ts";
 import { listOutput, type Output } from "../command/output.ts";
 
+/**
+ * Creates a token. If it has no permissions yet, the notes suggest a command that grants some, with
+ * `connectionArguments` at its end.
+ */
 export async function createToken(
   client: QuorateClient,
   token: CreateAccessTokenRequest,
+  connectionArguments: readonly string[] = [],
 ): Promise<Output> {
   if (token.principal !== undefined) checkPrincipal(token.principal);
   const { value } = await client.accessTokens.create(token);
@@ -24,27 +31,41 @@ export async function createToken(
     value,
     `Created access token ${id} of ${principal}, ${validityOf(value)}.`,
   );
-  return { ...output, notes: [...notes, ...(await permissionNotes(client, principal))] };
+  const advice = await permissionNotes(client, principal, connectionArguments);
+  return { ...output, notes: [...notes, ...advice] };
 }
 
 /** Never throws: the token exists by now, and must be printed. */
-async function permissionNotes(client: QuorateClient, principal: string): Promise<string[]> {
+async function permissionNotes(
+  client: QuorateClient,
+  principal: string,
+  connectionArguments: readonly string[],
+): Promise<string[]> {
   if (isBrokerPrincipal(principal) || principal === DEFAULT_ADMIN_PRINCIPAL) return [];
   try {
-    const acls = await client.acls.search({ principal }).all();
-    return acls.length > 0
-      ? []
-      : [
-          `No ACL names ${principal}. Unless it is a super user, grant a role with \`quorate acl allow\`.`,
-        ];
+    if (await hasPermissions(client, principal)) return [];
+    const grant = ["quorate", "acl", "allow", principal, "--read-only", ...connectionArguments];
+    return [
+      `This token has no permissions yet, unless super.users or allow.everyone.if.no.acl.found gives ${principal} some. Grant a role, for example:`,
+      `  ${grant.map(shellWord).join(" ")}`,
+    ];
   } catch (error) {
-    const hasNoAuthorizer = error instanceof QuorateError && error.errorCode === 40002;
-    return hasNoAuthorizer
+    const areAclsOff = error instanceof QuorateError && error.errorCode === 40002;
+    return areAclsOff
       ? [
-          "Warning: this token has all permissions, because the cluster has no authorizer. See docs/operating/access-control.md.",
+          "Warning: this cluster does not require access tokens, so nothing restricts this token. See docs/operating/access-control.md.",
         ]
       : [];
   }
+}
+
+async function hasPermissions(client: QuorateClient, principal: string): Promise<boolean> {
+  for (const name of [principal, WILDCARD_PRINCIPAL]) {
+    const acls = await client.acls.search({ principal: name, permission: "ALLOW" }).all();
+    if (acls.length > 0) return true;
+  }
+  // The caller has just created a token, so it has permissions even if no ACL names it.
+  return (await client.caller()).value.principal === principal;
 }
 
 export async function rotateToken(

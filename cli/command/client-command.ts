@@ -39,6 +39,16 @@ export function addClientCommand(parent: Command, name: string, description: str
   return withClusterOption(withTokenOptions(command)).optionsGroup("Options:");
 }
 
+/** The arguments that a suggested command needs to reach the same cluster as this command. */
+export function connectionArguments(command: Command): string[] {
+  const { url, tokenFile } = command.opts<GatewayOptions>();
+  const impliedUrl = process.env.QUORATE_URL ?? localDeployment()?.url ?? DEFAULT_URL;
+  return [
+    ...(url === impliedUrl ? [] : ["--url", url]),
+    ...(tokenFile === undefined ? [] : ["--token-file", tokenFile]),
+  ];
+}
+
 function hasDefaultUrl(command: Command): boolean {
   return command.getOptionValueSource("url") === "default";
 }

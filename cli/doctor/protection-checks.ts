@@ -124,7 +124,7 @@ function httpFindings({ diagnostics, url }: MeasuredFacts): Finding[] {
     !is_authentication_required &&
       `Processes on the machine of the gateway can use the API without a token. Set ${AUTHENTICATION_REQUIRED}=true.`,
     !has_authorizer &&
-      "Every user can change the metadata, even if the brokers have an authorizer. Set authorizer.class.name, and restart all controllers with it (docs/operating/access-control.md).",
+      "ACLs do not restrict Kafka clients: any client of a broker can delete topics, even if the brokers have an authorizer. To restrict them, set authorizer.class.name on the controllers. Read docs/operating/access-control.md first, because clients without ACLs then lose access.",
     protocol === "http:" &&
       !isLoopbackName(hostname) &&
       "This URL sends access tokens without encryption. Use https.",

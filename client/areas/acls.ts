@@ -1,5 +1,6 @@
 /**
- * Access control lists. Without a configured authorizer, these calls fail with error code 40002.
+ * Access control lists. These calls fail with error code 40002 if the cluster neither requires
+ * access tokens nor has an authorizer.
  */
 
 import { failuresOf } from "../calls/calls.ts";

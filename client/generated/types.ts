@@ -109,7 +109,7 @@ export interface KafkaClusterCreated {
 export interface RestoreProgress {
   /** The node ids of the controllers. */
   readonly controller_ids: readonly number[];
-  /** Whether the controllers enforce ACLs. */
+  /** Whether the controllers apply ACLs to Kafka clients, and not only to access tokens. */
   readonly has_authorizer: boolean;
   /** Whether requests need an access token. */
   readonly is_authentication_required: boolean;
@@ -2267,7 +2267,10 @@ export interface KafkaQuorumDiagnostics {
   readonly replied_timestamp_ms: number;
   /** Whether requests need an access token. */
   readonly is_authentication_required: boolean;
-  /** Whether the gateway and all running controllers have one. */
+  /**
+   * Whether the gateway and all running controllers have an authorizer, which applies ACLs to
+   * Kafka clients.
+   */
   readonly has_authorizer: boolean;
   /** Whether the deployment has a token that can create clusters. */
   readonly has_bootstrap_token: boolean;

@@ -107,7 +107,7 @@ function SignIn() {
             text={quorate("token create --principal User:viewer")}
           />
           <Command
-            label="If the cluster has an authorizer, grant read access. Otherwise the token can do everything"
+            label="A new user has no permissions, so the administrator also grants read access"
             text={quorate("acl allow User:viewer --read-only")}
           />
           <ListLink />

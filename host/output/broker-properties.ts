@@ -2,7 +2,7 @@
 
 import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 import { LOOPBACK } from "../ports.ts";
-import { printable } from "./table.ts";
+import { shellWord } from "./shell-word.ts";
 
 const FIRST_NODE_ID = 11;
 const BROKER_PORT = 9092;
@@ -68,11 +68,6 @@ export function describeBrokerStart(clusterId: string, path: string): string[] {
     `  kafka-storage.sh format --cluster-id${separator}${shellWord(clusterId)} --config ${shellWord(path)}`,
     `  kafka-server-start.sh ${shellWord(path)}`,
   ];
-}
-
-/** Quotes the text for a POSIX shell, if that is necessary. */
-function shellWord(text: string): string {
-  return /^[\w./][\w./-]*$/.test(text) ? text : `'${printable(text).replaceAll("'", "'\\''")}'`;
 }
 
 /** Returns a complete server.properties for one broker on this machine. */

@@ -2,6 +2,7 @@
 
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { showProgress } from "../output/progress.ts";
+import type { Risk } from "./checks.ts";
 import { firstEpoch, snapshotFor } from "./log-start.ts";
 import type { Source } from "./source.ts";
 import { fileChunks } from "./sources/batch-file.ts";
@@ -17,15 +18,8 @@ export async function gatewayTarget(
   const { value: progress } = await backups.getRestore(restoreId);
   const controllers = endpointsFor(progress.controller_ids, source, options);
   const emptyCount = progress.empty_controller_ids.length;
-  const missing = [
-    source.hasAcls && !progress.has_authorizer && "authorizer.class.name",
-    source.isAuthenticationRequired &&
-      !progress.is_authentication_required &&
-      "quorate.http.authentication.required",
-  ].filter((name) => name !== false);
-  const message = `The deployment lacks ${missing.join(" and ")}, so clients would get permissions that they did not have in the source.`;
   return {
-    risks: missing.length === 0 ? [] : [{ name: "unprotected", message }],
+    risks: protectionRisks(source, progress),
     description: `a deployment in which ${emptyCount} of ${controllers.length} controllers are empty`,
     controllers,
     async write() {
@@ -57,4 +51,31 @@ export async function gatewayTarget(
       return { message, accessToken: value.access_token };
     },
   };
+}
+
+/**
+ * The risk that clients gain permissions in the deployment. A source does not record whether it had
+ * an authorizer, and its ACLs may be only for access tokens, so the operator has to decide.
+ */
+function protectionRisks(
+  source: Source,
+  deployment: { readonly has_authorizer: boolean; readonly is_authentication_required: boolean },
+): Risk[] {
+  const { has_authorizer: hasAuthorizer, is_authentication_required: requiresTokens } = deployment;
+  const sentences: string[] = [];
+  if (source.isAuthenticationRequired && !requiresTokens) {
+    sentences.push(
+      "The source required access tokens, but the deployment would give every HTTP client all permissions. Set quorate.http.authentication.required=true.",
+    );
+  }
+  if (source.hasAcls && !hasAuthorizer) {
+    sentences.push(
+      "The source has ACLs, and the deployment has no authorizer.",
+      requiresTokens
+        ? "The ACLs will still restrict access tokens, but not Kafka clients."
+        : "The ACLs will have no effect.",
+      "If the source had an authorizer, set authorizer.class.name and super.users first. Otherwise you do not need one.",
+    );
+  }
+  return sentences.length === 0 ? [] : [{ name: "unprotected", message: sentences.join(" ") }];
 }

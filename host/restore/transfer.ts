@@ -173,6 +173,8 @@ function describeTarget(source: Source, { description, controllers }: Target): s
     );
   }
   if (source.hasAcls)
-    lines.push("Note: The new controllers enforce the ACLs only with authorizer.class.name.");
+    lines.push(
+      "Note: The ACLs restrict Kafka clients only if the new controllers have authorizer.class.name. Set it if the source had it.",
+    );
   return lines;
 }

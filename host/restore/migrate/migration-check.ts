@@ -20,6 +20,7 @@ import { checkCluster, OldReleaseError } from "../../controller/follow/cluster-c
 import { readSecurity } from "../../controller/follow/command-config.ts";
 import { readOnlyFilter } from "../../controller/follow/read-only-filter.ts";
 import { startSecuredDialer } from "../../network/dialer/dialer.ts";
+import { shellWord } from "../../output/shell-word.ts";
 import { createSocketFolder } from "../../storage/secrets/private-files.ts";
 import { otherListeners, requireValidHosts, UPGRADE, unsupportedMetadata } from "../checks.ts";
 import { configNotes, type InvalidConfig, invalidConfigs } from "../config-notes.ts";
@@ -38,7 +39,6 @@ import {
   type Route,
   routeToCloudflare,
   routeToMachines,
-  shellWord,
 } from "./routes.ts";
 
 export interface CheckOptions extends ClusterOptions {

@@ -6,6 +6,7 @@ import type { ControllerEndpoint } from "../../../src/controller/call-data/contr
 import { BOOTSTRAP_SERVERS } from "../../../src/controller/config/properties/node-config.ts";
 import { defaultControllerIds } from "../../../workers/bindings/placement.ts";
 import { addressText } from "../../controller/controller-file.ts";
+import { shellWord } from "../../output/shell-word.ts";
 import { LOOPBACK } from "../../ports.ts";
 import { freeIds } from "../target.ts";
 
@@ -296,12 +297,4 @@ function addressesOf(controllers: readonly ControllerEndpoint[]): string {
 
 function votersText(controllers: readonly ControllerEndpoint[]): string {
   return controllers.map((one) => `${one.id}@${addressText(one)}`).join();
-}
-
-/**
- * Quotes a text from the cluster or from the command line, so that a printed command can be pasted
- * into a shell.
- */
-export function shellWord(text: string): string {
-  return /^[\w./:@=,+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -18,8 +18,9 @@ type Properties = Readonly<Record<string, string>>;
 
 /** Has a line for each protection that the last start had switched on. */
 const FILE = "protection";
+const AUTHORIZER = "authorizer.class.name";
 /** The value that switches each protection off. */
-const OFF: Properties = { [AUTHENTICATION_REQUIRED]: "false", "authorizer.class.name": "" };
+const OFF: Properties = { [AUTHENTICATION_REQUIRED]: "false", [AUTHORIZER]: "" };
 
 /** Throws for an invalid property. A controller would only log the error. */
 export function checkProperties(
@@ -55,9 +56,11 @@ export function checkProperties(
 export function checkProtection(data: string, properties: Properties = {}): void {
   const messages = Object.entries(recordedProtection(data))
     .filter(([name]) => !(name in properties))
-    .map(
-      ([name, value]) =>
-        `The last start had --property ${name}=${value}. Pass it again, or switch it off with --property ${name}=${OFF[name]}`,
+    .map(([name, value]) =>
+      // A restore records an authorizer whenever its source has ACLs, because it cannot know better.
+      name === AUTHORIZER
+        ? `This cluster had an authorizer at its last start, or was restored from a source with ACLs. If ACLs should restrict Kafka clients, pass --property ${name}=${value}. If they are only for access tokens, pass --property ${name}=`
+        : `The last start had --property ${name}=${value}. Pass it again, or switch it off with --property ${name}=${OFF[name]}`,
     );
   if (messages.length > 0) throw new Error(messages.join("\n"));
 }

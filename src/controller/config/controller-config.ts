@@ -23,7 +23,7 @@ import { voterPrincipals } from "./properties/voter-principals.ts";
  * every backup.
  */
 export interface ControllerConfig {
-  /** authorizer.class.name: whether ACLs are enforced. */
+  /** authorizer.class.name: whether ACLs apply to all clients, and not only to access tokens. */
   readonly authorizerEnabled: boolean;
   /** super.users, for example "User:admin". */
   readonly superUsers: ReadonlySet<string>;

@@ -127,7 +127,7 @@ test("GET /controllers/<id>/kafka without an upgrade fails with a JSON error", a
 test("a bridged Kafka connection is closed when its access token is revoked", async () => {
   const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
   const tokens = `${quorum.baseUrl}/kafka/v3/clusters/${quorum.clusterId}/access-tokens`;
-  const body = JSON.stringify({ principal: "User:broker" });
+  const body = JSON.stringify({ principal: "Broker:bridge" });
   const made = await fetch(tokens, { method: "POST", headers, body });
   const { token_id, access_token } = (await made.json()) as Record<string, string>;
   const [port = 0] = await freePorts(1);

@@ -103,7 +103,9 @@ test("quorate start refuses to lock out local brokers, and to drop a protection 
   await expect(startWith({})).rejects.toThrow(
     "The last start had --property quorate.http.authentication.required=true",
   );
-  await expect(startWith(REQUIRED)).rejects.toThrow("The last start had --property authorizer");
+  await expect(startWith(REQUIRED)).rejects.toThrow(
+    "had an authorizer at its last start, or was restored from a source with ACLs",
+  );
   await startWith({ "quorate.http.authentication.required": "false", "authorizer.class.name": "" });
   await startWith({});
 });

@@ -56,8 +56,9 @@ test("a restored backup has the topics and tokens of its source, and a new admin
   const { token } = await execute(file, { client });
   expect(token).not.toBe(source.token);
   expect((await clientOf(gateway, token).caller()).value.principal).toBe("User:admin");
-  expect(await clientOf(gateway, alice).topics.list().all()).toEqual(
-    await clientOf(source, alice).topics.list().all(),
+  expect((await clientOf(gateway, alice).caller()).value.principal).toBe("User:alice");
+  expect(await clientOf(gateway, token).topics.list().all()).toEqual(
+    await clientOf(source, source.token).topics.list().all(),
   );
   await expect(execute(file, { client: clientOf(source, BOOTSTRAP_TOKEN) })).rejects.toThrow(
     "A cluster already exists",
@@ -215,7 +216,7 @@ test("invalid uploads and a restore of a single voter format nothing, and a new 
   expect(cluster.parts(cluster.leader()).log.startOffset).toBe(0);
 });
 
-test("a restore into a deployment that would not enforce the ACLs needs consent", async () => {
+test("a restore into a deployment without an authorizer needs consent if the source has ACLs", async () => {
   const data = {
     id: METADATA_TOPIC_ID,
     resourceType: 2,
@@ -230,6 +231,9 @@ test("a restore into a deployment that would not enforce the ACLs needs consent"
   const open = emptyDeployment();
   await expect(execute(source, { client: open.client })).rejects.toThrow("--accept unprotected");
   expect(open.formattedIds()).toEqual([]);
+  const accept = ["unverified", "source-running", "unprotected"] as const;
+  const { lines } = await execute(source, { client: open.client, accept, execute: false });
+  expect(lines.join(" ")).toContain("will still restrict access tokens, but not Kafka clients");
   const guarded = emptyDeployment({ ...WITH_AUTHORIZER, "super.users": "User:admin" });
   await execute(source, { client: guarded.client });
   expect(guarded.formattedIds()).toEqual([1, 2, 3]);

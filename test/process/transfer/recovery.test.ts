@@ -1,6 +1,7 @@
 /** What `quorate recover` selects, what its plan says, and how it reads a running survivor. */
 
 import { expect, test } from "vitest";
+import { allowRoles } from "../../../cli/access/acl.ts";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { type TransferOptions, transfer } from "../../../host/restore/transfer.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
@@ -87,13 +88,14 @@ test("a gateway gives the log of its survivor with the uncommitted change, but n
   const admin = clientOf(former, former.token);
   await admin.snapshots.create();
   const alice = await former.makeToken("User:alice");
+  await allowRoles(admin, "User:alice", { readOnly: true });
   const properties = { "quorate.http.authentication.required": "true" };
   const next = new LiveGateway(5, { properties, bootstrapToken: BOOTSTRAP_TOKEN });
   const options = {
     former: admin,
     client: clientOf(next, BOOTSTRAP_TOKEN),
     execute: true,
-    accept: ["unverified", "source-running"],
+    accept: ["unverified", "source-running", "unprotected"],
   } as const;
   expect((await recover([URL], options)).error).toMatch(/^The quorum works: controller \d/);
 

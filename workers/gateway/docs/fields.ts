@@ -128,7 +128,8 @@ const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, str
   goal: "What the moves achieve.",
   granting_voter_ids: "The voters that have voted for the leader.",
   group_id: "The id of the group.",
-  has_authorizer: "Whether the controllers enforce ACLs.",
+  has_authorizer:
+    "Whether the controllers apply ACLs to Kafka clients, and not only to access tokens.",
   has_bootstrap_token: "Whether the deployment has a token that can create clusters.",
   high_watermark: "The end of the committed log, exclusive.",
   holder: "The name under which a client has reserved the broker.",

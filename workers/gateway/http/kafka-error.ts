@@ -211,7 +211,7 @@ const DESCRIPTIONS: Partial<Record<ErrorName, string>> = {
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED: "Request is not authorized",
   DELEGATION_TOKEN_AUTHORIZATION_FAILED: "Request is not authorized",
   SECURITY_DISABLED:
-    "No Authorizer is configured. Set authorizer.class.name and super.users on the controllers to enable ACLs.",
+    "No Authorizer is configured, and access tokens are not required, so ACLs are turned off. Set quorate.http.authentication.required=true to restrict HTTP clients. Set authorizer.class.name and super.users to restrict Kafka clients.",
   DUPLICATE_BROKER_REGISTRATION:
     "Another broker with this id is active, or is still being removed from its partitions. If it has crashed, repeat the request until its session has expired (broker.session.timeout.ms, by default 9 s).",
   INVALID_REGISTRATION:

@@ -56,7 +56,7 @@ export const DIAGNOSTICS_SCHEMAS = {
     is_authentication_required: v.boolean(),
     has_authorizer: described(
       v.boolean(),
-      "Whether the gateway and all running controllers have one.",
+      "Whether the gateway and all running controllers have an authorizer, which applies ACLs to Kafka clients.",
     ),
     has_bootstrap_token: v.boolean(),
     backups: described(v.nullable(Backups), "The backups in R2. Null without a bucket."),

@@ -26,7 +26,7 @@ export interface ReadContext {
   readonly leaderId: number;
   /** The finalized kraft.version, which the log holds as a control record. */
   readonly kraftVersion: number;
-  readonly authorizerEnabled: boolean;
+  readonly areAclsServed: boolean;
   readonly nowMs: number;
   /** The time of the quorum, by which tokens expire. */
   readonly timeMs: number;

@@ -130,8 +130,8 @@ export const listReads = {
   acls: metadataRead({
     input: { filter: ACL_FILTER, page: PAGE },
     permission: describeCluster,
-    *run(view, { filter, page }, { authorizerEnabled }) {
-      const disabled = !authorizerEnabled;
+    *run(view, { filter, page }, { areAclsServed }) {
+      const disabled = !areAclsServed;
       if (disabled) return { disabled, acls: [], next: null };
       const after = page.after === null ? undefined : aclPosition(page.after);
       const { items, next } = yield* takePage(aclCandidates(view, scopesOf(view, filter), after), {

@@ -20,7 +20,7 @@ const view = stateWithAcls([
 function namesOnPages(changes: Parameters<typeof aclFilter>[0]): string[] {
   const names: string[] = [];
   let after: string | null = null;
-  const context = { authorizerEnabled: true } as ReadContext;
+  const context = { areAclsServed: true } as ReadContext;
   do {
     const filter = filterOf(aclFilter(changes));
     const page: Page = { after, limit: 1 };

@@ -1,9 +1,9 @@
 /**
  * Authorization of every endpoint: refused without a token, without the permission of the route and
- * with a similar permission; allowed with the required one. Runs on complete controllers with
- * Kafka's authorizer.
+ * with a similar permission; allowed with the required one. Runs on complete controllers, with
+ * and without Kafka's authorizer.
  */
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { ROUTES } from "../../../../workers/gateway/route-table.ts";
 import { EXAMPLES, type Example } from "../every-operation.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
@@ -13,17 +13,6 @@ const TESTER = "User:tester";
 let gateway: LiveGateway;
 let testerToken: string;
 let address = 0;
-
-beforeAll(async () => {
-  const properties = {
-    ...WITH_AUTHORIZER,
-    "super.users": "User:admin",
-  };
-  gateway = await LiveGateway.secured(83, { metadataVersion: 33, properties });
-  await gateway.join(101, 102);
-  testerToken = await gateway.makeToken(TESTER);
-  await gateway.makeToken("User:alice");
-});
 
 interface Grant {
   readonly operation: string;
@@ -181,7 +170,21 @@ const NOT_AUDITED = new Set([
   "allocateProducerIds",
 ]);
 
-test.each(EXAMPLES)("$operationId", async (example) => {
+describe.each([
+  ["with an authorizer", { ...WITH_AUTHORIZER, "super.users": "User:admin" }],
+  ["without an authorizer", {}],
+])("%s", (_, properties) => {
+  beforeAll(async () => {
+    gateway = await LiveGateway.secured(83, { metadataVersion: 33, properties });
+    await gateway.join(101, 102);
+    testerToken = await gateway.makeToken(TESTER);
+    await gateway.makeToken("User:alice");
+  });
+
+  test.each(EXAMPLES)("$operationId needs exactly its permission", expectAuthorization);
+});
+
+async function expectAuthorization(example: Example): Promise<void> {
   const { permission, secondPermission, method } = routeOf(example.operationId);
   const expected = example.status ?? 200;
   if (permission === null) {
@@ -242,4 +245,4 @@ test.each(EXAMPLES)("$operationId", async (example) => {
     if (expected < 207) expect(line?.outcome).not.toBe("denied");
     expect(more).toEqual([]);
   });
-});
+}

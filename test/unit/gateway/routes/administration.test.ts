@@ -127,7 +127,7 @@ test("requests for ACLs fail without an authorizer", async () => {
   const refused = {
     error_code: 40002,
     message:
-      "No Authorizer is configured. Set authorizer.class.name and super.users on the controllers to enable ACLs.",
+      "No Authorizer is configured, and access tokens are not required, so ACLs are turned off. Set quorate.http.authentication.required=true to restrict HTTP clients. Set authorizer.class.name and super.users to restrict Kafka clients.",
   };
   expect(await open.get("/acls")).toMatchObject({ status: 400, body: refused });
   expect(await open.ask("POST", "/acls", ACL)).toMatchObject({ status: 400, body: refused });

@@ -6,7 +6,7 @@ import type { Definitions } from "./definition.ts";
 export const ACCESS_PROPERTIES = {
   "authorizer.class.name": {
     byDefault: null,
-    doc: "`org.apache.kafka.metadata.authorizer.StandardAuthorizer` enforces ACLs. Without it everything is allowed, and ACL requests return `SECURITY_DISABLED`.",
+    doc: "`org.apache.kafka.metadata.authorizer.StandardAuthorizer` applies ACLs to Kafka clients. Without it, they may do everything, and their ACL requests return `SECURITY_DISABLED`. Where access tokens are required, ACLs restrict the tokens with or without this property.",
   },
   "super.users": {
     byDefault: null,
@@ -14,7 +14,7 @@ export const ACCESS_PROPERTIES = {
   },
   "allow.everyone.if.no.acl.found": {
     byDefault: false,
-    doc: "Whether a resource without any ACL is accessible to all principals. As in Kafka, every value other than `true` means `false`.",
+    doc: "Whether a resource without any ACL is accessible to all principals. This includes access tokens, even without an authorizer. As in Kafka, every value other than `true` means `false`.",
   },
   "quorate.http.authentication.required": {
     byDefault: true,
@@ -71,7 +71,7 @@ export const LIMIT_PROPERTIES = {
   "quorate.change.bytes.per.second": {
     byDefault: RATE.changeBytesPerSecond,
     min: 0,
-    doc: "Maximum rate at which one principal can write metadata, over HTTP and Kafka together. Beyond it and an initial [burst](limits.md), the changes of that principal wait. Principals with `ALTER` on the cluster are exempt. The requests of brokers and revocations of access tokens do not count. 0 disables it, and it has no effect without an authorizer.",
+    doc: "Maximum rate at which one principal can write metadata, over HTTP and Kafka together. Beyond it and an initial [burst](limits.md), the changes of that principal wait. Principals with `ALTER` on the cluster are exempt. The requests of brokers and revocations of access tokens do not count. 0 disables it. Without an authorizer, it applies only to access tokens, and only where they are required.",
   },
   "quorate.client.buffer.max.bytes": {
     byDefault: MEMORY.requestBufferBytes,
