@@ -69,14 +69,11 @@ test("a cluster is changed, deleted, brought back and purged without an effect o
   await expect(create("a", { size: 1 })).rejects.toMatchObject({ status: 409 });
   const open = { "quorate.http.authentication.required": "false" };
   await expect(registry.update("a", { properties: open })).rejects.toMatchObject({ status: 400 });
-  const properties = {
-    "authorizer.class.name": STANDARD_AUTHORIZER,
-    "super.users": "User:admin",
-  };
   const { value: bob } = await a.client.accessTokens.create({ principal: "User:bob" });
-  await registry.update("a", { properties });
   const asBob = new QuorateClient({ url, cluster: "a", token: bob.access_token });
   await expect(asBob.quorum.get()).rejects.toMatchObject({ status: 403 });
+  await registry.update("a", { properties: { "super.users": "User:admin;User:bob" } });
+  expect((await asBob.quorum.get()).value.kind).toBe("KafkaQuorum");
 
   await (await fetch(`${url}/cdn-cgi/local/scheduled`)).text();
   const bucket = (await miniflare.getR2Bucket("BACKUPS")) as unknown as R2Bucket;

@@ -52,7 +52,7 @@ test.each([3, 1])(
   async (controllerCount) => {
     const deployment = await start({ controllerCount });
     const admin = deployment.clientOf(await deployment.createCluster());
-    const { value: bob } = await admin.accessTokens.create({ principal: "User:bob" });
+    const { value: second } = await admin.accessTokens.create({ principal: "User:admin" });
     await deployment.untilParked();
     await waitMs(1000);
     await deployment.takeUsage();
@@ -62,7 +62,7 @@ test.each([3, 1])(
     // On a busy machine the cluster also parks between the first requests.
     const earlierWakes = countOf(deployment, "woken");
     // The rows of this token were still in the buffer at the stop.
-    const client = deployment.clientOf(bob.access_token);
+    const client = deployment.clientOf(second.access_token);
     const { value: carol } = await client.accessTokens.create({ principal: "User:carol" });
     // A sole voter also asks the object with the added controllers.
     expect((await deployment.takeUsage()).starts).toBe(Math.max(controllerCount, 2));
