@@ -30,6 +30,11 @@ test("the project installs one workerd, and the example for Cloudflare has the s
   expect(JSON.parse(textOf("examples/cloudflare/package.json")).overrides).toEqual(overrides);
 });
 
+// npm fails with EOVERRIDE once the project depends on a range that includes such a version.
+test("the overrides do not name a version of Wrangler, so that users can update it", () => {
+  expect(Object.keys(overrides)).toEqual(["wrangler"]);
+});
+
 test.each([".", "examples/cloudflare"])(
   "the Deploy button of %s has a description of each secret and variable",
   (folder) => {
