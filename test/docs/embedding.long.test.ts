@@ -100,7 +100,7 @@ test("Quorate runs below a path of the same Worker without printing errors, and 
   await run(commandsWith("token create"));
   await first.stop();
 
-  const dev = await serve(`npx quorate dev ${options}`, "Press Ctrl-C");
+  const dev = await serve(`npx quorate dev --service-binding ${options}`, "Press Ctrl-C");
   expect(await (await fetch(origin)).json()).toEqual({ voters: 3 });
   expect(await (await fetch(`${origin}/quorate/`)).text()).toContain("<title>Quorate</title>");
   // It restarts controllers under open feeds and a bridge, and purges its cluster.

@@ -65,9 +65,9 @@ test("npm start and wrangler dev each refuse to start while the other one uses t
 test("a service binding leads to the first instance with its name, and after a kill to the next one that starts", async () => {
   const app = testFolder();
   const env = { ...OFFLINE, CLOUDFLARE_DEV_REGISTRY_PATH: join(app, "registry") };
-  const first = await startDev([], project(1), env);
+  const first = await startDev(["--service-binding"], project(1), env);
   expect(first.output()).toContain('can bind to the service "quorate"');
-  const second = await startDev([], project(1), env);
+  const second = await startDev(["--service-binding"], project(1), env);
   expect(second.output()).toContain('"quorate": another development server has that name');
   writeFileSync(
     join(app, "index.js"),
@@ -88,7 +88,7 @@ test("a service binding leads to the first instance with its name, and after a k
 
   first.child.kill("SIGKILL");
   await expect.poll(() => fetch(first.url).then(String, () => "closed")).toBe("closed");
-  const third = await startDev([], project(1), env);
+  const third = await startDev(["--service-binding"], project(1), env);
   await expect.poll(boundCluster).toMatchObject({ id: await third.client.cluster.id() });
 });
 
