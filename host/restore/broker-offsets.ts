@@ -11,6 +11,7 @@ import { API_VERSIONS_REQUEST } from "../../workers/machine/dial.ts";
 import { addressText } from "../controller/controller-file.ts";
 import { readSecurity } from "../controller/follow/command-config.ts";
 import { call } from "../network/dialer/handshake.ts";
+import { SLOW_LINK } from "../network/slow-link.ts";
 import type { ListenerTls } from "../network/tls/listener-tls.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
 
@@ -92,7 +93,7 @@ async function appliedEndOffset(
 ): Promise<number> {
   const hasTls = SECURITY_PROTOCOLS[securityProtocol]?.endsWith("SSL") === true;
   if (hasTls && tls === null) throw new Error("TLS needs --command-config");
-  const tcp = connect({ host, port });
+  const tcp = connect({ ...SLOW_LINK, host, port });
   const socket = (hasTls && tls?.connect(tcp, host, null)) || tcp;
   const expire = () => socket.destroy(new Error(`no response in ${TIMEOUT_MS} ms`));
   const timer = setTimeout(expire, TIMEOUT_MS);

@@ -6,12 +6,13 @@ import { Agent as HttpsAgent } from "node:https";
 import { HttpsProxyAgent } from "https-proxy-agent";
 import { getProxyForUrl } from "proxy-from-env";
 import { IDLE_CONNECTION_MS } from "../../../client/http/runtime-fetch.ts";
+import { SLOW_LINK } from "../slow-link.ts";
 
 /** Cloudflare's rules against bots can refuse a request without a User-Agent. */
 export const COMMON_HEADERS = { "user-agent": "quorate" };
 
 const LOOPBACK_NAMES = ["localhost", "127.0.0.1", "[::1]"];
-const POOL = { keepAlive: true, timeout: IDLE_CONNECTION_MS };
+const POOL = { ...SLOW_LINK, keepAlive: true, timeout: IDLE_CONNECTION_MS };
 const plainAgent = new HttpAgent(POOL);
 const tlsAgent = new HttpsAgent(POOL);
 
@@ -37,7 +38,7 @@ export function agentFor(url: URL, signal: AbortSignal | null | undefined): Http
   const connecting = new AbortController();
   const abort = (): void => connecting.abort();
   signal?.addEventListener("abort", abort);
-  const agent = new HttpsProxyAgent(proxy, { signal: connecting.signal });
+  const agent = new HttpsProxyAgent(proxy, { ...SLOW_LINK, signal: connecting.signal });
   return agent.once("proxyConnect", ({ statusCode }, request: ClientRequest) => {
     signal?.removeEventListener("abort", abort);
     // Otherwise the page of the proxy would pass for a response of the gateway.

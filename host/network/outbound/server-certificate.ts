@@ -2,6 +2,7 @@
 
 import { request as httpsRequest } from "node:https";
 import type { TLSSocket } from "node:tls";
+import { SLOW_LINK } from "../slow-link.ts";
 import { agentFor, proxyFor } from "./route.ts";
 
 /** When the certificate at an https URL expires, in ms since 1970. It only makes a handshake. */
@@ -9,7 +10,7 @@ export function certificateExpiryMs(url: URL, signal: AbortSignal): Promise<numb
   // The shared agent resumes TLS sessions, which show no certificate.
   const agent = proxyFor(url) === null ? false : agentFor(url, signal);
   return new Promise((resolve, reject) => {
-    const request = httpsRequest(url, { agent, signal }).on("error", reject);
+    const request = httpsRequest(url, { ...SLOW_LINK, agent, signal }).on("error", reject);
     request.once("socket", (socket) => {
       socket.once("secureConnect", () => {
         resolve(Date.parse((socket as TLSSocket).getPeerCertificate().valid_to));
