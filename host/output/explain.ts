@@ -8,6 +8,8 @@ import { NO_USABLE_BROKER } from "../../workers/gateway/http/kafka-error.ts";
 import { printable } from "./table.ts";
 
 export const UNKNOWN_TOPIC = 40403;
+/** These messages of the gateway already say what became of the change. */
+const STATES_OUTCOME = /^The (outcome is unknown|change was applied|change is stored)\b/;
 
 /** `principal` is that of the access token, if it is known. */
 export function explain(error: unknown, principal = ""): string {
@@ -15,7 +17,7 @@ export function explain(error: unknown, principal = ""): string {
     return printable(error instanceof Error ? error.message : String(error));
   }
   const parts = [printable(error.message).replace(/(?<![.?])$/, ".")];
-  if (error.isOutcomeUnknown) {
+  if (error.isOutcomeUnknown && !STATES_OUTCOME.test(error.message)) {
     parts.push("The change may have been applied. Check before retrying.");
   }
   const advice = adviceFor(error, principal);

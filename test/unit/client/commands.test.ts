@@ -147,3 +147,21 @@ test("quorate log escapes the control characters in a record", async () => {
     last = line;
   expect(last).toContain("a\\u009bb");
 });
+
+test("a failed change gets one verdict, which covers all of its attempts", async () => {
+  const unavailable = (message: string) => json({ error_code: 50003, message }, { status: 503 });
+  const verdictAfter = async (...replies: (() => Response)[]) => {
+    const client = new FakeGateway().give(...replies).client({ maxTries: replies.length });
+    return String(await explained(client.topics.delete("t"))).split(" Check that a majority")[0];
+  };
+  const noLeader = "No active controller. Nothing was changed.";
+  for (const message of [
+    noLeader,
+    "The change was applied, but no controller is active to describe the topic.",
+    "The outcome is unknown: the registry does not respond. Repeat the request.",
+  ])
+    expect(await verdictAfter(unavailable(message))).toBe(message);
+  expect(await verdictAfter(lost, unavailable(noLeader))).toBe(
+    "No active controller. The change may have been applied. Check before retrying.",
+  );
+});

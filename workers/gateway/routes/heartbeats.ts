@@ -13,7 +13,7 @@ import type { WrittenReply } from "../../../src/controller/call-data/api.ts";
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import type { HeartbeatWait } from "../../../src/state/brokers/heartbeat-wait.ts";
 import type { AnswerHeartbeat } from "../../controller/runtime/heartbeat-socket.ts";
-import { unavailable } from "../http/kafka-error.ts";
+import { HttpError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 import { responseBody } from "../routing/bodies.ts";
 import { boolean, fields, integer, parseBody } from "../routing/input.ts";
@@ -97,6 +97,12 @@ function isWaiting(body: HeartbeatBody, { isFenced, shouldShutDown }: HeartbeatR
   return !shouldShutDown && (isFenced || body.want_fence || body.want_shut_down);
 }
 
+/** A failed read says that nothing was changed, but the heartbeat may have fenced the broker. */
+function failAfterHeartbeat(error: unknown): never {
+  if (!(error instanceof HttpError) || error.status !== 503) throw error;
+  throw unavailable("The heartbeat arrived, but no controller is active to describe the broker.");
+}
+
 function stateJson({ isCaughtUp, isFenced, shouldShutDown }: HeartbeatResponse) {
   return { is_caught_up: isCaughtUp, is_fenced: isFenced, should_shut_down: shouldShutDown };
 }
@@ -157,7 +163,9 @@ const heartbeat = route({
     const response = written.body as HeartbeatResponse;
     await requireAccepted(quorumClient, { id, epoch: body.broker_epoch }, response.errorCode);
     const { wait = null } = isWaiting(body, response)
-      ? await quorumClient.read({ what: "broker-session", brokerId: id, metadataOffset })
+      ? await quorumClient
+          .read({ what: "broker-session", brokerId: id, metadataOffset })
+          .catch(failAfterHeartbeat)
       : {};
     const state = {
       ...call.links.item("KafkaBrokerHeartbeat", [["brokers", id]]),

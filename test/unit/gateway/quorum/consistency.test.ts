@@ -97,9 +97,11 @@ test("a follower that is called as the active controller replies not-controller,
 
 /** A gateway whose controllers all fail after a write. */
 class VanishingGateway extends LiveGateway {
+  lastApi = "createPartitions";
+
   override async call(id: number, request: ApiRequest): Promise<ApiReply> {
     const reply = await super.call(id, request);
-    if (request.kind === "write" && request.api === "createPartitions") {
+    if (request.kind === "write" && request.api === this.lastApi) {
       for (const each of this.cluster.ids) this.kill(each);
     }
     return reply;
@@ -116,6 +118,18 @@ test("a change is reported as applied when the quorum fails before the result is
   expect(answer.body.message).toBe(
     "The change was applied, but no controller is active to describe the topic.",
   );
+});
+
+test("a heartbeat that fenced its broker does not claim that nothing was changed when the quorum then fails", async () => {
+  const vanishing = new VanishingGateway(32);
+  vanishing.cluster.format();
+  const epoch = await vanishing.join(101);
+  vanishing.lastApi = "brokerHeartbeat";
+  const body = { broker_epoch: epoch, current_metadata_offset: epoch, want_fence: true };
+  expect(await vanishing.ask("POST", "/brokers/101/heartbeat", body)).toMatchObject({
+    status: 503,
+    body: { message: "The heartbeat arrived, but no controller is active to describe the broker." },
+  });
 });
 
 test("requests with an unknown cluster id do not clear the cached cluster id", async () => {
