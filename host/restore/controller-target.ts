@@ -33,6 +33,7 @@ export function controllerTarget(source: Source, file: ControllerFile): Target {
   requireOwner(directory);
   return {
     description: `controller ${self.id} in ${directory}, as the only voter. Recover no other controller`,
+    propertiesAdvice: "Check that this controller's properties file sets them.",
     controllers: [self],
     keepsListener: true,
     async write() {

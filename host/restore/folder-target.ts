@@ -68,6 +68,7 @@ export function folderTarget(source: Source, options: FolderOptions, workspace: 
   const loss = isNewer ? `. Its records from offset ${snapshot.id.endOffset} on will be lost` : "";
   return {
     description: `data folder ${data}${replaced ?? ""}${loss}`,
+    propertiesAdvice: "Pass them to `quorate start` with --property.",
     controllers,
     async write() {
       const { epoch, accessToken, ...start } = await newRestore(source, controllers, epochs);

@@ -21,6 +21,8 @@ export async function gatewayTarget(
   return {
     risks: protectionRisks(source, progress),
     description: `a deployment in which ${emptyCount} of ${controllers.length} controllers are empty`,
+    propertiesAdvice:
+      "Those in wrangler.toml apply. If the cluster had its own, set them before the restore with `quorate cluster create <name> --empty --property <name=value>`, or with `quorate cluster update` if the cluster exists.",
     controllers,
     async write() {
       // An interrupted restore continues with the snapshot that some controllers already have.

@@ -40,6 +40,7 @@ export function outputTarget(
     );
   return {
     description: `directories of ${server} controllers in ${output}`,
+    propertiesAdvice: "Set them in the properties file of each new controller.",
     controllers,
     keepsListener: true,
     async write() {

@@ -9,6 +9,8 @@ import type { Source } from "./source.ts";
 /** A target whose checks have passed. */
 export interface Target {
   readonly description: string;
+  /** Tells the operator how the new controllers get their properties. */
+  readonly propertiesAdvice: string;
   readonly controllers: readonly ControllerEndpoint[];
   /**
    * Whether the new controllers can have the listener of the former ones, with its security

@@ -152,7 +152,8 @@ function requireOwnIds(source: Source, { controllers }: Target, isDeployment: bo
   );
 }
 
-function describeTarget(source: Source, { description, controllers }: Target): string[] {
+function describeTarget(source: Source, target: Target): string[] {
+  const { description, propertiesAdvice, controllers } = target;
   const addressOf = ({ host, port }: Address): string => `${host}:${port}`;
   const former = [...new Set([...source.bootstrapServers, ...source.controllers].map(addressOf))];
   const { id, sizeBytes } = source.snapshot;
@@ -160,6 +161,7 @@ function describeTarget(source: Source, { description, controllers }: Target): s
     `Target: ${description}`,
     `Voters: ${controllers.map((one) => `${one.id}@${addressOf(one)}`).join()}, with new directory ids`,
     `Log: a snapshot of ${sizeBytes} bytes with end offset ${id.endOffset}, then epoch ${firstEpoch(source)} or higher`,
+    `Note: Backups and metadata logs contain no controller properties, such as delete.topic.enable. ${propertiesAdvice}`,
   ];
   if (source.isRenumbered) {
     lines.push(

@@ -45,7 +45,8 @@ test("a restored backup has the topics and tokens of its source, and a new admin
   await saveBackup(clientOf(source, source.token), file);
   expect([readdirSync(join(file, "..")), statSync(file).mode & 0o777]).toEqual([["backup"], 0o600]);
   const { gateway, client, formattedIds } = emptyDeployment();
-  await execute(file, { client, execute: false });
+  const { lines } = await execute(file, { client, execute: false });
+  expect(lines.join("\n")).toMatch(/contain no controller properties.*--empty --property/);
   await expect(execute(file, { client, accept: ["source-running"] })).rejects.toThrow(
     "--accept unverified",
   );
