@@ -2,19 +2,12 @@
 // an invalid variable reaches the controllers, and `wrangler dev` beside `npm start`.
 
 import type { Command } from "commander";
-import {
-  reportIgnoredProperties,
-  unknownPropertyMessage,
-} from "../../host/output/ignored-properties.ts";
-import {
-  DEFAULT_ADMIN_PRINCIPAL,
-  superUsersProblem,
-} from "../../src/controller/config/administrator.ts";
-import { controllerConfig } from "../../src/controller/config/controller-config.ts";
-import { ignoredProperties } from "../../src/controller/config/properties/ignored-properties.ts";
+import { reportIgnoredProperties } from "../../host/output/ignored-properties.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
 import { report, show } from "../command/output.ts";
+import { requireValidConfig } from "./config-mistakes.ts";
 import { requireNoQuorateDev } from "./dev-data.ts";
-import { readDeploymentVars } from "./wrangler.ts";
+import { findConfigFiles, readConfigFile } from "./wrangler-config.ts";
 
 export function addDeployCheckCommand(program: Command): void {
   program
@@ -22,7 +15,11 @@ export function addDeployCheckCommand(program: Command): void {
     .description("check the configuration for `wrangler deploy`")
     .command("check")
     .description(
-      "validate the variables of each environment in wrangler.toml; Wrangler runs this before each build",
+      "find invalid and misplaced settings in Wrangler's configuration; Wrangler runs this before each build",
+    )
+    .argument(
+      "[files...]",
+      "TOML or JSON files (default: Wrangler's --config, or else each wrangler* file in this folder that configures Quorate)",
     )
     .option(
       "--administrator <principal>",
@@ -32,18 +29,22 @@ export function addDeployCheckCommand(program: Command): void {
     .action(checkDeployment);
 }
 
-function checkDeployment({ administrator }: { readonly administrator: string }): void {
-  const ofAllEnvironments = new Map<string, string>();
-  readDeploymentVars(({ CONTROLLER_PROPERTIES: given }) => {
-    const properties = new Map(Object.entries(given ?? {}));
-    for (const [name, value] of properties) ofAllEnvironments.set(name, value);
-    const [unknown] = ignoredProperties(properties, null).unknown;
-    return (
-      superUsersProblem(controllerConfig(given), administrator) ??
-      (unknown === undefined ? null : unknownPropertyMessage(unknown))
+function checkDeployment(
+  given: readonly string[],
+  { administrator }: { readonly administrator: string },
+): void {
+  const files = given.length > 0 ? given : findConfigFiles();
+  if (files.length === 0)
+    throw new Error(
+      "Found no Wrangler configuration for Quorate. Run this command in the folder of your wrangler.toml or wrangler.jsonc, or pass the file's path.",
     );
+  const properties = files.flatMap((path) => {
+    const config = readConfigFile(path);
+    requireValidConfig(path, config, administrator);
+    const environments = [config, ...Object.values(config.env ?? {})];
+    return environments.flatMap(({ vars }) => Object.entries(vars?.CONTROLLER_PROPERTIES ?? {}));
   });
   requireNoQuorateDev();
-  reportIgnoredProperties(ofAllEnvironments, null, report);
-  show({ value: { is_valid: true }, lines: [] });
+  reportIgnoredProperties(new Map(properties), null, report);
+  show({ value: { is_valid: true, files }, lines: [`Checked ${files.join(", ")}.`] });
 }

@@ -81,7 +81,7 @@ export async function openCluster(options: ClusterOptions): Promise<DevCluster> 
   if (created !== null) writeDurableFile(tokenFile, `${created.token}\n`);
   const stored = isNew ? properties : registered.properties;
   if (Object.entries(properties).some(([name, value]) => stored[name] !== value))
-    await deployment.registry.update(DEFAULT_CLUSTER, { properties: { ...stored, ...properties } });
+    await deployment.registry.update(DEFAULT_CLUSTER, { properties });
 
   const adminToken = readSecretFile(tokenFile);
   const client = gatewayClient({ url, token: adminToken });

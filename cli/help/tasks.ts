@@ -141,7 +141,7 @@ quorate smoke-test --url https://quorate.example.workers.dev
 quorate cluster create staging --size 1 --url https://gateway.example
 quorate cluster list --url https://gateway.example
 quorate cluster describe staging --url https://gateway.example
-quorate cluster update staging --no-expiry --url https://gateway.example
+quorate cluster update staging --property num.partitions=3 --url https://gateway.example
 quorate cluster delete staging --url https://gateway.example
 quorate cluster undelete staging --url https://gateway.example
 quorate bridge --url https://gateway.example --token-file bridge.token

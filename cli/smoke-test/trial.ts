@@ -177,7 +177,7 @@ export class Trial {
     const readEpoch = async () => (await this.#client.quorum.get()).value.leader_epoch;
     const before = await readEpoch();
     // Any change of the properties restarts the controllers of this cluster, and no others.
-    const properties = { ...PROPERTIES, "num.partitions": "2" };
+    const properties = { "num.partitions": "2" };
     await this.#owner.registry.update(this.name, { properties });
     await this.#until("No new leader is elected", async () => (await readEpoch()) > before);
     await this.#createTopic("restarted", 1);

@@ -3541,12 +3541,13 @@ export interface RegisterClusterRequest {
 }
 
 /**
- * The request body of updateCluster ("Replace the properties or the expiry of a cluster").
- * Other properties restart all its controllers. A null removes the expiry.
+ * The request body of updateCluster ("Change the properties or the expiry of a cluster").
+ * Properties that the request does not name keep their values. Send null to remove a
+ * property or the expiry. If a property changes, all of the cluster's controllers restart.
  */
 export interface UpdateClusterRequest {
   /** The controller properties of the cluster, by name. */
-  readonly properties?: { readonly [name: string]: string } | null | undefined;
+  readonly properties?: { readonly [name: string]: string | null } | null | undefined;
   /** The cluster is deleted after this time. */
   readonly expires_in_seconds?: number | null | undefined;
 }

@@ -198,9 +198,12 @@ test.each([
   expect(existsSync(join(cwd, "new"))).toBe(false);
 });
 
-test.each(["dev", "deploy check"])("quorate %s says that it needs a clone", async (command) => {
+test.each([
+  ["dev", "This command needs Wrangler, and a wrangler.toml"],
+  ["deploy check", "Found no Wrangler configuration for Quorate"],
+])("quorate %s says that it needs a project", async (command, message) => {
   await expect(run(join(installed, ".bin/quorate"), command.split(" "))).rejects.toMatchObject({
     code: 1,
-    stderr: expect.stringContaining("This command needs Wrangler, and a wrangler.toml"),
+    stderr: expect.stringContaining(message),
   });
 });

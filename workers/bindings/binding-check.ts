@@ -20,6 +20,11 @@ type ObjectBinding = keyof typeof CLASSES;
 export function bindingProblem(env: Env): string | null {
   if (!isNamespace(env.REGISTRY)) return missing("REGISTRY");
   if (!isNamespace(env.CONTROLLER)) return missing("CONTROLLER");
+  return basePathProblem(env);
+}
+
+/** The error message for an invalid QUORATE_BASE_PATH; null if it is valid or absent. */
+export function basePathProblem(env: Env): string | null {
   if (BASE_PATH.test(env.QUORATE_BASE_PATH ?? "")) return null;
   return `Invalid QUORATE_BASE_PATH=${env.QUORATE_BASE_PATH}: expected a path such as /quorate, without a slash at its end.`;
 }

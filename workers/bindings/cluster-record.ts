@@ -46,9 +46,7 @@ export interface ClusterRecord {
   readonly dueMs: number | null;
 }
 
-/**
- * Omitted fields get the deployment's defaults in a new cluster, and are unchanged by an update.
- */
+/** The settings of a new cluster. Omitted fields get the deployment's defaults. */
 export interface ClusterSettings {
   readonly size?: number | undefined;
   readonly controllerIds?: readonly number[] | undefined;
@@ -58,10 +56,16 @@ export interface ClusterSettings {
   readonly expiresInMs?: number | null | undefined;
 }
 
+/** Whatever an update does not name stays as it is. Null removes a property or the expiry. */
+export interface ClusterUpdate {
+  readonly properties?: Readonly<Record<string, string | null>> | undefined;
+  readonly expiresInMs?: number | null | undefined;
+}
+
 export type RegistryChange =
   /** Creates empty controllers, unless the cluster exists with these settings. */
   | { readonly kind: "register"; readonly settings: ClusterSettings }
-  | { readonly kind: "update"; readonly settings: ClusterSettings }
+  | { readonly kind: "update"; readonly settings: ClusterUpdate }
   /** `createdMs` protects a newer cluster with the same name from being deleted by mistake. */
   | { readonly kind: "delete"; readonly purges: boolean; readonly createdMs?: number | undefined }
   | { readonly kind: "undelete" }

@@ -35,6 +35,11 @@ export interface Env extends Partial<Omit<QuorateEnv, "CONTROLLER" | "REGISTRY">
   SECRET_PROPERTIES?: string;
 }
 
+/** A valid BACKUP_COUNT is 1 to 999, because one page of R2's list has up to 1,000 keys. */
+export const BACKUP_COUNT_PATTERN = /^[1-9]\d{0,2}$/;
+/** A valid DELETION_GRACE_SECONDS. */
+export const GRACE_SECONDS_PATTERN = /^\d{1,9}$/;
+
 /**
  * The props of a socket for Kafka connections. They come from the configuration of workerd, so no
  * client can set them.

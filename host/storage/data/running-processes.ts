@@ -1,5 +1,5 @@
-// Finds processes of this machine: the owner of a data folder, and controller processes that a
-// killed start has left behind.
+// Finds processes of this machine: the owner of a data folder, controller processes that a killed
+// start has left behind, and the processes that started this one.
 
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
@@ -71,6 +71,24 @@ export function runningProcesses(): RunningProcess[] {
       const [, pid, command = ""] = /^ *(\d+) +(.*?) *$/.exec(line) ?? [];
       return { pid: Number(pid), command };
     });
+}
+
+/**
+ * The arguments of this process's parent, then those of its grandparent, and so on. Except on
+ * Linux, an argument that contains spaces is split.
+ */
+export function* ancestorArguments(): Generator<string[]> {
+  for (let pid = process.ppid; pid > 0; ) {
+    if (isLinux) {
+      yield readProcFile(pid, "cmdline").split("\0");
+      pid = Number(/^PPid:\s*(\d+)/m.exec(readProcFile(pid, "status"))?.[1]);
+    } else {
+      const line = runPs(["-ww", "-o", "ppid=,command=", "-p", String(pid)]);
+      const [parent, ...args] = line.trim().split(/ +/);
+      yield args;
+      pid = Number(parent);
+    }
+  }
 }
 
 /**

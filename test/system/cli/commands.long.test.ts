@@ -382,7 +382,9 @@ test("the commands for clusters and for single machines print JSON", async () =>
   ]);
   expect((await json("token first -t id"))[0].access_token).toMatch(/^kr_/);
   expect(await json("completion bash")).toMatchObject([{ shell: "bash" }]);
-  expect(await session({}, ROOT).json("deploy check")).toEqual([{ is_valid: true }]);
+  expect(await session({}, ROOT).json("deploy check")).toEqual([
+    { is_valid: true, files: ["wrangler.toml"] },
+  ]);
 });
 
 test("quorate cluster create needs the bootstrap token, and prints that of the cluster", async () => {

@@ -2,7 +2,7 @@
 // ones.
 
 import { clusterEnv, registryOf } from "../../bindings/cluster-env.ts";
-import { clusterField, type Env } from "../../bindings/env.ts";
+import { BACKUP_COUNT_PATTERN, clusterField, type Env } from "../../bindings/env.ts";
 import { realTimers as timers } from "../../bindings/timers.ts";
 import { logLine } from "../../controller/platform/log.ts";
 import { accessOf } from "../auth/access.ts";
@@ -60,8 +60,7 @@ async function storeBackup(scheduledTime: number, env: Env): Promise<void> {
   try {
     const { BACKUPS: bucket, BACKUP_COUNT: count = DEFAULT_COUNT } = env;
     if (bucket === undefined) throw new Error("The R2 binding BACKUPS is missing");
-    // One page of R2's list has up to 1,000 keys.
-    if (!/^[1-9]\d{0,2}$/.test(count))
+    if (!BACKUP_COUNT_PATTERN.test(count))
       throw new Error(`Invalid BACKUP_COUNT=${count}. Allowed: 1 to 999`);
     const quorumClient = quorumClientOf(env);
     const clusterId = await quorumClient.clusterId();

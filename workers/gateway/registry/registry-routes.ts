@@ -55,6 +55,10 @@ const properties = dictionary(text(255), text(4096), {
   message: "must be an object of strings",
   shape: { type: "string" },
 });
+const propertyChanges = dictionary(text(255), v.nullable(text(4096)), {
+  message: "must be an object whose values are strings or null",
+  shape: { anyOf: [{ type: "string" }, { type: "null" }] },
+});
 
 /** The fields of a request that describe a new cluster. */
 export const SETTINGS = {
@@ -221,10 +225,11 @@ const update = route({
   method: "PATCH",
   operationId: "updateCluster",
   client: "registry.update",
-  summary: "Replace the properties or the expiry of a cluster",
-  description: "Other properties restart all its controllers. A null removes the expiry.",
+  summary: "Change the properties or the expiry of a cluster",
+  description:
+    "Properties that the request does not name keep their values. Send null to remove a property or the expiry. If a property changes, all of the cluster's controllers restart.",
   body: fields({
-    properties: SETTINGS.properties,
+    properties: v.optional(propertyChanges),
     expires_in_seconds: v.optional(v.nullable(lifetime)),
   }),
   errors: { ...UNKNOWN_CLUSTER, 409: "The cluster is deleted." },

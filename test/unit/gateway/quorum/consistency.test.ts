@@ -123,10 +123,10 @@ test("a change is reported as applied when the quorum fails before the result is
 test("a heartbeat that fenced its broker does not claim that nothing was changed when the quorum then fails", async () => {
   const vanishing = new VanishingGateway(32);
   vanishing.cluster.format();
-  const epoch = await vanishing.join(101);
+  const [epoch] = await vanishing.join(101);
   vanishing.lastApi = "brokerHeartbeat";
   const body = { broker_epoch: epoch, current_metadata_offset: epoch, want_fence: true };
-  expect(await vanishing.ask("POST", "/brokers/101/heartbeat", body)).toMatchObject({
+  expect(await vanishing.ask("POST", "/brokers/101/heartbeats", body)).toMatchObject({
     status: 503,
     body: { message: "The heartbeat arrived, but no controller is active to describe the broker." },
   });

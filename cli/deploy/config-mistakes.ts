@@ -1,0 +1,144 @@
+// Finds the settings in a Wrangler configuration that are invalid, or that would silently have no
+// effect. A Worker that embeds Quorate has variables of its own, so unknown names are allowed.
+
+import { isDeepStrictEqual } from "node:util";
+import { distance } from "fastest-levenshtein";
+import { unknownPropertyMessage } from "../../host/output/ignored-properties.ts";
+import { superUsersProblem } from "../../src/controller/config/administrator.ts";
+import { controllerConfig } from "../../src/controller/config/controller-config.ts";
+import { ignoredProperties } from "../../src/controller/config/properties/ignored-properties.ts";
+import { protectiveProperties } from "../../src/controller/config/protective-properties.ts";
+import { basePathProblem } from "../../workers/bindings/binding-check.ts";
+import {
+  BACKUP_COUNT_PATTERN,
+  type Env,
+  GRACE_SECONDS_PATTERN,
+} from "../../workers/bindings/env.ts";
+import { deploymentProblem } from "../../workers/bindings/placement.ts";
+import type { Environment, WranglerConfig } from "./wrangler-config.ts";
+
+const PROPERTIES = "CONTROLLER_PROPERTIES";
+const VARIABLES: readonly string[] = [
+  PROPERTIES,
+  "CONTROLLER_COUNT",
+  "CONTROLLER_IDS",
+  "CONTROLLER_LOCATIONS",
+  "BACKUP_COUNT",
+  "DELETION_GRACE_SECONDS",
+  "QUORATE_BASE_PATH",
+] satisfies (keyof Env)[];
+/** Enough for CONTROLLER_PROPERTY. */
+const MAX_TYPOS = 3;
+
+/**
+ * Throws at the first mistake, naming the file and the environment. All environments are checked,
+ * because Wrangler does not pass `--env` on to its build command. If `administrator` is null,
+ * `super.users` is not checked.
+ */
+export function requireValidConfig(
+  path: string,
+  config: WranglerConfig,
+  administrator: string | null,
+): void {
+  const { env = {}, ...top } = config;
+  for (const [name, environment] of [[null, top] as const, ...Object.entries(env)]) {
+    const { vars = {} } = environment;
+    const problem =
+      misplacedSetting(environment, []) ??
+      invalidVariable(vars) ??
+      invalidProperty(vars, administrator) ??
+      objectsProblem(environment, top) ??
+      omittedProtection(vars, top.vars ?? {});
+    if (problem !== null)
+      throw new Error(`${path}${name === null ? "" : `, [env.${name}]`}: ${problem}`);
+  }
+}
+
+/** In TOML, a line belongs to whichever table precedes it, so a setting can end up anywhere. */
+function misplacedSetting(table: unknown, parents: readonly string[]): string | null {
+  if (typeof table !== "object" || table === null) return null;
+  const isVars = parents.at(-1) === "vars";
+  for (const [key, value] of Object.entries(table)) {
+    const keys = [...parents, key];
+    if (VARIABLES.includes(key)) {
+      if (isVars) continue;
+      return `${key} has no effect ${placeOf(parents)}. Move it to vars.`;
+    }
+    const problem = misplacedProperty(keys) ?? misplacedSetting(value, keys);
+    if (problem !== null) return problem;
+  }
+  return null;
+}
+
+function misplacedProperty(keys: readonly string[]): string | null {
+  // Without quotes, TOML turns a name with dots into nested tables.
+  const start = keys.findIndex((_, index) => isProperty(keys.slice(index).join(".")));
+  if (start < 0) return null;
+  const parents = keys.slice(0, start);
+  const variable = parents.find((_, index) => parents[index - 1] === "vars");
+  // The Worker may keep Kafka properties for its own purposes, such as the configs of its topics.
+  if (variable !== undefined && !isMeantForControllers(variable)) return null;
+  return `${keys.slice(start).join(".")} has no effect ${placeOf(parents)}. Move it to vars.${PROPERTIES}.`;
+}
+
+function isMeantForControllers(variable: string): boolean {
+  const name = variable.toUpperCase();
+  return name.startsWith("CONTROLLER") || distance(name, PROPERTIES) <= MAX_TYPOS;
+}
+
+function isProperty(name: string): boolean {
+  return name.includes(".") && ignoredProperties(new Map([[name, ""]]), null).unknown.length === 0;
+}
+
+function placeOf(parents: readonly string[]): string {
+  return parents.length === 0 ? "at the top level" : `in ${parents.join(".")}`;
+}
+
+function invalidVariable(vars: Env): string | null {
+  const {
+    BACKUP_COUNT: count,
+    DELETION_GRACE_SECONDS: grace,
+    [PROPERTIES]: properties = {},
+  } = vars;
+  if (count !== undefined && !BACKUP_COUNT_PATTERN.test(count))
+    return `Invalid BACKUP_COUNT=${count}: expected 1 to 999`;
+  if (grace !== undefined && !GRACE_SECONDS_PATTERN.test(grace))
+    return `Invalid DELETION_GRACE_SECONDS=${grace}: expected 0 to 999999999 seconds, without a unit`;
+  if (typeof properties !== "object" || Array.isArray(properties))
+    return `Invalid ${PROPERTIES}: expected a table of names and values`;
+  return basePathProblem(vars) ?? deploymentProblem(vars);
+}
+
+function invalidProperty(
+  { [PROPERTIES]: given }: Env,
+  administrator: string | null,
+): string | null {
+  const [unknown] = ignoredProperties(new Map(Object.entries(given ?? {})), null).unknown;
+  if (unknown !== undefined) return unknownPropertyMessage(unknown);
+  return administrator === null ? null : superUsersProblem(controllerConfig(given), administrator);
+}
+
+function objectsProblem({ durable_objects: own }: Environment, top: Environment): string | null {
+  for (const binding of ["REGISTRY", "CONTROLLER"]) {
+    if (!own?.bindings?.some(({ name }) => name === binding))
+      return `the Durable Object binding ${binding} is missing`;
+  }
+  // Wrangler warns of other keys that an environment does not inherit, but not of this one.
+  if (own?.code_update_strategy === undefined && top.durable_objects?.code_update_strategy)
+    return 'environments do not inherit code_update_strategy, so running controllers would keep their old code and properties for five minutes after a deployment. Add `code_update_strategy = { mode = "immediate" }` to its durable_objects.';
+  return null;
+}
+
+/** An environment may be protected differently from the top level, but it has to say so. */
+function omittedProtection(
+  { [PROPERTIES]: own = {} }: Env,
+  { [PROPERTIES]: top = {} }: Env,
+): string | null {
+  const ownEffects = protectiveProperties(controllerConfig(own));
+  const omitted = [...protectiveProperties(controllerConfig(top))]
+    .filter(([name, effect]) => !isDeepStrictEqual(effect, ownEffects.get(name)))
+    .map(([name]) => name)
+    .filter((name) => name in top && !(name in own));
+  if (omitted.length === 0) return null;
+  return `environments do not inherit properties, so this one lacks ${omitted.join(", ")}. Set each in its vars.${PROPERTIES}. To differ from the top level on purpose, give another value, or "" for no authorizer or super users.`;
+}

@@ -1,0 +1,125 @@
+/** Which files `quorate deploy check` reads, and which mistakes it finds in them. */
+
+import { spawnSync } from "node:child_process";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { parse } from "smol-toml";
+import { expect, test } from "vitest";
+import { requireValidConfig } from "../../../cli/deploy/config-mistakes.ts";
+import { wranglerPath } from "../../../cli/deploy/wrangler.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
+import { MAIN, quorate, testFolder } from "../../support/command.ts";
+import { OFFLINE } from "../../support/dev-project.ts";
+
+const BINDINGS = `durable_objects.bindings = [
+  { name = "CONTROLLER", class_name = "ControllerObject" },
+  { name = "REGISTRY", class_name = "RegistryObject" },
+]`;
+const OBJECTS = `${BINDINGS}\ndurable_objects.code_update_strategy = { mode = "immediate" }`;
+const INVALID = `${OBJECTS}\nvars.CONTROLLER_PROPERTIES."num.partitions" = "x"`;
+const NO_DELETION = '"delete.topic.enable" = "false"';
+const PROTECTED = `[vars.CONTROLLER_PROPERTIES]
+${NO_DELETION}
+"authorizer.class.name" = "${STANDARD_AUTHORIZER}"
+"super.users" = "User:admin"
+"unclean.leader.election.enable" = "false"
+"num.partitions" = "3"`;
+
+function checking(text: string): () => void {
+  return () => requireValidConfig("wrangler.toml", parse(`${OBJECTS}\n${text}`), "User:admin");
+}
+
+function folderWith(files: Record<string, string>): string {
+  const cwd = testFolder();
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(cwd, name)), { recursive: true });
+    writeFileSync(join(cwd, name), text);
+  }
+  return cwd;
+}
+
+test.each([
+  ["delete.topic.enable has no effect in vars.", `[vars]\n${NO_DELETION}`],
+  ["num.partitions has no effect in vars.", '[vars]\nnum.partitions = "3"'],
+  ["no effect in vars.CONTROLLER_PROPERTY.", `[vars.CONTROLLER_PROPERTY]\n${NO_DELETION}`],
+  ["no effect in vars.CONTROLER_PROPERTIES.", `[vars.CONTROLER_PROPERTIES]\n${NO_DELETION}`],
+  ["no effect in observability.logs.", `[observability.logs]\n${NO_DELETION}`],
+  ["CONTROLLER_PROPERTIES has no effect at the top level.", "[CONTROLLER_PROPERTIES]"],
+  ["BACKUP_COUNT has no effect in triggers.", '[triggers]\nBACKUP_COUNT = "24"'],
+  ["Invalid BACKUP_COUNT=1000", 'vars.BACKUP_COUNT = "1000"'],
+  ["Invalid DELETION_GRACE_SECONDS=30d", 'vars.DELETION_GRACE_SECONDS = "30d"'],
+  ["Invalid QUORATE_BASE_PATH=quorate/", 'vars.QUORATE_BASE_PATH = "quorate/"'],
+  ["Invalid CONTROLLER_PROPERTIES", 'vars.CONTROLLER_PROPERTIES = "num.partitions=3"'],
+])("a setting is refused with the words: %s", (words, text) => {
+  expect(checking(text)).toThrow(words);
+});
+
+test("a Worker may have variables of its own, even with Kafka properties", () => {
+  const own = '"site.name" = "x"\nTOPIC_PROPERTIES = { "min.insync.replicas" = "2" }';
+  expect(checking(`[vars]\nBACKUP_COUNT = 24\n${own}`)).not.toThrow();
+});
+
+test.each([
+  ["Invalid num.partitions=x", INVALID],
+  ["quorate.typo", `${OBJECTS}\nvars.CONTROLLER_PROPERTIES."quorate.typo" = "1"`],
+  ["REGISTRY is missing", ""],
+  ["do not inherit code_update_strategy", BINDINGS],
+  ["lacks authorizer.class.name, super.users, delete.topic.enable. Set", OBJECTS],
+])("an environment is refused with its name and the words: %s", (words, environment) => {
+  expect(checking(`${PROTECTED}\n[env.production]\n${environment}`)).toThrow(
+    new RegExp(`^wrangler.toml, \\[env.production\\]: .*${words}`),
+  );
+});
+
+test("an environment may turn off the protection of the top level explicitly", () => {
+  const staging = `[env.staging]
+    ${OBJECTS}
+    [env.staging.vars.CONTROLLER_PROPERTIES]
+    "delete.topic.enable" = "true"
+    "authorizer.class.name" = ""
+    "super.users" = ""`;
+  expect(checking(`${PROTECTED}\n${staging}`)).not.toThrow();
+});
+
+test("a valid wrangler.jsonc passes, and another Worker's file is left alone", () => {
+  const jsonc = `\uFEFF{ // A "comment
+    "vars": { "SITE": "https://example.com/*,]\\"", /* another, */ },
+    "durable_objects": ${JSON.stringify(parse(OBJECTS).durable_objects)},
+  }`;
+  const cwd = folderWith({ "wrangler.jsonc": jsonc, "wrangler.app.toml": 'name = "app"' });
+  expect(quorate(["deploy", "check"], { cwd })).toEqual({
+    status: 0,
+    stdout: "Checked wrangler.jsonc.",
+    stderr: "",
+  });
+});
+
+test("every configuration in the folder is checked, unless the command names one", () => {
+  const cwd = folderWith({
+    "wrangler.toml": OBJECTS,
+    "wrangler.json": JSON.stringify(parse(INVALID)),
+  });
+  expect(quorate(["deploy", "check"], { cwd })).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/^wrangler.json: Invalid num.partitions=x/),
+  });
+  expect(quorate(["deploy", "check", "wrangler.toml"], { cwd }).stdout).toBe(
+    "Checked wrangler.toml.",
+  );
+});
+
+test("as a build command, it checks the file that Wrangler was given", () => {
+  const production = `name = "production"
+    main = "index.js"
+    compatibility_date = "2026-10-01"
+    build.command = '"${process.execPath}" "${MAIN}" deploy check'
+    ${INVALID}`;
+  const cwd = folderWith({ "wrangler.toml": OBJECTS, "deploy/production.toml": production });
+  const args = [wranglerPath(), "deploy", "--dry-run", "-c", "deploy/production.toml"];
+  const { status, output } = spawnSync(process.execPath, args, {
+    cwd,
+    env: { ...process.env, ...OFFLINE },
+  });
+  expect(output.join()).toContain("deploy/production.toml: Invalid num.partitions=x");
+  expect(status).toBe(1);
+});
