@@ -28,6 +28,7 @@ export class PageCache<Page> implements MeasuredCache {
   readonly #entries = new SeededMap<string, Entry<Page>>();
   #bytes = 0;
   #uses = 0;
+  #hasEvicted = false;
 
   /** The cache exceeds `maxBytes` only if a single page is larger than that. */
   constructor(maxBytes: number) {
@@ -36,6 +37,11 @@ export class PageCache<Page> implements MeasuredCache {
 
   get estimatedBytes(): number {
     return this.#bytes;
+  }
+
+  /** How much the cache can be expected to hold. A host may keep it far below `maxBytes`. */
+  get capacityBytes(): number {
+    return this.#hasEvicted ? this.#bytes : this.#maxBytes;
   }
 
   get(key: string): Page | undefined {
@@ -59,6 +65,7 @@ export class PageCache<Page> implements MeasuredCache {
   }
 
   shrink(): void {
+    this.#hasEvicted = true;
     const keptBytes = this.#bytes * (1 - EVICTED_FRACTION);
     const candidates = this.#withoutRecent().sort((a, b) => a.priority - b.priority);
     for (const { key, bytes } of candidates) {

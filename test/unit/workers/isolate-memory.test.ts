@@ -6,6 +6,7 @@ import { runInNewContext } from "node:vm";
 import { afterEach, expect, test } from "vitest";
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import { observeCaches, STEP_BYTES } from "../../../src/base/cache-memory.ts";
+import { PageCache } from "../../../src/base/page-cache.ts";
 import { BufferLimit } from "../../../src/limits/buffer-limit.ts";
 import { MemoryBudget } from "../../../src/limits/memory-budget.ts";
 import { type Batch, readBatch } from "../../../src/protocol/record-batch.ts";
@@ -30,6 +31,14 @@ test("the oldest caches are cleared when the sum exceeds the limit", () => {
   observeCaches(cacheLimit(10 * STEP_BYTES));
   const caches = Array.from({ length: 5 }, () => filled(4));
   expect(caches.map(({ size }) => size)).toEqual([0, 0, 0, 256, 256]);
+});
+
+test("caches of pages give up only as many pages as the limit requires", () => {
+  observeCaches(cacheLimit(10 * STEP_BYTES));
+  const caches = [1, 2].map(() => new PageCache<number>(8 * STEP_BYTES));
+  for (const cache of caches)
+    for (let page = 0; page < 8; page++) cache.add(`page ${page}`, page, STEP_BYTES);
+  expect(caches.map(({ estimatedBytes }) => estimatedBytes / STEP_BYTES)).toEqual([5, 5]);
 });
 
 test("a cache that its owner has cleared does not count", () => {

@@ -5,7 +5,10 @@ import { expect, it } from "vitest";
 import { type Uuid, uuidFromBytes, ZERO_UUID } from "../../../../src/base/uuid.ts";
 import { valueAt } from "../../../../src/state/table/rows/growing-rows.ts";
 import { PageRow, pageRow } from "../../../../src/state/table/rows/page-row.ts";
-import { PARTITIONS_PER_PAGE } from "../../../../src/state/table/rows/partition-page.ts";
+import {
+  PARTITIONS_PER_PAGE,
+  type PartitionPage,
+} from "../../../../src/state/table/rows/partition-page.ts";
 
 const brokerId = fc.integer({ min: 0, max: 2 ** 31 - 1 });
 const ids = fc.array(brokerId, { maxLength: 9 });
@@ -66,6 +69,30 @@ it("a page with appended changes has the partitions of each offset, and the newe
         for (const page of [then.page(ZERO_UUID)!, then.merged().page(ZERO_UUID)!])
           expect([page.offset, page.partitions]).toEqual([start + i, expected]);
       }
+    }),
+  );
+});
+
+it("comparing two versions of a page finds exactly the changed partitions, or gives up", () => {
+  const pageOf = (partitions: PartitionPage["partitions"]) =>
+    PageRow.EMPTY.withPage(ZERO_UUID, { topic: null, partitions }, 0);
+  const partitions = fc.array(
+    partition.filter(({ replicas }) => replicas.length > 0),
+    { minLength: 3, maxLength: 3 },
+  );
+  fc.assert(
+    fc.property(partitions, fc.nat(2), (first, position) => {
+      const row = pageOf(first);
+      const compare = (other: PageRow) => row.page(ZERO_UUID)!.differences(other.page(ZERO_UUID)!);
+      const old = first[position]!;
+      const elected = { ...old, leaderEpoch: old.leaderEpoch ^ 1 };
+      const appended = row.withChanges(ZERO_UUID, new Map([[position, elected]]), 1);
+      const moved = pageOf(
+        first.with(position, { ...old, replicas: old.replicas.map((id) => id ^ 1) }),
+      );
+      for (const other of [appended, appended.merged(), moved])
+        expect(compare(other)).toEqual([position]);
+      expect([compare(row), compare(pageOf([...first, old]))]).toEqual([[], null]);
     }),
   );
 });

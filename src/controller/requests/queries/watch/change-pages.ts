@@ -37,6 +37,8 @@ const CACHED_JSON_BYTES = 3 * MAX_PAGE_SIZE;
 /** The memory of a cached page, apart from its changes. */
 const PAGE_BYTES = 256;
 const CACHED_BROKER_IDS = 2048;
+/** However small the cache has become, one read covers dozens of small batches. */
+const MIN_STRIDE_BYTES = 64 * 1024;
 
 const PERMISSION_RECORDS: ReadonlySet<string> = new Set([
   "accessControlEntry",
@@ -74,6 +76,14 @@ export class ChangePages {
   /** The batches left over from the last read of the log. A watcher that is behind needs them next. */
   #following: Batch[] = [];
 
+  /**
+   * How many bytes of cached pages one read may pass. Watchers take turns, so this keeps them close
+   * enough together to share pages, even if the change is much larger than the cache.
+   */
+  get strideBytes(): number {
+    return Math.max(this.#pages.capacityBytes / 4, MIN_STRIDE_BYTES);
+  }
+
   /** The result of an earlier call of `page` with these arguments, if it is still cached. */
   cached(baseOffset: number, index: number): ChangePage | undefined {
     return this.#pages.get(keyOf(baseOffset, index));
@@ -103,7 +113,7 @@ export class ChangePages {
     past.requireState(baseOffset - 1);
     // Later batches have priority, because every watcher is heading for them. Otherwise a watcher
     // that is just behind the cached pages would evict each of them shortly before it needs it.
-    return this.#pages.add(page.key, page, PAGE_BYTES + page.changes.estimateBytes(), baseOffset);
+    return this.#pages.add(page.key, page, PAGE_BYTES + page.changes.estimatedBytes, baseOffset);
   }
 
   /**

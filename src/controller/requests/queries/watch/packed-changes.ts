@@ -3,7 +3,7 @@
  *
  * One broker failure can change tens of thousands of partitions, and the changes should stay cached
  * until the slowest watcher has them. As objects and JSON, a change would take about 1,000 bytes.
- * Here a partition takes about 40, and becomes JSON only when it is delivered. An index lets each
+ * Here a partition takes 35 to 140, and becomes JSON only when it is delivered. An index lets each
  * broker go straight to its own changes. The format exists only in memory, so it may change freely.
  */
 
@@ -119,26 +119,19 @@ export class ChangePacker {
 
 /** The changes of a page. Each is identified by its index, from 0 to `length - 1`. */
 export class PackedChanges {
+  /** The memory that the changes take. */
+  readonly estimatedBytes: number;
   readonly #content: Content;
   readonly #reader: ByteReader;
 
   constructor(content: Content) {
+    this.estimatedBytes = estimateBytes(content);
     this.#content = content;
     this.#reader = new ByteReader(content.bytes);
   }
 
   get length(): number {
     return this.#content.starts.length;
-  }
-
-  /** Estimates the memory that the changes take. */
-  estimateBytes(): number {
-    const { bytes, starts, common, texts } = this.#content;
-    const elements = starts.length + common.length + texts.length;
-    let sum = OBJECTS_BYTES + bytes.length + ELEMENT_BYTES * elements;
-    // A string takes one byte per character if it is ASCII, and never more than two.
-    for (const text of texts) sum += STRING_BYTES + Math.min(textSize(text), 2 * text.length);
-    return sum;
   }
 
   /** The indexes of the changes that may concern a broker, in ascending order. Null selects all. */
@@ -209,6 +202,14 @@ export class PackedChanges {
   #readText(): string {
     return this.#content.texts[this.#reader.uvarint()] as string;
   }
+}
+
+function estimateBytes({ bytes, starts, common, texts }: Content): number {
+  const elements = starts.length + common.length + texts.length;
+  let sum = OBJECTS_BYTES + bytes.length + ELEMENT_BYTES * elements;
+  // A string takes one byte per character if it is ASCII, and never more than two.
+  for (const text of texts) sum += STRING_BYTES + Math.min(textSize(text), 2 * text.length);
+  return sum;
 }
 
 function scopeOf(item: ImageItem): { readonly scope: number; readonly name: string } {

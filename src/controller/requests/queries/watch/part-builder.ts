@@ -16,13 +16,7 @@ import type { ImagePages } from "./image-pages.ts";
 import { AFTER_COMMIT, behindText, canCommit, type WatchPosition } from "./watch-position.ts";
 
 /** `advance` returns once it has computed pages of this total size, to give other reads a turn. */
-const MAX_EXAMINED_SIZE = MAX_PAGE_SIZE / 2;
-/**
- * A cached page counts towards that size with only these amounts. A watcher that is behind thus
- * covers many pages per read, and catches up with the watchers that compute them.
- */
-const CACHED_PAGE_SIZE = 256;
-const CACHED_CHANGE_SIZE = 16;
+const MAX_COMPUTED_SIZE = MAX_PAGE_SIZE / 2;
 /** One unit of the work budget applies a filter to this many changes, or unpacks this much JSON. */
 const CHANGES_PER_UNIT = 64;
 const UNPACKED_CHARACTERS_PER_UNIT = 1024;
@@ -128,18 +122,20 @@ export class PartBuilder {
   /** Returns false if the position cannot be read. */
   *#addPages(past: Past): Steps<boolean> {
     const { changes, budget } = this.#sources;
-    let examinedSize = 0;
+    let computedSize = 0;
+    let passedBytes = 0;
+    const isTurnOver = () =>
+      computedSize >= MAX_COMPUTED_SIZE || passedBytes >= changes.strideBytes;
     try {
-      while (this.isBehind(past) && !this.isFull && examinedSize < MAX_EXAMINED_SIZE) {
+      while (this.isBehind(past) && !this.isFull && !isTurnOver()) {
         const { imagePage, endOffset, batchIndex } = this.#position;
         if (imagePage !== null) yield* this.#addItems(past, imagePage);
         else {
           const cached = changes.cached(endOffset, batchIndex);
           const page = cached ?? (yield* changes.page(past, endOffset, batchIndex));
           this.#addChanges(page);
-          examinedSize += cached
-            ? CACHED_PAGE_SIZE + CACHED_CHANGE_SIZE * page.changes.length
-            : page.size;
+          if (cached === undefined) computedSize += page.size;
+          else passedBytes += page.changes.estimatedBytes;
         }
         if (this.#committedEndOffset === null) this.#commit();
         if (budget.isSpent) yield;
