@@ -81,7 +81,7 @@ export const MEMORY = {
   unsentResponseBytes: 12 * 1024 * 1024,
   /**
    * The caches of all controllers of an isolate on Cloudflare. Beyond it, the oldest caches are
-   * cleared.
+   * cleared or reduced.
    */
   cacheBytes: 10 * 1024 * 1024,
   /**

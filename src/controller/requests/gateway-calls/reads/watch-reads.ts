@@ -52,7 +52,7 @@ interface Read {
   readonly request: Request;
   readonly caller: Caller;
   /** Whether a broker reads its own metadata. */
-  readonly isOfBroker: boolean;
+  readonly isFromBroker: boolean;
   readonly arrivedMs: number;
   readonly reply: Send<WatchReply>;
 }
@@ -100,8 +100,8 @@ export class WatchReads {
       return;
     }
     const { brokerId, topics } = request.filter;
-    const isOfBroker = brokerId !== null && topics === null && isBroker(caller);
-    const read = { request, caller, isOfBroker, arrivedMs: nowMs, reply };
+    const isFromBroker = brokerId !== null && topics === null && isBroker(caller);
+    const read = { request, caller, isFromBroker, arrivedMs: nowMs, reply };
     // The gateway has refused an invalid position.
     const position = request.position === null ? null : parsePosition(request.position);
     // A new or a replaced leader may know less than the client.
@@ -158,7 +158,7 @@ export class WatchReads {
   }
 
   *#start(read: Read, position: WatchPosition | null): Steps<void> {
-    const { request, caller, isOfBroker, reply } = read;
+    const { request, caller, isFromBroker, reply } = read;
     const { readSource } = this.#parts;
     if (!readSource.isServing) return reply(readSource.redirection());
     const start = position && this.#checked(read, position);
@@ -171,7 +171,7 @@ export class WatchReads {
     yield* part.advance(committed);
     if (wasBehind || part.isBehind(committed.past) || this.#dueMs(read, part) <= committed.nowMs)
       return reply(this.#replyOf(read, part, committed));
-    const room = isOfBroker ? this.#roomOfBrokers : this.#shared.room;
+    const room = isFromBroker ? this.#roomOfBrokers : this.#shared.room;
     const leave = room.enter(caller.principal, request);
     if (leave === null) reply(NO_ROOM);
     else this.#keep({ ...read, part, leave });
@@ -258,7 +258,7 @@ export class WatchReads {
 }
 
 /** Brokers and their heartbeats do not wait behind the images of others with the same principal. */
-function queueOf({ caller, isOfBroker, request }: Read): string {
+function queueOf({ caller, isFromBroker, request }: Read): string {
   const role = request.isOfHeartbeat ? " heartbeat" : " broker";
-  return ownerOf(caller) + (isOfBroker ? role : "");
+  return ownerOf(caller) + (isFromBroker ? role : "");
 }
