@@ -1,6 +1,6 @@
 /**
- * The read by which a client watches the metadata: the next events after a position
- * (docs/internals/watches.md).
+ * The request and the reply with which a client watches the metadata. It sends a position, and
+ * receives the events after it (docs/internals/watches.md).
  */
 
 import * as v from "valibot";
@@ -8,11 +8,13 @@ import { type InputOf, int32, integer, shortText } from "../../limits/call-input
 import { SIZE } from "../../limits/limits.ts";
 import type { OffsetAndEpoch } from "./offset-and-epoch.ts";
 
-/** Each read of a watch checks the permissions on all of its topics. */
+/** The limit is low because every read checks the permissions on each watched topic. */
 export const MAX_WATCHED_TOPICS = 100;
 const WATCHED_TOPICS = v.nullable(v.pipe(v.array(shortText), v.maxLength(MAX_WATCHED_TOPICS)));
 
-/** Null matches all. */
+/**
+ * Restricts a watch to one broker's partitions, to some topics, or both. Null means no restriction.
+ */
 export const WATCH_FILTER = v.object({ brokerId: v.nullable(int32), topics: WATCHED_TOPICS });
 export type WatchFilter = v.InferOutput<typeof WATCH_FILTER>;
 
@@ -20,14 +22,17 @@ export const MAX_WATCH_WAIT_MS = 30_000;
 
 /** Where a read begins, and how long it waits for an event. */
 export const WATCH_START = {
-  /** The text of a `WatchPosition`; null for an image. */
+  /** A `WatchPosition` as text, or null to begin with an image. */
   position: v.nullable(v.pipe(v.string(), v.maxLength(SIZE.httpUrlBytes))),
   maxWaitMs: integer(0, MAX_WATCH_WAIT_MS),
 };
 export const WATCH_READ = { ...WATCH_START, filter: WATCH_FILTER };
 export type WatchRead = InputOf<typeof WATCH_READ>;
 
-/** Makes the events of a part both the elements of a JSON array, and lines. */
+/**
+ * With this separator, the gateway can use the events as a JSON array or split them into lines,
+ * without parsing them.
+ */
 export const EVENT_SEPARATOR = ",\n";
 
 export interface WatchPart {
@@ -42,8 +47,9 @@ export interface WatchReply extends WatchPart, OffsetAndEpoch {
 }
 
 /**
- * Whether more is known to follow a position. Only such a read can be large, and it never waits. So
- * a gateway can reserve memory before a large read, and needs none for the many that wait.
+ * Whether more events are known to follow a position. Only a read from such a position can have a
+ * large response, and it never waits for a change. The gateway therefore reserves memory for these
+ * reads, and not for the many that wait.
  */
 export function isBehind(position: string | null): boolean {
   return position === null || position.includes(".");

@@ -1,7 +1,10 @@
 /**
- * Executes the reads of watches. A read that finds no event waits here until a change concerns it.
- * The caller is authorized again after the events are read, so none from after a revocation reaches
- * it.
+ * Serves the reads with which clients watch the metadata, including those in brokers' heartbeats
+ * (docs/internals/watches.md).
+ *
+ * A `PartBuilder` collects the events after the client's position. If there are none, the read
+ * waits here until a commit concerns it or its time is up. The client is authorized again just
+ * before the response, so it never sees a change that followed the revocation of its access.
  */
 
 import type { Steps } from "../../../../base/steps.ts";
@@ -28,12 +31,12 @@ import type { LogReadParts, LogReads } from "./log-reads.ts";
 import { ownerOf, timingOut } from "./read-scheduling.ts";
 import { NO_ROOM, WaitingRoom } from "./waiting-room.ts";
 
-/** The name of the request in the log. */
+/** What log messages call this request. */
 const WATCH = "Watch";
 /**
- * Each broker hears of every other one, so a fleet that starts would wake n brokers n times. A read
- * with only such news therefore lasts this long for each broker of the fleet, which limits these
- * wakes to 50 per second.
+ * Every broker learns about every other broker, so starting n brokers would cause n * n responses.
+ * A read that has found only other brokers therefore lasts this long per broker in the cluster.
+ * That limits such responses to 50 per second in total.
  */
 const LINGER_MS_PER_BROKER = 20;
 /** The work of checking the two permissions on a watched topic. */
@@ -42,8 +45,8 @@ const UNITS_PER_TOPIC = 3;
 type Request = WatchRead & {
   readonly sender: RequestIdentity | null;
   /**
-   * The read of a heartbeat is always small, and the heartbeat has counted towards the request
-   * rate.
+   * Set if the read is part of a heartbeat. Its response is then always small, and it does not
+   * count towards the request rate, because the heartbeat already has.
    */
   readonly isOfHeartbeat?: true;
 };
@@ -79,7 +82,7 @@ export class WatchReads {
   readonly #shared: SharedReading;
   readonly #sources: WatchSources;
   readonly #roomOfBrokers = new WaitingRoom(WORK.waitingBrokerReads);
-  /** Without those that are queued for their next step. */
+  /** The waiting reads, except those that are in the scheduler's queue for their next step. */
   readonly #waiting: WaitingRead[] = [];
   /** The lowest position and the earliest deadline of the waiting reads. */
   #lowestEndOffset = Number.POSITIVE_INFINITY;
@@ -102,15 +105,18 @@ export class WatchReads {
     const { brokerId, topics } = request.filter;
     const isFromBroker = brokerId !== null && topics === null && isBroker(caller);
     const read = { request, caller, isFromBroker, arrivedMs: nowMs, reply };
-    // The gateway has refused an invalid position.
+    // The gateway has already checked that the position can be parsed.
     const position = request.position === null ? null : parsePosition(request.position);
-    // A new or a replaced leader may know less than the client.
+    // A new or a replaced leader may know less than the client. So before we begin an image, or
+    // judge a position beyond our log, a read barrier confirms that we are up to date.
     if (position === null || this.#isBeyondEnd(position))
       this.#scheduleAfterBarrier(read, position);
     else this.#schedule(read, position);
   }
 
-  /** To be called after each event. */
+  /**
+   * Wakes the waiting reads that have new commits to examine or are due. Call it after each event.
+   */
   settle(nowMs: number): void {
     const { metadata, scheduler, readSource } = this.#parts;
     const { isServing } = readSource;
@@ -178,8 +184,9 @@ export class WatchReads {
   }
 
   /**
-   * The position at which the read continues; null for an image. Reports a broker with a lost
-   * history as ahead.
+   * Returns the position at which the read continues, or null if it must begin with an image.
+   * Returns a refusal if the client has seen changes that the cluster has since lost, for example
+   * in a restore. For a broker, the `ObserverGuard` decides that, and reports the broker as ahead.
    */
   #checked({ request, caller }: Read, position: WatchPosition): WatchPosition | ApiRefusal | null {
     const { metadata, guard, scheduler } = this.#parts;
@@ -202,8 +209,9 @@ export class WatchReads {
     const { readSource } = this.#parts;
     if (!readSource.isServing) return this.#end(read, readSource.redirection());
     const committed = this.#committed();
-    // Under `quorate follow`, the position may have been beyond the log until now. The next read
-    // then gets the refusal.
+    // A read replica (`quorate follow`) lets a read wait at a position beyond its log, and can
+    // check that position only once the log reaches it. If the check fails, we end this read
+    // without advancing it, and the client's next read deals with the position.
     const isLost = log.positionRefusal(part.position) !== null;
     if (!isLost) yield* part.advance(committed);
     if (isLost || this.#dueMs(read, part) <= committed.nowMs)
@@ -248,7 +256,7 @@ export class WatchReads {
     check: "admit" | "authenticate" = "authenticate",
   ): Caller | ApiRefusal {
     const { authentication, scheduler, readSource, budget } = this.#parts;
-    // A former leader refuses every token.
+    // A former leader would refuse every token, so send the client to the new leader instead.
     if (!readSource.isServing) return new ApiRefusal(readSource.redirection());
     const caller = authentication[check](sender, { request: WATCH, nowMs: scheduler.nowMs });
     if (caller instanceof ApiRefusal) return caller;
@@ -257,7 +265,10 @@ export class WatchReads {
   }
 }
 
-/** Brokers and their heartbeats do not wait behind the images of others with the same principal. */
+/**
+ * Names the queue in which a read waits for its turn. Brokers and heartbeats have separate queues,
+ * so that they do not wait behind the images of other clients with the same principal.
+ */
 function queueOf({ caller, isFromBroker, request }: Read): string {
   const role = request.isOfHeartbeat ? " heartbeat" : " broker";
   return ownerOf(caller) + (isFromBroker ? role : "");

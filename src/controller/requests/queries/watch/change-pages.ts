@@ -73,7 +73,7 @@ export class ChangePages {
   readonly #pages = new PageCache<ChangePage>(CACHED_PAGES_BYTES);
   readonly #json = new PageCache<(string | undefined)[]>(CACHED_JSON_BYTES);
   readonly #topicBrokers: TopicBrokersCache = new BoundedCache(CACHED_BROKER_IDS);
-  /** The batches left over from the last read of the log. A watcher that is behind needs them next. */
+  /** Batches left over from the last read of the log. A lagging watcher needs them next. */
   #following: Batch[] = [];
 
   /**

@@ -1,6 +1,6 @@
 /**
- * The pages of images as JSON. Readers that start together get the image at the same offset, and so
- * share its pages.
+ * Caches the pages of the image as JSON, for new watchers and for `GET image`. Pages can be shared
+ * only at the same offset, so watchers that start at about the same time are given the same offset.
  */
 
 import { PageCache } from "../../../../base/page-cache.ts";
@@ -17,7 +17,8 @@ const CACHED_BYTES = 4 * 1024 * 1024;
 /** About the memory of an empty page. */
 const PAGE_OVERHEAD = 256;
 /**
- * For how long, and for how many further records, new readers get the offset of an earlier image.
+ * New watchers reuse the offset of an earlier image for this long, unless the log has grown by more
+ * than this many records.
  */
 const SHARED_MS = 5000;
 const SHARED_RECORDS = 500;
@@ -35,8 +36,8 @@ export class ImagePages {
   #shared: { readonly offset: number; readonly untilMs: number } | null = null;
 
   /**
-   * The offset for a new image: that of a recent large one if the log still has the changes since,
-   * or else the newest.
+   * Chooses the offset for a new image. That is the offset of a recently shared image if its state
+   * and all later changes are still retained, and otherwise the newest offset.
    */
   offsetFor(past: Past, nowMs: number): number {
     const shared = this.#shared;
@@ -46,13 +47,17 @@ export class ImagePages {
     return shared.offset < lowestOffset ? past.offset : Math.min(shared.offset, past.offset);
   }
 
-  /** Notes that a reader has begun an image which takes several reads. */
+  /** Offers the offset of an image to later watchers. Call it if the image takes several reads. */
   share(offset: number, nowMs: number): void {
     if (this.#shared?.offset !== offset || nowMs >= this.#shared.untilMs)
       this.#shared = { offset, untilMs: nowMs + SHARED_MS };
   }
 
-  /** Throws an UnreadableOffsetError if the state is not retained, and an InvalidPositionError. */
+  /**
+   * Returns a page of the image at `offset`. `after` is `FIRST_PAGE`, or the `next` of the previous
+   * page. Throws an UnreadableOffsetError if the state at that offset is no longer retained, and an
+   * InvalidPositionError if `after` is invalid.
+   */
   *page(
     past: Past,
     offset: number,

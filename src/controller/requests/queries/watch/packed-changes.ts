@@ -44,7 +44,7 @@ interface Content {
   readonly indexStart: number;
   /** The changes of features, brokers and broker configs, which every broker has to examine. */
   readonly common: readonly number[];
-  /** Names, UUIDs, and the JSON of items other than partitions. `bytes` refers to them by number. */
+  /** Names, UUIDs, and the JSON of all items but partitions. `bytes` refers to them by number. */
   readonly texts: readonly string[];
 }
 

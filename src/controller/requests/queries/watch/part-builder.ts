@@ -1,5 +1,8 @@
 /**
- * Collects the events of one read of a watch from the shared pages of the image and of the changes.
+ * Builds the response to one read of a watch, which we call a part. `WatchReads` creates a builder
+ * at the watcher's position and calls `advance`, again after each commit if the read waits. The
+ * builder goes through the shared pages of the image and the changes, and collects the events that
+ * the watcher's filter selects. `finish` returns them with the next position.
  */
 
 import { encodeUtf8 } from "../../../../base/byte-writer.ts";
@@ -43,13 +46,14 @@ export class PartBuilder {
   #freeCharacters: number;
   #position: WatchPosition;
   #needsImage: boolean;
-  /** The `endOffset` of the watcher's last COMMIT; null if it has events after that. */
+  /** The `endOffset` of the watcher's last COMMIT, or null if other events have followed it. */
   #committedEndOffset: number | null;
   /**
-   * What the events are about. The watcher of a broker can learn of other brokers a little later.
+   * What the events so far are about. News about other brokers is not urgent for a broker, so its
+   * read may keep waiting. All other events count as `own`.
    */
   news: "none" | "other-brokers" | "own" = "none";
-  /** Whether the last `advance` has passed a change of an access token or an ACL. */
+  /** Whether the last `advance` came across a change to an access token or an ACL. */
   hasSeenPermissionChange = false;
 
   /** Without a position, the part begins an image. It can exceed `maxCharacters` by one item. */
@@ -75,14 +79,15 @@ export class PartBuilder {
     return this.#freeCharacters <= 0;
   }
 
-  /** Whether `past` has something that this part lacks. */
+  /** Whether more of the image, or more committed batches, remain to be read. */
   isBehind(past: Past): boolean {
     const { endOffset, imagePage } = this.#position;
     return endOffset <= (imagePage === null ? past.offset : past.offset + 1);
   }
 
   /**
-   * Adds events, with limited work. Continues with an image if the position is no longer retained.
+   * Adds events until the part is full, the watcher is up to date, or its turn is over. Starts
+   * again with an image if the position is no longer retained.
    */
   *advance(committed: Committed): Steps<void> {
     this.hasSeenPermissionChange = false;
@@ -95,7 +100,8 @@ export class PartBuilder {
   }
 
   finish(past: Past): WatchPart {
-    // Batches without a selected change only advance the offset, for which one COMMIT suffices.
+    // If the filter selected nothing from the last batches, one COMMIT moves the watcher past them
+    // all.
     if (this.#committedEndOffset !== this.#position.endOffset) this.#commit();
     const events = encodeUtf8(this.#events.join(EVENT_SEPARATOR));
     this.#sources.budget.spend(WorkCost.STEP + (WorkCost.LOG_KILOBYTE * events.length) / 1024);

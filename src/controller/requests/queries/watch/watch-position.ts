@@ -1,7 +1,9 @@
 /**
- * Where a watcher continues. A position has everything that the next read needs, so any controller
- * can serve it. As text it is the id of an event, and while more is to be read, a dot and the
- * remaining fields in base64url.
+ * A position says where a watcher continues. It contains everything that the next read needs, so it
+ * stays valid after a failover.
+ *
+ * For a watcher that is up to date, the text of a position is just an event ID (`event-id.ts`).
+ * Otherwise the ID is followed by a dot and the remaining fields in base64url.
  */
 
 import { decodeBase64Url, encodeBase64Url } from "../../../../base/base64.ts";
@@ -9,15 +11,21 @@ import { MalformedError } from "../../../../base/malformed-error.ts";
 import { eventId, type LogPosition, positionOfId } from "../../../call-data/event-id.ts";
 import { InvalidPositionError, PositionReader, positionText } from "../page-position.ts";
 
-/** `endOffset` is the end of the image, or of the last batch that the watcher has completely. */
+/**
+ * `endOffset` is the end (exclusive) of the last batch that the watcher has received in full, or
+ * that its image includes.
+ */
 export interface WatchPosition extends LogPosition {
   /** The position of the current page of the image; null when the image is complete. */
   readonly imagePage: string | null;
   /** Where the current page begins in the batch at `endOffset`. */
   readonly batchIndex: number;
-  /** The items or changes of the current page that the watcher has passed. */
+  /** How many items or changes of the current page the watcher has received or skipped. */
   readonly passed: number;
-  /** No COMMIT is sent before this end, because the image is older than the request for it. */
+  /**
+   * A shared image can be older than the request for it. The watcher gets no COMMIT until it has
+   * caught up to this end offset.
+   */
   readonly minCommitEndOffset: number;
   /** Whether a metadata transaction (KIP-868) is open. */
   readonly isInTransaction: boolean;
@@ -32,21 +40,21 @@ export const AFTER_COMMIT = {
   isInTransaction: false,
 } as const;
 
-/** Whether the watcher's events up to this position make up a whole state. */
+/** Whether the events up to this position give a consistent copy, so that a COMMIT may follow. */
 export function canCommit(position: WatchPosition): boolean {
   const { imagePage, batchIndex, passed, isInTransaction } = position;
   const isBetweenBatches = imagePage === null && batchIndex === 0 && passed === 0;
   return isBetweenBatches && !isInTransaction && position.endOffset >= position.minCommitEndOffset;
 }
 
-/** The text of a position at which more can be read without waiting. `isBehind` is true for it. */
+/** Encodes a position from which the watcher should read on at once. See `isBehind`. */
 export function behindText(position: WatchPosition): string {
   const { imagePage, batchIndex, passed, minCommitEndOffset, isInTransaction } = position;
   const fields = [imagePage ?? "", batchIndex, passed, minCommitEndOffset, Number(isInTransaction)];
   return `${eventId(position)}.${encodeBase64Url(positionText(fields))}`;
 }
 
-/** Returns null for a text that is no position. */
+/** Returns null if the text is not a valid position. */
 export function parsePosition(text: string): WatchPosition | null {
   const [id = "", rest] = text.split(".", 2);
   const inLog = positionOfId(id);
