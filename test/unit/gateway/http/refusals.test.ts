@@ -99,7 +99,7 @@ test.each([
   ["/topics?page_size=1&page_size=2", 'Duplicate query parameter "page_size".'],
   [
     "/topics?size=1",
-    'Query parameter "size" is unknown. Allowed: prefix, page_size, page_token, min_offset, at_offset, include_replication_factors.',
+    'Query parameter "size" is unknown. Allowed: prefix, page_size, page_token, min_offset, at_offset, include_authorized_operations, include_replication_factors.',
   ],
   ["/quorum?x=1", 'Query parameter "x" is unknown. None is allowed here.'],
   [
