@@ -9,7 +9,8 @@ interface Pending {
 
 export class VirtualTimers implements Timers {
   #nowMs: number;
-  readonly #pending = new Set<Pending>();
+  /** In the order in which they fire. */
+  readonly #pending: Pending[] = [];
   readonly #onAdvance: (elapsedMs: number) => void;
 
   constructor(nowMs = 0, onAdvance: (elapsedMs: number) => void = () => {}) {
@@ -22,21 +23,24 @@ export class VirtualTimers implements Timers {
   }
 
   get pendingCount(): number {
-    return this.#pending.size;
+    return this.#pending.length;
   }
 
   after(delayMs: number, run: () => void): () => void {
     const pending = { dueMs: this.#nowMs + delayMs, run };
-    this.#pending.add(pending);
+    const previous = this.#pending.findLastIndex(({ dueMs }) => dueMs <= pending.dueMs);
+    this.#pending.splice(previous + 1, 0, pending);
     // Promises that do not depend on timers have settled when an immediate runs.
     setImmediate(() => this.#fireFirst());
-    return () => this.#pending.delete(pending);
+    return () => {
+      const index = this.#pending.indexOf(pending);
+      if (index >= 0) this.#pending.splice(index, 1);
+    };
   }
 
   #fireFirst(): void {
-    const [first] = [...this.#pending].sort((a, b) => a.dueMs - b.dueMs);
+    const first = this.#pending.shift();
     if (first === undefined) return;
-    this.#pending.delete(first);
     const elapsedMs = Math.max(first.dueMs - this.#nowMs, 0);
     this.#nowMs += elapsedMs;
     this.#onAdvance(elapsedMs);
