@@ -41,6 +41,8 @@ export const QUICK_TESTS = [
   "test/unit/client/replicas.test.ts",
   // Request bodies, which must mean what they say.
   "test/unit/gateway/routing/request-bodies.test.ts",
+  // How the gateway handles secrets.
+  "test/unit/gateway/auth/secrets.test.ts",
   // The search for the leader, with imitated controllers.
   "test/unit/gateway/quorum/leader-client.test.ts",
   // Some seeds, and the source text that the planted bugs quote.

@@ -10,11 +10,12 @@ export class CachedState {
   readonly log = new ApplyingLog(new MemoryLog(), new MemoryVersionedStore());
   #view: LogView | null = null;
 
-  /** Appends one batch. */
+  /** Appends one batch, and throws if it cannot be applied. */
   apply(...appended: readonly NewRecord[]): this {
     const records = appended.map((one) => ({ key: null, value: encodeRecord(one) }));
     const header = { baseOffset: this.log.endOffset, leaderEpoch: 1, timestampMs: 0 };
     this.log.append(readBatch(encodeBatch({ ...header, control: false, records }))!);
+    this.log.applyAll();
     return this;
   }
 

@@ -14,7 +14,8 @@ import { uuid } from "../cluster-state.ts";
 import { record } from "../records.ts";
 import { acl, type Creation } from "./acls.ts";
 
-const SETTINGS = { superUsers: new Set<string>(), allowEveryoneIfNoAclFound: false };
+/** With this setting, ACLs that are overlooked open a resource to everyone. */
+const SETTINGS = { superUsers: new Set<string>(), allowEveryoneIfNoAclFound: true };
 const READ = {
   operation: AclOperation.READ,
   resourceType: ResourceType.TOPIC,
@@ -46,7 +47,9 @@ const RESOURCES = [
   { resourceName: "ord", resourcePatternType: PatternType.PREFIXED },
 ];
 
-test.each(RESOURCES.flatMap((resource) => [1, 20].map((count) => [resource, count] as const)))(
+const CASES = RESOURCES.flatMap((resource) => [1, 20].map((count) => [resource, count] as const));
+
+test.each(CASES)(
   "a new or deleted ACL takes effect at once on %j, beside %i other ACLs",
   (resource, count) => {
     const state = new CachedState().apply(...crowd(count, resource));
@@ -56,5 +59,46 @@ test.each(RESOURCES.flatMap((resource) => [1, 20].map((count) => [resource, coun
     expect(canRead(state.apply(denial).view())).toBe(false);
     expect(canRead(state.apply(removed(2)).view())).toBe(true);
     expect(canRead(state.apply(removed(1)).view())).toBe(false);
+  },
+);
+
+test.each(CASES)(
+  "a cached permission on %j, beside %i ACLs, serves no other request",
+  (resource, count) => {
+    const group = { resourceType: ResourceType.GROUP };
+    const view = new CachedState()
+      .apply(...crowd(count, resource), ...crowd(count, { ...resource, ...group }, 40))
+      .apply(created(1, { ...resource, host: "10.0.0.0/24" }))
+      .view();
+    expect(canRead(view)).toBe(true);
+    expect(canRead(view, {}, { principal: "User:bob" })).toBe(false);
+    expect(canRead(view, {}, { host: "10.0.1.1" })).toBe(false);
+    expect(canRead(view, { operation: AclOperation.WRITE })).toBe(false);
+    expect(canRead(view, group)).toBe(false);
+  },
+);
+
+test("a cached permission on a name serves neither another name nor the same prefix", () => {
+  const view = new CachedState()
+    .apply(created(1), ...crowd(20), ...crowd(20, { resourceName: "other" }, 40))
+    .apply(...crowd(20, { resourcePatternType: PatternType.PREFIXED }, 70))
+    .view();
+  const allowed = ["orders", "other", "orders2"].filter((resourceName) =>
+    canRead(view, { resourceName }),
+  );
+  expect(allowed).toEqual(["orders"]);
+});
+
+test.each(CASES)(
+  "each kind of DENY on %j, beside %i ACLs, overrides an ALLOW",
+  (resource, count) => {
+    const state = new CachedState().apply(created(1), ...crowd(count, resource));
+    for (const principal of ["User:alice", "User:*"]) {
+      for (const host of ["10.0.0.1", "10.0.0.0/24", "*"]) {
+        state.apply(created(2, { ...resource, principal, host, permissionType: Permission.DENY }));
+        expect(canRead(state.view()), `${principal} at ${host}`).toBe(false);
+        expect(canRead(state.apply(removed(2)).view())).toBe(true);
+      }
+    }
   },
 );

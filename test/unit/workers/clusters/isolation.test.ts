@@ -2,8 +2,14 @@
 
 import { expect, test } from "vitest";
 import { clusterEnv } from "../../../../workers/bindings/cluster-env.ts";
+import { deployedIds, localController } from "../../../../workers/bindings/controller-stub.ts";
+import { controllerProperties, type Env } from "../../../../workers/bindings/env.ts";
+import { hostFaultsOf } from "../../../../workers/bindings/host-faults.ts";
+import { learnVoters } from "../../../../workers/bindings/voter-view.ts";
+import { listOf } from "../../../../workers/controller/parking/added-controllers.ts";
 import { accessOf } from "../../../../workers/gateway/auth/access.ts";
 import { firstTokenSecret } from "../../../../workers/gateway/auth/bootstrap.ts";
+import { controllerHostOf } from "../../../../workers/gateway/transport/controller-host.ts";
 import { registered } from "./records.ts";
 
 /** The third cluster has taken over the name of the first after a purge. */
@@ -15,4 +21,57 @@ test("the first access token depends on both the cluster and the bootstrap token
     return RECORDS.map((record) => firstTokenSecret(accessOf(clusterEnv(deployment, record))));
   });
   expect(new Set(secrets).size).toBe(6);
+});
+
+const SECRET_KEY = "delegation.token.secret.key";
+
+test.each([
+  { DELEGATION_TOKEN_SECRET_KEY: "secret" },
+  { CONTROLLER_PROPERTIES: { [SECRET_KEY]: "secret" } },
+])("only the default cluster gets the delegation token secret of %j", (deployment) => {
+  const secretOf = (name: string) =>
+    controllerProperties(clusterEnv(deployment, registered(name)))[SECRET_KEY];
+  expect(["default", "a", "default2"].map(secretOf)).toEqual(["secret", "", ""]);
+});
+
+test("a cluster's properties override those of the deployment, and reach no other cluster", () => {
+  const shared = { "super.users": "User:owner", "num.partitions": "2" };
+  const deployment = { CONTROLLER_PROPERTIES: { ...shared } };
+  const properties = { "super.users": "User:tenant" };
+  const own = clusterEnv(deployment, { ...registered("a"), properties });
+  expect(controllerProperties(own)).toMatchObject({ ...shared, ...properties });
+  expect(controllerProperties(clusterEnv(deployment, registered("b")))).toMatchObject(shared);
+});
+
+/** In these bindings, the stub of a Durable Object is just its name. */
+const NAMING = { CONTROLLER: { getByName: (name: string) => name } } as unknown as Env;
+
+test("each cluster has its own Durable Objects and its own folder for backups", () => {
+  const places = RECORDS.map((record) => {
+    const env = clusterEnv(NAMING, record);
+    return [localController(env, 1), listOf(env), controllerHostOf(env)?.backupFolder];
+  });
+  expect(places).toEqual([
+    ["key_a/controller-1", "key_a/added-controllers", "a@key_a"],
+    ["key_b/controller-1", "key_b/added-controllers", "b@key_b"],
+    ["later/controller-1", "later/added-controllers", "a@later"],
+  ]);
+});
+
+test("a name without a cluster reaches no Durable Object", () => {
+  expect(() => localController(clusterEnv(NAMING, null), 1)).toThrow("no cluster");
+});
+
+test("the voters of one cluster are not taken for those of another", () => {
+  const envs = RECORDS.map((record) => clusterEnv(NAMING, record));
+  const endpoints = [{ id: 7, host: "localhost", port: 9093 }];
+  learnVoters({ endpoints, logEnd: { epoch: 1, endOffset: 5 } }, envs[0]!);
+  expect(envs.map((env) => deployedIds(env).join())).toEqual(["7", "1,2,3", "1,2,3"]);
+});
+
+test("damage at one controller causes no repair at another, in any cluster", () => {
+  const damage = { part: "snapshot", detail: "a flipped bit" } as const;
+  hostFaultsOf(1, "key_a").onDamage(damage);
+  const all = [hostFaultsOf(1, "key_b"), hostFaultsOf(2, "key_a"), hostFaultsOf(1, "key_a")];
+  expect(all.map((faults) => faults.takeDamage())).toEqual([undefined, undefined, damage]);
 });

@@ -1,12 +1,12 @@
 /** How an isolate of the gateway finds a cluster by its name. */
 
 import { expect, test } from "vitest";
-import type { ClusterRecord } from "../../../workers/bindings/cluster-record.ts";
-import type { Env } from "../../../workers/bindings/env.ts";
-import { wait } from "../../../workers/bindings/timers.ts";
-import { ClusterResolver } from "../../../workers/gateway/registry/cluster-resolver.ts";
-import { decideChange } from "../../../workers/gateway/registry/decide-change.ts";
-import { VirtualTimers } from "../gateway/http/virtual-timers.ts";
+import type { ClusterRecord } from "../../../../workers/bindings/cluster-record.ts";
+import { clusterKeyOf, type Env } from "../../../../workers/bindings/env.ts";
+import { wait } from "../../../../workers/bindings/timers.ts";
+import { ClusterResolver } from "../../../../workers/gateway/registry/cluster-resolver.ts";
+import { VirtualTimers } from "../../gateway/http/virtual-timers.ts";
+import { registered } from "./records.ts";
 
 function isolate() {
   const timers = new VirtualTimers();
@@ -32,13 +32,9 @@ function isolate() {
   return {
     timers,
     registry,
-    create(name: string): void {
-      const scope = { env, name, nowMs: 0, newKey: name };
-      records.set(
-        name,
-        decideChange(null, { kind: "register", settings: {} }, scope) as ClusterRecord,
-      );
-    },
+    records,
+    resolver,
+    create: (name: string) => void records.set(name, registered(name)),
     /** The name in the record that was found; null for none, and the status of an error. */
     resolve: (name: string) =>
       resolver.resolve(name).then(
@@ -95,4 +91,36 @@ test("while the registry is down, invented names do not hide a cluster of its co
   const [before, real, after] = [flood(), resolve("a"), flood()];
   expect(await real).toBe("a");
   expect(new Set(await Promise.all([...before, ...after]))).toEqual(new Set([503]));
+});
+
+test.each(["deleted", "purged"])("a %s cluster leaves the cache within a minute", async (state) => {
+  const { create, resolve, records, timers } = isolate();
+  create("a");
+  await resolve("a");
+  if (state === "deleted") records.set("a", { ...registered("a"), state, version: 1 });
+  else records.delete("a");
+  await wait(timers, 30_000);
+  expect(await resolve("a")).toBe("a");
+  await wait(timers, 30_000);
+  expect([await resolve("a"), await resolve("a")]).toEqual([null, null]);
+});
+
+test("a name is looked up again if its cluster is reported gone, or the caller insists", async () => {
+  const { create, resolver, records } = isolate();
+  create("a");
+  (await resolver.resolve("a")).CLUSTER!.isStale = true;
+  records.set("a", { ...registered("a"), key: "second", version: 1 });
+  expect(clusterKeyOf(await resolver.resolve("a"))).toBe("second");
+  records.set("a", { ...registered("a"), key: "third", version: 2 });
+  expect(clusterKeyOf(await resolver.resolve("a", true))).toBe("third");
+});
+
+test("the cache takes a newer record of a cluster, and ignores a late one", async () => {
+  const { resolver } = isolate();
+  const newest = { ...registered("a"), version: 4, properties: { "super.users": "User:new" } };
+  resolver.learn(registered("a"));
+  resolver.learn(newest);
+  resolver.learn({ ...registered("a"), version: 3, state: "deleted" });
+  resolver.learn({ ...registered("a"), version: 2, key: "earlier" });
+  expect((await resolver.resolve("a")).CLUSTER?.record).toEqual(newest);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { ClusterRecord, RegistryChange } from "../../../workers/bindings/cluster-record.ts";
-import type { Env } from "../../../workers/bindings/env.ts";
-import { decideChange } from "../../../workers/gateway/registry/decide-change.ts";
+import type { ClusterRecord, RegistryChange } from "../../../../workers/bindings/cluster-record.ts";
+import type { Env } from "../../../../workers/bindings/env.ts";
+import { decideChange } from "../../../../workers/gateway/registry/decide-change.ts";
 
 test("a cluster can have three controllers that are not voters yet", () => {
   const scope = { env: {} as Env, name: "default", nowMs: 0, newKey: "" };

@@ -1,0 +1,46 @@
+/** What a controller's Durable Object does with the records that the registry sends it. */
+
+import { expect, test } from "vitest";
+import type { ClusterRecord } from "../../../../workers/bindings/cluster-record.ts";
+import { objectEnv, storeRecord } from "../../../../workers/controller/object-record.ts";
+import { ObjectState } from "../object-state.ts";
+import { registered } from "./records.ts";
+
+const RECORD = { ...registered("a"), version: 5 };
+
+async function runningController() {
+  const { ctx, calls } = new ObjectState(`${RECORD.key}/controller-1`);
+  expect(objectEnv(ctx, {})).toBeNull();
+  await storeRecord(ctx, RECORD, false);
+  calls.length = 0;
+  const send = (changes: Partial<ClusterRecord>) =>
+    storeRecord(ctx, { ...RECORD, version: 6, ...changes }, true);
+  return { calls, send, canRun: () => objectEnv(ctx, {}) !== null };
+}
+
+test.each([
+  [{ dueMs: 9000 }, ["put"], true],
+  [{ properties: { "super.users": "User:new" } }, ["put", "sync", "abort"], true],
+  [{ state: "deleted" }, ["put", "sync", "abort"], false],
+  [{ state: "purged" }, ["deleteAll", "sync", "abort"], false],
+] as const)("a running controller handles %j with %j", async (changes, expected, runs) => {
+  const { calls, send, canRun } = await runningController();
+  await send(changes);
+  expect([calls, canRun()]).toEqual([expected, runs]);
+});
+
+test("a late record neither revives a deleted cluster nor stops an undeleted one", async () => {
+  const { send, canRun } = await runningController();
+  await send({ state: "deleted", version: 7 });
+  await send({ state: "active", version: 6 });
+  expect(canRun()).toBe(false);
+  await send({ state: "active", version: 8 });
+  await send({ state: "deleted", version: 7 });
+  expect(canRun()).toBe(true);
+});
+
+test("the purge of another cluster with the same name removes nothing", async () => {
+  const { calls, send } = await runningController();
+  await expect(send({ key: "other", state: "purged" })).rejects.toThrow("another cluster");
+  expect(calls).toEqual([]);
+});

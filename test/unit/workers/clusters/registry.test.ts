@@ -1,0 +1,195 @@
+/**
+ * The registry and its routes, with imitated Durable Objects and a clock that the test sets.
+ * test/process/clusters runs them in workerd, where a test cannot wait for a week.
+ */
+
+import { registerHooks } from "node:module";
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { ClusterRecord } from "../../../../workers/bindings/cluster-record.ts";
+import type { Env } from "../../../../workers/bindings/env.ts";
+import { createFetchHandler } from "../../../../workers/gateway/entry/serve.ts";
+import { muteLog, ObjectState } from "../object-state.ts";
+
+const PLATFORM = new URL("../../../sim/http/platform/cloudflare-workers.ts", import.meta.url).href;
+const hooks = registerHooks({
+  resolve: (name, context, next) => next(name === "cloudflare:workers" ? PLATFORM : name, context),
+});
+const { RegistryObject } = await import("../../../../workers/gateway/registry/registry-object.ts");
+hooks.deregister();
+
+const BOOTSTRAP_TOKEN = "a-bootstrap-token-that-nobody-guesses";
+const HOUR_MS = 3_600_000;
+const WEEK_MS = 7 * 24 * HOUR_MS;
+const RETRY_MS = 10_000;
+const A = "/registry/clusters/a";
+const gateway = createFetchHandler(() => null, { hasRegistry: true });
+
+/** A deployment with the clusters "a", which has these settings, and "b". */
+async function deploy(settings = {}) {
+  muteLog();
+  vi.useFakeTimers({ toFake: ["Date"] });
+  onTestFinished(() => void vi.useRealTimers());
+  /** The last state that each object has received, by the object's name. */
+  const received = new Map<string, string>();
+  const outage = { suffix: "none" };
+  const controller = (name: string) => ({
+    api: async () => ({ kind: "not-formatted" }),
+    async configure({ state }: ClusterRecord) {
+      if (name.endsWith(outage.suffix)) throw new Error("the object is down");
+      received.set(name, state);
+    },
+  });
+  const env = {
+    BOOTSTRAP_TOKEN,
+    CONTROLLER_IDS: "1,2,3",
+    CONTROLLER: { getByName: controller },
+    REGISTRY: { getByName: (name: string): object => (name === "registry" ? registry : copy) },
+  } as unknown as Env;
+  const object = new ObjectState("registry");
+  const registry = new RegistryObject(object.ctx, env);
+  const copy = new RegistryObject(new ObjectState("registry-copy").ctx, env);
+  async function send(method: string, path: string, body?: object, token = BOOTSTRAP_TOKEN) {
+    const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
+    const init = { method, headers, body: JSON.stringify(body) };
+    const request = new Request(`https://quorate.test${path}`, init);
+    const response = await gateway(request, env, {} as ExecutionContext);
+    await response.text();
+    return response.status;
+  }
+  async function advance(ms: number) {
+    vi.setSystemTime(Date.now() + ms);
+    if (object.alarmMs === null || object.alarmMs > Date.now()) return;
+    object.alarmMs = null;
+    await registry.alarm();
+  }
+  expect(await send("PUT", A, settings)).toBe(200);
+  await send("PUT", "/registry/clusters/b", {});
+  const first = (await registry.find("a"))!;
+  const stateAt = (name: string) => received.get(`${first.key}/${name}`);
+  /** The state of "a" in the registry, followed by any other state that its controllers have. */
+  async function state(): Promise<string> {
+    expect(await registry.find("b")).toMatchObject({ state: "active" });
+    const own = (await registry.find("a"))?.state ?? "absent";
+    return [...new Set([own, ...[1, 2, 3].map((id) => stateAt(`controller-${id}`))])].join(", ");
+  }
+  return { registry, copy, first, outage, send, advance, state, stateAt };
+}
+
+test("a deleted cluster stops at once, and is purged after exactly seven days", async () => {
+  const { send, advance, state } = await deploy();
+  await advance(HOUR_MS);
+  await send("DELETE", A);
+  expect(await state()).toBe("deleted");
+  await advance(WEEK_MS - 1);
+  expect(await state()).toBe("deleted");
+  await advance(1);
+  expect(await state()).toBe("absent, purged");
+});
+
+test.each(["created", "updated"])(
+  "a cluster that was %s with a lifetime expires on time, and then gets the whole grace period",
+  async (how) => {
+    const lifetime = { expires_in_seconds: 3600 };
+    const { send, advance, state } = await deploy(how === "created" ? lifetime : {});
+    await send(
+      "PATCH",
+      A,
+      how === "created" ? { properties: { "num.partitions": "2" } } : lifetime,
+    );
+    const states = [];
+    for (const ms of [HOUR_MS - 1, 1, WEEK_MS - 1, 1]) states.push(await advance(ms).then(state));
+    expect(states).toEqual(["active", "deleted", "deleted", "absent, purged"]);
+  },
+);
+
+test("a cluster stays if its expiry is removed, or if it is undeleted", async () => {
+  const { send, advance, state } = await deploy({ expires_in_seconds: 3600 });
+  await send("PATCH", A, { expires_in_seconds: null });
+  expect(await advance(2 * WEEK_MS).then(state)).toBe("active");
+  await send("DELETE", A);
+  await send("POST", `${A}/undelete`);
+  expect(await advance(2 * WEEK_MS).then(state)).toBe("active");
+});
+
+test("a deletion that misses a controller is retried, and the retries do not purge", async () => {
+  const { send, advance, state, outage } = await deploy();
+  outage.suffix = "controller-3";
+  expect(await send("DELETE", A)).toBe(503);
+  expect(await advance(RETRY_MS).then(state)).toBe("deleted, active");
+  outage.suffix = "none";
+  expect(await advance(RETRY_MS).then(state)).toBe("deleted");
+});
+
+test.each([null, 3600])(
+  "retrying an update to the lifetime %s deletes nothing",
+  async (seconds) => {
+    const { send, advance, state, outage } = await deploy();
+    outage.suffix = "controller-3";
+    expect(await send("PATCH", A, { expires_in_seconds: seconds })).toBe(503);
+    expect(await advance(RETRY_MS).then(state)).toBe("active");
+  },
+);
+
+test("a name stays taken until the purge has reached every controller, also an added one", async () => {
+  const { registry, first, send, advance, stateAt, outage } = await deploy();
+  await registry.change("a", { kind: "add-controller", key: first.key, id: 4, region: undefined });
+  outage.suffix = "controller-4";
+  expect([await send("DELETE", `${A}?purge=true`), await send("PUT", A, {})]).toEqual([503, 409]);
+  expect(stateAt("added-controllers")).toBeUndefined();
+  outage.suffix = "none";
+  await advance(RETRY_MS);
+  expect(["controller-4", "added-controllers"].map(stateAt)).toEqual(["purged", "purged"]);
+  expect(await send("PUT", A, {})).toBe(200);
+});
+
+test("a cluster that reuses a name has new objects, and a late purge spares it", async () => {
+  const { registry, first, send, advance, state } = await deploy();
+  const purge = () => send("DELETE", `${A}?purge=true&created_timestamp_ms=${first.createdMs}`);
+  await purge();
+  await advance(1);
+  await send("PUT", A, {});
+  expect([await purge(), await state()]).toEqual([409, "active, purged"]);
+  expect((await registry.find("a"))?.version).toBeGreaterThan(first.version);
+});
+
+test("the end of an earlier delivery does not cancel the retries of a newer change", async () => {
+  const { registry, copy, advance, state, outage } = await deploy();
+  const [started, slow] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  vi.spyOn(copy, "copy").mockImplementationOnce(() => {
+    started.resolve();
+    return slow.promise;
+  });
+  const update = registry.change("a", { kind: "update", settings: { expiresInMs: WEEK_MS } });
+  await started.promise;
+  outage.suffix = "controller-3";
+  const deletion = registry.change("a", { kind: "delete", purges: false });
+  slow.resolve();
+  expect([await update, await deletion]).toMatchObject([{ state: "active" }, { status: 503 }]);
+  outage.suffix = "none";
+  expect(await advance(RETRY_MS).then(state)).toBe("deleted");
+});
+
+test("the registry's copy drops a deleted cluster, even if it was down at that time", async () => {
+  const { copy, send, advance } = await deploy();
+  vi.spyOn(copy, "copy").mockRejectedValueOnce(new Error("the object is down"));
+  expect(await send("DELETE", A)).toBe(200);
+  await advance(RETRY_MS);
+  expect(await copy.lookUp("a", -1)).toMatchObject({ record: null, names: ["b"] });
+});
+
+test.each([
+  ["GET", "/registry/clusters", undefined],
+  ["GET", A, undefined],
+  ["PUT", "/registry/clusters/c", {}],
+  ["PATCH", A, { expires_in_seconds: 1 }],
+  ["DELETE", A, undefined],
+  ["POST", `${A}/undelete`, undefined],
+  ["POST", "/kafka/v3/clusters", { name: "c" }],
+  ["POST", "/clusters/c/kafka/v3/clusters", { first_port: 9093 }],
+  ["PUT", "/clusters/c/kafka/v3/restores/r/parts/0", { end_offset: 1, epoch: 1, data: "" }],
+])("%s %s with an access token is refused, and changes nothing", async (method, path, body) => {
+  const { registry, send } = await deploy();
+  const before = await registry.list("", 10);
+  expect(await send(method, path, body, `kr_${"i".repeat(12)}_${"A".repeat(43)}`)).toBe(401);
+  expect(await registry.list("", 10)).toEqual(before);
+});
