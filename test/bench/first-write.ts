@@ -3,10 +3,10 @@
  * topic is created.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { REPLICATION_FACTOR } from "../harness/side/cluster.ts";
 import type { Member } from "../harness/side/kafka-side.ts";
-import { waitMs } from "../harness/wait.ts";
 
 /** Apache's controllers need minutes to load two million partitions. */
 const GIVE_UP_MS = 900_000;
@@ -66,7 +66,7 @@ async function askUntilCreated(
       client?.close();
       client = null;
     }
-    await waitMs(PAUSE_MS);
+    await sleep(PAUSE_MS);
   }
   return Number.POSITIVE_INFINITY;
 }
@@ -95,7 +95,7 @@ async function putUntilTaken(
     const signal = AbortSignal.any([end, AbortSignal.timeout(timeoutMs)]);
     const response = await fetch(url, { method: "POST", body, signal }).catch(() => null);
     if (response?.status === 200) return performance.now() - startMs;
-    await waitMs(5);
+    await sleep(5);
   }
   return Number.POSITIVE_INFINITY;
 }

@@ -1,7 +1,8 @@
 /** Waits until all voters have caught up with the leader. */
 
+import { waitUntil } from "../harness/kafka/deadline.ts";
 import { connectActive, type KafkaSide } from "../harness/side/kafka-side.ts";
-import { waitMs, withTimeout } from "../harness/wait.ts";
+import { withTimeout } from "../harness/wait.ts";
 
 /** Apache's controllers need minutes to load two million partitions. */
 const GIVE_UP_MS = 900_000;
@@ -10,11 +11,9 @@ const ASK_TIMEOUT_MS = 5000;
 const MAX_LAG = 50n;
 
 export async function untilLevel(side: KafkaSide): Promise<void> {
-  for (const endMs = performance.now() + GIVE_UP_MS; performance.now() < endMs; ) {
-    if (await withTimeout(ASK_TIMEOUT_MS, isLevel(side), false)) return;
-    await waitMs(50);
-  }
-  throw new Error(`The controllers of ${side.name} do not catch up`);
+  await waitUntil(`the controllers of ${side.name} have caught up`, GIVE_UP_MS, () =>
+    withTimeout(ASK_TIMEOUT_MS, isLevel(side), false),
+  );
 }
 
 async function isLevel(side: KafkaSide): Promise<boolean> {

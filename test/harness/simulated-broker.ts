@@ -3,11 +3,11 @@
  * have replicas.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { BROKER_FEATURES } from "../../host/local/demo/broker-features.ts";
 import type { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import type { RequestInit } from "../../src/protocol/apis.ts";
-import { waitMs } from "./wait.ts";
 
 const HEARTBEAT_INTERVAL_MS = 500;
 /** The newest one that the controllers of all releases serve. */
@@ -105,7 +105,7 @@ export class SimulatedBroker {
   }
 
   async #withRetries<T>(attempt: () => Promise<T>): Promise<T> {
-    for (const endMs = Date.now() + this.#timeoutMs; ; await waitMs(this.#retryMs)) {
+    for (const endMs = Date.now() + this.#timeoutMs; ; await sleep(this.#retryMs)) {
       try {
         return await attempt();
       } catch (error) {
@@ -193,7 +193,7 @@ export class SimulatedBroker {
         this.#client?.close();
         this.#client = null;
       }
-      await waitMs(this.#intervalMs);
+      await sleep(this.#intervalMs);
     }
     this.#client?.close();
   }

@@ -1,10 +1,4 @@
-/** Waits for fixed times. */
-
-export function waitMs(ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, ms);
-  });
-}
+/** Limits how long a test waits for a promise. */
 
 /** The result of a promise, or `otherwise` when it fails or takes longer than `ms`. */
 export async function withTimeout<T>(ms: number, question: Promise<T>, otherwise: T): Promise<T> {

@@ -3,10 +3,10 @@
  * 15 s. `QUORATE_OUTAGE_SECONDS=15,60,300` adds longer ones.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { StockCluster } from "../harness/stock/stock-cluster.ts";
-import { waitMs } from "../harness/wait.ts";
 
 const OUTAGE_SECONDS = (process.env.QUORATE_OUTAGE_SECONDS ?? "15").split(",").map(Number);
 const SESSION_TIMEOUT_MS = 9000;
@@ -70,10 +70,10 @@ test.each(OUTAGES)(
   "no broker is fenced and no leader changes when all links are down for %i s and return %i s apart, with the old connections %s",
   async (seconds, apartSeconds, oldConnections) => {
     for (const { link } of cluster.brokers) link.cut();
-    await waitMs(1000 * seconds);
+    await sleep(1000 * seconds);
     expect(Math.min(...(await heartbeatAgesMs()))).toBeGreaterThan(SESSION_TIMEOUT_MS);
     for (const [index, { link }] of cluster.brokers.entries()) {
-      if (index > 0) await waitMs(1000 * apartSeconds);
+      if (index > 0) await sleep(1000 * apartSeconds);
       link.restore(oldConnections);
     }
     // The first heartbeat can be one that the link has held, on a connection that the broker has

@@ -3,8 +3,8 @@
  * not notice that.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { type TestContext, test } from "vitest";
-import { waitMs } from "../harness/wait.ts";
 import { type HostedCluster, platformOf, untilAsleep } from "./hosted-cluster.ts";
 import { sleepingCluster } from "./sleeping-cluster.ts";
 
@@ -19,7 +19,7 @@ test.concurrent("a broker that ends the sleep after a lost link does not get the
   cluster.first.isSilent = cluster.second.isSilent = true;
   // The link of one broker returns before the next alarm, and that of the other after the end of
   // its session.
-  await waitMs(7000);
+  await sleep(7000);
   cluster.first.isSilent = false;
   await context.expect.poll(() => cluster.events("brokers-silent")).not.toEqual([]);
   cluster.second.isSilent = false;

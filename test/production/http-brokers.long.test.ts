@@ -1,10 +1,10 @@
 /** `BrokerSession` and the watch within the limits of the hosted platform. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { type TestContext, test } from "vitest";
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { startIdleSession } from "../harness/idle-session.ts";
 import { FREE_PER_DAY, monthlyCost } from "../harness/production/prices.ts";
-import { waitMs } from "../harness/wait.ts";
 import { platformOf } from "./hosted-cluster.ts";
 
 /** The window in which the idle cluster is metered. */
@@ -28,7 +28,7 @@ test.concurrent("three sessions and one controller stay within each daily limit 
   const sessions = await Promise.all([101, 102, 103].map((id) => start(id)));
   await expect.poll(() => sessions.map((one) => one.usesSocket)).toEqual([true, true, true]);
   await platform.takeUsage();
-  await waitMs(IDLE_MS);
+  await sleep(IDLE_MS);
   const cost = monthlyCost(await platform.takeUsage(), 1);
   await annotate(`In 30 days: ${JSON.stringify(cost)}`);
   for (const [unit, limit] of Object.entries(FREE_PER_DAY))

@@ -1,7 +1,7 @@
 /** The Worker while the platform hangs or pauses. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { test } from "vitest";
-import { waitMs } from "../harness/wait.ts";
 import { hostedCluster } from "./hosted-cluster.ts";
 
 test("two controllers keep serving after many handshakes with a third one that hangs", async (context) => {
@@ -13,7 +13,7 @@ test("two controllers keep serving after many handshakes with a third one that h
   await cluster.setConditions({ hungId });
   await cluster.abortObject(hungId);
   // The leader gives up more than six handshakes in this time.
-  await waitMs(30_000);
+  await sleep(30_000);
   await cluster.abortObject(healthyId);
   await expect.poll(leaderId).toBeOneOf([first, healthyId]);
 });
@@ -31,7 +31,7 @@ test("reads that wait for memory are not ended as hung when their isolate pauses
     }
   });
   for (; pauses < 12; pauses++) {
-    await waitMs(1200);
+    await sleep(1200);
     await suspend(1000);
   }
   await Promise.all(readers);

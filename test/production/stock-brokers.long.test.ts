@@ -1,11 +1,11 @@
 /** Three stock brokers, each behind its own bridge and an internet link. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { type TestContext, test } from "vitest";
 import { startPlatform } from "../harness/production/platform.ts";
 import { monthlyCost } from "../harness/production/prices.ts";
 import { quorumIn } from "../harness/stock/deployed-quorum.ts";
 import { StockCluster } from "../harness/stock/stock-cluster.ts";
-import { waitMs } from "../harness/wait.ts";
 import { untilAsleep } from "./hosted-cluster.ts";
 
 const TIMEOUT_MS = 1_800_000;
@@ -40,7 +40,7 @@ test.for([3, 1])(
     }
     if (controllerCount === 1) await untilAsleep(context, platform);
     await platform.takeUsage();
-    await waitMs(IDLE_MS);
+    await sleep(IDLE_MS);
     const usage = await platform.takeUsage();
     const cost = monthlyCost(usage, controllerCount);
     await annotate(`Idle: ${JSON.stringify(usage)}. In 30 days: ${JSON.stringify(cost)}`);
@@ -65,10 +65,10 @@ test("a sleeping controller holds brokers whose links are cut together, and fenc
   // Shorter and longer than the sleep between two alarms.
   for (const outageMs of [7500, 25_000]) {
     for (const { link } of cluster.brokers) link.cut();
-    await waitMs(outageMs);
+    await sleep(outageMs);
     for (const { link } of cluster.brokers) {
       link.restore();
-      await waitMs(2000);
+      await sleep(2000);
     }
     await untilAsleep(context, platform);
   }

@@ -1,12 +1,12 @@
 /** A deployment with a registry under Miniflare. It ends with the test. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { onTestFinished } from "vitest";
 import { builtWorker } from "#worker";
 import { type CreateClusterRequest, QuorateClient } from "../../client/quorate-client.ts";
 import { newSecret } from "../../host/storage/secrets/secret-sources.ts";
 import { smallIds, WORKER_OPTIONS } from "../harness/deployment/miniflare-options.ts";
-import { waitMs } from "../harness/wait.ts";
 import { testFolder } from "./command.ts";
 
 export const DEPLOYMENT_TOKEN = newSecret();
@@ -52,7 +52,7 @@ export async function deploy({ folder = testFolder(), script, vars }: Options = 
     lines.filter((line) => line.event === event && line.cluster === cluster).length;
   /** Counts only the controllers that have parked since the start of Miniflare. */
   const untilParked = async (cluster: string, count = 3): Promise<void> => {
-    while (countOf("parked", cluster) - countOf("woken", cluster) < count) await waitMs(20);
+    while (countOf("parked", cluster) - countOf("woken", cluster) < count) await sleep(20);
   };
   return { url, folder, owner, miniflare, lines, create, countOf, untilParked, close };
 }

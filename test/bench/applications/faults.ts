@@ -1,7 +1,7 @@
 /** The faults whose effect on applications `applications` measures. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { StockCluster } from "../../harness/stock/stock-cluster.ts";
-import { waitMs } from "../../harness/wait.ts";
 import type { FaultName } from "./results.ts";
 
 /**
@@ -33,25 +33,25 @@ export const FAULTS: Readonly<Record<FaultName, Fault>> = {
   },
   async lostLinks(cluster) {
     for (const { link } of cluster.brokers) link.cut();
-    await waitMs(15_000);
+    await sleep(15_000);
     for (const { link } of cluster.brokers) link.restore();
-    await waitMs(AFTERMATH_MS);
+    await sleep(AFTERMATH_MS);
     await cluster.untilInSync();
     return [];
   },
   async none() {
-    await waitMs(NEW_CONTROLLER_MS);
+    await sleep(NEW_CONTROLLER_MS);
     return [];
   },
   async controller(cluster) {
     await (await cluster.activeController()).kill();
     await cluster.activeController();
-    await waitMs(NEW_CONTROLLER_MS);
+    await sleep(NEW_CONTROLLER_MS);
     return [];
   },
   async crash(cluster) {
     await cluster.broker(12).kill();
-    await waitMs(AFTERMATH_MS);
+    await sleep(AFTERMATH_MS);
     return [12];
   },
   async rollingRestart(cluster) {
@@ -66,14 +66,14 @@ export const FAULTS: Readonly<Record<FaultName, Fault>> = {
   async controllerAndBroker(cluster) {
     const active = await cluster.activeController();
     await Promise.all([active.kill(), cluster.broker(11).kill()]);
-    await waitMs(AFTERMATH_MS);
+    await sleep(AFTERMATH_MS);
     return [11];
   },
 };
 
 async function freeze(cluster: StockCluster, brokerId: number, durationMs: number): Promise<void> {
   cluster.broker(brokerId).suspend();
-  await waitMs(durationMs);
+  await sleep(durationMs);
   cluster.broker(brokerId).resume();
-  await waitMs(AFTERMATH_MS);
+  await sleep(AFTERMATH_MS);
 }

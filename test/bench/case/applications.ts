@@ -1,9 +1,9 @@
 /** How long a default producer and a default consumer of stock brokers wait during faults. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { SHORT_SESSION, type SideName, WITH_BRIDGES } from "../../harness/sample.ts";
 import { StockCluster, type StockClusterOptions } from "../../harness/stock/stock-cluster.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { FAULTS } from "../applications/faults.ts";
 import {
   FAILED_SENDS,
@@ -92,7 +92,7 @@ async function measure(
   for (const fault of Object.keys(FAULTS) as FaultName[]) {
     if (plan.faults?.includes(fault) === false) continue;
     await cluster.recover();
-    await waitMs(SETTLE_MS);
+    await sleep(SETTLE_MS);
     // Shortly after another fault Quorate fences no broker early, neither rightly nor wrongly.
     if (cluster.quorum.name === "quorate") await cluster.untilMonitored();
     add(FAILED_SENDS, (await traffic.takeWaits()).failedSends.length);

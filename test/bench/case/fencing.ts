@@ -3,9 +3,9 @@
  * change.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Cluster } from "../../harness/side/cluster.ts";
 import { describeQuorum, duringOneLeadership } from "../../harness/side/kafka-side.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { sizeName } from "../plan.ts";
 import type { Case } from "./case.ts";
 
@@ -67,7 +67,7 @@ async function unfenceAndFence(
     while ((await highWatermark()) < endOffset) {
       if (performance.now() - startMs > TIMEOUT_MS)
         throw new Error(`offset ${endOffset} is not committed`);
-      await waitMs(1);
+      await sleep(1);
     }
     // Each batch of a long fencing has a record with its cause, so the offset can be reached before
     // the last one.

@@ -5,7 +5,7 @@
 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { waitMs } from "../../harness/wait.ts";
+import { setTimeout as sleep } from "node:timers/promises";
 import { createMachines, type Machines } from "../network/machines.ts";
 import { type Quorum, settle, startQuorateQuorum } from "../network/quorums.ts";
 import { networkMetric, ROUND_TRIPS_MS } from "../network/results.ts";
@@ -47,7 +47,7 @@ async function countElections(minutes: number): Promise<number[]> {
     }
     const epochs = () => Promise.all(quorums.map(async (quorum) => (await settle(quorum)).epoch));
     const first = await epochs();
-    await waitMs(minutes * 60_000);
+    await sleep(minutes * 60_000);
     return (await epochs()).map((epoch, index) => epoch - first[index]!);
   } finally {
     await Promise.all(created.map(({ network }) => network.close()));

@@ -1,11 +1,11 @@
 /** Memory of the active controller when it is idle, and at each cluster size. */
 
 import { execFile } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { Inspector } from "../../harness/inspector.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
 import { activeMember, type Member } from "../../harness/side/kafka-side.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { untilLevel } from "../level.ts";
 import { sizeName } from "../plan.ts";
 import { treePssMb, treeRssMb } from "../processes.ts";
@@ -61,7 +61,7 @@ export const memory: Case = {
   ],
   apart: (withCluster, { samples, round, plan }) =>
     withCluster(async (cluster) => {
-      if (!plan.smoke) await waitMs(IDLE_MS);
+      if (!plan.smoke) await sleep(IDLE_MS);
       const side = cluster.side.name;
       const { pid } = await cluster.active();
       if (pid === null) throw new Error("The active controller does not run");

@@ -3,10 +3,10 @@
  * for KRaft.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Cluster } from "../../harness/side/cluster.ts";
 import { describeQuorum } from "../../harness/side/kafka-side.ts";
 import { PartitionImage } from "../../harness/side/partition-image.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { msUntilInSync, msUntilReleased } from "../failures/stopped-broker.ts";
 import { untilLevel } from "../level.ts";
 import { type Plan, sizeName } from "../plan.ts";
@@ -157,7 +157,7 @@ async function msAfterCrash(cluster: Cluster, image: PartitionImage, warn: Warn)
       const endOffset = image.endOffset + changes;
       while ((await highWatermark()) < endOffset) {
         if (performance.now() - startMs > TIMEOUT_MS) throw new Error("The broker is not fenced");
-        await waitMs(10);
+        await sleep(10);
       }
       elapsedMs = performance.now() - startMs;
     }

@@ -3,12 +3,12 @@
  * measures it after they have parked.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { freePorts } from "../../../host/ports.ts";
 import { deploy } from "../../harness/deployment/deployment.ts";
 import { Inspector } from "../../harness/inspector.ts";
 import { median, quantile } from "../../harness/sample.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { treeRssMb } from "../processes.ts";
 import { openFiles, workerdPid } from "./workerd-usage.ts";
 
@@ -92,7 +92,7 @@ async function printMemory(moment: string): Promise<void> {
   const databases = () =>
     openFiles(pid).filter((path) => /ControllerObject\/\w{64}\.sqlite$/.test(path));
   const endMs = performance.now() + EVICTION_TIMEOUT_MS;
-  while (databases().length > 0 && performance.now() < endMs) await waitMs(POLL_MS);
+  while (databases().length > 0 && performance.now() < endMs) await sleep(POLL_MS);
   const heapMb = ((await heapBytes()) / 1e6).toFixed(1);
   const files = `${openFiles(pid).length} open files, ${databases().length} objects loaded`;
   console.log(

@@ -3,11 +3,11 @@
  * monthly price on Cloudflare.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { freePorts } from "../../../host/ports.ts";
 import { type Platform, startPlatform } from "../../harness/production/platform.ts";
 import { monthlyCost } from "../../harness/production/prices.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { startBrokers } from "./brokers.ts";
 import { startHttpBrokers } from "./http-brokers.ts";
 
@@ -92,7 +92,7 @@ async function measure(name: string, { brokers, properties, probeMs }: Case): Pr
     const stopBrokers = brokers && (await brokers(deployment, token));
     const parks = brokers === undefined && properties === undefined;
     if (parks) await deployment.untilParked();
-    await waitMs(SETTLE_MS);
+    await sleep(SETTLE_MS);
     await deployment.takeUsage();
     await runWindow(deployment, token, probeMs);
     const usage = await deployment.takeUsage();
@@ -125,10 +125,10 @@ async function runWindow(deployment: Platform, token: string, probeMs?: number):
     probeMs !== undefined && dueMs < endMs - 1;
     dueMs += probeMs
   ) {
-    await waitMs(dueMs - performance.now());
+    await sleep(dueMs - performance.now());
     await Promise.all([gateway.isReady(), gateway.metrics()]);
   }
-  await waitMs(endMs - performance.now());
+  await sleep(endMs - performance.now());
 }
 
 async function firstRequest(deployment: Platform, token: string): Promise<string> {

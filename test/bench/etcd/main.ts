@@ -5,9 +5,9 @@
  */
 
 import type { Readable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { median } from "../../harness/sample.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { HttpLoad } from "../http/load.ts";
 import { startServers } from "../http/quorate-servers.ts";
 import { startEtcd } from "../side/etcd-side.ts";
@@ -58,7 +58,7 @@ async function watchDelayMs(target: Target, count: number): Promise<number> {
     while (watches.length < count) watches.push(await target.watch());
     const delaysMs: number[] = [];
     while (delaysMs.length < Number(values.changes)) {
-      await waitMs(CHANGE_INTERVAL_MS + count * PAUSE_PER_WATCHER_MS);
+      await sleep(CHANGE_INTERVAL_MS + count * PAUSE_PER_WATCHER_MS);
       const { text, ...change } = target.change(String(++lastValue));
       const received = watches.map((watch) => untilContains(watch, text));
       const startMs = performance.now();

@@ -1,12 +1,13 @@
 /** The controlled shutdown of a simulated broker, and its return. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { errorName } from "../../../src/base/error-code.ts";
 import type { RequestInit } from "../../../src/protocol/apis.ts";
 import { NO_LEADER, type PartitionAt } from "../../../src/state/model/metadata-view.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
 import type { PartitionImage } from "../../harness/side/partition-image.ts";
-import { waitMs, withTimeout } from "../../harness/wait.ts";
+import { withTimeout } from "../../harness/wait.ts";
 
 const RETRY_MS = 100;
 /** The time after which a broker repeats a heartbeat (broker.session.timeout.ms / 2). */
@@ -29,7 +30,7 @@ export async function msUntilReleased(
   const startMs = performance.now();
   let client: KafkaClient | null = null;
   try {
-    for (; performance.now() - startMs < timeoutMs; await waitMs(RETRY_MS)) {
+    for (; performance.now() - startMs < timeoutMs; await sleep(RETRY_MS)) {
       client ??= await cluster.connect();
       const answered = client.call("brokerHeartbeat", request);
       const answer = await withTimeout<Awaited<typeof answered> | null>(
@@ -77,7 +78,7 @@ export async function msUntilInSync(
     const elapsedMs = performance.now() - startMs;
     if (refused === undefined) return elapsedMs;
     if (elapsedMs > timeoutMs) throw new Error(`AlterPartition: ${refused}`);
-    await waitMs(RETRY_MS);
+    await sleep(RETRY_MS);
     await image.catchUp();
     const searchStartMs = performance.now();
     requests = isrRequests(cluster, image, brokerId, maxPartitions);

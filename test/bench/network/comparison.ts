@@ -3,8 +3,8 @@
  * then gets the load.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { median } from "../../harness/sample.ts";
-import { waitMs } from "../../harness/wait.ts";
 import type { LoadResult } from "../load/job.ts";
 import { Load } from "../load/load.ts";
 import { treeRssMb } from "../processes.ts";
@@ -141,7 +141,7 @@ export class Comparison {
     const leaders = new Map<System, number>();
     const ready = await this.#each(all, "before a loss", STEP_TIMEOUT_MS, async (system) => {
       await system.prepareLoss();
-      await waitMs(this.#plan.idleMs + Math.random() * FETCH_WAIT_MS);
+      await sleep(this.#plan.idleMs + Math.random() * FETCH_WAIT_MS);
       leaders.set(system, await system.settledLeader());
     });
     const metrics: LossMetric[] = ["direct", "impatient broker"];
@@ -187,7 +187,7 @@ export class Comparison {
     }
     this.#add(system, "memory", treeRssMb(system.pidOf(await system.settledLeader())));
     // Its followers and its garbage collector are still at work.
-    await waitMs(this.#plan.loadMs / 3);
+    await sleep(this.#plan.loadMs / 3);
   }
 
   async #setRoundTrip(roundTripMs: number): Promise<void> {

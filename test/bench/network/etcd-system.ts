@@ -1,8 +1,8 @@
 /** Three etcd members with TLS and their default settings. */
 
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Host } from "../../harness/network/host.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { msUntilFirstPut } from "../first-write.ts";
 import { spawnLogged } from "../processes.ts";
 import { etcdProgram, statusOf } from "../side/etcd-side.ts";
@@ -58,7 +58,7 @@ async function settledLeader(ports: readonly number[]): Promise<number> {
     );
     const leader = statuses.findIndex((one) => one?.leader && one.leader === one.header.member_id);
     if (isLevel && leader !== -1) return leader;
-    await waitMs(250);
+    await sleep(250);
   }
   throw new Error("The members of etcd do not catch up");
 }

@@ -4,6 +4,7 @@
 
 import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { identityOf } from "../../../host/storage/data/running-processes.ts";
 import { MAIN } from "../../harness/command.ts";
@@ -13,7 +14,7 @@ import { waitUntil } from "../../harness/kafka/deadline.ts";
 import type { KafkaSide, Member } from "../../harness/side/kafka-side.ts";
 import { describeQuorum, leaderOf } from "../../harness/side/kafka-side.ts";
 import { RELEASE } from "../../harness/side/quorate-side.ts";
-import { waitMs, withTimeout } from "../../harness/wait.ts";
+import { withTimeout } from "../../harness/wait.ts";
 import { processTree, spawnLogged } from "../processes.ts";
 import { JVM_FLAGS, SMALL_HEAP_MB } from "../side/apache-side.ts";
 import { localPort, type Machines } from "./machines.ts";
@@ -126,7 +127,7 @@ export async function settle(quorum: Quorum): Promise<{ leader: number; epoch: n
       const isLevel = state.currentVoters.every(({ logEndOffset }) => logEndOffset >= goal!);
       if (isLevel) return { leader: quorum.members.indexOf(member), epoch };
     }
-    await waitMs(250);
+    await sleep(250);
   }
   throw new Error(`The controllers of ${quorum.name} do not catch up`);
 }

@@ -5,6 +5,7 @@
  */
 
 import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { Worker } from "node:worker_threads";
 import type { PlanGoal } from "../../../client/quorate-client.ts";
@@ -14,7 +15,6 @@ import { Cluster } from "../../harness/side/cluster.ts";
 import { leaderOf } from "../../harness/side/kafka-side.ts";
 import { PartitionImage } from "../../harness/side/partition-image.ts";
 import { startQuorate } from "../../harness/side/quorate-side.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { untilLevel } from "../level.ts";
 import type { ProbeTarget } from "../scenarios/probe-thread.ts";
 
@@ -81,7 +81,7 @@ async function createCluster(): Promise<void> {
 
 async function measurePlan(goal: PlanGoal): Promise<void> {
   // A large plan waits for a moment in case the previous one is still being read.
-  await waitMs(1000);
+  await sleep(1000);
   const startMs = performance.now();
   const { value: plan } = await operations.plan(goal).first();
   const durationMs = Math.round(performance.now() - startMs);
@@ -100,7 +100,7 @@ async function execute(durationMs: number): Promise<void> {
   const startMs = performance.now();
   await operations.start({ goal: "rebalance" });
   let firstCopyMs: number | undefined;
-  for (; performance.now() - startMs < durationMs; await waitMs(POLL_MS)) {
+  for (; performance.now() - startMs < durationMs; await sleep(POLL_MS)) {
     if ((await finishCopies()) > 0) firstCopyMs ??= Math.round(performance.now() - startMs);
   }
   const { value } = await operations.current();
@@ -141,7 +141,7 @@ async function measureMemory(): Promise<void> {
   const planned = operations.plan({ goal: "rebalance" }).first();
   let peakBytes = 0;
   do peakBytes = Math.max(peakBytes, await inspector.usedHeapBytes());
-  while ((await Promise.race([planned, waitMs(HEAP_SAMPLE_MS)])) === undefined);
+  while ((await Promise.race([planned, sleep(HEAP_SAMPLE_MS)])) === undefined);
   inspector.close();
   console.log(
     `peak of the live heap and buffers, with a second plan during the execution: ${Math.round(peakBytes / 1e6)} MB (limit 128)`,

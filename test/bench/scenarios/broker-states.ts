@@ -1,6 +1,6 @@
 /** Brokers stop, fail and return. */
 
-import { waitMs } from "../../harness/wait.ts";
+import { setTimeout as sleep } from "node:timers/promises";
 import { msUntilInSync, msUntilReleased } from "../failures/stopped-broker.ts";
 import { accept, BROKERS, type LargeQuorum, type QuorumState, until } from "./large-quorum.ts";
 
@@ -62,7 +62,7 @@ export const BROKER_STATES: Readonly<Record<string, QuorumState>> = {
       await allFail(quorum);
       await (await quorum.cluster.active()).kill();
     },
-    happens: () => waitMs(PERIODIC_TASKS_MS),
+    happens: () => sleep(PERIODIC_TASKS_MS),
   },
   "all brokers return": {
     prepare: allFail,
@@ -82,11 +82,11 @@ export const BROKER_STATES: Readonly<Record<string, QuorumState>> = {
   },
   "all brokers are dead for 5 minutes": {
     prepare: allFail,
-    happens: () => waitMs(PERIODIC_TASKS_MS),
+    happens: () => sleep(PERIODIC_TASKS_MS),
   },
   "one of three brokers is dead for 5 minutes": {
     prepare: (quorum) => quorum.fail([FIRST]),
-    happens: () => waitMs(PERIODIC_TASKS_MS),
+    happens: () => sleep(PERIODIC_TASKS_MS),
   },
   "a log directory fails": { happens: loseDirectory },
   "a broker asks to be fenced": {

@@ -3,8 +3,10 @@
  * to wait for its end.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { errorName } from "../../../src/base/error-code.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
+import { waitUntil } from "../../harness/kafka/deadline.ts";
 import { Cluster } from "../../harness/side/cluster.ts";
 import { describeQuorum, type Member } from "../../harness/side/kafka-side.ts";
 import { PartitionImage } from "../../harness/side/partition-image.ts";
@@ -13,7 +15,6 @@ import {
   type QuorateSideOptions,
   startQuorate,
 } from "../../harness/side/quorate-side.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { untilLevel } from "../level.ts";
 
 export const BROKERS = [101, 102, 103] as const;
@@ -114,7 +115,7 @@ export class LargeQuorum {
   async untilQuiet(): Promise<void> {
     await until("the log stops growing", async () => {
       const before = await this.endOffset();
-      await waitMs(QUIET_MS);
+      await sleep(QUIET_MS);
       return (await this.endOffset()) === before;
     });
     if (this.side.members.every(({ pid }) => pid !== null)) await untilLevel(this.side);
@@ -130,9 +131,7 @@ export class LargeQuorum {
 
 /** Polls a condition. Throws if it does not hold within two minutes. */
 export async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
-  for (const endMs = performance.now() + GIVE_UP_MS; !(await holds()); await waitMs(POLL_MS)) {
-    if (performance.now() > endMs) throw new Error(`Timed out waiting until: ${what}`);
-  }
+  await waitUntil(what, GIVE_UP_MS, holds, POLL_MS);
 }
 
 /** How to bring a quorum into a state that causes much work. */

@@ -7,9 +7,11 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_pr
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { freePorts } from "../../../host/ports.ts";
+import { waitUntil } from "../../harness/kafka/deadline.ts";
 import { cacheFolder } from "../../harness/kafka/releases.ts";
-import { waitMs, withTimeout } from "../../harness/wait.ts";
+import { withTimeout } from "../../harness/wait.ts";
 
 export interface EtcdSide {
   /** The client port of the leader. */
@@ -127,7 +129,7 @@ async function leaderOf(members: readonly EtcdMember[]): Promise<EtcdMember> {
       const status = await statusOf(member);
       if (status?.leader !== undefined && status.leader === status.header.member_id) return member;
     }
-    await waitMs(20);
+    await sleep(20);
   }
   throw new Error("Cannot find the leader of etcd");
 }
@@ -135,12 +137,11 @@ async function leaderOf(members: readonly EtcdMember[]): Promise<EtcdMember> {
 /** A member that still has to catch up would not be available at the next kill. */
 async function untilCaughtUp(late: EtcdMember, members: readonly EtcdMember[]): Promise<void> {
   const goal = Number((await statusOf(await leaderOf(members)))?.raftIndex ?? 0);
-  for (const deadlineMs = performance.now() + READY_TIMEOUT_MS; performance.now() < deadlineMs; ) {
+  const hasCaughtUp = async () => {
     const status = await statusOf(late);
-    if (status?.leader !== undefined && Number(status.raftIndex) >= goal) return;
-    await waitMs(20);
-  }
-  throw new Error(`etcd's member ${late.name} does not catch up`);
+    return status?.leader !== undefined && Number(status.raftIndex) >= goal;
+  };
+  await waitUntil(`${late.name} of etcd has caught up`, READY_TIMEOUT_MS, hasCaughtUp, 20);
 }
 
 function argumentsOf(

@@ -5,6 +5,7 @@
  */
 
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { QuorateClient } from "../../../client/quorate-client.ts";
@@ -16,7 +17,6 @@ import { currentCommit } from "../../harness/current-commit.ts";
 import { ABORT_PATH } from "../../harness/deployment/usage.ts";
 import { cleanUpOnExit } from "../../harness/exit-cleanup.ts";
 import { median } from "../../harness/sample.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { BARE_WORKER } from "../http/bare-servers.ts";
 import type { HttpJob } from "../http/job.ts";
 import { HttpLoad } from "../http/load.ts";
@@ -125,7 +125,7 @@ async function measureFailoverMs(started: Started): Promise<number> {
   const client = clientOf(started);
   await joinBrokers(client);
   return medianOf(ROUNDS * FAILOVERS_PER_ROUND, async () => {
-    await waitMs(FAILOVER_INTERVAL_MS);
+    await sleep(FAILOVER_INTERVAL_MS);
     const { value: before } = await client.quorum.get();
     const startMs = performance.now();
     await fetch(new URL(`${ABORT_PATH}?id=${before.leader_id}`, started.clusterUrl));

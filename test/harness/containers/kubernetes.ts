@@ -7,8 +7,8 @@
 import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { CommandLine } from "../network/namespace.ts";
-import { waitMs } from "../wait.ts";
 import { IMAGE_ARCHIVE, PAUSE_ARCHIVE, PAUSE_IMAGE } from "./images.ts";
 import { CNI_PLUGINS, requirePrograms } from "./programs.ts";
 import { Sandbox } from "./sandbox.ts";
@@ -203,7 +203,7 @@ async function startNode(sandbox: Sandbox): Promise<void> {
 async function untilSuccess(sandbox: Sandbox, command: CommandLine): Promise<void> {
   for (let attempt = 1; attempt < MAX_ATTEMPTS; attempt++) {
     if ((await sandbox.run(command).catch(() => null)) !== null) return;
-    await waitMs(2000);
+    await sleep(2000);
   }
   await sandbox.run(command);
 }

@@ -6,12 +6,12 @@
 import { once } from "node:events";
 import { get } from "node:http";
 import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
 import { bundleWorker } from "../../../tools/build/worker.ts";
-import { waitMs } from "../wait.ts";
 import { smallIds, WORKER_OPTIONS } from "./miniflare-options.ts";
 import { ABORT_PATH, USAGE_PATH, type Usage } from "./usage.ts";
 
@@ -86,7 +86,7 @@ export function accessTo(
      */
     parkedCount: () => parkedIds.size,
     async untilParked(count = controllerCount): Promise<void> {
-      while (parkedIds.size < count) await waitMs(POLL_MS);
+      while (parkedIds.size < count) await sleep(POLL_MS);
     },
   };
 }

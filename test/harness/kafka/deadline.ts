@@ -1,5 +1,7 @@
 /** Waits for conditions with a timeout and a clear error message. */
 
+import { setTimeout as sleep } from "node:timers/promises";
+
 /** Polls `check` until it returns a truthy value and returns that; throws after the timeout. */
 export async function waitUntil<T>(
   what: string,
@@ -14,6 +16,6 @@ export async function waitUntil<T>(
     if (performance.now() >= deadline) {
       throw new Error(`Cannot reach "${what}": timeout after ${timeoutMs} ms.`);
     }
-    await new Promise((resolve) => setTimeout(resolve, intervalMs));
+    await sleep(intervalMs);
   }
 }

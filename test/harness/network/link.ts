@@ -5,8 +5,8 @@
 
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { LOOPBACK } from "../../../host/ports.ts";
-import { waitMs } from "../wait.ts";
 
 /** The handshakes of TCP and of TLS 1.3. */
 const HANDSHAKE_ROUND_TRIPS = 2;
@@ -67,7 +67,7 @@ export class Link {
     const addresses = this.#servers.map((server) => server.address() as AddressInfo);
     for (const server of this.#servers) server.close();
     for (const connection of this.#connections) connection.end();
-    await waitMs(downMs);
+    await sleep(downMs);
     for (const [index, { address, port }] of addresses.entries())
       await once(this.#servers[index]!.listen(port, address), "listening");
   }

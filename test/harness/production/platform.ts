@@ -9,6 +9,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
 import { build } from "esbuild";
 import { experimental_readRawConfig as readConfig } from "wrangler";
 import { builtWorker } from "#worker";
@@ -17,7 +18,6 @@ import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
 import { accessTo, DeploymentLog, type DeploymentOptions } from "../deployment/deployment.ts";
 import { smallIds } from "../deployment/miniflare-options.ts";
 import { waitUntil } from "../kafka/deadline.ts";
-import { waitMs } from "../wait.ts";
 import type { Conditions, Control, ObjectUsage, PlatformUsage } from "./conditions.ts";
 import { startEdge } from "./edge.ts";
 import { hostedWorkerd } from "./install-workerd.ts";
@@ -95,7 +95,7 @@ export async function startPlatform(options: PlatformOptions = {}) {
     /** Pauses the process with all isolates. */
     async suspend(durationMs: number): Promise<void> {
       child.kill("SIGSTOP");
-      await waitMs(durationMs);
+      await sleep(durationMs);
       child.kill("SIGCONT");
     },
     async close(): Promise<void> {

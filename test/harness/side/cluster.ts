@@ -1,9 +1,9 @@
 /** A side with simulated brokers, and the changes that the cases make. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
 import { type BrokerOptions, SimulatedBroker } from "../simulated-broker.ts";
-import { waitMs } from "../wait.ts";
 import { activeMember, connectActive, type KafkaSide, type Member } from "./kafka-side.ts";
 
 export const REPLICATION_FACTOR = 3;
@@ -176,7 +176,7 @@ export class Cluster {
     done: readonly number[],
     ask: (client: KafkaClient) => Promise<readonly TopicAnswer[]>,
   ): Promise<void> {
-    for (const endMs = performance.now() + TIMEOUT_MS; ; await waitMs(RETRY_MS)) {
+    for (const endMs = performance.now() + TIMEOUT_MS; ; await sleep(RETRY_MS)) {
       this.#client ??= await this.connect();
       const refused = (await ask(this.#client)).find(({ errorCode }) => !done.includes(errorCode));
       if (refused === undefined) return;

@@ -1,9 +1,10 @@
 /** A quorum that is measured over the Kafka protocol: three processes of Quorate or Apache. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import type { ErrorName } from "../../../src/base/error-code.ts";
 import type { KafkaSideName } from "../sample.ts";
-import { waitMs, withTimeout } from "../wait.ts";
+import { withTimeout } from "../wait.ts";
 
 /** A controller process. */
 export interface Member {
@@ -73,7 +74,7 @@ export async function leaderOf<M extends Address>(
     const newest = Math.max(...epochs.map((epoch) => epoch ?? NO_EPOCH));
     const member = running[epochs.indexOf(newest)];
     if (member !== undefined) return { member, epoch: newest };
-    await waitMs(10);
+    await sleep(10);
   }
   throw new Error(`Cannot find the active controller of ${side.name}`);
 }
@@ -99,7 +100,7 @@ export async function duringOneLeadership<T>(
       const isRefused = (error as Error).message.includes(NOT_CONTROLLER);
       // Without a new leader the first error is more useful.
       if (!isRefused && !(await hasMoved().catch(() => false))) throw error;
-      await waitMs(RETRY_MS);
+      await sleep(RETRY_MS);
     }
   }
   throw new Error(`The leadership of ${side.name} moved ${MAX_TRIES} times while it was measured`);

@@ -3,6 +3,7 @@
  * by a broker.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
@@ -10,7 +11,6 @@ import { decodeRecord, type MetadataRecord } from "../../../src/protocol/metadat
 import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { NO_LEADER, type PartitionAt } from "../../../src/state/model/metadata-view.ts";
 import { partitionAfter } from "../../../src/state/partitions/partition-after.ts";
-import { waitMs } from "../wait.ts";
 import { type KafkaSide, leaderOf } from "./kafka-side.ts";
 
 const FETCH_VERSION = 17;
@@ -64,7 +64,7 @@ export class PartitionImage {
 
   /** Reads the log to its end until the number of partitions without a leader has the property. */
   async untilLeaderless(isReached: (count: number) => boolean, timeoutMs: number): Promise<void> {
-    for (const endMs = performance.now() + timeoutMs; ; await waitMs(RETRY_MS)) {
+    for (const endMs = performance.now() + timeoutMs; ; await sleep(RETRY_MS)) {
       await this.catchUp();
       if (isReached(this.#leaderless)) return;
       if (performance.now() > endMs) {

@@ -2,9 +2,9 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
 import { MAIN } from "../command.ts";
 import { waitUntil } from "../kafka/deadline.ts";
-import { waitMs } from "../wait.ts";
 
 const PRELOAD = new URL("./own-loopback.ts", import.meta.url).href;
 const START_TIMEOUT_MS = 120_000;
@@ -37,7 +37,7 @@ export class BridgeProcess {
     const next = await load(this.#options);
     await this.stop(signal);
     this.#run = next;
-    await waitMs(downMs);
+    await sleep(downMs);
     await next.listen();
   }
 

@@ -6,6 +6,7 @@
 
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { ApiName } from "../../../src/protocol/apis.ts";
+import { waitUntil } from "../../harness/kafka/deadline.ts";
 import type { ClusterModel } from "./model.ts";
 import type { NormalRecord } from "./normalize.ts";
 import type { Side } from "./side.ts";
@@ -33,6 +34,8 @@ export async function awaitPublished(
   model: ClusterModel,
   records: readonly NormalRecord[],
 ): Promise<void> {
+  const until = (isSo: () => Promise<boolean>) =>
+    waitUntil("Apache has published its last records", TIMEOUT_MS, isSo, MOMENT_MS);
   const types = new Set(records.map(({ type }) => type));
   if (types.has("accessControlEntry") || types.has("removeAccessControlEntry")) {
     await until(async () => (await countAcls(apache)) === model.acls.size);
@@ -47,18 +50,6 @@ export async function awaitPublished(
     const known = hasExpired ? DELEGATION_TOKEN_EXPIRED : DELEGATION_TOKEN_OWNER_MISMATCH;
     const expected = model.tokens.has(token) ? known : DELEGATION_TOKEN_NOT_FOUND;
     await until(async () => (await probeToken(apache, token)) === expected);
-  }
-}
-
-function sleep(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
-}
-
-async function until(isSo: () => Promise<boolean>): Promise<void> {
-  const deadlineMs = Date.now() + TIMEOUT_MS;
-  while (!(await isSo())) {
-    if (Date.now() > deadlineMs) throw new Error("Apache has not published its last records");
-    await sleep(MOMENT_MS);
   }
 }
 

@@ -2,6 +2,7 @@
  * Runs a comparison: draws steps, sends them to both sides, and compares and counts the outcomes.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { ApiName } from "../../../src/protocol/apis.ts";
 import { compareOutcomes, type Difference, errorCodesOf } from "./compare.ts";
 import { type Explained, explanationOf } from "./explained.ts";
@@ -76,10 +77,6 @@ export async function runDifferential(options: RunOptions): Promise<RunReport> {
   } finally {
     await run.stop();
   }
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
 function repeatedHeartbeat(broker: BrokerState): RequestStep {
@@ -340,7 +337,7 @@ class Run {
         records[0].push(...outcomes[0].records);
         records[1].push(...outcomes[1].records);
       }
-      await pause(500);
+      await sleep(500);
     }
     this.#lastHeartbeatMs = Date.now();
     const outcomeOf = (list: readonly NormalRecord[]): Outcome => {

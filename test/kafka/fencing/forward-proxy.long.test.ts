@@ -1,6 +1,7 @@
 /** A broker's machine whose only way to the deployment is HTTPS_PROXY. */
 
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts, LOOPBACK } from "../../../host/ports.ts";
 import { Authority } from "../../harness/certificates.ts";
@@ -8,7 +9,6 @@ import { deploy } from "../../harness/deployment/deployment.ts";
 import { startIdleSession } from "../../harness/idle-session.ts";
 import { createBroker } from "../../harness/kafka/broker.ts";
 import { waitUntil } from "../../harness/kafka/deadline.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { MAIN, runUntil, testFolder } from "../../support/command.ts";
 import { startForwardProxy, startTlsFront } from "../../system/fleet/proxies.ts";
 
@@ -53,7 +53,7 @@ test("a stock broker joins through a forward proxy, and stays unfenced through i
   const refused = `ECONNREFUSED (through HTTPS_PROXY ${LOOPBACK}:${proxyPort})`;
   await waitUntil("the bridge names the proxy", 60_000, () => bridge.output().includes(refused));
   await startForwardProxy(proxyPort, NETWORK.onlyFrom);
-  await waitMs(LONGER_THAN_A_SESSION_MS);
+  await sleep(LONGER_THAN_A_SESSION_MS);
   const changes = await admin.log.read({
     offset: offset! + 1,
     types: ["BROKER_REGISTRATION_CHANGE_RECORD"],

@@ -5,11 +5,11 @@
 
 import { once } from "node:events";
 import { availableParallelism } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
 import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { type StockBroker, StockCluster } from "../../harness/stock/stock-cluster.ts";
-import { waitMs } from "../../harness/wait.ts";
 
 const ROUNDS = Number(process.env.QUORATE_ROUNDS ?? 2);
 const BROKERS = ["3.9.2", NEWEST_VERSION, NEWEST_VERSION].map((version) => ({ version }));
@@ -55,7 +55,7 @@ const FAULTS: readonly Fault[] = [
     name: "suspended broker",
     async inject(_, victim) {
       victim.suspend();
-      await waitMs(SUSPENSION_MS);
+      await sleep(SUSPENSION_MS);
       victim.resume();
     },
   },
@@ -90,7 +90,7 @@ test.each(["machines", "miniflare"] as const)(
       for (const { name, inject } of FAULTS) {
         await cluster.untilMonitored();
         await inject(cluster, victim, round % 2 === 1);
-        await waitMs(AFTERMATH_MS);
+        await sleep(AFTERMATH_MS);
         for (const event of cluster.events("broker-fenced").slice(fencings.length))
           fencings.push({ round, fault: name, victim: victim.nodeId, ...event });
       }

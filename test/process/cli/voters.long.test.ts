@@ -3,6 +3,7 @@
  */
 
 import { execFile } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
@@ -27,7 +28,7 @@ function startWriting(client: QuorateClient) {
         quotas: [{ name: "producer_byte_rate", value: 1024 }],
       });
       users.push(user);
-      await new Promise((resolve) => setTimeout(resolve, WRITE_INTERVAL_MS));
+      await sleep(WRITE_INTERVAL_MS);
     }
   })();
   writing.catch(() => undefined);

@@ -3,10 +3,10 @@
  * controllers restart.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { Prng } from "../../../src/base/prng.ts";
 import { type Deployment, deploy } from "../../harness/deployment/deployment.ts";
-import { waitMs } from "../../harness/wait.ts";
 import type { LogRecord } from "../faults/checks/log-record.ts";
 import { retry } from "../faults/driver/run.ts";
 import { LoadedCluster } from "./loaded-cluster.ts";
@@ -32,7 +32,7 @@ test("20 clusters under load are each linearizable, and none has data of another
   const clients = clusters.flatMap((cluster, index) =>
     Array.from({ length: CLIENTS }, async (_, client) => {
       const prng = Prng.fromNumber(index * CLIENTS + client);
-      for (; isRunning; await waitMs(prng.below(MAX_PAUSE_MS))) await cluster.step(client, prng);
+      for (; isRunning; await sleep(prng.below(MAX_PAUSE_MS))) await cluster.step(client, prng);
     }),
   );
   await Promise.all(clusters.map((cluster) => injectFaults(deployment, cluster))).finally(() => {

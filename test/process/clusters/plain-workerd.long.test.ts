@@ -5,6 +5,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
@@ -12,7 +13,6 @@ import { freePorts } from "../../../host/ports.ts";
 import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
 import { bundleWorker } from "../../../tools/build/worker.ts";
 import { NO_USAGE, USAGE_PATH, type Usage } from "../../harness/deployment/usage.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { testFolder } from "../../support/command.ts";
 import { DEPLOYMENT_TOKEN } from "../../support/registry-deployment.ts";
 
@@ -72,10 +72,10 @@ test("the objects of an idle cluster get no event for five minutes, and then ser
   const token = (await owner.cluster.create({ name: "a", properties })).value.access_token;
   const client = new QuorateClient({ url, cluster: "a", token, maxTries: 1 });
   await client.caller();
-  while (countOf("parked") - countOf("woken") < 3) await waitMs(20);
-  await waitMs(1000);
+  while (countOf("parked") - countOf("woken") < 3) await sleep(20);
+  await sleep(1000);
   await takeUsage();
-  await waitMs(QUIET_MS);
+  await sleep(QUIET_MS);
   expect(await takeUsage()).toEqual(NO_USAGE);
 
   const startMs = performance.now();

@@ -11,7 +11,7 @@ import { freePorts } from "../../../host/ports.ts";
 import { type SingleProcess, startSingleProcess } from "../../../host/workerd/single-process.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import { ECHO_HEADER } from "../../../workers/controller/connections/websocket-connection.ts";
-import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
+import { call, EchoClient, frameOf } from "./echo-client.ts";
 import { workerSource } from "./echo-source.ts";
 
 const dataPath = mkdtempSync(join(tmpdir(), "quorate-bridge-"));
@@ -86,14 +86,14 @@ test("quorate bridge applies backpressure in both directions", async () => {
 
 test("quorate bridge closes each side when the other one closes", async () => {
   const stats = () => call<{ connections: number }>(controller.baseUrl, 1, { kind: "stats" });
-  await eventually(stats, ({ connections }) => connections === 0);
+  await expect.poll(stats).toMatchObject({ connections: 0 });
   const client = await EchoClient.open(ports[0]!);
   client.socket.write(frameOf("hello"));
   await client.texts(1);
   expect((await stats()).connections).toBe(1);
   client.socket.write(frameOf("close"));
   await client.closed;
-  await eventually(stats, ({ connections }) => connections === 0);
+  await expect.poll(stats).toMatchObject({ connections: 0 });
 });
 
 test("quorate bridge prints one line when a controller becomes unreachable, and one when it is reachable again", async () => {

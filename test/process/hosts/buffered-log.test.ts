@@ -3,11 +3,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setImmediate } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freePorts } from "../../../host/ports.ts";
 import { type SingleProcess, startSingleProcess } from "../../../host/workerd/single-process.ts";
-import { eventually } from "./echo-client.ts";
 
 const dataPath = mkdtempSync(join(tmpdir(), "quorate-lines-"));
 const lines: string[] = [];
@@ -30,8 +28,7 @@ afterAll(async () => {
 });
 
 /** The request ids in the log, sorted. */
-async function loggedIds(): Promise<readonly string[]> {
-  await setImmediate();
+function loggedIds(): readonly string[] {
   return lines
     .filter((line) => line.startsWith('{"event":"request"'))
     .map((line) => (JSON.parse(line) as { requestId: string }).requestId)
@@ -46,14 +43,14 @@ async function request(): Promise<string> {
 
 test("the buffered log writes a single line without further requests", async () => {
   const id = await request();
-  await eventually(loggedIds, (logged) => logged.length > 0);
-  expect(await loggedIds()).toEqual([id]);
+  await expect.poll(loggedIds).not.toEqual([]);
+  expect(loggedIds()).toEqual([id]);
 });
 
 test("the buffered log writes one line for each of many concurrent requests", async () => {
-  const before = await loggedIds();
+  const before = loggedIds();
   const ids = await Promise.all(Array.from({ length: 300 }, request));
   const all = [...before, ...ids].sort();
-  await eventually(loggedIds, (logged) => logged.length >= all.length);
-  expect(await loggedIds()).toEqual(all);
+  await expect.poll(() => loggedIds().length).toBeGreaterThanOrEqual(all.length);
+  expect(loggedIds()).toEqual(all);
 });

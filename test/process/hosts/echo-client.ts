@@ -74,16 +74,3 @@ export class EchoClient {
     this.#wake();
   }
 }
-
-/** Repeats a call until its result satisfies the condition; throws after a timeout. */
-export async function eventually<T>(
-  read: () => Promise<T>,
-  isExpected: (result: T) => boolean,
-): Promise<T> {
-  const deadlineMs = performance.now() + TIMEOUT_MS;
-  for (;;) {
-    const result = await read();
-    if (isExpected(result)) return result;
-    if (performance.now() > deadlineMs) throw new Error(`still ${JSON.stringify(result)}`);
-  }
-}

@@ -89,10 +89,6 @@ class Feed {
   }
 }
 
-async function until(isSo: () => boolean): Promise<void> {
-  await expect.poll(isSo).toBe(true);
-}
-
 /** Makes a change and returns its offset. */
 async function change(value: number): Promise<number> {
   const { offset } = await admin.clusterConfigs.set("log.retention.ms", String(value));
@@ -111,11 +107,13 @@ test("each of many log feeds receives every record once and in order while other
   );
   const leaving = urls.map((url) => new Feed(url, adminToken, "?offset=0"));
   let lastOffset = await change(1000);
-  await until(() => [...feeds, ...leaving].every((feed) => feed.isPast(lastOffset)));
+  await expect
+    .poll(() => [...feeds, ...leaving].every((feed) => feed.isPast(lastOffset)))
+    .toBe(true);
   // Among them the feeds whose requests carry the shared calls.
   for (const feed of leaving) feed.close();
   for (let value = 1; value <= 20; value++) lastOffset = await change(value);
-  await until(() => feeds.every((feed) => feed.isPast(lastOffset)));
+  await expect.poll(() => feeds.every((feed) => feed.isPast(lastOffset))).toBe(true);
   const all = (await offsetsOf(null)).filter((offset) => offset <= lastOffset);
   const chosen = (await offsetsOf("CONFIG_RECORD")).filter((offset) => offset <= lastOffset);
   expect(chosen.length).toBeGreaterThan(20);
@@ -146,15 +144,15 @@ test("a log feed ends when its access token or permission is revoked, and other 
   const feeds = tokens.flatMap(({ access_token }) =>
     urls.map((url) => new Feed(url, access_token, `?offset=${offset}`)),
   );
-  await until(() => feeds.every((feed) => feed.isPast(offset)));
+  await expect.poll(() => feeds.every((feed) => feed.isPast(offset))).toBe(true);
   const [, bob, carol] = tokens;
   const { offset: revokedAt } = await admin.accessTokens.revoke(bob?.token_id ?? "");
-  await until(() => feeds.slice(3, 6).every(({ isOver }) => isOver));
+  await expect.poll(() => feeds.slice(3, 6).every(({ isOver }) => isOver)).toBe(true);
   const { host: _, ...carols } = { ...acls[0]!, principal: carol?.principal ?? "" };
   const { offset: deniedAt } = await admin.acls.delete(carols);
-  await until(() => feeds.slice(6, 9).every(({ isOver }) => isOver));
+  await expect.poll(() => feeds.slice(6, 9).every(({ isOver }) => isOver)).toBe(true);
   const lastOffset = await change(2);
-  await until(() => feeds.slice(0, 3).every((feed) => feed.isPast(lastOffset)));
+  await expect.poll(() => feeds.slice(0, 3).every((feed) => feed.isPast(lastOffset))).toBe(true);
   const endOf = (feed?: Feed) => [
     Math.max(...(feed?.offsets() ?? [])),
     feed?.text.split("\n").at(-3),

@@ -2,6 +2,7 @@
 
 import { cpSync, existsSync, globSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { metricByController } from "../../../cli/command/controllers.ts";
 import { QuorateClient } from "../../../client/quorate-client.ts";
@@ -12,7 +13,6 @@ import {
   deploy,
 } from "../../harness/deployment/deployment.ts";
 import { NO_USAGE } from "../../harness/deployment/usage.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { testFolder } from "../../support/command.ts";
 import { voterCommands } from "../../support/voter-changes.ts";
 
@@ -54,9 +54,9 @@ test.each([3, 1])(
     const admin = deployment.clientOf(await deployment.createCluster());
     const { value: second } = await admin.accessTokens.create({ principal: "User:admin" });
     await deployment.untilParked();
-    await waitMs(1000);
+    await sleep(1000);
     await deployment.takeUsage();
-    await waitMs(EVICTED_AFTER_MS);
+    await sleep(EVICTED_AFTER_MS);
     expect(await deployment.takeUsage()).toEqual(NO_USAGE);
 
     // On a busy machine the cluster also parks between the first requests.
@@ -85,7 +85,7 @@ test.each([3, 1])(
       });
       return (await admin.gateway.metrics()).value;
     };
-    while (deployment.parkedCount() < controllerCount) await Promise.all([poll(), waitMs(250)]);
+    while (deployment.parkedCount() < controllerCount) await Promise.all([poll(), sleep(250)]);
     const metrics = await poll();
     for (const name of ["quorate_controller_up", "quorate_controller_parked"])
       expect([...metricByController(metrics, name).values()]).toEqual(
@@ -97,7 +97,7 @@ test.each([3, 1])(
     let isScanning = true;
     await admin.caller();
     const use = (async () => {
-      while (isScanning) await Promise.all([admin.caller(), waitMs(100)]);
+      while (isScanning) await Promise.all([admin.caller(), sleep(100)]);
     })();
     const whileRunning = await scan(deployment.url, clusterId);
     isScanning = false;

@@ -18,7 +18,7 @@ import {
   VOTERS_CHANGED,
   VOTERS_HEADER,
 } from "../../../workers/controller/connections/websocket-connection.ts";
-import { call, EchoClient, eventually, frameOf, TIMEOUT_MS } from "./echo-client.ts";
+import { call, EchoClient, frameOf, TIMEOUT_MS } from "./echo-client.ts";
 import { workerSource } from "./echo-source.ts";
 
 const dataPath = mkdtempSync(join(tmpdir(), "quorate-single-"));
@@ -95,7 +95,7 @@ test("a controller receives the client address of TCP and WebSocket connections"
   expect((await stats()).hosts).toEqual(["127.0.0.1", "2001:db8::7"]);
   client.socket.destroy();
   upgrade.destroy();
-  await eventually(stats, ({ hosts }) => hosts.length === 0);
+  await expect.poll(stats).toMatchObject({ hosts: [] });
 });
 
 async function openWebSocket(headers = {}): Promise<WebSocket> {
@@ -163,10 +163,7 @@ test("each Kafka port belongs to one controller", async () => {
   expect((await connections(2)).connections).toBe(1);
   expect((await connections(3)).connections).toBe(0);
   client.socket.destroy();
-  await eventually(
-    () => connections(2),
-    (stats) => stats.connections === 0,
-  );
+  await expect.poll(() => connections(2)).toMatchObject({ connections: 0 });
 });
 
 test("a controller can close a connection, and idle connections do not affect others", async () => {
@@ -231,10 +228,7 @@ test("a peer request gets a response, fails when the peer aborts, or times out",
   const late = await callPeer("never", 60);
   expect(late.outcome).toBe("failed: no response in 60 ms");
   const pending = callPeer("never");
-  await eventually(
-    () => callPeer("hello"),
-    ({ outcome }) => outcome === "2 heard hello",
-  );
+  await expect.poll(() => callPeer("hello")).toMatchObject({ outcome: "2 heard hello" });
   await call(host.baseUrl, 2, { kind: "throw-after-put", key: "k", value: "v" });
   const rejected = await pending;
   expect(rejected.outcome).toBe("failed: the peer closed the link");

@@ -7,11 +7,11 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { describe, expect, type TestContext, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { SIZE } from "../../../src/limits/limits.ts";
-import { waitMs } from "../../harness/wait.ts";
 import { startBrokers } from "./brokers.ts";
 import { HOSTS, type HostedQuorum, ISOLATE_BYTES } from "./hosts.ts";
 import type { CacheReport } from "./run-caches.ts";
@@ -55,7 +55,7 @@ async function unharmed<T>(
   const ended = Promise.allSettled([result]);
   let peakBytes = 0;
   do peakBytes = Math.max(peakBytes, await heapBytes());
-  while (!(await Promise.race([ended, waitMs(HEAP_INTERVAL_MS)])));
+  while (!(await Promise.race([ended, sleep(HEAP_INTERVAL_MS)])));
   const seconds = Math.round((performance.now() - startMs) / 1000);
   await annotate(`${seconds} s, with a heap of up to ${Math.round(peakBytes / 1e6)} MB`);
   expect(await readHarm()).toEqual(before);
@@ -78,7 +78,7 @@ async function admittedResponse(url: string, token: string): Promise<Response> {
     const response = await fetch(url, { headers });
     if (response.ok) return response;
     expect(await response.json()).toMatchObject({ error_code: 42902 });
-    await waitMs(1000 * Number(response.headers.get("Retry-After")));
+    await sleep(1000 * Number(response.headers.get("Retry-After")));
   }
 }
 

@@ -1,7 +1,7 @@
 /** An HTTP client that records each attempt of its requests. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Prng } from "../../../../src/base/prng.ts";
-import { waitMs } from "../../../harness/wait.ts";
 import {
   type Answer,
   type Attempt,
@@ -78,7 +78,7 @@ export class HttpClient {
         this.#record(exchange);
         return { exchange, body };
       }
-      if (end.kind === "answered") await waitMs(BACKOFF_MS);
+      if (end.kind === "answered") await sleep(BACKOFF_MS);
     }
   }
 

@@ -3,10 +3,10 @@
  * its Last-Event-ID. Some subscribers also end streams themselves.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { EventStreamParser } from "../../../../client/calls/event-stream.ts";
 import type { Prng } from "../../../../src/base/prng.ts";
 import type { Quorate } from "../../../harness/quorate.ts";
-import { waitMs } from "../../../harness/wait.ts";
 import type { Attempt, AttemptEnd } from "../checks/exchanges.ts";
 import { type Bodies, SeenEvents } from "../checks/seen-events.ts";
 import type { Run } from "../driver/run.ts";
@@ -86,7 +86,7 @@ export class Subscriber {
       const end = await this.#follow(controllerId);
       if (end !== null) {
         this.attempts.push({ controllerId, invokedAt, endedAt: performance.now(), end });
-        await waitMs(BACKOFF_MS);
+        await sleep(BACKOFF_MS);
       }
     }
   }

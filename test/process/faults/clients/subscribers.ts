@@ -1,7 +1,7 @@
 /** The subscribers of the log: most read all of it, the others use filters. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";
-import { waitMs } from "../../../harness/wait.ts";
 import { aboutTopic, feedViolation, ofTypes } from "../checks/feed-check.ts";
 import { type LogRecord, readLog } from "../checks/log-record.ts";
 import type { Bodies } from "../checks/seen-events.ts";
@@ -66,7 +66,7 @@ export class Subscribers {
       if (performance.now() > giveUpMs) {
         return late.map(({ name, position }) => `${name} is at ${position}, not at ${lastOffset}`);
       }
-      await waitMs(POLL_MS);
+      await sleep(POLL_MS);
     }
   }
 

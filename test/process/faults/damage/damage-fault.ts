@@ -3,10 +3,11 @@
  * classifies the outcome.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { quarantine } from "../../../../host/storage/databases/quarantine.ts";
 import type { ControllerProcess } from "../../../harness/controller-process.ts";
-import { waitMs, withTimeout } from "../../../harness/wait.ts";
+import { withTimeout } from "../../../harness/wait.ts";
 import type { FaultContext } from "../driver/faults.ts";
 import { committedOffset, type Run, retry } from "../driver/run.ts";
 import { type Answers, readAnswers, wrongAnswers } from "./answers.ts";
@@ -92,7 +93,7 @@ export class DamageFault {
     if (this.#isRunning) {
       // The files must not change while they are read.
       signals.stop(victim);
-      await waitMs(SUSPENSION_MS);
+      await sleep(SUSPENSION_MS);
       const flip = flipIn(database, target, prng);
       signals.continue(victim);
       return flip;

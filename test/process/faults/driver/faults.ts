@@ -1,8 +1,8 @@
 /** The faults of controller processes. Each one ends with all processes running. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Prng } from "../../../../src/base/prng.ts";
 import type { ControllerProcess } from "../../../harness/controller-process.ts";
-import { waitMs } from "../../../harness/wait.ts";
 import type { Signals } from "./signals.ts";
 
 const SHORTEST_STOP_MS = 50;
@@ -72,7 +72,7 @@ export const FAULTS = {
       for (let left = 1 + prng.below(3); left > 0; left--) {
         // The restart fails if the process is killed before it listens.
         const restarted = signals.restart(victim).catch(() => {});
-        await waitMs(prng.below(MAX_START_MS));
+        await sleep(prng.below(MAX_START_MS));
         await signals.kill(victim);
         await restarted;
       }
@@ -100,7 +100,7 @@ export const FAULTS = {
     weight: 2,
     async inject({ signals, prng, random: [victim] }) {
       signals.stop(victim);
-      await waitMs(drawStopMs(prng));
+      await sleep(drawStopMs(prng));
       signals.continue(victim);
     },
   },
@@ -108,7 +108,7 @@ export const FAULTS = {
     weight: 1,
     async inject({ signals, prng, leader }) {
       signals.stop(leader);
-      await waitMs(drawStopMs(prng));
+      await sleep(drawStopMs(prng));
       signals.continue(leader);
     },
   },
@@ -128,7 +128,7 @@ export const FAULTS = {
       signals.stop(leader);
       await signals.kill(follower);
       if (prng.below(2) === 0) {
-        await waitMs(drawStopMs(prng));
+        await sleep(drawStopMs(prng));
         signals.continue(leader);
         await progress();
         await signals.restart(follower);
@@ -147,7 +147,7 @@ export const FAULTS = {
     weight: 1,
     async inject({ signals, prng, leader, followers, progress }) {
       for (const follower of followers) signals.stop(follower);
-      await waitMs(drawStopMs(prng));
+      await sleep(drawStopMs(prng));
       await signals.kill(leader);
       for (const follower of followers) signals.continue(follower);
       await progress();

@@ -4,7 +4,7 @@
  */
 
 import { tmpdir } from "node:os";
-import { waitMs } from "../../../harness/wait.ts";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Evidence } from "./evidence.ts";
 import type { Fault } from "./faults.ts";
 import { Nemesis } from "./nemesis.ts";
@@ -102,7 +102,7 @@ async function drive(run: Run, plan: WorkloadPlan, options: RunOptions): Promise
       const name = await nemesis.injectFault();
       injected.push(name);
       onFault?.(name, run.writes.count);
-      if (options.calmMs !== undefined) await waitMs(options.calmMs);
+      if (options.calmMs !== undefined) await sleep(options.calmMs);
     }
     await run.stopClients();
     if (violations.length === 0) await workload.readBack();

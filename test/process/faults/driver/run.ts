@@ -2,12 +2,12 @@
  * The parts of a run that workloads and faults share: the cluster, the clients and the findings.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { Prng } from "../../../../src/base/prng.ts";
 import type { ControllerProcess } from "../../../harness/controller-process.ts";
 import { Quorate, type QuorateOptions } from "../../../harness/quorate.ts";
 import { Cluster } from "../../../harness/side/cluster.ts";
 import { quorateSide } from "../../../harness/side/quorate-side.ts";
-import { waitMs } from "../../../harness/wait.ts";
 import { Acknowledgements } from "./acknowledgements.ts";
 import type { Evidence } from "./evidence.ts";
 import { Findings } from "./findings.ts";
@@ -120,7 +120,7 @@ export class Run {
  * time.
  */
 export async function retry<T>(read: () => Promise<T>): Promise<T> {
-  for (const endMs = performance.now() + RETRY_TIMEOUT_MS; ; await waitMs(RETRY_MS)) {
+  for (const endMs = performance.now() + RETRY_TIMEOUT_MS; ; await sleep(RETRY_MS)) {
     try {
       return await read();
     } catch (error) {

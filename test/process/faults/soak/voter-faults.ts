@@ -3,8 +3,8 @@
  * as voters.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { VoterChanges } from "../../../../cli/quorum/voter-changes.ts";
-import { waitMs } from "../../../harness/wait.ts";
 import type { Fault } from "../driver/faults.ts";
 import type { Run } from "../driver/run.ts";
 import type { QuorateMachines } from "../network/machines.ts";
@@ -17,7 +17,7 @@ export function voterChanges({ quorate, evidence }: Run, gatewayId: number): Vot
   const print = (line: string): void => evidence.line(gatewayId, line);
   return new VoterChanges(quorate.client(gatewayId), {
     print,
-    wait: waitMs,
+    wait: sleep,
     timeoutMs: TIMEOUT_MS,
   });
 }

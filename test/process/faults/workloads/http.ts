@@ -3,7 +3,7 @@
  * leave a majority.
  */
 
-import { waitMs } from "../../../harness/wait.ts";
+import { setTimeout as sleep } from "node:timers/promises";
 import { checkConfigHistory } from "../../../sim/linear/config-model.ts";
 import { avoidableErrors } from "../checks/avoidable-errors.ts";
 import type { Exchange } from "../checks/exchanges.ts";
@@ -78,7 +78,7 @@ class HttpWorkload implements Workload {
       const client = { http, topics: new TopicClient(http), ...shared };
       this.#run.startClient(`client ${number}`, async (round) => {
         await ROLES[number % ROLES.length]!(client, round);
-        await waitMs(http.prng.below(2 * this.#options.restMs + 1));
+        await sleep(http.prng.below(2 * this.#options.restMs + 1));
       });
     }
   }

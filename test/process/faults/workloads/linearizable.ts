@@ -4,7 +4,7 @@
  * HTTP, reads use HTTP. No request is retried.
  */
 
-import { waitMs } from "../../../harness/wait.ts";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { TopicInput } from "../../../sim/linear/topic-model.ts";
 import { KEPT_PREFIX } from "../checks/topic-violations.ts";
 import { HttpClient } from "../clients/http-client.ts";
@@ -70,7 +70,7 @@ function startClient(records: Records, role: Role, number: number, pauseMs: numb
     const { kind } = await (input.kind === "describe" || prng.below(2) === 0
       ? topics.overHttp(input, false)
       : topics.overKafka(input, kafka));
-    if (kind === "not-sent") await waitMs(BACKOFF_MS);
+    if (kind === "not-sent") await sleep(BACKOFF_MS);
     return kind === "unknown" && input.kind !== "describe";
   };
   const steps: Record<Role, (round: number) => Promise<unknown>> = {
@@ -81,7 +81,7 @@ function startClient(records: Records, role: Role, number: number, pauseMs: numb
   };
   run.startClient(`client ${number}`, async (round) => {
     await steps[role](round);
-    if (pauseMs > 0) await waitMs(prng.below(2 * pauseMs));
+    if (pauseMs > 0) await sleep(prng.below(2 * pauseMs));
   });
   return kafka;
 }

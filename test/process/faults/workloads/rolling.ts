@@ -5,13 +5,13 @@
  */
 
 import { readdirSync, readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Broker, createBroker, internalTopics } from "../../../harness/kafka/broker.ts";
 import { ClientSession } from "../../../harness/kafka/client-session.ts";
 import { waitUntil } from "../../../harness/kafka/deadline.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { leaderOf } from "../../../harness/side/kafka-side.ts";
 import { PartitionImage } from "../../../harness/side/partition-image.ts";
-import { waitMs } from "../../../harness/wait.ts";
 import type { Run } from "../driver/run.ts";
 import type { Workload, WorkloadPlan } from "../driver/run-workload.ts";
 
@@ -125,7 +125,7 @@ class RollingWorkload implements Workload {
     await cluster.createTopics(1, STOCK_BROKERS);
     writes.add(invokedAt, performance.now());
     findings.measure("topic creation", performance.now() - invokedAt);
-    await waitMs(CREATE_INTERVAL_MS);
+    await sleep(CREATE_INTERVAL_MS);
   }
 
   /**

@@ -3,7 +3,7 @@
  * must level off.
  */
 
-import { waitMs } from "../../../harness/wait.ts";
+import { setTimeout as sleep } from "node:timers/promises";
 import { growthViolations, mediansOfThirds } from "../checks/growth.ts";
 import { HttpClient } from "../clients/http-client.ts";
 import type { Records } from "../clients/records.ts";
@@ -105,7 +105,7 @@ function startSampling(
       add(`The open files of controller ${id}`, usage.openFiles);
       add(`The stored KiB of controller ${id}`, usage.storageBytes / 1024);
     }
-    await waitMs(SAMPLE_MS);
+    await sleep(SAMPLE_MS);
   });
 }
 
@@ -123,6 +123,6 @@ function startCleaning(records: Records): void {
       const { kind } = await topics.overHttp({ kind: "delete", name }, false);
       if (kind === "answered") records.retiredNames.shift();
     }
-    await waitMs(1000);
+    await sleep(1000);
   });
 }
