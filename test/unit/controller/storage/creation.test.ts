@@ -1,7 +1,18 @@
 import { expect, test } from "vitest";
-import { decodeControlRecord } from "../../../../src/protocol/control-record.ts";
-import { readBatches, readRecords } from "../../../../src/protocol/record-batch.ts";
+import {
+  decodeControlRecord,
+  encodeControlRecord,
+} from "../../../../src/protocol/control-record.ts";
+import {
+  encodeBatch,
+  readBatch,
+  readBatches,
+  readRecords,
+} from "../../../../src/protocol/record-batch.ts";
+import { voterSetRecords } from "../../../../src/raft/leading.ts";
+import { votersOf } from "../../raft/lone-replica.ts";
 import { creation } from "../kafka/requests.ts";
+import { remove } from "../quorum/voter-cluster.ts";
 import { NO_RETENTION, SnapshotCluster } from "./snapshot-cluster.ts";
 
 const BYTES = "metadata.log.max.record.bytes.between.snapshots";
@@ -92,14 +103,55 @@ test("a snapshot ends at the end of a batch, whatever offset is requested", () =
 
 test("a snapshot contains no uncommitted records", () => {
   const cluster = new SnapshotCluster();
-  cluster.stream.call("createTopics", creation("safe-topic"));
+  cluster.stream.call("createTopics", creation("acknowledged"));
   const { endOffset } = cluster;
   for (const id of cluster.ids) if (id !== cluster.active) cluster.kill(id);
-  cluster.stream.post("createTopics", creation("unsafe-topic"));
+  cluster.stream.post("createTopics", creation("uncommitted"));
   cluster.run(50);
   expect(cluster.endOffset).toBeGreaterThan(endOffset);
   const action = { what: "create", endOffset } as const;
   cluster.call(cluster.active, { kind: "snapshot", sender: null, action });
   cluster.run(300);
   expect(cluster.storage().snapshots).toMatchObject([{ endOffset }]);
+  const { snapshots } = cluster.parts(cluster.active);
+  const text = new TextDecoder().decode(snapshots.read(snapshots.latest!, 0, 1_000_000));
+  expect(text.match(/acknowledged|uncommitted/g)).toEqual(["acknowledged"]);
+});
+
+/** Begins a snapshot at the active controller, whose steps the test then takes itself. */
+function beginSnapshot(cluster: SnapshotCluster) {
+  const { storageTasks, metadata } = cluster.parts(cluster.active);
+  storageTasks.generator.request(metadata.committedEndOffset);
+  storageTasks.generator.step(cluster.nowMs);
+  return storageTasks.generator;
+}
+
+test("a snapshot has the newest committed voters and epoch, not those at the end of the log", () => {
+  const cluster = new SnapshotCluster();
+  expect(remove(cluster, cluster.follower).errorCode).toBe(0);
+  const { metadata, snapshots } = cluster.parts(cluster.active);
+  const { endOffset, lastEpoch: epoch } = metadata.log;
+  const records = voterSetRecords(votersOf(5), { min: 0, max: 1 }).map(encodeControlRecord);
+  const header = { baseOffset: endOffset, leaderEpoch: epoch + 1, timestampMs: 0, control: true };
+  metadata.log.append(readBatch(encodeBatch({ ...header, records }))!);
+  const generator = beginSnapshot(cluster);
+  while (generator.hasWork) generator.step(cluster.nowMs);
+  expect(snapshots.latest).toMatchObject({ endOffset, epoch });
+  const [first] = snapshots.batches(snapshots.latest!);
+  expect(readRecords(first!).map(decodeControlRecord).at(-1)).toHaveProperty(
+    "data.voters.length",
+    2,
+  );
+});
+
+test("a snapshot in progress keeps its state from being cleaned, and ends if that is replaced", () => {
+  const cluster = new SnapshotCluster();
+  const earlier = cluster.snapshot();
+  cluster.createTopics(1);
+  const generator = beginSnapshot(cluster);
+  expect(generator.pinnedOffset).toBe(cluster.endOffset - 1);
+  const { metadata, snapshots } = cluster.parts(cluster.active);
+  metadata.log.beforeReset?.();
+  expect([generator.hasWork, generator.pinnedOffset]).toEqual([false, Number.POSITIVE_INFINITY]);
+  expect(snapshots.live).toMatchObject([{ endOffset: earlier.endOffset }]);
 });

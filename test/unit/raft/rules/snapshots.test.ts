@@ -73,14 +73,14 @@ test("an empty log gets the snapshot even if the leader still has all records", 
 });
 
 /** A follower that its leader has sent to the snapshot at offset 9. */
-function downloading(bytes = SNAPSHOT_BYTES) {
-  const voter = follower();
+function downloading(bytes = SNAPSHOT_BYTES, setup: Setup = {}) {
+  const voter = follower(setup);
   const snapshotId = { endOffset: 9n, epoch: 2 };
   voter.answerFetch({ snapshotId });
   const answer = (from: number, to?: number, fields = {}, name = METADATA_TOPIC) => {
     const part = {
       snapshotId,
-      currentLeader: { leaderId: 3, leaderEpoch: 2 },
+      currentLeader: { leaderId: 3, leaderEpoch: voter.replica.epoch },
       size: BigInt(bytes.length),
       position: BigInt(from),
       unalignedRecords: bytes.slice(from, to),
@@ -101,6 +101,44 @@ test("a follower acknowledges a snapshot only after its last part", () => {
   expect([voter.sent(), voter.replica.highWatermark]).toEqual([["fetch from 3 at 9"], 9]);
 });
 
+test("after a snapshot, the log ends in the snapshot's epoch, not in the leader's", () => {
+  const { voter, answer } = downloading(SNAPSHOT_BYTES, { stored: { epoch: 4 } });
+  answer(0);
+  expect([voter.log.endOffset, voter.log.lastEpoch]).toEqual([9, 2]);
+});
+
+test("a follower keeps its log and its old snapshot until the new snapshot is complete", () => {
+  const snapshots = snapshotAt(4);
+  const { voter, answer } = downloading(SNAPSHOT_BYTES, { snapshots });
+  answer(0, 30);
+  expect([voter.log.endOffset, snapshots.live]).toMatchObject([5, [{ endOffset: 4 }]]);
+  answer(30);
+  expect([voter.log.endOffset, snapshots.live]).toMatchObject([9, [{ endOffset: 9 }]]);
+});
+
+test.each([
+  ["lacks its footer", controlBatch(0, { type: "snapshotHeader", data: {} })],
+  ["has a flipped bit", SNAPSHOT_BYTES.map((byte, i) => (i === 30 ? byte ^ 1 : byte))],
+])("a snapshot that %s does not replace the log", (_, bytes) => {
+  const { voter, answer } = downloading(bytes);
+  answer(0);
+  expect([voter.msUntil("fetch from 3 at 5"), voter.log.endOffset]).toEqual([20, 5]);
+});
+
+test.each([3n, 4n])("a snapshot at %s does not replace 4 committed records", (endOffset) => {
+  const voter = follower();
+  voter.answerFetch({ highWatermark: 4n });
+  expect(() => voter.answerFetch({ snapshotId: { endOffset, epoch: 2 } })).toThrow(
+    "lacks committed offsets below 4",
+  );
+});
+
+test("a snapshot from an epoch after the leader's is not downloaded", () => {
+  const voter = follower();
+  voter.answerFetch({ snapshotId: { endOffset: 9n, epoch: 3 } });
+  expect([voter.sent(), voter.msUntil("fetch from 3 at 5")]).toEqual([[], 20]);
+});
+
 test("a follower takes the voters of the snapshot that it installs", () => {
   const fiveVoters = voterSetRecords(votersOf(5), { min: 0, max: 1 });
   const { voter, answer } = downloading(snapshotWith(...fiveVoters));
@@ -112,6 +150,8 @@ test.each([
   ["another topic", {}, "another", "fetchSnapshot to 3"],
   ["another partition", { index: 1 }, METADATA_TOPIC, "fetchSnapshot to 3"],
   ["an older epoch", { currentLeader: { leaderEpoch: 1 } }, METADATA_TOPIC, "fetchSnapshot to 3"],
+  ["another ID", { snapshotId: { endOffset: 8n, epoch: 2 } }, METADATA_TOPIC, "fetch from 3 at 5"],
+  ["another position", { position: 1n }, METADATA_TOPIC, "fetch from 3 at 5"],
   ["an error", { errorCode: ErrorCode.SNAPSHOT_NOT_FOUND }, METADATA_TOPIC, "fetch from 3 at 5"],
 ])("a snapshot in a response with %s does not replace the log", (_, fields, name, retry) => {
   const { voter, answer } = downloading();

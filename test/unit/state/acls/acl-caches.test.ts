@@ -102,3 +102,12 @@ test.each(CASES)(
     }
   },
 );
+
+test("a cached prefix covers only names that begin with it", () => {
+  const view = new CachedState()
+    .apply(created(1, RESOURCES[2]), ...crowd(1, { resourceName: "*" }))
+    .view();
+  expect(
+    ["orders", "records", "or"].filter((resourceName) => canRead(view, { resourceName })),
+  ).toEqual(["orders"]);
+});

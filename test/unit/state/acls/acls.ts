@@ -70,3 +70,15 @@ export function stateWithAcls(
   if (creations.length > 0) state.apply(...creations.map(aclRecord));
   return state;
 }
+
+/** An ACL, followed by one for each field that differs from it only in that field. */
+export const SIMILAR_ACLS = [
+  {},
+  { resourceType: ResourceType.GROUP },
+  { resourceName: "orders2" },
+  { resourcePatternType: PatternType.PREFIXED },
+  { principal: "User:*" },
+  { host: "10.0.0.0/8" },
+  { operation: AclOperation.ALL },
+  { permissionType: Permission.DENY },
+].map(acl);

@@ -10,7 +10,7 @@ import {
   ResourceType,
 } from "../../../../src/protocol/acl-vocabulary.ts";
 import { decideCreateAcls } from "../decisions.ts";
-import { acl, type Creation, stateWithAcls } from "./acls.ts";
+import { acl, type Creation, SIMILAR_ACLS, stateWithAcls } from "./acls.ts";
 
 const { INVALID_REQUEST, POLICY_VIOLATION, SECURITY_DISABLED, UNKNOWN_SERVER_ERROR } = ErrorCode;
 
@@ -183,4 +183,9 @@ describe("CreateAcls refuses the whole request", () => {
     ]);
     expect(decide([...many.slice(1), unnamed, untyped]).records).toHaveLength(10_000);
   });
+});
+
+it("CreateAcls does not drop an ACL as a duplicate if any field differs", () => {
+  expect(decide(SIMILAR_ACLS).records).toHaveLength(8);
+  expect(decide(SIMILAR_ACLS, stateWithAcls([acl()])).records).toHaveLength(7);
 });

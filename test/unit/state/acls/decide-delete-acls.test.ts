@@ -2,9 +2,10 @@
 
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
+import { changesAdmission } from "../../../../src/state/record-effects.ts";
 import { decideDeleteAcls } from "../decisions.ts";
-import { acl, aclFilter, type Filter, stateWithAcls } from "./acls.ts";
+import { acl, aclFilter, type Filter, SIMILAR_ACLS, stateWithAcls } from "./acls.ts";
 
 const { INVALID_REQUEST, SECURITY_DISABLED } = ErrorCode;
 
@@ -96,4 +97,29 @@ describe("DeleteAcls refuses the whole request", () => {
     expect(records).toHaveLength(100);
     expect(response.filterResults?.at(-1)?.matchingAcls).toHaveLength(100);
   });
+});
+
+it("DeleteAcls keeps an ACL that differs from the filter in any field", () => {
+  const state = stateWithAcls(SIMILAR_ACLS);
+  // This filter matches nothing, but makes the request read every ACL.
+  const broad = aclFilter({ hostFilter: "nowhere" });
+  for (const one of state.view().acls()) {
+    const filter = {
+      resourceTypeFilter: one.resourceType,
+      resourceNameFilter: one.resourceName,
+      patternTypeFilter: one.patternType,
+      principalFilter: one.principal,
+      hostFilter: one.host,
+      operation: one.operation,
+      permissionType: one.permissionType,
+    };
+    for (const filters of [[filter], [filter, broad]])
+      expect(decide(filters, state).records).toMatchObject([{ data: { id: one.id } }]);
+  }
+});
+
+it("DeleteAcls changes who is admitted if even one deleted ACL is on the cluster", () => {
+  const onCluster = acl({ resourceType: ResourceType.CLUSTER, resourceName: "kafka-cluster" });
+  expect(changesAdmission(decide([aclFilter()], stateWithAcls([acl()])))).toBe(false);
+  expect(changesAdmission(decide([aclFilter()], stateWithAcls([acl(), onCluster])))).toBe(true);
 });

@@ -3,6 +3,7 @@
 import { createHash, createHmac } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { Refusal } from "../../../../src/base/refusal.ts";
 import { scramKeys } from "../../../../src/state/credentials/scram-keys.ts";
 import { clusterState } from "../cluster-state.ts";
 import { decideAlterUserScramCredentials, describeUserScramCredentials } from "../decisions.ts";
@@ -178,4 +179,14 @@ describe("DescribeUserScramCredentials", () => {
       ],
     });
   });
+});
+
+it("AlterUserScramCredentials neither deletes nor replaces the credential of a denied user", () => {
+  const view = withUsers({ name: "a" }, { name: "b" }).view();
+  const upsertions = ["own", "b"].map((name) => upsertion({ name }));
+  const request = { deletions: [{ name: "a", mechanism: 1 }], upsertions };
+  const denial = new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+  const denialOf = (user: string) => (user === "own" ? null : denial);
+  const { records } = decideAlterUserScramCredentials(request, view, denialOf);
+  expect(records).toMatchObject([{ data: { name: "own" } }]);
 });

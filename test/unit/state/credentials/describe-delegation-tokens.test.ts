@@ -101,3 +101,7 @@ it("DescribeDelegationToken is refused on connections that may not see HMACs, an
     errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED,
   });
 });
+
+it("DescribeDelegationToken does not reveal a token to whoever names its owner or renewer", () => {
+  expect(idsOf(ask(["alice", "carol", "dave"]))).toEqual(["token-of-alice"]);
+});

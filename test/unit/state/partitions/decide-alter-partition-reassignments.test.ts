@@ -353,3 +353,11 @@ describe("ListPartitionReassignments", () => {
     expect(list(null).topics).toEqual([]);
   });
 });
+
+it("a cancellation does not drop the last in-sync replica of an offline partition", () => {
+  const partition = { replicas: [1, 2, 3], addingReplicas: [2, 3], isr: [2], leader: -1 };
+  addTopic(state, { name: "u", topicId: uuid(2) }, partition);
+  expect(results([[0, null]], { name: "u" })).toEqual([
+    [0, INVALID_REPLICA_ASSIGNMENT, expect.stringContaining("unclean")],
+  ]);
+});

@@ -61,9 +61,9 @@ function alter(partition: Asked, { brokerId = 1, topicId = TOPIC, version = 3 } 
   return { records, answer: response.topics?.[0]?.partitions?.[0] };
 }
 
-it("AlterPartition with another broker epoch is refused", () => {
+it.each([-1n, 1n])("AlterPartition with a broker epoch that is off by %s is refused", (off) => {
   const topics = [{ topicId: TOPIC, partitions: [] }];
-  const request = { brokerId: 1, brokerEpoch: epochOf(1) - 1n, topics };
+  const request = { brokerId: 1, brokerEpoch: epochOf(1) + off, topics };
   expect(decideAlterPartition(request, state.view(), { version: 3 })).toMatchObject({
     records: [],
     response: { errorCode: ErrorCode.STALE_BROKER_EPOCH },
@@ -235,4 +235,36 @@ it("A topic keeps its ELR although the same request has a topic with one replica
   const request = { brokerId: 1, brokerEpoch: epochOf(1), topics };
   state.apply(...decideAlterPartition(request, state.view(), { version: 3 }).records);
   expect(state.view().partition(uuid(2), 0)).toMatchObject({ isr: [1], elr: [2] });
+});
+
+it.each(["isr", "eligibleLeaderReplicas", "addingReplicas", "removingReplicas"])(
+  "AlterPartition refuses a restarted or inactive broker even if it is in %s",
+  (list) => {
+    const topicId = uuid(2);
+    const members = list === "isr" ? [1, 2, 3, 4] : [2, 3, 4];
+    addTopic(state, { name: "u", topicId }, { replicas: [1, 2, 3, 4], isr: [1], [list]: members });
+    for (const member of [
+      { brokerId: 2, brokerEpoch: epochOf(2) - 1n },
+      { brokerId: 2, brokerEpoch: epochOf(2) + 1n },
+      { brokerId: 3, brokerEpoch: epochOf(3) },
+      { brokerId: 3, brokerEpoch: -1n },
+      { brokerId: 4, brokerEpoch: -1n },
+    ]) {
+      const newIsrWithEpochs = [{ brokerId: 1, brokerEpoch: epochOf(1) }, member];
+      const { records, answer } = alter(requested({ newIsrWithEpochs }), { topicId });
+      expect([records, answer?.errorCode]).toEqual([[], ErrorCode.INELIGIBLE_REPLICA]);
+    }
+  },
+);
+
+it("A late duplicate of a refused AlterPartition over HTTP cannot succeed", () => {
+  const partition = requested({ isr: [1, 3] });
+  const topics = [{ topicId: TOPIC, partitions: [partition] }];
+  const request = { brokerId: 1, brokerEpoch: epochOf(1), topics };
+  const { records } = decideAlterPartition(request, state.view(), {
+    version: 3,
+    isUnordered: true,
+  });
+  state.apply(...records, record("unfenceBroker", { id: 3, epoch: epochOf(3) }));
+  expect(alter(partition).answer?.errorCode).toBe(ErrorCode.INVALID_UPDATE_VERSION);
 });

@@ -136,3 +136,29 @@ it("AssignReplicasToDirs with another broker epoch is refused", () => {
     });
   }
 });
+
+it("AssignReplicasToDirs removes the lost replicas of each topic from their ISRs", () => {
+  const state = twoBrokers();
+  addTopic(
+    state,
+    { name: "u", topicId: uuid(2) },
+    { replicas: [1, 2], directories: [DIR_A, dirOf(2)] },
+  );
+  const topics = [TOPIC, uuid(2)].map((topicId) => ({
+    topicId,
+    partitions: [{ partitionIndex: 0 }],
+  }));
+  const request = { brokerId: 1, brokerEpoch: epochOf(1), directories: [{ id: LOST, topics }] };
+  state.apply(...decideAssignReplicasToDirs(request, state.view()).records);
+  for (const { topicId } of topics) expect(state.view().partition(topicId, 0)?.isr).toEqual([2]);
+});
+
+it("AssignReplicasToDirs does not start an unclean election, even if the topic allows them", () => {
+  const state = brokersWithFailure();
+  const configs = { "unclean.leader.election.enable": "true" };
+  const offline = { replicas: [1, 3], isr: [3], leader: -1, directories: [DIR_A, dirOf(3)] };
+  addTopic(state, { name: "t", topicId: TOPIC, configs }, offline);
+  expect(assign([[DIR_B, [0]]], { state }).changes).toEqual([
+    change(0, { directories: [DIR_B, dirOf(3)] }),
+  ]);
+});

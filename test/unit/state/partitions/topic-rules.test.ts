@@ -1,6 +1,7 @@
 /** The rules for changing a partition come from its own topic, and from all its conditions. */
 
 import { expect, test } from "vitest";
+import { clearingElrsFirst } from "../../../../src/state/partitions/clear-elrs.ts";
 import { MinIsr } from "../../../../src/state/partitions/min-isr.ts";
 import { TopicRuleCache } from "../../../../src/state/partitions/topic-rules.ts";
 import { addTopic, clusterState, dirOf, uuid } from "../cluster-state.ts";
@@ -50,3 +51,14 @@ test.each([1, 20])(
     expect(canLead(2)).toEqual([false, false]);
   },
 );
+
+test("clearing the ELRs of one topic does not clear those of the others", () => {
+  const state = clusterState([], { elr: true });
+  const partition = { replicas: [1, 2], isr: [1], eligibleLeaderReplicas: [2] };
+  for (let n = 1; n <= 100; n++) addTopic(state, { name: `t${n}`, topicId: uuid(n) }, partition);
+  const clearedFirst = (topicName: string) => {
+    const decision = { records: [record("clearElr", { topicName })], atomic: true, response: null };
+    return [...clearingElrsFirst(state.view(), decision)].flat().length;
+  };
+  expect(["t1", ""].map(clearedFirst)).toEqual([0, 100]);
+});
