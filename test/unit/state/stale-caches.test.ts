@@ -1,4 +1,4 @@
-/** A view takes over the caches of an earlier view, but must never return what they have outlived. */
+/** A view takes over the caches of an earlier view, but must never return outdated metadata. */
 
 import { expect, test } from "vitest";
 import { complete } from "../../../src/base/steps.ts";
@@ -46,7 +46,8 @@ const HISTORIES: Record<string, [(view: MetadataView) => unknown, ...(NewRecord 
       record("unregisterBroker", BROKER),
     ],
     "topic configs": [
-      (view) => [...view.configs(2, "t")],
+      // After many lookups, a view also caches whether any topic has configs.
+      (view) => [..."abcdefghijklmnopqrst"].flatMap((name) => [...view.configs(2, name)]),
       [TOPIC, config(2, "a")],
       config(2, "b"),
       [record("removeTopic", { topicId }), record("topic", { name: "t", topicId: uuid(2) })],
@@ -92,8 +93,8 @@ test.each(Object.entries(HISTORIES))("cached %s follow each change", (_, [read, 
       .apply(...[batch].flat())
       .apply(NO_OP)
       .view();
-    results.set(view.offset, read(state.log.view(view.offset, null).reader));
-    expect(read(view)).toEqual(results.get(view.offset));
+    results.set(view.offset, read(view));
+    expect(results.get(view.offset)).toEqual(read(state.log.view(view.offset, null).reader));
     expect(read(view)).not.toEqual(before);
   }
   // The committed view passes the same offsets later, when the log already has newer changes.

@@ -57,7 +57,7 @@ test.each([
   ["offset", { ...STATE, offset: 8 }, TOPICS],
   ["offset of the read", { ...STATE, readOffset: 6 }, TOPICS],
   ["epoch at the same offset", { ...STATE, epoch: 3 }, TOPICS],
-  ["principal", { ...STATE, caller: { ...ALICE, principal: "User:bob" } }, TOPICS],
+  ["principal", { ...STATE, caller: { ...ALICE, principal: "User:carol" } }, TOPICS],
   ["host", { ...STATE, caller: { ...ALICE, host: "192.0.2.2" } }, TOPICS],
   [
     "caller without an access token",

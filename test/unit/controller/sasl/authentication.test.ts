@@ -211,6 +211,21 @@ describe("tokens", () => {
     ]);
   });
 
+  test("a delegation token needs its own secret, and has its own owner and expiry", () => {
+    const cluster = SecuredCluster.formatted();
+    const admin = cluster.login(plain("admin"));
+    const ofAlice = delegationLogin(admin, {
+      ownerPrincipalType: "User",
+      ownerPrincipalName: "alice",
+    });
+    const stream = cluster.openSasl();
+    // The token expires after a day, although renewals could keep it for a week.
+    expect(cluster.exchange(stream, ofAlice)?.sessionLifetimeMs).toBeLessThanOrEqual(86_400_000n);
+    expect(cluster.principalOf(stream)).toBe("User:alice");
+    const forged = { ...delegationLogin(admin), password: ofAlice.password };
+    expect(cluster.verdict(forged)).toBe(INVALID_SCRAM);
+  });
+
   test("a delegation token does not authenticate an owner that is no user", () => {
     const cluster = SecuredCluster.formatted();
     const owner = { ownerPrincipalType: "Broker", ownerPrincipalName: "a" };

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import {
   decodeControlRecord,
   encodeControlRecord,
@@ -144,14 +144,25 @@ test("a snapshot has the newest committed voters and epoch, not those at the end
   );
 });
 
-test("a snapshot in progress keeps its state from being cleaned, and ends if that is replaced", () => {
+test("a snapshot in progress is abandoned before the log is replaced", () => {
   const cluster = new SnapshotCluster();
   const earlier = cluster.snapshot();
   cluster.createTopics(1);
   const generator = beginSnapshot(cluster);
-  expect(generator.pinnedOffset).toBe(cluster.endOffset - 1);
   const { metadata, snapshots } = cluster.parts(cluster.active);
   metadata.log.beforeReset?.();
   expect([generator.hasWork, generator.pinnedOffset]).toEqual([false, Number.POSITIVE_INFINITY]);
   expect(snapshots.live).toMatchObject([{ endOffset: earlier.endOffset }]);
+});
+
+test("the history is not cleaned past the state that a slow snapshot still reads", () => {
+  const cluster = new SnapshotCluster({ ...NO_RETENTION, "quorate.history.records": "4" });
+  const lastOffset = cluster.endOffset - 1;
+  const pause = vi.spyOn(beginSnapshot(cluster), "hasWork", "get").mockReturnValue(false);
+  cluster.createTopics(10);
+  cluster.run(300);
+  expect(cluster.storage().oldestOffset).toBe(lastOffset);
+  pause.mockRestore();
+  cluster.run(1000);
+  expect(cluster.storage().oldestOffset).toBe(cluster.endOffset - 5);
 });

@@ -102,7 +102,7 @@ test("a follower acknowledges a snapshot only after its last part", () => {
 });
 
 test("after a snapshot, the log ends in the snapshot's epoch, not in the leader's", () => {
-  const { voter, answer } = downloading(SNAPSHOT_BYTES, { stored: { epoch: 4 } });
+  const { voter, answer } = downloading(SNAPSHOT_BYTES, { stored: { leaderEpoch: 4 } });
   answer(0);
   expect([voter.log.endOffset, voter.log.lastEpoch]).toEqual([9, 2]);
 });

@@ -103,3 +103,20 @@ it("a controlled shutdown is taken from the registration until a heartbeat repor
   expect(sessions.isShuttingDown(leaving)).toBe(false);
   expect(sessions.controlledShutdownOffset(leaving)).toBeNull();
 });
+
+it("a broker counts as gone only in its own epoch, and only until its next heartbeat", () => {
+  const sessions = new BrokerSessions(9000);
+  sessions.heartbeat(1, 11, 5, 0);
+  sessions.onGone(broker(1, { epoch: 10 }));
+  expect(sessions.isGone(broker(1))).toBe(false);
+  sessions.onGone(broker(1));
+  expect([11, 12].map((epoch) => sessions.isGone(broker(1, { epoch })))).toEqual([true, false]);
+  sessions.heartbeat(1, 11, 5, 1);
+  expect(sessions.isGone(broker(1))).toBe(false);
+});
+
+it("a shutdown waits for the slowest active broker, wherever it is in the list", () => {
+  const sessions = new BrokerSessions(9000);
+  for (const [id, offset] of [70, 50, 90].entries()) sessions.heartbeat(id, 10 + id, offset, 0);
+  expect(sessions.lowestActiveOffset([broker(0), broker(1), broker(2)])).toBe(50);
+});

@@ -42,7 +42,7 @@ const REGISTRATION = {
 };
 const SHUT_DOWN = { wantShutDown: true };
 
-/** Brokers 1 and 2 are active, and broker 3 is fenced. By default an event handles one partition. */
+/** Of three brokers, the last is fenced. By default an event handles one partition. */
 function cluster(partitions: Parameters<typeof addTopic>[2][] = [LED, LED, LED], budgetUnits = 0) {
   const brokers = [{ id: 1, logDirs: [dirOf(1), uuid(50)] }, { id: 2 }, { id: 3, fenced: true }];
   const state = clusterState(brokers, { elr: true });

@@ -2,7 +2,10 @@
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { isValidTokenSecret } from "../../../../src/state/credentials/access-token.ts";
+import {
+  isReplacedSecret,
+  isValidTokenSecret,
+} from "../../../../src/state/credentials/access-token.ts";
 import {
   decideCreateAccessToken,
   decideRemoveExpiredAccessTokens,
@@ -95,4 +98,9 @@ test("the ID of a token cannot be taken over with another secret or principal", 
         response: { errorCode: ErrorCode.INVALID_REQUEST },
       },
     );
+});
+
+test("a token that was never rotated has no replaced secret, whose use would revoke it", () => {
+  const token = newToken().state.view().accessToken(tokenId);
+  for (const secret of [0, 1, 2]) expect(isReplacedSecret(token, hashOf(secret))).toBe(false);
 });

@@ -138,3 +138,12 @@ describe("DeleteTopics refusals", () => {
     });
   });
 });
+
+it("DeleteTopics does not apply the permission for one topic to the next", () => {
+  const permissions = { mayDescribe: () => true, mayDelete: (name: string) => name === "events" };
+  const request = { topics: [], topicNames: ["events", "orders"], timeoutMs: 1000 };
+  const context = { version: 5, enabled: true, permissions };
+  expect(decideDeleteTopics(request, populated().view(), context).records).toEqual([
+    removal(EVENTS),
+  ]);
+});

@@ -4,6 +4,7 @@
  */
 
 import { registerHooks } from "node:module";
+import { setImmediate } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { ClusterRecord } from "../../../../workers/bindings/cluster-record.ts";
 import type { Env } from "../../../../workers/bindings/env.ts";
@@ -192,4 +193,17 @@ test.each([
   const before = await registry.list("", 10);
   expect(await send(method, path, body, `kr_${"i".repeat(12)}_${"A".repeat(43)}`)).toBe(401);
   expect(await registry.list("", 10)).toEqual(before);
+});
+
+test("a slow delivery cannot put a deleted cluster back into the registry's copy", async () => {
+  const { registry, copy } = await deploy();
+  const deletion = Promise.withResolvers<unknown>();
+  vi.spyOn(copy, "copy").mockImplementationOnce(async (record) => {
+    deletion.resolve(registry.change("a", { kind: "delete", purges: false }));
+    await setImmediate();
+    await copy.copy(record);
+  });
+  await registry.change("a", { kind: "update", settings: { expiresInMs: WEEK_MS } });
+  await deletion.promise;
+  expect(await copy.find("a")).toBeNull();
 });
