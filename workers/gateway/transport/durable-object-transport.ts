@@ -33,11 +33,11 @@ interface BatchedReads {
 function batchedReads(stubOf: StubOf, id: number): BatchedReads {
   const options: BatchingOptions<ApiRequest, GatewayReply> = {
     nowMs: Date.now,
+    wait: (ms) => wait(realTimers, ms),
     waitUntil: (work) => executionContext.waitUntil?.(work),
     send: (reads) => stubOf(id).reads(reads),
   };
-  const log = new LogReadCoalescer({ ...options, wait: (ms) => wait(realTimers, ms) });
-  return { metadata: new ReadBatcher(options), log };
+  return { metadata: new ReadBatcher(options), log: new LogReadCoalescer(options) };
 }
 
 /** Returns the function that calls a controller through its stubs. */

@@ -9,16 +9,12 @@ import { type BatchingOptions, ReadBatch } from "./read-batch.ts";
 
 const BATCH_WINDOW_MS = 1;
 
-interface CoalescingOptions<Read, Reply> extends BatchingOptions<Read, Reply> {
-  readonly wait: (ms: number) => Promise<unknown>;
-}
-
 export class LogReadCoalescer<Read, Reply> {
-  readonly #options: CoalescingOptions<Read, Reply>;
+  readonly #options: BatchingOptions<Read, Reply>;
   /** Batches that are not sent yet, by query. */
   readonly #open = new Map<string, ReadBatch<Read, Reply>>();
 
-  constructor(options: CoalescingOptions<Read, Reply>) {
+  constructor(options: BatchingOptions<Read, Reply>) {
     this.#options = options;
   }
 

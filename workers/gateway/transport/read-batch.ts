@@ -10,6 +10,7 @@ type SendReads<Read, Reply> = (reads: readonly Read[]) => Promise<readonly Reply
 export interface BatchingOptions<Read, Reply> {
   readonly send: SendReads<Read, Reply>;
   readonly nowMs: () => number;
+  readonly wait: (ms: number) => Promise<unknown>;
   /**
    * Keeps the work of a request going after its client has disconnected, because other requests
    * depend on it.

@@ -3,7 +3,8 @@
  * everything else about a read, and one read barrier serves all reads of a call.
  *
  * A read is sent at once when no call is in flight. Otherwise reads collect until that call
- * returns, the batch is full or the call has taken `MAX_CALL_MS`.
+ * returns or the batch is full, but for at most `MAX_CALL_MS`. Reads that arrive when the call has
+ * already taken that long do not wait for it.
  */
 
 import { MAX_BATCH_SIZE } from "../../bindings/batched-reads.ts";
@@ -40,7 +41,14 @@ export class ReadBatcher<Read, Reply> {
     const batch = this.#open ?? this.#openBatch();
     const reply = batch.reads.add(request);
     if (this.#isDue(batch)) batch.start();
+    else if (batch.reads.size === 1) void this.#startAfterTimeout(batch);
     return reply;
+  }
+
+  /** The timer belongs to the request that opened the batch, which `waitUntil` keeps alive. */
+  async #startAfterTimeout(batch: Batch<Read, Reply>): Promise<void> {
+    await this.#options.wait(MAX_CALL_MS);
+    if (this.#open === batch) batch.start();
   }
 
   #openBatch(): Batch<Read, Reply> {
