@@ -9,11 +9,11 @@ import { clusterState, uuid } from "./cluster-state.ts";
 
 const brokers = (length: number) => Array.from({ length }, (_, id) => ({ id, fenced: id > 1 }));
 
-test("a placement shuffles the fenced brokers only after each round through them", () => {
+test("a placement shuffles the fenced brokers only at the start and after each round through them", () => {
   const prng = Prng.fromNumber(1);
   const shuffle = vi.spyOn(prng, "shuffle");
   placeReplicas(clusterState(brokers(102)).view(), { partitions: 250, replicationFactor: 3 }, prng);
-  expect(shuffle.mock.calls.filter(([ids]) => ids.length === 100)).toHaveLength(2);
+  expect(shuffle.mock.calls.filter(([ids]) => ids.length === 100)).toHaveLength(3);
 });
 
 test("the removal of failed directories pauses between two of them when the budget is spent", () => {

@@ -6,7 +6,7 @@ import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { Refusal } from "../../../../src/base/refusal.ts";
 import { maintenanceRecord } from "../../../../src/state/brokers/decide-maintenance.ts";
-import { placeReplicas } from "../../../../src/state/partitions/placement.ts";
+import { type Placement, placeReplicas } from "../../../../src/state/partitions/placement.ts";
 import { type BrokerInTest, clusterState, uuid } from "../cluster-state.ts";
 
 function place(
@@ -126,6 +126,29 @@ it("with equally sized racks, the numbers of partitions that brokers lead differ
     { numRuns: 300, examples: [[nineInThreeRacks]] },
   );
 });
+
+it.each([
+  { racks: "aaa", successors: 2 },
+  { racks: "aaaaaa", successors: 5 },
+  { racks: "abcabc", successors: 4 },
+  { racks: "abcdef", successors: 5 },
+])(
+  "with small topics and the racks $racks, $successors brokers share the leaderships of a failed one",
+  ({ racks, successors }) => {
+    const view = clusterState([...racks].map((rack, id) => ({ id, rack }))).view();
+    const request = { partitions: racks.length, replicationFactor: 3 };
+    const prng = Prng.fromNumber(1);
+    const topics = Array.from(
+      { length: 500 },
+      () => placeReplicas(view, request, prng) as Placement,
+    );
+    const orphaned = topics.flat().filter(([leader]) => leader === 0);
+    // An election chooses the first replica that is in sync.
+    const inherited = counts(orphaned.map(([, follower]) => follower));
+    expect(inherited).toHaveLength(successors);
+    expect(Math.max(...inherited)).toBeLessThan((1.3 * orphaned.length) / successors);
+  },
+);
 
 it("replica placement depends on the seed", () => {
   const brokers = [1, 2, 3, 4, 5, 6, 7].map((id) => ({ id }));

@@ -198,7 +198,7 @@ test("a repair leaves a replica without its directory alone while it is in a com
 
 test("on random clusters with fenced brokers, a plan keeps to its destinations, names exactly the partitions that it spreads worse, and is final", () => {
   let worseCount = 0;
-  for (let seed = 0; seed < 60; seed++) {
+  for (let seed = 0; seed < 150; seed++) {
     const random = randomScenario(seed, { ...SMALL, topics: [1, 3], partitions: [1, 8] });
     const brokers = random.brokers.map((one) => ({ ...one, fenced: (one.id + seed) % 4 === 0 }));
     const leaving = random.goal.kind === "decommission" ? random.goal.brokerIds : [];
