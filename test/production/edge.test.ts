@@ -41,6 +41,15 @@ test.concurrent("If-Match accepts the weak ETag of a compressed response, until 
   expect(await client.topics.list().all()).toEqual([]);
 });
 
+test.concurrent("metadata updates are compressed, unlike under npm start", async (context) => {
+  const { url, token, client } = await hostedCluster(context, { controllerCount: 1 });
+  const response = await fetch(`${url}/kafka/v3/clusters/${await client.cluster.id()}/updates`, {
+    headers: { authorization: `Bearer ${token}` },
+  });
+  context.expect(await response.json()).toMatchObject({ has_more: false });
+  context.expect(response.headers.get("Content-Encoding")).toBe("gzip");
+});
+
 test.concurrent("a flood of invented cluster names does not hide a cluster from the isolates that do not know it yet", async (context) => {
   const { url, owner } = await platformOf(context);
   let isFlooding = true;

@@ -65,6 +65,7 @@ function forward(incoming: IncomingMessage, response: ServerResponse, port: numb
     const { connection: _, ...headers } = reply.headers;
     const compresses =
       reply.statusCode === 200 &&
+      headers["content-encoding"] === undefined &&
       /gzip/.test(String(incoming.headers["accept-encoding"])) &&
       /^application\/json/.test(headers["content-type"] ?? "");
     if (compresses) {
