@@ -57,7 +57,7 @@ export function checkProtection(data: string, properties: Properties = {}): void
   const messages = Object.entries(recordedProtection(data))
     .filter(([name]) => !(name in properties))
     .map(([name, value]) =>
-      // A restore records an authorizer whenever its source has ACLs, because it cannot know better.
+      // A source does not say whether it had an authorizer, so a restore assumes one from ACLs.
       name === AUTHORIZER
         ? `This cluster had an authorizer at its last start, or was restored from a source with ACLs. If ACLs should restrict Kafka clients, pass --property ${name}=${value}. If they are only for access tokens, pass --property ${name}=`
         : `The last start had --property ${name}=${value}. Pass it again, or switch it off with --property ${name}=${OFF[name]}`,

@@ -127,7 +127,7 @@ test("all pages of the ACLs of one pattern together cost about one pass", () => 
   const ids = new Set<string>();
   let total = 0;
   let after: string | null = null;
-  const context = { authorizerEnabled: true } as ReadContext;
+  const context = { areAclsServed: true } as ReadContext;
   do {
     const page: Page = { after, limit: 250 };
     const { result, units } = countedWork(principals, (view) =>
