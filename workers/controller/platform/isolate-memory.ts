@@ -59,9 +59,9 @@ export class IsolateShares {
         if (nowMs - other.reportedMs > REPORT_LIFETIME_MS) reports.delete(otherId);
         else freeBytes -= other.usedBytes;
       }
-      const equalPartBytes = maxBytes / (reports.size + 1);
+      const fairShareBytes = maxBytes / (reports.size + 1);
       if (usedBytes > 0) reports.set(objectId, { usedBytes, reportedMs: nowMs });
-      return Math.max(freeBytes, equalPartBytes);
+      return Math.max(freeBytes, fairShareBytes);
     };
   }
 }
@@ -96,9 +96,9 @@ export function cacheLimit(maxBytes: number): (cache: MeasuredCache) => void {
   };
 }
 
-const ofIsolate = cacheLimit(MEMORY.cacheBytes);
+const isolateCacheLimit = cacheLimit(MEMORY.cacheBytes);
 
 /** Applies the limit to all caches of this isolate from now on. */
 export function limitCaches(): void {
-  observeCaches(ofIsolate);
+  observeCaches(isolateCacheLimit);
 }

@@ -40,8 +40,9 @@ export class ConnectionEvents implements ConnectionHandler {
     const event = { kind: "bytes", connectionId, bytes } as const;
     // Bytes from a voter skip the batching, like all messages between controllers. But they must
     // not overtake an event from the same connection that is still queued.
-    const isOfVoter = connections.rankOf(connectionId) === ConnectionRank.VOTER;
-    if (!isOfVoter || runtime.hasQueuedEventOf(connectionId)) return runtime.enqueueAndWait(event);
+    const isFromVoter = connections.rankOf(connectionId) === ConnectionRank.VOTER;
+    if (!isFromVoter || runtime.hasQueuedEventOf(connectionId))
+      return runtime.enqueueAndWait(event);
     runtime.enqueueUrgent([event]);
     return Promise.resolve();
   }

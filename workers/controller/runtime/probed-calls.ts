@@ -75,11 +75,13 @@ export class ProbedCalls implements GatewayCalls {
     const others = voterIds.filter((id) => id !== this.#context.controllerId);
     const [location, roundTrips] = await Promise.all([
       locates ? readLocation() : null,
-      Promise.all(others.map(async (id) => ({ controllerId: id, ms: await this.#roundTrip(id) }))),
+      Promise.all(
+        others.map(async (id) => ({ controllerId: id, ms: await this.#measureRoundTrip(id) })),
+      ),
     ]);
     // Measure this last. The output gate holds calls until earlier writes are durable, so these
     // writes would inflate the round trips.
-    const flushMs = await this.#flush();
+    const flushMs = await this.#measureFlush();
     isolateId ??= crypto.randomUUID();
     const host = hostOf(this.#context.env);
     const networkWarnings = host.kind === "machine" ? host.networkWarnings : null;
@@ -90,7 +92,7 @@ export class ProbedCalls implements GatewayCalls {
    * Returns the fastest round trip to a voter in ms, or null if it does not reply. We send empty
    * batches of reads, which cause no work for its node.
    */
-  async #roundTrip(id: number): Promise<number | null> {
+  async #measureRoundTrip(id: number): Promise<number | null> {
     const durations: number[] = [];
     const { env } = this.#context;
     const sampleCalls = async (): Promise<void> => {
@@ -104,7 +106,7 @@ export class ProbedCalls implements GatewayCalls {
     return durations.length === 0 ? null : Math.min(...durations);
   }
 
-  async #flush(): Promise<number> {
+  async #measureFlush(): Promise<number> {
     const durations: number[] = [];
     const { ctx, controllerId } = this.#context;
     await ctx.storage.sync();

@@ -18,12 +18,12 @@ export class AcceptedTokens {
     return this.#keys.get(keyOf(credentials)) !== undefined;
   }
 
-  isOfBroker(credentials: Credentials): boolean {
+  isBrokerToken(credentials: Credentials): boolean {
     return this.#keys.get(keyOf(credentials)) === true;
   }
 
-  add(credentials: Credentials, isOfBroker = this.isOfBroker(credentials)): void {
-    this.#keys.set(keyOf(credentials), isOfBroker);
+  add(credentials: Credentials, isBrokerToken = this.isBrokerToken(credentials)): void {
+    this.#keys.set(keyOf(credentials), isBrokerToken);
   }
 
   delete(credentials: Credentials): void {

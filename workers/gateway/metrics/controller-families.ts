@@ -284,7 +284,7 @@ const OURS: readonly ControllerFamily[] = [
       "Seconds since this controller started.",
       ({ runtime }) => runtime.uptimeMs / 1000,
     ),
-    isOfEveryVoter: true,
+    coversAllVoters: true,
   },
   gauge(
     "quorate_voter_lag_records",

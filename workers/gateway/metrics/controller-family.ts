@@ -8,7 +8,7 @@ export interface ControllerFamily {
   readonly type: "gauge" | "counter";
   readonly help: string;
   /** Whether a self-hosted gateway exports this for all controllers, and not just its own. */
-  readonly isOfEveryVoter?: true;
+  readonly coversAllVoters?: true;
   /**
    * The value to report if the controller cannot authenticate the client. Any client can see it.
    */

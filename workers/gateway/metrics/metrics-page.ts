@@ -62,7 +62,7 @@ export function metricsPage(scraped: readonly Scraped[], ownId: number | null = 
     family(
       each,
       each.type,
-      (each.isOfEveryVoter ? scraped : own).flatMap((one) => samplesOf(each, one)),
+      (each.coversAllVoters ? scraped : own).flatMap((one) => samplesOf(each, one)),
     ),
   );
   const commits = histogram(

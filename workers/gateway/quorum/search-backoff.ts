@@ -12,7 +12,7 @@ import type { Timers } from "../../bindings/timers.ts";
  * A pause lasts this fraction of the outage so far. On average, a failover takes half a pause
  * longer.
  */
-const SHARE = 1 / 4;
+const OUTAGE_FRACTION = 1 / 4;
 const MIN_PAUSE_MS = 25;
 /**
  * Pauses must stay short, so that heartbeats reach a new leader before the brokers' sessions
@@ -31,7 +31,7 @@ const SKIP_MS = 2000;
 
 export class SearchBackoff {
   readonly #timers: Timers;
-  readonly #failedMs = new Map<number, number>();
+  readonly #failedAtMs = new Map<number, number>();
   #askedId = -1;
   #outage: { readonly sinceMs: number; readonly turnMs: number; readonly dueMs: number } | null =
     null;
@@ -64,7 +64,10 @@ export class SearchBackoff {
   pause(count = 1): void {
     const turnMs = this.#timers.nowMs();
     const { sinceMs = turnMs } = (this.isSearching && this.#outage) || {};
-    const pauseMs = Math.min(Math.max(SHARE * (turnMs - sinceMs), MIN_PAUSE_MS), MAX_PAUSE_MS);
+    const pauseMs = Math.min(
+      Math.max(OUTAGE_FRACTION * (turnMs - sinceMs), MIN_PAUSE_MS),
+      MAX_PAUSE_MS,
+    );
     this.#outage = {
       sinceMs,
       turnMs,
@@ -79,7 +82,7 @@ export class SearchBackoff {
   nextOf(ids: readonly number[]): number {
     const nowMs = this.#timers.nowMs();
     const alive = ids.filter(
-      (id) => Math.abs(nowMs - (this.#failedMs.get(id) ?? Number.POSITIVE_INFINITY)) >= SKIP_MS,
+      (id) => Math.abs(nowMs - (this.#failedAtMs.get(id) ?? Number.POSITIVE_INFINITY)) >= SKIP_MS,
     );
     const candidates = alive.length > 0 ? alive : ids;
     this.#askedId = candidates.find((id) => id > this.#askedId) ?? candidates[0] ?? -1;
@@ -93,11 +96,11 @@ export class SearchBackoff {
    */
   onWrongHint(): void {
     const { sinceMs = 0, turnMs = 0 } = this.#outage ?? {};
-    if (SHARE * (turnMs - sinceMs) >= MAX_PAUSE_MS) this.pause(2);
+    if (OUTAGE_FRACTION * (turnMs - sinceMs) >= MAX_PAUSE_MS) this.pause(2);
   }
 
   onNoReply(id: number): void {
-    this.#failedMs.set(id, this.#timers.nowMs());
+    this.#failedAtMs.set(id, this.#timers.nowMs());
   }
 
   /** Ends the outage. Called whenever a call gets its answer. */

@@ -71,11 +71,11 @@ export class ClusterResolver {
   }
 
   /**
-   * Returns the cluster's `env`, or `vacant` if no active cluster has this name. With `confirms`,
+   * Returns the cluster's `env`, or `vacant` if no active cluster has this name. With `skipsCache`,
    * asks the registry even if the cache entry is fresh, as far as the rate limit allows. Throws 503
    * if the name is not cached, and neither the registry nor its copy can answer.
    */
-  async resolve(name: string, confirms = false): Promise<Env> {
+  async resolve(name: string, skipsCache = false): Promise<Env> {
     const known = this.#entries.get(name);
     if (known === undefined) {
       return this.#find(name).catch((error: unknown) => {
@@ -85,7 +85,7 @@ export class ClusterResolver {
     }
     const nowMs = this.#timers.nowMs();
     const isFresh = !known.env.CLUSTER?.isStale && Math.abs(nowMs - known.checkedMs) < FRESH_MS;
-    if ((isFresh && !confirms) || this.#rate.take(name, nowMs) > 0) return known.env;
+    if ((isFresh && !skipsCache) || this.#rate.take(name, nowMs) > 0) return known.env;
     known.checkedMs = nowMs;
     return keptAlive(this.#askRegistry(name).catch(() => known.env));
   }

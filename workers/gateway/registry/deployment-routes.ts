@@ -24,7 +24,7 @@ import {
   clusterName,
   clusterUrl,
   registryRoutes,
-  requireDeploymentToken,
+  requireBootstrapToken,
   SETTINGS,
   settingsOf,
 } from "./registry-routes.ts";
@@ -38,7 +38,7 @@ const creation = fields({
 });
 
 /** Registers a cluster unless it exists, and directs the rest of the request to its controllers. */
-async function enter(context: GatewayContext, name: string, settings: ClusterSettings) {
+async function registerAndUse(context: GatewayContext, name: string, settings: ClusterSettings) {
   const record = await changeCluster(context, name, { kind: "register", settings });
   context.get("useCluster")(resolverOf(context.env as Env).learn(record));
 }
@@ -58,14 +58,14 @@ function creatingAnyCluster(single: Route): Route {
       // Without the bootstrap token, use the plain route. As on other hosts, it tells a cluster's
       // administrator that the cluster already exists.
       if (given.name === undefined && !canManage(quorumClient)) return single.handle(call);
-      await requireDeploymentToken(quorumClient);
+      await requireBootstrapToken(quorumClient);
       if (own !== null && own !== name)
         throw badRequest(`Field "name" must be ${own}, as in the URL.`);
       const { controllers, first_port = controllers ? undefined : DEFAULT_PORT } = given;
       const body = { ...given, first_port };
       checkCreation(body);
       const controller_ids = given.controller_ids ?? controllers?.map(({ id }) => id);
-      await enter(context, name, settingsOf({ ...given, controller_ids }));
+      await registerAndUse(context, name, settingsOf({ ...given, controller_ids }));
       if (name !== DEFAULT_CLUSTER) call.request.basePath = basePathOf(name);
       const parts = { clusterId: "", params: {}, query: {}, body };
       const response = await single.handle(new Call(context, parts) as typeof call);
@@ -86,7 +86,7 @@ function restoringAnyCluster(single: Route): Route {
     async handle(call) {
       const { context, quorumClient } = call;
       if (canManage(quorumClient) && (call.params as { position: number }).position === 0)
-        await enter(context, clusterNameOf(context.req.url) ?? DEFAULT_CLUSTER, {});
+        await registerAndUse(context, clusterNameOf(context.req.url) ?? DEFAULT_CLUSTER, {});
       return single.handle(call);
     },
   };

@@ -88,7 +88,7 @@ export function canManage({ request, access }: QuorumClient): boolean {
 }
 
 /** Throws 401 without the bootstrap token. */
-export async function requireDeploymentToken(quorumClient: QuorumClient): Promise<void> {
+export async function requireBootstrapToken(quorumClient: QuorumClient): Promise<void> {
   if (canManage(quorumClient)) return;
   throw unauthenticated(
     "Managing clusters needs the bootstrap token. Expected: Authorization: Bearer <the secret BOOTSTRAP_TOKEN>.",
@@ -142,19 +142,19 @@ function recordJson(context: GatewayContext, record: ClusterRecord) {
   };
 }
 
-const OF_REGISTRY = {
+const REGISTRY_ROUTE = {
   tag: "Registry",
   acceptsBootstrapToken: true,
   permission: "token",
-  authorizeFirst: requireDeploymentToken,
+  authorizeFirst: requireBootstrapToken,
 } as const;
-const OF_CLUSTER = {
-  ...OF_REGISTRY,
+const CLUSTER_ROUTE = {
+  ...REGISTRY_ROUTE,
   path: CLUSTER,
   params: { cluster_name: clusterName },
   responses: { 200: { description: "The cluster.", schema: REGISTRY_SCHEMAS.RegisteredCluster } },
 } as const;
-const OF_CHANGE = { ...OF_CLUSTER, noIdempotencyReason: "it is safe to repeat without one." };
+const CHANGE_ROUTE = { ...CLUSTER_ROUTE, noIdempotencyReason: "it is safe to repeat without one." };
 
 async function respond(context: GatewayContext, name: string, change: RegistryChange) {
   return context.json(recordJson(context, await changeCluster(context, name, change)));
@@ -163,7 +163,7 @@ async function respond(context: GatewayContext, name: string, change: RegistryCh
 const UNKNOWN_CLUSTER = { 404: "No cluster has this name." };
 
 const list = route({
-  ...OF_REGISTRY,
+  ...REGISTRY_ROUTE,
   method: "GET",
   path: CLUSTERS,
   operationId: "listRegisteredClusters",
@@ -192,7 +192,7 @@ const list = route({
 });
 
 const get = route({
-  ...OF_CLUSTER,
+  ...CLUSTER_ROUTE,
   method: "GET",
   operationId: "getRegisteredCluster",
   client: "registry.get",
@@ -207,7 +207,7 @@ const get = route({
 });
 
 const register = route({
-  ...OF_CHANGE,
+  ...CHANGE_ROUTE,
   method: "PUT",
   operationId: "registerCluster",
   client: "registry.register",
@@ -221,7 +221,7 @@ const register = route({
 });
 
 const update = route({
-  ...OF_CHANGE,
+  ...CHANGE_ROUTE,
   method: "PATCH",
   operationId: "updateCluster",
   client: "registry.update",
@@ -240,7 +240,7 @@ const update = route({
 });
 
 const remove = route({
-  ...OF_CHANGE,
+  ...CHANGE_ROUTE,
   method: "DELETE",
   operationId: "deleteCluster",
   client: "registry.delete",
@@ -266,7 +266,7 @@ const remove = route({
 });
 
 const undelete = route({
-  ...OF_CHANGE,
+  ...CHANGE_ROUTE,
   method: "POST",
   path: `${CLUSTER}/undelete`,
   operationId: "undeleteCluster",

@@ -94,7 +94,7 @@ const params = {
   ),
 };
 const snapshotId = { end_offset: integer(1, MAX_END_OFFSET), epoch: integer(1, MAX_SOURCE_EPOCH) };
-const OF_RESTORE = {
+const RESTORE_ROUTE = {
   tag: "Backup",
   acceptsBootstrapToken: true,
   errors: { 409: "The deployment has another cluster, or another restore has begun." },
@@ -103,7 +103,7 @@ const OF_RESTORE = {
 const noIdempotencyReason = "it is safe to repeat without one.";
 
 const describe = route({
-  ...OF_RESTORE,
+  ...RESTORE_ROUTE,
   method: "GET",
   path: RESTORE,
   operationId: "getRestore",
@@ -126,7 +126,7 @@ const describe = route({
 });
 
 const upload = route({
-  ...OF_RESTORE,
+  ...RESTORE_ROUTE,
   method: "PUT",
   path: `${RESTORE}/parts/{position}`,
   operationId: "uploadRestorePart",
@@ -153,7 +153,7 @@ const upload = route({
       position: call.params.position,
       bytes: decodeBase64(data),
     });
-    return call.nothing();
+    return call.noContent();
   },
 });
 
@@ -167,7 +167,7 @@ function decodeBase64(data: string): Uint8Array {
 }
 
 const finish = route({
-  ...OF_RESTORE,
+  ...RESTORE_ROUTE,
   method: "PUT",
   path: RESTORE,
   operationId: "finishRestore",

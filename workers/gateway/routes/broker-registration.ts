@@ -198,7 +198,7 @@ async function withDefaults(quorumClient: QuorumClient, body: v.InferOutput<type
   };
 }
 
-function otherDirectories(id: number) {
+function changedLogDirsError(id: number) {
   return kafkaError(
     "INVALID_REGISTRATION",
     `Broker ${id} is registered with this incarnation_id and other log_dirs. A running broker cannot change its disks, because it would count as in sync without its messages. Stop it, and register with a new incarnation_id. Report a failed disk in offline_log_dirs of a heartbeat.`,
@@ -265,7 +265,8 @@ const register = route({
     // Not idempotent: the broker may have been unregistered between two attempts.
     const options = { idempotent: false, observedOffset };
     const response = await call.quorumClient.write("brokerRegistration", request, options);
-    if (response.errorCode === ErrorCode.LOG_DIR_NOT_FOUND) throw otherDirectories(body.broker_id);
+    if (response.errorCode === ErrorCode.LOG_DIR_NOT_FOUND)
+      throw changedLogDirsError(body.broker_id);
     requireNoError(response.errorCode, null);
     const registered = {
       ...links.item("KafkaBrokerRegistration", [["brokers", body.broker_id]]),

@@ -22,7 +22,7 @@ import {
 } from "./broker-registration.ts";
 import { BROKER } from "./brokers.ts";
 
-const OF_BROKER = {
+const BROKER_ROUTE = {
   method: "POST",
   tag: "Brokers",
   params: { broker_id: brokerId },
@@ -108,7 +108,7 @@ const isrChange = fields({
 });
 
 const changeIsrs = route({
-  ...OF_BROKER,
+  ...BROKER_ROUTE,
   path: `${BROKER}/isr-changes`,
   operationId: "changeIsrs",
   client: "brokers.changeIsrs",
@@ -174,7 +174,7 @@ const assignment = fields({
 });
 
 const assignDirectories = route({
-  ...OF_BROKER,
+  ...BROKER_ROUTE,
   path: `${BROKER}/directory-assignments`,
   operationId: "assignDirectories",
   client: "brokers.assignDirectories",
@@ -224,7 +224,7 @@ const assignDirectories = route({
 });
 
 const allocateProducerIds = route({
-  ...OF_BROKER,
+  ...BROKER_ROUTE,
   path: `${BROKER}/producer-id-blocks`,
   operationId: "allocateProducerIds",
   client: "brokers.allocateProducerIds",

@@ -78,7 +78,7 @@ export async function readConfigs(
 ): Promise<readonly DescribedConfig[]> {
   const { found, configs, etag } = await call.quorumClient.read({ what: "configs", resource });
   if (found) {
-    call.tag(etag);
+    call.setEtag(etag);
     return configs;
   }
   if (resource.type === "topic") throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
@@ -231,5 +231,5 @@ export async function alterConfigs(
   if (altered === undefined) throw new Error("Cannot read the response: it has no resource");
   requireNoError(altered.errorCode, altered.errorMessage);
   if (risk !== null) throw kafkaError("INVALID_CONFIG", risk);
-  return call.nothing();
+  return call.noContent();
 }

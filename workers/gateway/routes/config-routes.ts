@@ -102,7 +102,7 @@ function readingRoutes(of: ConfigRouteOptions): readonly Route[] {
     async handle(call) {
       const resource = of.resourceOf(call.params);
       const configs = await readConfigs(call, resource);
-      const unchanged = call.unchanged();
+      const unchanged = call.notModified();
       if (unchanged !== null) return unchanged;
       const data = configs.map((config) => of.json(call.links, resource, config));
       const kind = `Kafka${operationNoun}ConfigList`;
@@ -124,7 +124,7 @@ function readingRoutes(of: ConfigRouteOptions): readonly Route[] {
     async handle(call) {
       const resource = of.resourceOf(call.params);
       const config = await readConfig(call, resource, nameOf(call));
-      return call.unchanged() ?? call.ok(of.json(call.links, resource, config));
+      return call.notModified() ?? call.ok(of.json(call.links, resource, config));
     },
   });
   return [list, get];

@@ -75,7 +75,7 @@ function readerOf({ context, quorumClient, query }: Call<unknown, FilterQuery, u
   return (position: string | null, maxWaitMs: number) => {
     if (!isBehind(position)) return quorumClient.call("watch", { filter, position, maxWaitMs });
     const read = () => quorumClient.call("watch", { filter, position, maxWaitMs: 0 });
-    return admitted(context, read, { isOfBroker: filter.brokerId !== null });
+    return admitted(context, read, { isBrokerRead: filter.brokerId !== null });
   };
 }
 

@@ -40,8 +40,9 @@ const metrics = route({
     );
     // Until a controller has authenticated the client, the response shows only which controllers
     // are up, and the names of their faults.
-    const isLetIn = !quorumClient.access.isRequired || scraped.some(({ facts }) => facts !== null);
-    const own = isLetIn
+    const isAuthenticated =
+      !quorumClient.access.isRequired || scraped.some(({ facts }) => facts !== null);
+    const own = isAuthenticated
       ? context.get("metrics").text() + certificateFamily(context.req.raw.headers)
       : "";
     const page = metricsPage(scraped, quorumClient.transport.nearestId);

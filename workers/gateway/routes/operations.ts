@@ -237,7 +237,7 @@ const recommission = route({
   },
   async handle(call) {
     await change(call, { what: "recommission", brokerIds: call.body.broker_ids });
-    return call.nothing();
+    return call.noContent();
   },
 });
 

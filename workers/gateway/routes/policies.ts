@@ -173,7 +173,7 @@ const remove = route({
   async handle(call) {
     const change = { what: "delete", name: call.params.policy_name } as const;
     await call.quorumClient.call("change-policy", { change });
-    return call.nothing();
+    return call.noContent();
   },
 });
 

@@ -169,7 +169,7 @@ async function alterReassignment(
   const moved = response.responses[0]?.partitions[0];
   if (moved === undefined) throw new Error("Cannot read the response: it has no partition");
   requireNoError(moved.errorCode, moved.errorMessage);
-  return call.nothing();
+  return call.noContent();
 }
 
 const start = route({

@@ -122,7 +122,7 @@ const get = route({
     const { result, json } = await call.quorumClient.readCacheable(read);
     const topic = taggedTopic(call, result);
     // The ETag does not cover authorized operations.
-    const unchanged = call.query.include_authorized_operations ? null : call.unchanged();
+    const unchanged = call.query.include_authorized_operations ? null : call.notModified();
     if (unchanged !== null) return unchanged;
     return call.okCached(json, () => {
       const operations = operationsJson(result.authorizedOperations, call.query);
@@ -139,7 +139,7 @@ function taggedTopic(
   { topic, replicationFactor, etag }: TopicResult,
 ) {
   if (topic === null) throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
-  call.tag(etag);
+  call.setEtag(etag);
   return { ...topic, replicationFactor };
 }
 
@@ -352,7 +352,7 @@ const remove = route({
     const [deleted] = responses;
     if (deleted === undefined) throw new Error("Cannot read the response: it has no topic");
     requireNoError(deleted.errorCode, deleted.errorMessage);
-    return call.nothing();
+    return call.noContent();
   },
 });
 

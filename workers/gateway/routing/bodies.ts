@@ -34,7 +34,7 @@ export interface Admission {
    * Set when reading one broker's metadata. A client with CLUSTER_ACTION may then use the memory
    * that is reserved for brokers.
    */
-  readonly isOfBroker?: boolean;
+  readonly isBrokerRead?: boolean;
   /** The memory that is reserved until the size of the result is known. */
   readonly sizeBytes?: number;
   /** Set if the response has already begun. A refusal would cut it off, so we wait longer. */
@@ -79,7 +79,7 @@ export function withRequestBody(
 export async function admitted<T>(
   context: GatewayContext,
   work: () => Promise<T>,
-  { isOfBroker = false, sizeBytes = CHUNK_BYTES, hasBegun = false }: Admission = {},
+  { isBrokerRead = false, sizeBytes = CHUNK_BYTES, hasBegun = false }: Admission = {},
 ): Promise<T> {
   const quorumClient = context.get("quorumClient");
   const credentials = quorumClient.request.identity?.credentials;
@@ -92,7 +92,7 @@ export async function admitted<T>(
       // Check the token before queuing. Otherwise every made-up token would get its own turn.
       if (isUnverified) await quorumClient.authenticate(null);
       const share =
-        isOfBroker && (await hasBrokerPermission(quorumClient)) ? "brokers" : "admitted";
+        isBrokerRead && (await hasBrokerPermission(quorumClient)) ? "brokers" : "admitted";
       const maxWaitMs = hasBegun ? WORK.gatewayChunkWaitMs : WORK.gatewayWaitMs;
       if (!(await reservation.awaitTurn(ownerOf(context), sizeBytes, maxWaitMs, share)))
         context.get("transfers").refuse("unsent-bytes");
@@ -112,7 +112,7 @@ async function hasBrokerPermission(quorumClient: QuorumClient): Promise<boolean>
   const credentials = quorumClient.request.identity?.credentials;
   if (!credentials) return !quorumClient.access.isRequired;
   const acceptedTokens = acceptedTokensOf(quorumClient.transport);
-  if (acceptedTokens.isOfBroker(credentials)) return true;
+  if (acceptedTokens.isBrokerToken(credentials)) return true;
   try {
     await quorumClient.authenticate(onCluster(AclOperation.CLUSTER_ACTION));
   } catch (error) {

@@ -121,12 +121,12 @@ export class Call<P, Q, B, R = unknown> {
     return this.context.json(body as object, 207);
   }
 
-  nothing(): Response {
+  noContent(): Response {
     return this.context.body(null, 204);
   }
 
   /** Sets the ETag of the response. */
-  tag(etag: string): void {
+  setEtag(etag: string): void {
     this.#etag = etag;
   }
 
@@ -134,7 +134,7 @@ export class Call<P, Q, B, R = unknown> {
    * Returns a 304 response when `If-None-Match` contains the ETag; null otherwise. The body must
    * depend on nothing else than the tagged resource.
    */
-  unchanged(): Response | null {
+  notModified(): Response | null {
     const header = this.context.req.header(IF_NONE_MATCH);
     if (header === undefined || this.#etag === null || !namesEtag(header, this.#etag)) return null;
     return new Response(null, { status: 304, headers: this.#etagHeader() });

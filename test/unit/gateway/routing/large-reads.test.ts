@@ -19,7 +19,7 @@ function newReader() {
   onTestFinished(() => void vi.useRealTimers());
   const transfers = new Transfers(realTimers, newLimitCounts());
   const transport = {};
-  return (tokenId: string, work = async () => 200, isOfBroker = false) => {
+  return (tokenId: string, work = async () => 200, isBrokerRead = false) => {
     const request = { identity: { credentials: { tokenId, secretHash: [] } } };
     const authenticate = async (right: object | null) => {
       if (tokenId.startsWith("invalid")) await endless();
@@ -27,7 +27,7 @@ function newReader() {
     };
     const quorumClient = { transport, access: {}, request, authenticate };
     const context = new Map(Object.entries({ transfers, quorumClient }));
-    return admitted(context as never, work, { isOfBroker }).catch(({ status }) => status);
+    return admitted(context as never, work, { isBrokerRead }).catch(({ status }) => status);
   };
 }
 

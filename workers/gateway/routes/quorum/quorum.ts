@@ -266,7 +266,7 @@ const unregisterController = route({
     const options = { idempotent: false };
     const response = await call.quorumClient.write("unregisterController", request, options);
     requireNoError(response.errorCode, response.errorMessage);
-    return call.nothing();
+    return call.noContent();
   },
 });
 

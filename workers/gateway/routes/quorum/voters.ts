@@ -103,7 +103,7 @@ const add = route({
     };
     requireDone(await call.quorumClient.write("addRaftVoter", request, { idempotent: false }));
     await hosted?.onVotersChanged();
-    return call.nothing();
+    return call.noContent();
   },
 });
 
@@ -143,7 +143,7 @@ const remove = route({
     const isDeleted =
       mayDelete && (await hosted?.deleteUnlessVoter(voterId, isRemoved ? directoryId : undefined));
     if (!isDeleted) requireDone(response);
-    return call.nothing();
+    return call.noContent();
   },
 });
 

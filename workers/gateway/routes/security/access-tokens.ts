@@ -211,7 +211,7 @@ const revoke = route({
   permission: ALTER_CLUSTER,
   async handle(call) {
     await call.quorumClient.revokeToken(call.params.token_id);
-    return call.nothing();
+    return call.noContent();
   },
 });
 

@@ -103,7 +103,7 @@ const alter = route({
     const hasUnknownName = ops.some(({ key, remove }) => !remove && !allowed.has(key));
     const needsNames = errorCode === ErrorCode.INVALID_REQUEST && hasUnknownName;
     requireNoError(errorCode, needsNames ? withAllowedNames(errorMessage ?? "") : errorMessage);
-    return call.nothing();
+    return call.noContent();
   },
 });
 

@@ -238,7 +238,7 @@ const set = route({
     const [result] = results;
     if (result === undefined) throw new Error("Cannot read the response: it has no user");
     requireNoError(result.errorCode, result.errorMessage);
-    return call.nothing();
+    return call.noContent();
   },
 });
 
@@ -263,7 +263,7 @@ const remove = route({
     const [result] = results;
     if (result === undefined) throw new Error("Cannot read the response: it has no user");
     requireNoError(result.errorCode, result.errorMessage);
-    return call.nothing();
+    return call.noContent();
   },
 });
 
