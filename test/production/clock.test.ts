@@ -46,7 +46,7 @@ test.concurrent("a leader whose clock has stopped fails /readyz, status and doct
   await expect.poll(readiness).toEqual([200, undefined]);
   await cluster.stopClock(1);
   const message =
-    "The timers of controller 1 have stopped, so no dead broker is fenced. Restart it.";
+    "The timers of controller 1 have stopped, so it cannot fence failed brokers. Restart it.";
   await expect.poll(readiness).toEqual([503, message]);
   const fault = expect.stringContaining("Controller 1: timers-stopped.");
   await expect.poll(() => cluster.quorate("status")).toMatchObject({ status: 3, stdout: fault });

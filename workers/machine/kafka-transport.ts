@@ -182,7 +182,7 @@ export class KafkaTransport implements PeerTransport {
     payload: Uint8Array,
     { resolve, reject }: Resolvers,
   ): void {
-    if (!servesControllerCall(connection)) throw new Error("the peer is no Quorate controller");
+    if (!servesControllerCall(connection)) throw new Error("the peer is not a Quorate controller");
     // The peer would close the connection, and fail the other calls too.
     if (payload.length > MAX_CALL_PAYLOAD_BYTES) {
       throw new Error(
@@ -214,7 +214,7 @@ function sendRaft(
   { resolve, reject }: CallResolvers,
 ): void {
   const common = inCommonVersion(bytes, connection.versionsOf(apiKeyOf(bytes)));
-  if (common === null) throw new Error("the peer serves no version of this request");
+  if (common === null) throw new Error("the peer does not support our versions of this request");
   const onResponse = (response: Uint8Array): void => resolve(response, common.version);
   connection.send(common.request, { resolve: onResponse, reject });
 }

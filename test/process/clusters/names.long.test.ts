@@ -42,6 +42,6 @@ test("each error gives the right path or field", async () => {
   // The response does not reveal whether the id is that of the default cluster.
   const refusal = await ask("/kafka/v3/clusters/abc/topics", token);
   expect(refusal).toMatch(/^401 /);
-  expect(refusal).toContain(`This path leads to the cluster named default. ${OTHERS}`);
+  expect(refusal).toContain(`The token was sent to the cluster named default. ${OTHERS}`);
   expect(await ask("/kafka/v3/clusters/one/topics", token)).toBe(refusal);
 });

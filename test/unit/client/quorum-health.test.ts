@@ -224,7 +224,7 @@ test("stopped timers are critical in a follower, and make the quorum unavailable
   reportTimers(gateway, (id) => (id === leader ? stoppedMs : gateway.cluster.nowMs));
   expect(await status()).toEqual([
     "unavailable",
-    `The timers of controller ${leader} have stopped, so no dead broker is fenced. Restart it.`,
+    `The timers of controller ${leader} have stopped, so it cannot fence failed brokers. Restart it.`,
     sentenceOf(leader),
   ]);
   const events = gateway.lines.filter(({ controllerId }) => controllerId === first);

@@ -141,7 +141,7 @@ export async function finishRestore(
   const isSame = document.clusterId === clusterId && hasControllers(document, controllers);
   if (!isSame || !isSameToken(document.accessToken, accessToken)) {
     throw conflict(
-      "This restore has begun with another cluster id, other addresses, another bootstrap token or another administrator. Repeat the original request.",
+      "This restore was started with a different cluster id, controller address, bootstrap token or administrator. Repeat the original request to finish it.",
     );
   }
   await formatAll({ kind: "format", document, usesUpload: true }, timedCall(transport, timers));

@@ -162,7 +162,7 @@ export class HostedVoters {
     const reply = await withDeadline(this.#client.timers, HOST_TIMEOUT_MS, sent).catch(
       (error: Error) => {
         throw unavailable(
-          `Controller ${id} is not a voter, but cannot be created or deleted: ${error.message}. Repeat the request.`,
+          `Could not create or delete controller ${id}: ${error.message}. It is not a voter at the moment. Repeat the request.`,
           error,
         );
       },

@@ -109,7 +109,7 @@ export function replyError(reply: ApiReply): HttpError | null {
 function throttled(retryAfterMs: number): HttpError {
   const seconds = Math.max(Math.ceil(retryAfterMs / 1000), 1);
   const message =
-    "Too many requests from this principal, or with invalid tokens. Nothing was changed.";
+    "Too many requests have come from this principal, or have had invalid tokens. Nothing was changed. Wait and retry.";
   return new HttpError(429, 42902, message, { "Retry-After": String(seconds) });
 }
 

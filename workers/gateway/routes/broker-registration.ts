@@ -201,7 +201,7 @@ async function withDefaults(quorumClient: QuorumClient, body: v.InferOutput<type
 function changedLogDirsError(id: number) {
   return kafkaError(
     "INVALID_REGISTRATION",
-    `Broker ${id} is registered with this incarnation_id and other log_dirs. A running broker cannot change its disks, because it would count as in sync without its messages. Stop it, and register with a new incarnation_id. Report a failed disk in offline_log_dirs of a heartbeat.`,
+    `Broker ${id} is already registered with this incarnation_id, but with different log_dirs. A running broker cannot change its disks, because it would still count as in sync after losing its messages. Stop it, and register with a new incarnation_id. Report a failed disk in offline_log_dirs of a heartbeat.`,
   );
 }
 

@@ -44,7 +44,7 @@ const ready = route({
     }
     if (found.kind === "timers-stopped")
       throw unavailable(
-        `The timers of controller ${found.controllerId} have stopped, so no dead broker is fenced. Restart it.`,
+        `The timers of controller ${found.controllerId} have stopped, so it cannot fence failed brokers. Restart it.`,
       );
     if (call.quorumClient.access.isReadReplica) {
       const reason = found.kind === "stalled" ? found.reason : "it does not respond";
@@ -55,7 +55,7 @@ const ready = route({
     throw unavailable(
       found.kind === "not-formatted"
         ? new NotFormattedError().message
-        : "No active controller is confirmed by a majority.",
+        : "No active controller can reach a majority of the voters.",
     );
   },
 });

@@ -129,7 +129,7 @@ function waitJson(id: number, wait: HeartbeatWait, wantsFence: boolean) {
   const message =
     wait.reason === "partitions"
       ? `The controller is still removing broker ${id} from its partitions. Continue the heartbeats.`
-      : `Broker ${id} only waits for ${next}.`;
+      : `Broker ${id} is only waiting for ${next}.`;
   return { reason: wait.reason, offset: null, broker_ids: [], message };
 }
 

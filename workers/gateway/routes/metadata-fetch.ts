@@ -141,7 +141,7 @@ const watch = route({
     const id = call.context.req.header("last-event-id") ?? "";
     if (!v.is(watchPosition, id))
       throw badRequest(
-        "Invalid Last-Event-ID. Allowed: an id of a watch, or the offset of a COMMIT event.",
+        "Invalid Last-Event-ID. Allowed: an event id from an earlier watch, or the offset of a COMMIT event.",
       );
     const parts = await watchStream(call.quorumClient.timers, readerOf(call), id || null);
     return eventResponse(call, parts);

@@ -93,7 +93,7 @@ describe("an unready quorum", () => {
     const { response, body } = await readyz(...behaviours);
     expect(response.status).toBe(503);
     expect(response.headers.get("Retry-After")).toBe("1");
-    const message = "No active controller is confirmed by a majority.";
+    const message = "No active controller can reach a majority of the voters.";
     expect(body).toEqual({ error_code: 50003, message });
     expect(timers.nowMs()).toBe(1500);
   });

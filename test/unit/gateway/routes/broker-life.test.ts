@@ -180,7 +180,7 @@ test("a heartbeat that leaves a broker fenced says why", async () => {
     message: `Broker 101 stays fenced until it reports a current_metadata_offset of at least ${broker_epoch}.`,
   });
   expect((await beat(101, { want_fence: true })).waiting_for.message).toBe(
-    "Broker 101 only waits for a heartbeat without want_fence.",
+    "Broker 101 is only waiting for a heartbeat without want_fence.",
   );
 });
 
