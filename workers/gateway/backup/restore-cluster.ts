@@ -87,10 +87,7 @@ export async function readProgress(
   };
 }
 
-/**
- * Sends a chunk to all empty controllers. Throws 400 for invalid bytes and for a chunk that leaves a
- * gap.
- */
+/** Sends a chunk to all empty controllers. Throws 400 if it is invalid or leaves a gap. */
 export async function uploadPart(deployment: Deployment, chunk: SnapshotChunk): Promise<void> {
   const { emptyIds } = await readProgress(deployment, chunk.restoreId);
   await sendChunk(deployment, emptyIds, chunk);
