@@ -10,8 +10,8 @@ import type {
   QuorateClient,
   WatchFilter,
 } from "../../../../client/quorate-client.ts";
-import { PageCache } from "../../../../src/base/page-cache.ts";
 import { Prng } from "../../../../src/base/prng.ts";
+import { PageCache } from "../../../../src/controller/requests/queries/watch/page-cache.ts";
 import { RandomChanges } from "../../../harness/random-changes.ts";
 import { imageAt, selectedBy, sortedLines } from "../../../harness/watched-image.ts";
 import { isLongRun } from "../../../layers.ts";

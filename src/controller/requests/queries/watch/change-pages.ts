@@ -8,7 +8,6 @@
  */
 
 import { BoundedCache } from "../../../../base/bounded-cache.ts";
-import { PageCache } from "../../../../base/page-cache.ts";
 import { countSteps, isPause, type Steps } from "../../../../base/steps.ts";
 import { decodeRecord, recordTypeOf } from "../../../../protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../../../protocol/record-batch.ts";
@@ -18,6 +17,7 @@ import { type Past, UnreadableOffsetError } from "../history/past.ts";
 import { placesIn } from "../history/read-diff.ts";
 import { changesOf } from "../history/subjects.ts";
 import { ChangePacker, type PackedChanges } from "./packed-changes.ts";
+import { PageCache } from "./page-cache.ts";
 import { Placement, type TopicBrokersCache, type WatchedChange } from "./watched-change.ts";
 
 const LOG_READ_BYTES = 16_384;

@@ -3,12 +3,12 @@
  * only at the same offset, so watchers that start at about the same time are given the same offset.
  */
 
-import { PageCache } from "../../../../base/page-cache.ts";
 import { mapSteps, type Steps } from "../../../../base/steps.ts";
 import type { WatchFilter } from "../../../call-data/watch.ts";
 import type { Past } from "../history/past.ts";
 import { itemJson } from "../item-json.ts";
 import { imagePage, isCommonPage } from "../read-image.ts";
+import { PageCache } from "./page-cache.ts";
 
 /** About 200 KB of partitions. */
 const ITEMS_PER_PAGE = 500;

@@ -5,9 +5,9 @@
  * their pages again. This cache evicts only a few pages at a time.
  */
 
-import { isUnhashed } from "./bounded-cache.ts";
-import { type MeasuredCache, reportGrowth } from "./cache-memory.ts";
-import { SeededMap } from "./seeded-keys.ts";
+import { isUnhashed } from "../../../../base/bounded-cache.ts";
+import { type MeasuredCache, reportGrowth } from "../../../../base/cache-memory.ts";
+import { SeededMap } from "../../../../base/seeded-keys.ts";
 
 /** Evicting sorts all entries, so it frees this fraction of the cache at once. */
 const EVICTED_FRACTION = 1 / 8;
