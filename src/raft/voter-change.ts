@@ -69,7 +69,10 @@ export function changeVoters(core: Core, change: VoterChange): Refusal | null {
   const next = votersAfter(core, change);
   if (next instanceof Refusal) return next;
   if (!next.some(({ id }) => id === core.self.id)) {
-    return new Refusal(ErrorCode.NOT_CONTROLLER, "The next active controller removes this one.");
+    return new Refusal(
+      ErrorCode.NOT_CONTROLLER,
+      "The active controller cannot remove itself. Retry when another voter leads.",
+    );
   }
   const role = core.quorumState.role as Leader;
   const { kind, voter } = change;

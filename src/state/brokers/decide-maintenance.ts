@@ -77,7 +77,7 @@ export function* decideMaintenance(
   if (maintenance !== undefined && change.holder !== null && change.holder !== maintenance.holder) {
     // This may be a retry after a lost response, and someone else has reserved the broker since.
     if (change.what === "disable") return responseOnly(broker);
-    const message = `Broker ${brokerId} is in maintenance for "${maintenance.holder}". Wait for its end. If that client has failed, start the broker and run ${COMMANDS.endMaintenance(brokerId)}.`;
+    const message = `Broker ${brokerId} is in maintenance for "${maintenance.holder}". Wait until that maintenance ends. If that client has failed, start the broker and run ${COMMANDS.endMaintenance(brokerId)}.`;
     return responseOnly(new Refusal(ErrorCode.OPERATION_NOT_ATTEMPTED, message));
   }
   if (change.what === "disable") {
@@ -88,7 +88,7 @@ export function* decideMaintenance(
     });
   }
   if (context.mixedQuorum !== null) {
-    const message = `${context.mixedQuorum}, which would ignore a maintenance. ${RESTART_ADVICE}`;
+    const message = `${context.mixedQuorum}, which would ignore maintenance mode. ${RESTART_ADVICE}`;
     return responseOnly(new Refusal(ErrorCode.POLICY_VIOLATION, message));
   }
   if (maintenance?.state === "draining" || maintenance?.state === "drained")

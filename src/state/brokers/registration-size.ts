@@ -13,7 +13,7 @@ import { exceedsSize } from "../model/text-size.ts";
 const MAX_REGISTRATION_BYTES = 32 * 1024;
 const LOG_DIRS_PER_UNIT = 128;
 
-export const REGISTRATION_TOO_LARGE = `The listeners and features of a registration can have ${MAX_REGISTRATION_BYTES} bytes.`;
+export const REGISTRATION_TOO_LARGE = `The listeners and features of a registration can have at most ${MAX_REGISTRATION_BYTES} bytes.`;
 
 interface Registration {
   readonly listeners: readonly object[];

@@ -50,7 +50,7 @@ export function clientMetricsRefusal(
   }
   const matches = values.get("match") as readonly string[];
   if (matches.some((match) => match.length > MAX_MATCH_LENGTH)) {
-    const message = `A client matching pattern can have ${MAX_MATCH_LENGTH} characters.`;
+    const message = `A client matching pattern can have at most ${MAX_MATCH_LENGTH} characters.`;
     return new Refusal(ErrorCode.POLICY_VIOLATION, message);
   }
   const invalid = matches.find((match) => !isMatch(match));

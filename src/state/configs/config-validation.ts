@@ -75,7 +75,7 @@ const MAX_TOPIC_CHARACTERS = 72 * 1024;
 export function sizeRefusal(resourceType: number, after: Texts, before?: Texts): Refusal | null {
   const limit = resourceType === ConfigResource.TOPIC ? MAX_TOPIC_CHARACTERS : MAX_CHARACTERS;
   if (charactersOf(after) <= Math.max(limit, charactersOf(before))) return null;
-  const message = `The configs of this resource can have ${limit} characters in all.`;
+  const message = `The configs of this resource can have at most ${limit} characters in all.`;
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }
 

@@ -11,8 +11,8 @@ import { CONTROLLER_DEFAULTS, isDynamicBrokerConfig, listenerConfig } from "./br
 const asProperty = (key: string): string =>
   `Set ${key} in the properties of the controller, and restart it.`;
 const asStore = (key: string): string =>
-  `To renew a certificate, replace the file of the store, which the controller reloads. Otherwise set ${key} in its properties, and restart it.`;
-const noThreads = (): string => "A controller has no thread pools, and needs no replacement.";
+  `To renew a certificate, replace the store's file, which the controller reloads. Otherwise set ${key} in its properties, and restart it.`;
+const noThreads = (): string => "A controller has no thread pools, so there is nothing to set.";
 const noReporters = (): string => "Read the metrics of the controller from /metrics.";
 
 type Alternatives = ReadonlyMap<string, (key: string) => string>;

@@ -129,7 +129,7 @@ function upsertionRefusal(upsertion: Upsertion): Refusal | null {
     return new Refusal(errorCode, "Too many iterations");
   }
   if (upsertion.salt.length > MAX_SALT_BYTES) {
-    return new Refusal(errorCode, `The salt can have ${MAX_SALT_BYTES} bytes`);
+    return new Refusal(errorCode, `The salt can have at most ${MAX_SALT_BYTES} bytes`);
   }
   return null;
 }

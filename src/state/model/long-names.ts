@@ -8,7 +8,7 @@ import { encodeUtf8 } from "../../base/byte-writer.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 
 export const MAX_NAME_BYTES = 1024;
-export const NAME_TOO_LONG = `The name of a resource, config, principal, host or client can have ${MAX_NAME_BYTES} bytes.`;
+export const NAME_TOO_LONG = `The name of a resource, config, principal, host or client can have at most ${MAX_NAME_BYTES} bytes.`;
 
 /** True when the name is too long for the key of a new row. */
 export function isLongName(name: string): boolean {

@@ -197,7 +197,7 @@ function busy({ kind, state, description }: OperationState): Refusal {
   const remedy =
     state === "paused"
       ? `Continue it with ${COMMANDS.resumeOperation}, ${cancel}`
-      : `Wait for its end with ${COMMANDS.awaitOperation}${state === "running" ? `, ${cancel}` : "."}`;
+      : `Wait for it to finish with ${COMMANDS.awaitOperation}${state === "running" ? `, ${cancel}` : "."}`;
   const message = `Another operation is ${state}: ${name}. ${remedy}`;
   return new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message);
 }
@@ -273,7 +273,7 @@ function changed(
   if (change.what === "rate")
     return { ...operation, rateBytesPerSecond: change.rateBytesPerSecond };
   if (isCancelled) {
-    const message = `Cannot ${change.what} the operation: it is being cancelled. Wait for its end with ${COMMANDS.awaitOperation}, and start a new one.`;
+    const message = `Cannot ${change.what} the operation: it is being cancelled. Wait for it to finish with ${COMMANDS.awaitOperation}, and start a new one.`;
     return new Refusal(ErrorCode.INVALID_REQUEST, message);
   }
   switch (change.what) {

@@ -128,7 +128,7 @@ function pauseForOverride(draft: Draft, move: ActiveMove, partition: PartitionSt
   const { topicId, partitionIndex, to } = move;
   // Put the partition in a blocker, not in the text, so that it can be hidden from readers who may
   // not see the topic.
-  const reason = `Another client has changed the target ${to.join()} to ${finalReplicas(partition).join()}.`;
+  const reason = `Another client has changed the target replicas from ${to.join()} to ${finalReplicas(partition).join()}.`;
   pause(draft, OVERRIDDEN, [{ topicId, partitionIndex, reason }]);
 }
 

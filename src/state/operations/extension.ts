@@ -32,7 +32,7 @@ export function extendedGoal(
   // A new list of topics would also limit the first decommission, whose command would then report
   // success although its brokers still have replicas.
   if (hasTopics && unnamedIds.length > 0 && topicsKey(goal) !== topicsKey(last)) {
-    const message = `The topics would also apply to the running decommission of ${brokersText(unnamedIds)}. Omit them, or name all brokers.`;
+    const message = `These topic filters would also apply to the running decommission of ${brokersText(unnamedIds)}. Omit them, or name all brokers.`;
     return new Refusal(ErrorCode.INVALID_REQUEST, message);
   }
   return {

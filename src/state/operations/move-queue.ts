@@ -39,12 +39,12 @@ const FINISHED_PER_STEP = 1024;
 const SKIPPED_PER_STEP = 8;
 
 const BELOW_MIN_ISR = "The rebalance waits, because the partition is below min.insync.replicas.";
-const START_AGAIN = `The operation uses only the brokers of its start, so first cancel it with ${COMMANDS.cancelOperation}, and start it again afterwards.`;
+const START_AGAIN = `An operation uses only the brokers that were available when it started, so first cancel it with ${COMMANDS.cancelOperation}, and start it again afterwards.`;
 
 const INCOMPLETE_LIST =
-  "The operation waits for the rest of its list of moves, which never arrives if its command has ended.";
-const REPEAT = "Repeat the command of the decommission.";
-const RESTART = `Run ${COMMANDS.cancelOperation}, and repeat the command of the operation.`;
+  "The operation waits for the rest of its list of moves. If the command that started it has exited, the rest will never arrive.";
+const REPEAT = "Run the decommission command again.";
+const RESTART = `Run ${COMMANDS.cancelOperation}, and then start the operation again.`;
 
 interface PlannedMoves extends Pick<Plan, "moveCount" | "moveAt" | "blockedCount"> {
   readonly blocked: readonly (Omit<Blocker, "reason"> & { readonly message: string })[];

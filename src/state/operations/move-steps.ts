@@ -117,7 +117,7 @@ function destinationProblem(view: MetadataView, brokerId: number): string | null
 /** Tells the operator what to do if a destination is never going to take its replicas. */
 export function withoutDestination(view: MetadataView, brokerId: number): string {
   if (view.operation()?.kind !== "decommission") return `Otherwise ${CANCEL}.`;
-  return `If the broker is to leave too, run ${COMMANDS.decommission(brokerId)}. Otherwise ${CANCEL}.`;
+  return `To decommission that broker too, run ${COMMANDS.decommission(brokerId)}. Otherwise ${CANCEL}.`;
 }
 
 /** Explains the wait for a reassignment that another client has started. */
@@ -128,7 +128,7 @@ export function foreignReason(view: MetadataView, partition: PartitionState): st
   const { addingReplicas, removingReplicas, isr } = partition;
   const awaited = addingReplicas.length < removingReplicas.length ? target : addingReplicas;
   const reasons = lagReasons(view, partition, without(awaited, isr));
-  return `Another client is reassigning the partition to ${target.join()}. ${reasons && `${reasons} `}Wait for the end, or run ${COMMANDS.cancelReassignment}.`;
+  return `Another client is reassigning the partition to ${target.join()}. ${reasons && `${reasons} `}Wait for that reassignment to finish, or run ${COMMANDS.cancelReassignment}.`;
 }
 
 /** How far a move has got. `overridden` means that a client has cancelled or replaced it. */

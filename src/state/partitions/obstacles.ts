@@ -33,7 +33,7 @@ export function reservationOf(view: MetadataView, brokerId: number): string | nu
   if (!isInMaintenance(broker)) return null;
   const subject = `Broker ${brokerId} is in maintenance for "${broker?.maintenance?.holder}"`;
   return broker?.maintenance?.state === "recovering"
-    ? `${subject} until it runs and is in sync.`
+    ? `${subject} until it is running and in sync.`
     : `${subject}. When that work is done, run ${COMMANDS.endMaintenance(brokerId)}.`;
 }
 
@@ -101,7 +101,8 @@ function firstSentences(
   limit = MAX_NAMED,
 ): string {
   const sentences = brokerIds.slice(0, limit).flatMap((id) => sentenceOf(id) ?? []);
-  if (brokerIds.length > limit) sentences.push(`Further brokers: ${brokerIds.length - limit}.`);
+  if (brokerIds.length > limit)
+    sentences.push(`Other brokers affected: ${brokerIds.length - limit}.`);
   return sentences.join(" ");
 }
 

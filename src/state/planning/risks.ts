@@ -18,7 +18,7 @@ const MESSAGES = {
   outage:
     "Partitions with fewer replicas than min.insync.replicas would refuse producers with acks=all until their new replica is in sync. To avoid that, first lower that config of their topics.",
   "rack-spread":
-    "Partitions would be spread worse over the racks, so the loss of one rack would affect more of their replicas.",
+    "Partitions would be spread less evenly over the racks, so the loss of one rack would affect more of their replicas.",
 } as const;
 
 type MoveRisk = keyof typeof MESSAGES;
@@ -97,10 +97,12 @@ export function riskRefusal(
       .map(({ topic, partitionIndex }) => `${topic}/${partitionIndex}`);
     const omittedCount = partitionCount - names.length;
     const list =
-      names.length > 0 ? listed(names, { omittedCount }) : `${omittedCount} of hidden topics`;
+      names.length > 0
+        ? listed(names, { omittedCount })
+        : `${omittedCount} in topics that you may not describe`;
     return `${message} Affected partitions: ${list}.`;
   });
   const all = risks.map(({ risk }) => risk).join();
-  const remedy = `To start anyway, use ${OPTIONS.acceptRisks(all)}, or the field accept of POST operations.`;
+  const remedy = `To start anyway, use ${OPTIONS.acceptRisks(all)}, or set "accept" in the HTTP request.`;
   return new Refusal(ErrorCode.POLICY_VIOLATION, [...sentences, remedy].join(" "));
 }

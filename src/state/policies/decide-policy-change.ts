@@ -125,7 +125,7 @@ function* decideSet(
 ): Steps<PolicyDecision> {
   const others = policies.filter(({ name }) => name !== requested.name);
   if (others.length >= MAX_POLICIES) {
-    const message = `A cluster can have ${MAX_POLICIES} policies. Delete some, or select topics by prefix.`;
+    const message = `A cluster can have at most ${MAX_POLICIES} policies. Delete some, or select topics by prefix.`;
     return refused(ErrorCode.POLICY_VIOLATION, message);
   }
   const policy = yield* validatingPolicy(requested, others);

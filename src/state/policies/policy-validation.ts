@@ -49,7 +49,9 @@ export function* validatingPolicy(
     yield* countSteps((policy.namePrefixes.length * other.namePrefixes.length) / PAIRS_PER_STEP);
     const problem = contradiction(policy, other) ?? contradiction(other, policy);
     if (problem !== null)
-      return invalid(`policy ${other.name} applies to the same topics, and with it ${problem}`);
+      return invalid(
+        `policy ${other.name} applies to the same topics, and under both policies ${problem}`,
+      );
   }
   return policy;
 }
@@ -84,7 +86,7 @@ function canonicalBound(bound: PolicyBound): PolicyBound | string {
   const config = TOPIC_CONFIGS_BY_NAME.get(name);
   if (config === undefined || config.internal) return `topics have no config ${name}`;
   if (isRange && !["INT", "LONG", "DOUBLE"].includes(config.type))
-    return `${name} is no number, so it needs allowed values`;
+    return `${name} is not a number, so it needs a list of allowed values`;
   const values: (string | null)[] = [];
   for (const text of [min, max, ...allowed]) {
     const value = text === null ? null : canonicalValue(config, text);

@@ -56,7 +56,7 @@ interface CreatePartitionsContext {
 
 const TOO_MANY_PARTITIONS = new Refusal(
   ErrorCode.POLICY_VIOLATION,
-  `A topic can have ${MAX_TOPIC_WEIGHT} partitions, and fewer in a cluster of more than 32 brokers.`,
+  `A topic can have at most ${MAX_TOPIC_WEIGHT} partitions, and fewer in a cluster of more than 32 brokers.`,
 );
 
 /**

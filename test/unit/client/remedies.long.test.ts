@@ -260,7 +260,7 @@ describe("an operation", () => {
     const refusal = () => s.client.operations.start({ goal: "rebalance" }).then(() => "", String);
     await s.client.operations.start({ goal: "decommission", broker_ids: [11] });
     expect(await refusal()).toContain(
-      "Another operation is running: the decommission of broker 11. Wait for its end with `quorate reassignment list --wait`, or cancel it with `quorate reassignment cancel`.",
+      "Another operation is running: the decommission of broker 11. Wait for it to finish with `quorate reassignment list --wait`, or cancel it with `quorate reassignment cancel`.",
     );
     await s.say("reassignment pause");
     await s.follow(await refusal(), "reassignment resume");
@@ -269,7 +269,9 @@ describe("an operation", () => {
     const text = await refusal();
     expect(text).toContain("Another operation is cancelling: the decommission of broker 11.");
     expect(text).not.toContain("reassignment cancel");
-    expect(await s.say("reassignment resume")).toContain("it is being cancelled. Wait for its end");
+    expect(await s.say("reassignment resume")).toContain(
+      "it is being cancelled. Wait for it to finish",
+    );
     await s.restart(11);
     expect(await s.follow(text, "reassignment list")).toContain("is cancelled");
     expect(await refusal()).toBe("");

@@ -85,7 +85,7 @@ test("the configs of a new topic have at most 73,728 characters", () => {
   const results = connect().call("createTopics", { topics }).topics;
   expect(results.map(({ errorMessage }) => errorMessage)).toEqual([
     null,
-    "The configs of this resource can have 73728 characters in all.",
+    "The configs of this resource can have at most 73728 characters in all.",
   ]);
 });
 
@@ -110,7 +110,7 @@ test("the configs of one resource have at most 524,288 characters", () => {
   const { responses } = stream.call("incrementalAlterConfigs", { resources: [resource] });
   expect(responses[0]).toMatchObject({
     errorCode: POLICY_VIOLATION,
-    errorMessage: "The configs of this resource can have 524288 characters in all.",
+    errorMessage: "The configs of this resource can have at most 524288 characters in all.",
   });
 });
 

@@ -79,7 +79,7 @@ test("an extension changes the topics of the running decommission only if it nam
   moving.start(leaving(11), { maxMovesPerBroker: 1 });
   for (const scope of [{ topics: ["orders"] }, { excludeTopics: ["other"] }])
     expect(moving.start({ ...leaving(12), ...scope })).toBe(
-      "INVALID_REQUEST: The topics would also apply to the running decommission of broker 11. Omit them, or name all brokers.",
+      "INVALID_REQUEST: These topic filters would also apply to the running decommission of broker 11. Omit them, or name all brokers.",
     );
   expect(moving.status).toMatchObject({ brokerIds: [11], isLimitedToTopics: false });
   expect(moving.start({ ...leaving(11, 12), topics: ["orders"] })).toBeNull();

@@ -29,11 +29,11 @@ test.each([DRAIN, REBALANCE])(
 );
 
 test.each([
-  [DRAIN, [14], "Repeat the command of the decommission."],
+  [DRAIN, [14], "Run the decommission command again."],
   [
     { kind: "replication-factor", topic: "orders", replicationFactor: 2 } as const,
     [11, 14],
-    "Run `quorate reassignment cancel`, and repeat the command of the operation.",
+    "Run `quorate reassignment cancel`, and then start the operation again.",
   ],
 ])(
   "a copy that the list lacks neither starts nor lets the operation end (%j)",
@@ -88,7 +88,7 @@ test("a decommission whose extension was interrupted continues when the command 
   moving.start(DRAIN, listOf(times(2, [13])));
   moving.start(both, { ...listOf([[14]], 1), hasMore: true });
   moving.catchUp();
-  expect(moving.status.blockers[0]?.reason).toMatch(/Repeat the command of the decommission\.$/);
+  expect(moving.status.blockers[0]?.reason).toMatch(/Run the decommission command again\.$/);
   moving.start(both, listOf(times(2, [15]), 1));
   moving.catchUp();
   expect([moving.status.state, moving.replicas()]).toEqual(["completed", [[13], [15], [15]]]);

@@ -153,7 +153,7 @@ test.each([[null], [[13]]])(
     const moving = new MovingCluster([[11]]);
     moving.assign([[12]]);
     moving.reassign(0, replicas);
-    const reason = `Another client has changed the target 12 to ${replicas ?? 11}.`;
+    const reason = `Another client has changed the target replicas from 12 to ${replicas ?? 11}.`;
     const blockers = [{ topic: "orders", partitionIndex: 0, reason }];
     expect(moving.status).toMatchObject({ state: "paused", moves: [], blockers });
     expect(moving.throttles).toEqual({});

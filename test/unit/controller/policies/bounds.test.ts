@@ -238,15 +238,15 @@ test.each([
   [bound("retention.ms", { max: "7d" }), "Invalid value 7d for configuration retention.ms"],
   [bound("retention.ms", { min: "-1", max: "5" }), "no value of retention.ms is allowed"],
   [bound("retention.ms", { min: "1", allowed: ["5"] }), "retention.ms needs either"],
-  [bound("cleanup.policy", { min: "delete" }), "cleanup.policy is no number"],
+  [bound("cleanup.policy", { min: "delete" }), "cleanup.policy is not a number"],
   [bound("cleanup.policy", { allowed: ["erase"] }), "Invalid value erase"],
   [
     { pattern: "a.", partitions: { min: 5 } },
-    "policy a applies to the same topics, and with it no value of partitions is allowed",
+    "policy a applies to the same topics, and under both policies no value of partitions is allowed",
   ],
   [
     { pattern: "a.", name_prefixes: ["a.b"] },
-    "policy a applies to the same topics, and with it no name is allowed",
+    "policy a applies to the same topics, and under both policies no name is allowed",
   ],
 ])("the policy %j is rejected with the reason", async (rules, problem) => {
   const { offset } = cluster.view;

@@ -10,8 +10,8 @@ import { LiveGateway } from "../live-gateway.ts";
 
 const property = (key: string) => `Set ${key} in the properties of the controller, and restart it.`;
 const store = (key: string) =>
-  `To renew a certificate, replace the file of the store, which the controller reloads. Otherwise set ${key} in its properties, and restart it.`;
-const threads = () => "A controller has no thread pools, and needs no replacement.";
+  `To renew a certificate, replace the store's file, which the controller reloads. Otherwise set ${key} in its properties, and restart it.`;
+const threads = () => "A controller has no thread pools, so there is nothing to set.";
 const metrics = () => "Read the metrics of the controller from /metrics.";
 const LISTENER = "listener.name.controller.";
 

@@ -33,7 +33,7 @@ test.each<[VoterChange["kind"], string, Voter, number, string]>([
   ["remove", "an unknown replica", FOUR, VOTER_NOT_FOUND, `${named(FOUR)}: the voters are ${ALL}`],
   ["remove", "a voter's ID on another disk", NEW_DISK, VOTER_NOT_FOUND, "Cannot remove voter 2"],
   ["update", "a voter's ID on another disk", NEW_DISK, VOTER_NOT_FOUND, "Cannot update voter 2"],
-  ["remove", "itself", ONE, NOT_CONTROLLER, "The next active controller"],
+  ["remove", "itself", ONE, NOT_CONTROLLER, "cannot remove itself"],
 ])("the leader refuses to %s %s, and appends nothing", (kind, _, voter, errorCode, reason) => {
   const leading = leader();
   const message = expect.stringContaining(reason);

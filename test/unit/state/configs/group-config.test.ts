@@ -139,5 +139,7 @@ it("a matching pattern of more than 1,024 characters is refused before it is par
   const refusalOf = (length: number, filler: string) =>
     clientMetricsRefusal("m", new Map([["match", "client_id=".padEnd(length, filler)]]));
   expect(refusalOf(1024, "a")).toBeNull();
-  expect(refusalOf(1025, "(")?.message).toBe("A client matching pattern can have 1024 characters.");
+  expect(refusalOf(1025, "(")?.message).toBe(
+    "A client matching pattern can have at most 1024 characters.",
+  );
 });
