@@ -11,7 +11,7 @@ export class MalformedError extends Error {
  * These words identify an error about data from a newer build. When a Durable Object fails, its
  * caller gets only the message, so `faultOfError` looks for them there.
  */
-export const OF_NEWER_BUILD = "written by a newer build";
+export const NEWER_BUILD_PHRASE = "written by a newer build";
 
 /**
  * Thrown for data that passes its checksum, but has a type or version that this build does not
@@ -21,7 +21,7 @@ export const OF_NEWER_BUILD = "written by a newer build";
 export class NewerFormatError extends MalformedError {
   /** `subject` is for example "version 2 of TopicRecord". */
   constructor(subject: string) {
-    super(`${subject} was ${OF_NEWER_BUILD}`);
+    super(`${subject} was ${NEWER_BUILD_PHRASE}`);
   }
 }
 

@@ -6,8 +6,8 @@ import { listed } from "../../../src/base/name-list.ts";
 import type { ControllerEndpoint } from "../../../src/controller/call-data/controller-facts.ts";
 import { LISTENER_NAME } from "../../../src/controller/config/membership.ts";
 import {
+  isApacheRegistration,
   isLevel,
-  isOfApache,
   levelName,
   METADATA_FEATURE,
   MetadataVersion,
@@ -238,7 +238,9 @@ function layoutOf(
     brokerIds,
     quorateIds: view
       .controllers()
-      .flatMap((one) => (maxLevelOf(one) > 0 && !isOfApache(one) ? one.controllerId : [])),
+      .flatMap((one) =>
+        maxLevelOf(one) > 0 && !isApacheRegistration(one) ? one.controllerId : [],
+      ),
     controllers: former.flatMap(({ id, endpoints }) =>
       endpoints.slice(0, 1).map(({ host, port }) => ({
         id,

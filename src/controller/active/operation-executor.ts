@@ -11,7 +11,7 @@ import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { withCause } from "../../protocol/batch-cause.ts";
-import { isOfApache } from "../../state/features/metadata-version.ts";
+import { isApacheRegistration } from "../../state/features/metadata-version.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import { isInProgress, type OperationState } from "../../state/model/operation-state.ts";
 import { decideOperationProgress } from "../../state/operations/decide-operation-progress.ts";
@@ -82,7 +82,7 @@ export class OperationExecutor {
     this.#parts = parts;
     this.#scope = scope;
     this.#epoch = parts.replica.epoch;
-    this.#followsApache = own !== undefined && isOfApache(own);
+    this.#followsApache = own !== undefined && isApacheRegistration(own);
     this.#phase = {
       kind: "resting",
       untilMs: 0,

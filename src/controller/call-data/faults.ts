@@ -7,7 +7,7 @@
  * section in docs/operating/faults.md. A fault with a critical rule is also in `CRITICAL_FAULTS`.
  */
 
-import { OF_NEWER_BUILD } from "../../base/malformed-error.ts";
+import { NEWER_BUILD_PHRASE } from "../../base/malformed-error.ts";
 
 export const FAULT_NAMES = [
   /** The state failed its verification, and is rebuilt from the snapshot and the log. */
@@ -111,7 +111,7 @@ const ERROR_PATTERNS: readonly (readonly [FaultName, RegExp])[] = [
   ["disk-full", /\bSQLITE_FULL\b/],
   ["disk-read-only", /\bSQLITE_READONLY\b/],
   ["disk-failed", /\bSQLITE_(IOERR|CANTOPEN)\b/],
-  ["build-outdated", new RegExp(OF_NEWER_BUILD)],
+  ["build-outdated", new RegExp(NEWER_BUILD_PHRASE)],
   ["restart-loop", /^restart-loop: /],
 ];
 

@@ -5,7 +5,7 @@
 
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
-import { isOfApache } from "../../state/features/metadata-version.ts";
+import { isApacheRegistration } from "../../state/features/metadata-version.ts";
 import type { Settings } from "../config/settings.ts";
 import type { LocalMetadata } from "../engine/metadata/local-metadata.ts";
 
@@ -96,7 +96,7 @@ export class ApachePeers {
       readAt.changeOffset === last.changeOffset && readAt.truncations === last.truncations;
     if (isRead || log.isRebuilding) return;
     this.#readAt = readAt;
-    const registered = metadata.view().controllers().filter(isOfApache);
+    const registered = metadata.view().controllers().filter(isApacheRegistration);
     this.#registeredIds = registered.map(({ controllerId }) => controllerId);
     this.#isSoftwareChanged = true;
   }

@@ -5,7 +5,7 @@
 
 import { assert } from "../../base/assert.ts";
 import { DamageError } from "../../base/damage-error.ts";
-import { OF_NEWER_BUILD } from "../../base/malformed-error.ts";
+import { NEWER_BUILD_PHRASE } from "../../base/malformed-error.ts";
 import { reportingDamage, type Sql } from "../../base/sql.ts";
 import {
   checksumOf,
@@ -111,7 +111,8 @@ function refuseOtherVersion(sql: Sql): void {
   // A flipped bit could also change the version, but would fail the checksum. The earliest storage
   // versions had no checksum column.
   if (checksum !== undefined && checksum !== checksumOf([version, document])) return;
-  const origin = Number(version) > STORAGE_VERSION ? OF_NEWER_BUILD : "written by an older build";
+  const origin =
+    Number(version) > STORAGE_VERSION ? NEWER_BUILD_PHRASE : "written by an older build";
   throw new UnsupportedStorageError(
     `Unsupported storage version ${version}: the data was ${origin}, and this one needs version ${STORAGE_VERSION}. Use that build. To change builds, run \`quorate backup\` with it, and then \`quorate restore\` with this one into an empty folder or deployment. See docs/operating/backup.md`,
   );

@@ -108,7 +108,7 @@ export class ListenerChecks {
     // A proof must cover every listener, so a broker with too many gets no check.
     const addresses = (endpoints.length > MAX_ADDRESSES ? [] : endpoints)
       // A bridge serves only its own machine, so it has the same loopback addresses as its broker.
-      .filter((endpoint) => bridgeId !== null || this.#namesBroker(endpoint, isShared))
+      .filter((endpoint) => bridgeId !== null || this.#reachesBroker(endpoint, isShared))
       .map(({ host, port }) => ({ host, port }));
     this.requested.push({ request: { brokerId, epoch, addresses, isSuspected }, bridgeId });
   }
@@ -159,7 +159,7 @@ export class ListenerChecks {
    * Whether connecting to this address would reach the broker. A loopback address does only if this
    * controller advertises one too, and no other broker has registered the same address.
    */
-  #namesBroker(endpoint: Endpoint, isShared: IsShared): boolean {
+  #reachesBroker(endpoint: Endpoint, isShared: IsShared): boolean {
     if (!LOOPBACK.test(endpoint.host)) return true;
     return LOOPBACK.test(this.host?.advertisedHost ?? "") && !isShared(endpoint);
   }

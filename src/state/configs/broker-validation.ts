@@ -16,7 +16,7 @@ const THROTTLES: readonly string[] = UNDEFINED_DYNAMIC_CONFIGS;
 const HAS_RELATIVE_LIMIT = /^(local\.retention|remote\.copy\.lag|(min|max)\.compaction\.lag)\./;
 
 /** Kafka's own JMX reporter and config providers read these names. */
-const OF_BUNDLED_PLUGIN = /^(metrics\.jmx|config\.providers)\./;
+const BUNDLED_PLUGIN_CONFIG = /^(metrics\.jmx|config\.providers)\./;
 
 const VALIDATED_BY_CONTROLLER: ReadonlySet<string> = new Set([
   ...TOPIC_CONFIGS.filter(({ name }) => !HAS_RELATIVE_LIMIT.test(name)).flatMap(
@@ -32,7 +32,7 @@ const VALIDATED_BY_CONTROLLER: ReadonlySet<string> = new Set([
  * belongs to a plugin or an HTTP broker.
  */
 export function needsBrokerValidation(name: string): boolean {
-  if (listenerConfig(name) !== null || OF_BUNDLED_PLUGIN.test(name)) return true;
+  if (listenerConfig(name) !== null || BUNDLED_PLUGIN_CONFIG.test(name)) return true;
   if (!isDynamicBrokerConfig(name) || brokerConfigType(name) === "BOOLEAN") return false;
   return !VALIDATED_BY_CONTROLLER.has(name);
 }

@@ -35,7 +35,7 @@ export interface ConfigPermissions {
   authorize(action: AuthorizedAction): boolean;
 }
 
-interface SortedResources<R extends RequestedResource> {
+interface ScreenedResources<R extends RequestedResource> {
   /** The resources whose configs are checked next, in the order of the request. */
   readonly accepted: readonly (R & ConfigResourceName)[];
   /** The response entries of the other resources. */
@@ -53,10 +53,10 @@ export function alterConfigsResult(
  * Splits the resources into accepted and refused ones. Error codes: UNSUPPORTED_VERSION,
  * INVALID_REQUEST, TOPIC_, GROUP_ and CLUSTER_AUTHORIZATION_FAILED.
  */
-export function* sortResources<R extends RequestedResource>(
+export function* screenResources<R extends RequestedResource>(
   resources: readonly R[],
   permissions: ConfigPermissions,
-): Steps<SortedResources<R>> {
+): Steps<ScreenedResources<R>> {
   const refused: AlterConfigsResult[] = [];
   const unique = new Map<string, R>();
   const repeated = new Set<string>();

@@ -4,7 +4,7 @@
  * file recognizes the configs that would have no effect, and says what to do instead.
  */
 
-import { isOfApache } from "../features/metadata-version.ts";
+import { isApacheRegistration } from "../features/metadata-version.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { CONTROLLER_DEFAULTS, isDynamicBrokerConfig, listenerConfig } from "./broker-config.ts";
 
@@ -21,7 +21,7 @@ type Alternatives = ReadonlyMap<string, (key: string) => string>;
  * The configs that Apache 4.3 applies to a controller, each with advice for Quorate. The sources
  * are `DynamicBrokerConfig.addReconfigurables` and `SocketServer`.
  */
-const OF_NODE: Alternatives = new Map([
+const NODE_ALTERNATIVES: Alternatives = new Map([
   ["max.connections", asProperty],
   ["max.connections.per.ip", asProperty],
   ["max.connections.per.ip.overrides", asProperty],
@@ -35,10 +35,10 @@ const OF_NODE: Alternatives = new Map([
 ]);
 
 /**
- * Like `OF_NODE`, for configs with the prefix of a controller listener. The TLS entries are Kafka's
+ * Like `NODE_ALTERNATIVES`, for configs with the prefix of a controller listener. The TLS entries are Kafka's
  * `SslConfigs.RECONFIGURABLE_CONFIGS`.
  */
-const OF_LISTENER: Alternatives = new Map([
+const LISTENER_ALTERNATIVES: Alternatives = new Map([
   ["max.connections", asProperty],
   ["max.connection.creation.rate", asProperty],
   ["num.network.threads", noThreads],
@@ -66,14 +66,14 @@ export function controllerConfigProblem(
   if (view.broker(nodeId) !== null) return null;
   if (CONTROLLER_DEFAULTS.has(name) && isDynamicBrokerConfig(name)) return null;
   const controller = view.controllers().find(({ controllerId }) => controllerId === nodeId);
-  if (controller === undefined || isOfApache(controller)) return null;
+  if (controller === undefined || isApacheRegistration(controller)) return null;
   return `Controller ${nodeId} does not apply the dynamic config ${name}. ${alternativeTo(name)}`;
 }
 
 function alternativeTo(name: string): string {
   const key = listenerConfig(name) ?? name;
   return (
-    (OF_NODE.get(key) ?? OF_LISTENER.get(key))?.(key) ??
+    (NODE_ALTERNATIVES.get(key) ?? LISTENER_ALTERNATIVES.get(key))?.(key) ??
     "If docs/reference/properties.md lists it, set it in the properties of the controller, and restart it."
   );
 }
@@ -99,8 +99,10 @@ export function ignoredConfigs(
 ): IgnoredConfig[] {
   const prefixes = new Set(listenerNames.map((name) => `listener.name.${name.toLowerCase()}.`));
   const names = [
-    ...OF_NODE.keys(),
-    ...[...prefixes].flatMap((prefix) => [...OF_LISTENER.keys()].map((key) => prefix + key)),
+    ...NODE_ALTERNATIVES.keys(),
+    ...[...prefixes].flatMap((prefix) =>
+      [...LISTENER_ALTERNATIVES.keys()].map((key) => prefix + key),
+    ),
   ];
   const stored = view.configs(ConfigResource.BROKER, resourceName);
   return names.flatMap((name) => {

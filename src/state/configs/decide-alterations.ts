@@ -18,7 +18,7 @@ import {
   alterConfigsResult,
   type ConfigPermissions,
   type RequestedResource,
-  sortResources,
+  screenResources,
 } from "./config-resources.ts";
 import { storedValueSteps, validationSteps } from "./config-validation.ts";
 
@@ -58,7 +58,7 @@ export function* decideAlterations<
   view: MetadataView,
   { plan, permissions, forwarded, validateOnly, policies }: Alterations<R>,
 ): Steps<DecidedAlterations | RequestRefusal> {
-  const { accepted, refused } = yield* sortResources(resources, permissions);
+  const { accepted, refused } = yield* screenResources(resources, permissions);
   const configs: ConfigRecord[] = [];
   const responses = [...refused];
   const groups: RecordGroup[] = [];

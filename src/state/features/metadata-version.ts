@@ -176,7 +176,7 @@ export function partitionChangeRecordVersion(metadataVersion: number): number {
  * Whether a controller registration comes from Apache Kafka. We can tell because every Apache
  * release supports older metadata versions than Quorate does.
  */
-export function isOfApache(controller: {
+export function isApacheRegistration(controller: {
   readonly features: readonly { readonly name: string; readonly minVersion: number }[];
 }): boolean {
   return controller.features.some(

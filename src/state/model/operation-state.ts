@@ -7,18 +7,18 @@
 import type { Uuid } from "../../base/uuid.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 
-interface OfPartition {
+interface PartitionRef {
   readonly topicId: Uuid;
   readonly partitionIndex: number;
 }
 
 /** The replicas that an operator has listed for a partition. */
-export interface Target extends OfPartition {
+export interface Target extends PartitionRef {
   readonly replicas: readonly number[];
 }
 
 /** A reassignment that the operation has started. It adds exactly one replica. */
-export interface ActiveMove extends OfPartition {
+export interface ActiveMove extends PartitionRef {
   readonly from: readonly number[];
   readonly to: readonly number[];
   /** False if the partition needs a further reassignment. */
@@ -49,7 +49,7 @@ export interface ThrottledBroker {
 }
 
 /** Why a partition cannot move now. The index is -1 if the reason concerns the whole operation. */
-export interface Blocker extends OfPartition {
+export interface Blocker extends PartitionRef {
   readonly reason: string;
 }
 

@@ -111,11 +111,11 @@ function reductionProblem(
 
 function destinationProblem(view: MetadataView, brokerId: number): string | null {
   const obstacle = destinationObstacle(view, brokerId);
-  return obstacle && `${obstacle} ${withoutDestination(view, brokerId)}`;
+  return obstacle && `${obstacle} ${destinationRemedy(view, brokerId)}`;
 }
 
 /** Tells the operator what to do if a destination is never going to take its replicas. */
-export function withoutDestination(view: MetadataView, brokerId: number): string {
+export function destinationRemedy(view: MetadataView, brokerId: number): string {
   if (view.operation()?.kind !== "decommission") return `Otherwise ${CANCEL}.`;
   return `To decommission that broker too, run ${COMMANDS.decommission(brokerId)}. Otherwise ${CANCEL}.`;
 }

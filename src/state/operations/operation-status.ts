@@ -10,7 +10,7 @@ import { COMMANDS } from "../model/operator-commands.ts";
 import { configuredMinIsr } from "../partitions/min-isr.ts";
 import { leaderlessReason, offlineReason } from "../partitions/obstacles.ts";
 import { canRevert } from "./decide-operation-progress.ts";
-import { progressOf, withoutDestination } from "./move-steps.ts";
+import { destinationRemedy, progressOf } from "./move-steps.ts";
 
 /**
  * After this long, a move gets advice. The controller cannot see replicas' offsets, so it cannot
@@ -143,7 +143,7 @@ function stallReasonOf(
       offline ??
       `An unclean election has chosen the new replica on broker ${id}. The move ends when the leader reports an ISR with that broker.`
     );
-  if (offline !== null) return `${offline} ${withoutDestination(view, id)} ${FULL_DISK}`;
+  if (offline !== null) return `${offline} ${destinationRemedy(view, id)} ${FULL_DISK}`;
   if (from.length >= configuredMinIsr(view, topicId)) return null;
   return `Producers with acks=all are refused until broker ${id} has caught up, because the partition had fewer replicas than min.insync.replicas. Lower that config to ${from.length}, or raise the rate with ${COMMANDS.changeRate}.`;
 }

@@ -132,7 +132,7 @@ export class ConfigValues {
    * Whether some stored config might make a broker ignore its dynamic defaults (see
    * `configs/broker-validation.ts`).
    */
-  *doubtingDefaults(): Steps<boolean> {
+  *mayBrokersDropDefaults(): Steps<boolean> {
     if (this.#mayDropDefaults !== null) return this.#mayDropDefaults;
     this.#mayDropDefaults = false;
     for (const broker of ["", ...this.#view.brokers().map(({ brokerId }) => String(brokerId))]) {

@@ -189,7 +189,7 @@ export class PolicyCheck implements PolicyGuard {
       const isProtected = check.#protects(policy, topicId);
       const found = yield* check.#comparing(policy, name, transitions, isProtected);
       if (found !== null || !isProtected) return found;
-      if (!(yield* check.#configs.doubtingDefaults())) return null;
+      if (!(yield* check.#configs.mayBrokersDropDefaults())) return null;
       const dropped = { broker: NO_CONFIGS, cluster: NO_CONFIGS };
       const problem = discardProblem({ ...dropped, topic: before }, { ...dropped, topic });
       return problem === null ? null : { topic: name, problem, rule: "protection" };

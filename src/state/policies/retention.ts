@@ -41,7 +41,7 @@ export function* findingInherited(values: ConfigValues, topic: Configs): Steps<I
   const names = inheritedNames(topic);
   if (names.length === 0) return [];
   const layers = yield* values.findingLayers(NO_CONFIGS);
-  const mayBeDropped = yield* values.doubtingDefaults();
+  const mayBeDropped = yield* values.mayBrokersDropDefaults();
   const inherited: InheritedConfig[] = [];
   for (const name of names) {
     const onBrokers = new Set<string | null>();

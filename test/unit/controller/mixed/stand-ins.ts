@@ -93,8 +93,8 @@ export class StandIns extends Cluster {
 
   #route(from: number, to: number, bytes: Uint8Array): "pass" | "fail" | "lose" {
     if (this.silentIds.has(from) || this.silentIds.has(to)) return "lose";
-    const isOfApache = [from, to].some((id) => this.#softwareOf(id) !== "quorate");
-    if (bytes[0] === 0xff) return isOfApache ? "fail" : "pass";
+    const isApacheRegistration = [from, to].some((id) => this.#softwareOf(id) !== "quorate");
+    if (bytes[0] === 0xff) return isApacheRegistration ? "fail" : "pass";
     const frame = readRequest(bytes);
     if (frame.api !== "vote" || this.#softwareOf(to) !== "apache-without-pre-votes") return "pass";
     return readRequestBody("vote", frame).topics[0]?.partitions[0]?.preVote ? "fail" : "pass";

@@ -7,7 +7,7 @@ import type { RequestOf } from "../../../../protocol/apis.ts";
 import {
   BROKER_LOGGER,
   type ConfigPermissions,
-  sortResources,
+  screenResources,
 } from "../../../../state/configs/config-resources.ts";
 import { decideAlterConfigs } from "../../../../state/configs/decide-alter-configs.ts";
 import type { AlterConfigsContext } from "../../../../state/configs/decide-alterations.ts";
@@ -76,7 +76,7 @@ function alteration<N extends AlterApi>(
     const permissions: ConfigPermissions = {
       authorize: (action) => caller.authorize(action, { quiet: true }),
     };
-    const sorting = sortResources(resourcesOf(request), permissions);
+    const sorting = screenResources(resourcesOf(request), permissions);
     const { accepted } = yield* refusedWhenAborted(sorting, responder);
     if (accepted.length > 0) {
       yield* decideWhenActive(parts, request, context) ?? [];
