@@ -51,9 +51,7 @@ export const WorkCost = {
   REPLICA: 0.5,
   /** Receiving and answering a request that its client has sent before the previous response. */
   PIPELINED_REQUEST: 4,
-  /**
-   * The same for a request that is handled when it arrives, such as a fetch, including its work.
-   */
+  /** A pipelined request that is handled as it arrives, such as a fetch, including its own work. */
   PIPELINED_FETCH: 60,
   /** Encoding the error for one item of a refused request. */
   REFUSED_ITEM: 0.1,

@@ -17,7 +17,7 @@ export const ConnectionRank = {
 } as const;
 
 interface LimitedConnection {
-  /** Null when it is unknown; such connections count towards the total only. */
+  /** The client's address. If it is unknown (null), only the total limit applies. */
   readonly address: string | null;
   /** Increases with each response; 0 before the first one. */
   readonly lastResponseAt: number;

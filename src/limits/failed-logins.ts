@@ -17,7 +17,7 @@ export class FailedLogins {
   readonly #ofAccount = new RateLimit(RATE.failedLoginsPerSecond, BURST);
   readonly #ofAddress = new RateLimit(RATE.failedLoginsOfAddressPerSecond, BURST);
 
-  /** How long logins must be refused without checking the secret, in ms. Usually 0. */
+  /** How long to refuse logins without revealing whether the secret is right, in ms. Usually 0. */
   blockedMs(address: string, account: string, nowMs: number): number {
     return Math.max(this.#delayMs(address, account, nowMs) - MAX_DELAY_MS, 0);
   }

@@ -14,7 +14,7 @@ export interface Share<T> {
 
 export class FairQueue<T> {
   readonly #quantum: number;
-  /** In the order of their turns. */
+  /** Each owner's share, in the order in which they get their turns. */
   readonly #shares = new Map<string, Share<T>>();
   #current: Share<T> | null = null;
   #size = 0;

@@ -11,18 +11,20 @@ export const CONNECTIONS = {
    * disconnected.
    */
   httpSendTimeoutMs: 30_000,
-  /** The same while other requests wait for the memory of that response. */
+  /**
+   * The same timeout, when other requests are waiting for the memory that the response occupies.
+   */
   httpStallMs: 10_000,
   /**
-   * The connections to the HTTP listener of one controller. An HTTP broker needs two or
-   * three. A further connection replaces the one whose last response is the oldest.
+   * Connections to one controller's HTTP listener. An HTTP broker needs two or three. At the limit,
+   * a new connection replaces the one that has gone longest without a response.
    */
   http: 4000,
 
   /**
-   * The Kafka connections of clients and brokers to one controller (the default of
-   * `max.connections`). A further connection replaces an idle one, but a client never replaces a
-   * broker.
+   * Kafka connections from clients and brokers to one controller (the default of
+   * `max.connections`). At the limit, a new connection replaces an idle one, but a client never
+   * replaces a broker.
    */
   total: 2000,
   /**
@@ -31,7 +33,7 @@ export const CONNECTIONS = {
    */
   logins: 1000,
   /**
-   * Connections of other voters. They do not count towards `max.connections`, and clients cannot
+   * Connections from other voters. They do not count towards `max.connections`, and clients cannot
    * displace them.
    */
   ofVoters: 200,
@@ -60,17 +62,17 @@ export const MEMORY = {
    */
   requestBufferBytes: 18 * 1024 * 1024,
   /**
-   * Decoded requests of 64 KiB or more that wait or run. Beyond it, further ones of clients get
-   * `THROTTLING_QUOTA_EXCEEDED`, or 429 over HTTP.
+   * Decoded requests of 64 KiB or more that are waiting or running. Beyond it, new client requests
+   * get `THROTTLING_QUOTA_EXCEEDED`, or 429 over HTTP.
    */
   largeRequestBytes: 8 * 1024 * 1024,
   /**
-   * Smaller decoded Kafka requests that wait or run. Beyond it, further ones of clients get
+   * Smaller decoded Kafka requests that are waiting or running. Beyond it, new client requests get
    * `THROTTLING_QUOTA_EXCEEDED`.
    */
   smallRequestBytes: 4 * 1024 * 1024,
   /**
-   * HTTP reads that wait for new records. Beyond it, a further long poll gets 429, and a read at an
+   * HTTP reads that wait for new records. Beyond it, a new long poll gets 429, and a read at an
    * offset goes to the active controller.
    */
   waitingReadBytes: 2 * 1024 * 1024,
@@ -85,13 +87,13 @@ export const MEMORY = {
    */
   cacheBytes: 10 * 1024 * 1024,
   /**
-   * The changed rows that all controllers of an isolate on Cloudflare have not stored yet. At half
-   * of it a controller stores its rows, and beyond it further records wait for that.
+   * Changed rows that are not stored yet, for all controllers in an isolate on Cloudflare. A
+   * controller starts storing its rows at half of this limit. At the limit, new records wait.
    */
   stateBufferBytes: 6 * 1024 * 1024,
   /**
    * Plans for moving replicas: enough for one that is running and one that a client reads, with
-   * 200,000 partitions each. A request for a further plan waits.
+   * 200,000 partitions each. A request for another plan waits.
    */
   planBytes: 10 * 1024 * 1024,
   /**
@@ -106,25 +108,24 @@ export const MEMORY = {
   raftResponseBytes: 8 * 1024 * 1024,
 
   /**
-   * The unanswered HTTP requests that other controllers have relayed. Further ones fail, and their
-   * gateway retries them.
+   * Unanswered HTTP requests that other controllers have relayed. Beyond it, new requests fail, and
+   * their gateway retries them.
    */
   relayedCallBytes: 4 * 1024 * 1024,
 
   /**
-   * The large HTTP request bodies in a gateway. Further ones wait for their turn, and replace those
-   * of slow clients.
+   * Large HTTP request bodies in a gateway. Beyond it, new requests wait for their turn, and
+   * displace those of slow clients.
    */
   httpRequestBytes: 4 * 1024 * 1024,
   /**
-   * The large HTTP responses that clients have not read yet, or that are being computed. One token
-   * can have a quarter, and its brokers another one. Further large reads wait for their turn before
-   * they begin.
+   * Large HTTP responses that are being computed or have not been read yet. One token can use a
+   * quarter, and its brokers another quarter. Beyond it, large reads wait before they begin.
    */
   httpResponseBytes: 10 * 1024 * 1024,
   /**
-   * A reserve for the metadata of brokers while other responses use that share. Further brokers
-   * wait for their turn.
+   * A reserve for sending metadata to brokers when other large responses have used up their memory.
+   * Beyond it, brokers wait for their turn.
    */
   httpBrokerBytes: 2 * 1024 * 1024,
   /** The response bodies and feed events that a gateway caches. A full cache is cleared. */
@@ -162,22 +163,25 @@ export const SIZE = {
   planBytes: 24 * 1024 * 1024,
 
   /**
-   * The events in one response to a watcher that is behind. It can have one item more. The rest
-   * follows in the next response.
+   * The events in one response to a watcher that is behind. The last item may exceed the limit, and
+   * the rest follows in the next response.
    */
   watchPartBytes: 256 * 1024,
-  /** The same for a watcher that was current, and for a heartbeat. */
+  /** The events in one response to a heartbeat, or to a watcher that was up to date. */
   smallWatchPartBytes: 32 * 1024,
 
   /** The URL of an HTTP request. A longer one gets 414. */
   httpUrlBytes: 8 * 1024,
-  /** The headers of an HTTP request to a self-hosted controller. More get 431. */
+  /**
+   * The number of headers in an HTTP request to a self-hosted controller. A request with more gets
+   * 431.
+   */
   httpHeaders: 100,
   /** The body of an HTTP request. A larger one gets 413. */
   httpBodyBytes: 1024 * 1024,
   /**
-   * The strings and numbers in the body of an HTTP request, which a controller decodes in one step.
-   * More get 400.
+   * The number of strings and numbers in an HTTP request body, which a controller decodes in one
+   * step. A request with more gets 400.
    */
   httpBodyValues: 100_000,
 } as const;
@@ -197,24 +201,25 @@ export const WORK = {
    */
   requestUnits: 1_250_000,
   /**
-   * Watches, feeds and long polls that wait at one controller, of which one principal can have
-   * three quarters, or about 1,000 within `waitingReadBytes`. A further one gets 429, and a stream
-   * reconnects after 10 s.
+   * Watches, feeds and long polls waiting at one controller. One principal can have three quarters
+   * of them, or the roughly 1,000 that fit in `waitingReadBytes`. Beyond it, a request gets 429,
+   * and a stream reconnects after 10 s.
    */
   waitingLogReads: 1536,
   /**
-   * The same for brokers that wait for their own metadata. Other clients cannot take these places.
+   * Brokers waiting at one controller for their own metadata. Other clients cannot take these
+   * places.
    */
   waitingBrokerReads: 2048,
   /**
-   * Invalid tokens per second that get 401, in bursts of 400. Each needs a read barrier. A further
-   * one gets 429.
+   * Requests with an invalid token that get 401, per second, after a burst of 400. Each needs a
+   * read barrier. Beyond it, they get 429.
    */
   invalidTokensPerSecond: 20,
 
   /**
    * Concurrent changes that the gateway of `quorate controller` sends to one controller. Reads have
-   * a limit of the same size, of which each read takes several places. Further calls wait.
+   * a separate limit of the same size, but each read counts several times. Beyond it, calls wait.
    */
   gatewayCalls: 64,
   /**
@@ -223,8 +228,8 @@ export const WORK = {
    */
   gatewayUnverifiedCalls: 8,
   /**
-   * Reads of the log by that gateway that wait at one controller for new records (long polls).
-   * Further ones return within a second.
+   * Long polls of the log that this gateway keeps waiting at one controller. Beyond it, new polls
+   * return within a second.
    */
   gatewayPolls: 128,
   /**
@@ -232,7 +237,8 @@ export const WORK = {
    */
   gatewayWaitMs: 5000,
   /**
-   * How long a response that has begun waits for the turn of its next part. Then it can break off.
+   * How long a response that has begun waits for its turn to send the next chunk. After that, it
+   * may be cut off.
    */
   gatewayChunkWaitMs: 60_000,
 } as const;
@@ -244,10 +250,7 @@ export const RATE = {
    * (`quorate.change.bytes.per.second`). Beyond it, its further changes wait.
    */
   changeBytesPerSecond: 1024 * 1024,
-  /**
-   * The burst for that rate: a principal that has been idle can write this much time's allowance at
-   * once.
-   */
+  /** The burst for that rate. An idle principal saves up its allowance for at most this long. */
   changeBurstMs: 300_000,
   /**
    * How long a change waits when its principal has exceeded that rate. Then it gets
@@ -267,17 +270,17 @@ export const RATE = {
   registryLookupsPerSecond: 5,
 
   /**
-   * Failed logins of one address for one account, after a burst of 10 s. Further failures are
-   * reported with a growing delay. If the client does not wait for them and the delay reaches 10 s,
-   * all logins of that address for the account fail.
+   * Failed logins from one address for one account, after a burst of 10 s. Beyond it, failures are
+   * reported with a growing delay. If the client does not wait and the delay reaches 10 s, all
+   * logins from that address for the account fail.
    */
   failedLoginsPerSecond: 1,
-  /** Failed logins of one address for all accounts together, with the same effect. */
+  /** Failed logins from one address for all accounts together, with the same effect. */
   failedLoginsOfAddressPerSecond: 20,
   /**
-   * Log lines about the refusals of one address or principal, after a burst of 100 s; ten times as
-   * many for all clients. Further lines are only counted, in the field `omittedBefore` of the next
-   * line.
+   * Log lines about refused requests from one address or principal, after a burst of 100 s. All
+   * clients together get ten times as many. Beyond it, lines are only counted, in the next line's
+   * `omittedBefore` field.
    */
   logLinesPerSecond: 10,
 } as const;

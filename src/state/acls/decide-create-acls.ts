@@ -86,7 +86,9 @@ function isFilter(creation: Creation): boolean {
   );
 }
 
-/** Validates an ACL's resource. Kafka does this for all ACLs before any other check. */
+/**
+ * Validates an ACL's resource. Kafka checks the resources of all ACLs before their other fields.
+ */
 function resourceRefusal({ resourceType, resourceName }: Creation): Refusal | null {
   if (resourceType === ResourceType.CLUSTER && resourceName !== CLUSTER_NAME) {
     return invalid(`The only valid name for the CLUSTER resource is ${CLUSTER_NAME}`);

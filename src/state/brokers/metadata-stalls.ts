@@ -7,10 +7,7 @@
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { BrokerState } from "../model/metadata-view.ts";
 
-/**
- * A broker is stuck after this long. A watch may hold back changes that do not concern its broker
- * for half of this time.
- */
+/** A broker counts as stuck once it has been behind, at the same offset, for this long. */
 const STUCK_MS = 30_000;
 /**
  * A gap between heartbeats counts for at most this long. A longer gap may be a pause, an outage or

@@ -13,10 +13,7 @@ import type { TokenHmacs } from "./token-hmacs.ts";
 export interface TokenContext {
   /** For example "User:alice". */
   readonly principal: string;
-  /**
-   * False on connections without encryption, and for callers that have authenticated with a
-   * delegation token.
-   */
+  /** False if the caller has not authenticated, or has used a delegation token. See `Caller`. */
   readonly mayRequestTokens: boolean;
   /** Null when delegation tokens are disabled. */
   readonly hmacs: TokenHmacs | null;

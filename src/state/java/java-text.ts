@@ -26,7 +26,7 @@ export function listItems(text: string): string[] {
   return trimmed === "" ? [] : splitAtCommas(trimmed);
 }
 
-/** Returns at least one item, also for an empty text. */
+/** Like `listItems`, but does not trim the ends, and returns one empty item for an empty text. */
 export function splitAtCommas(text: string): string[] {
   // A regular expression with whitespace before the comma would backtrack on long runs of blanks.
   const pieces = text.split(",");

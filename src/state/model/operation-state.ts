@@ -21,7 +21,7 @@ export interface Target extends PartitionRef {
 export interface ActiveMove extends PartitionRef {
   readonly from: readonly number[];
   readonly to: readonly number[];
-  /** False if the partition needs a further reassignment. */
+  /** False if the partition needs another reassignment. */
   readonly isLastStep: boolean;
   readonly startedMs: number;
 }
@@ -116,7 +116,7 @@ export function isInProgress({ state }: OperationState): boolean {
   return state !== "completed" && state !== "cancelled";
 }
 
-/** Whether a further decommission would extend this operation. */
+/** Whether another decommission would extend this operation. */
 export function isExtendable(operation: OperationState | null): operation is OperationState {
   if (operation?.kind !== "decommission") return false;
   return operation.state === "running" || operation.state === "paused";

@@ -1,8 +1,8 @@
 /**
  * Holds an operation's planned moves, and chooses which to start next. In each round,
  * `OperationExecutor` calls `selecting`, which fills the free copy slots, the most endangered
- * partitions first. When the plan has nothing more to offer, it plans again. An empty plan means
- * that the goal is reached.
+ * partitions first. When the plan has nothing more to offer, it plans again. The goal is reached
+ * when a plan is empty and nothing is blocked.
  *
  * The queue is only in memory, so a new active controller plans again.
  */

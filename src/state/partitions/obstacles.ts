@@ -12,7 +12,10 @@ import { isActive } from "./leader-election.ts";
 import { hasUncordonedDirs } from "./placement.ts";
 import { diskProblemOf, leaderCandidates } from "./replica-problems.ts";
 
-/** The most brokers or directories that a message names. An OperationRecord stores 20 messages. */
+/**
+ * The most brokers or directories that a message names. An OperationRecord stores up to 20
+ * messages.
+ */
 const MAX_NAMED = 3;
 /** The most brokers that a message about a whole plan names. */
 const MAX_NAMED_DESTINATIONS = 20;

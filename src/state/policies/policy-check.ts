@@ -37,7 +37,7 @@ import { hasTotal, type TopicTotals } from "./topic-totals.ts";
 export interface Violation {
   readonly policy: string;
   readonly action: TopicPolicy["action"];
-  /** Null for a total that `existing-violations.ts` reports. */
+  /** Null if the violation is a total over many topics (see `totalViolations`). */
   readonly topic: string | null;
   /** Names the value and the bound. */
   readonly problem: string;

@@ -78,7 +78,7 @@ export interface TopicProtection {
   readonly isProtected: boolean;
   /** The blocking policies with deletion protection that select the topic. */
   readonly policyNames: readonly string[];
-  /** Null without a current exemption. */
+  /** When the topic's exemption ends, or null if it has none. */
   readonly exemptUntilMs: number | null;
   /** The configs that can discard messages, and that the topic does not set itself. */
   readonly inheritedConfigs: readonly string[];

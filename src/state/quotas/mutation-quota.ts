@@ -62,7 +62,7 @@ interface Bucket {
 export class MutationQuotas {
   readonly #windowMs: number;
   readonly #maxBuckets: number;
-  /** In the order of their last use. */
+  /** The buckets, from the least to the most recently used. */
   readonly #buckets = new Map<string, Bucket>();
 
   constructor(

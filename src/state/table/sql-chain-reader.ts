@@ -122,8 +122,8 @@ export function versionAt(
 }
 
 /**
- * The same as `versionAt` for each position, with few statements if their offsets are equal or
- * beyond all versions.
+ * Like `versionAt`, for many positions. It needs only a few queries if they all have the same
+ * offset, or are newer than every stored version.
  */
 export function versionsAt(
   sql: ChainSql,
