@@ -187,7 +187,9 @@ test("a partition that was blocked during the check moves when the printed comma
   await cluster.run(2);
   expect(await operation()).toMatchObject({
     moves: [],
-    blockers: [{ topic_name: "t", reason: expect.stringContaining("Repeat the command") }],
+    blockers: [
+      { topic_name: "t", reason: expect.stringContaining("Run the decommission command again") },
+    ],
   });
   await writeSizes();
   await cluster.command(`broker decommission 11 ${sizes} --execute`);
