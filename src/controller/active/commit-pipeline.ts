@@ -56,7 +56,7 @@ export interface WriteOptions {
 
 const TOO_LARGE_TO_WRITE = "The operation is too large for one batch.";
 const TOO_LARGE_WITH_RESPONSE =
-  "The operation and its response are too large for one batch: send it without an idempotency key or in parts.";
+  "The change and its stored response are too large for one batch. Nothing was changed. Split the request, or send it without an idempotency key.";
 const READ_TIMEOUT_MS = 4000;
 /**
  * Shorter than the gateway's timeout for one attempt, so that the gateway receives our error and
@@ -247,7 +247,10 @@ export class CommitPipeline {
     for (const read of confirmed) {
       const run = () => {
         if (view.offset >= metadata.log.oldestOffset) return read.run(view, at);
-        read.onFailed(ErrorCode.REQUEST_TIMED_OUT, "The state of the read has expired.");
+        read.onFailed(
+          ErrorCode.REQUEST_TIMED_OUT,
+          "The read waited so long that its version of the metadata was deleted. Retry it.",
+        );
         return undefined;
       };
       scheduler.enqueue({ lane: "read", owner: read.owner, onOverload: read.onOverload, run });

@@ -128,7 +128,7 @@ export const nodeCalls = {
       const state = node.state();
       if (state.kind === "unformatted") reply(state.upload.append(part, nowMs));
       else if (state.kind === "recovering") reply(refusedAsRecovering(node));
-      else reply(refused("The controller is formatted."));
+      else reply(refused("The controller is already formatted, so it cannot be restored."));
     },
   }),
   /** Resolves a release and feature levels, or refuses them with the allowed values. */

@@ -9,7 +9,7 @@ import { Quorate } from "../../harness/quorate.ts";
 import { voterCommands } from "../../support/voter-changes.ts";
 
 const FIXED =
-  "The voters of this quorum are fixed, by `quorate start` or by quorate.voters.fixed=true.";
+  "The voters of this quorum are fixed, because it runs under `quorate start` or with quorate.voters.fixed=true.";
 
 let quorate: Quorate;
 

@@ -88,7 +88,7 @@ test("an unformatted controller responds not-formatted and closes Kafka connecti
   expect(cluster.api(2, read)).toEqual({ kind: "not-formatted" });
   const stream = cluster.connect(2);
   stream.post("apiVersions", { clientSoftwareName: "a", clientSoftwareVersion: "1" });
-  expect(stream.closeReason).toBe("this controller is not formatted");
+  expect(stream.closeReason).toBe("this controller is not formatted, or is recovering");
 });
 
 test("a created topic is acknowledged when it is committed, and reaches every controller", () => {

@@ -56,7 +56,7 @@ const DESCRIPTION_DENIED: ApiFailure = {
   kind: "refused",
   error: "BROKER_NOT_AVAILABLE",
   message:
-    "The active controller is an Apache controller, and does not describe the quorum to this one. Grant the principal of the controllers DESCRIBE on the cluster.",
+    "The active controller is an Apache controller, and has refused to describe the quorum. Grant DESCRIBE on the cluster to the principal that the controllers use.",
 };
 
 export class ApacheLeader {

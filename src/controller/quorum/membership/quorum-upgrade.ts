@@ -19,7 +19,7 @@ export function identifyStaticVoters(
   const { settings, replica } = parts;
   const { apachePeers } = parts.peerMessages;
   if (apachePeers.isMixed) {
-    onResult(`${apachePeers.description}. Upgrade it before or after their replacement.`);
+    onResult(`${apachePeers.description}. Replace them first, and then retry the upgrade.`);
     return;
   }
   // For ourselves, use the address that we have announced, since the followers fetch from there.

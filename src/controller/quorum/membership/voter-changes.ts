@@ -166,7 +166,7 @@ function silenceRefusal(silent: readonly Voter[]): Refusal {
   const sentences = silent.map(
     ({ id, endpoints }) => `Controller ${id} does not respond at ${endpoints.map(endpointText)}.`,
   );
-  const message = `${sentences.join(" ")} The voters are unchanged. The log of the active controller has the cause.`;
+  const message = `${sentences.join(" ")} The voters are unchanged. Check the active controller's log for the cause.`;
   return new Refusal(ErrorCode.REQUEST_TIMED_OUT, message);
 }
 

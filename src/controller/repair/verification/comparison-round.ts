@@ -140,7 +140,7 @@ function update(participant: Participant, progress: VoterProgress | null, nowMs:
   };
   if (progress === null) {
     if (nowMs - participant.lastResponseMs < MAX_SILENCE_MS) return;
-    giveUp("It does not respond: it is stopped, or recovers its storage.");
+    giveUp("It does not respond. It may be stopped, or repairing its storage.");
     return;
   }
   participant.progress = progress;

@@ -110,7 +110,11 @@ export class Participation {
       return { state: "damaged", detail: `${damage.name}: ${damage.detail}`, digest: null };
     }
     if (request.digestVersion !== DIGEST_VERSION) {
-      return { state: "unavailable", detail: "Its build computes other digests.", digest: null };
+      return {
+        state: "unavailable",
+        detail: "It runs a different build, whose digests cannot be compared.",
+        digest: null,
+      };
     }
     const isCurrent = request.epoch === this.#parts.replica.epoch;
     const last = this.job?.request;

@@ -161,7 +161,7 @@ export class RequestReceiver {
     const request = isServed ? attempt(() => readFrame(frame)) : null;
     const isValid = request !== null && !(request instanceof MalformedError);
     const response = isValid ? responseWithoutMetadata(request) : null;
-    if (response === null) close(connection, "this controller is not formatted");
+    if (response === null) close(connection, "this controller is not formatted, or is recovering");
     else respond(connection, slot, response);
   }
 }

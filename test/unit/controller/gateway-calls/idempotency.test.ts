@@ -223,13 +223,17 @@ describe("idempotency keys", () => {
   });
 
   it.each([
-    ["an empty key", { key: "" }, "An idempotency key has 1 to 255 visible ASCII characters."],
-    ["a space", { key: "a b" }, "An idempotency key has 1 to 255 visible ASCII characters."],
-    ["an umlaut", { key: "ä" }, "An idempotency key has 1 to 255 visible ASCII characters."],
+    [
+      "an empty key",
+      { key: "" },
+      "An idempotency key must have 1 to 255 visible ASCII characters.",
+    ],
+    ["a space", { key: "a b" }, "An idempotency key must have 1 to 255 visible ASCII characters."],
+    ["an umlaut", { key: "ä" }, "An idempotency key must have 1 to 255 visible ASCII characters."],
     [
       "256 characters",
       { key: "k".repeat(256) },
-      "An idempotency key has 1 to 255 visible ASCII characters.",
+      "An idempotency key must have 1 to 255 visible ASCII characters.",
     ],
     ["31 bytes", { fingerprint: new Uint8Array(31) }, "A fingerprint has 32 bytes, not 31."],
     [

@@ -220,7 +220,7 @@ describe("one batch for a change and its response", () => {
     const topics = [...accepted, ...refused];
     const before = cluster.status(admin.target).logEndOffset;
     const message =
-      "The operation and its response are too large for one batch: send it without an idempotency key or in parts.";
+      "The change and its stored response are too large for one batch. Nothing was changed. Split the request, or send it without an idempotency key.";
     expect(admin.ask(create("", keyed("k"), { topics }))).toEqual({
       kind: "refused",
       error: "POLICY_VIOLATION",

@@ -47,7 +47,7 @@ export const brokerCalls = {
       reply: (): ApiFailure => ({
         kind: "refused",
         error: "POLICY_VIOLATION",
-        message: `The active controller is an Apache controller, which ignores a maintenance. ${RESTART_ADVICE}`,
+        message: `The active controller is an Apache controller, which does not support broker maintenance. ${RESTART_ADVICE}`,
       }),
     },
   }),

@@ -26,7 +26,7 @@ import { changeCall, withReply } from "./gateway-change.ts";
 
 const LAST_TOKEN = new Refusal(
   ErrorCode.POLICY_VIOLATION,
-  "Cannot revoke the administrator's last access token that does not expire. Create another one for the same principal first.",
+  "Cannot revoke the administrator's last access token that does not expire. First create another token for the same principal, without an expiry.",
 );
 
 /** What the requests are called in the audit log. */
@@ -85,7 +85,7 @@ function inMixedQuorum(
 ): Decision<AccessTokenState | Refusal> {
   if (what === "revoke") return { ...decided, records: [removeAccessTokenRecord(tokenId)] };
   if (!isMixed || decided.records.length === 0) return decided;
-  const message = `${description}, whose snapshots would lose the token. Create and rotate access tokens after their replacement.`;
+  const message = `${description}, whose snapshots would lose the token. You can create and rotate access tokens once those controllers have been replaced.`;
   return responseOnly(new Refusal(ErrorCode.POLICY_VIOLATION, message));
 }
 

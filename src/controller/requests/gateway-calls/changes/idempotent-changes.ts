@@ -247,7 +247,7 @@ function throttled(message: string): ApiFailure {
 
 /** The error message for an invalid key, fingerprint or retention; null when all are valid. */
 function invalidIdempotency({ key, fingerprint, retentionMs }: Idempotency): string | null {
-  if (!KEY.test(key)) return "An idempotency key has 1 to 255 visible ASCII characters.";
+  if (!KEY.test(key)) return "An idempotency key must have 1 to 255 visible ASCII characters.";
   if (fingerprint.length !== FINGERPRINT_BYTES) {
     return `A fingerprint has ${FINGERPRINT_BYTES} bytes, not ${fingerprint.length}.`;
   }

@@ -93,7 +93,7 @@ export function checkRegistrationOrder(
   if (current === null || current.registrationOffset <= observedOffset) return true;
   // A retry of the current registration is harmless, because it writes nothing.
   if (decideRepeatedHttpRegistration(request, view) !== null) return true;
-  const message = `Another request has registered broker ${request.brokerId} after offset ${observedOffset}. Repeat the request, and if it has an observed_offset, read that again first.`;
+  const message = `Another request has registered broker ${request.brokerId} after offset ${observedOffset}. Retry the request. If it has an observed_offset, read a new offset first.`;
   responder.refuse(ErrorCode.DUPLICATE_BROKER_REGISTRATION, message, true);
   return false;
 }

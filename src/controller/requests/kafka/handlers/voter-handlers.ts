@@ -141,13 +141,14 @@ function hostedQuorumRefusal(
   context: RequestContext,
 ): Refusal | null {
   if (kind === "remove" || !isHosted(settings.document) || isFromGateway(context)) return null;
-  const message = "The host of this quorum creates its controllers. Use `quorate voter add`.";
+  const message =
+    "Kafka's tools cannot add or move a voter in this quorum, because Quorate creates the controllers itself. Use `quorate voter add`.";
   return new Refusal(ErrorCode.INVALID_REQUEST, message);
 }
 
 const FIXED_VOTERS = new Refusal(
   ErrorCode.INVALID_REQUEST,
-  "The voters of this quorum are fixed, by `quorate start` or by quorate.voters.fixed=true.",
+  "The voters of this quorum are fixed, because it runs under `quorate start` or with quorate.voters.fixed=true.",
 );
 
 function isFromGateway({ responder }: RequestContext): boolean {
@@ -214,14 +215,16 @@ function invalidity(
   }
   const invalid = (message: string) => new Refusal(ErrorCode.INVALID_REQUEST, message);
   if (voter.id < 0 || voter.directoryId === ZERO_UUID)
-    return invalid("Invalid voter: the id must not be negative, and the directory id not zero.");
+    return invalid(
+      "Invalid voter: the ID must not be negative, and the directory ID must not be zero.",
+    );
   if (kind === "remove") return null;
   const { endpoints } = voter;
   const isUsable = ({ name, host, port }: Endpoint): boolean =>
     port > 0 && [name, host].every(({ length }) => length > 0 && length <= MAX_NAME_LENGTH);
   if (endpoints.length > MAX_LISTENERS || !endpoints.every(isUsable)) {
     return invalid(
-      `Invalid listeners: at most ${MAX_LISTENERS} are allowed, each with a port, and a name and a host of 1 to ${MAX_NAME_LENGTH} characters.`,
+      `Invalid listeners: at most ${MAX_LISTENERS} are allowed. Each needs a port, and its name and host must have 1 to ${MAX_NAME_LENGTH} characters.`,
     );
   }
   if (endpointOn(membership.listenerName, voter) !== undefined) return null;

@@ -10,7 +10,8 @@ import { WORK } from "../../../../limits/limits.ts";
 import type { LocalMetadata } from "../../../engine/metadata/local-metadata.ts";
 import type { Turn } from "../../dispatch/request.ts";
 
-const TOO_MUCH_WORK = "The request needs too much work. Divide the request.";
+const TOO_MUCH_WORK =
+  "The request needs too much work. Nothing was changed. Split it into smaller requests.";
 
 interface Parts {
   readonly budget: WorkBudget;
