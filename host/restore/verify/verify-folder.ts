@@ -4,7 +4,7 @@
 import { existsSync } from "node:fs";
 import {
   judged,
-  majorityOf,
+  majorityDigest,
 } from "../../../src/controller/repair/verification/comparison-round.ts";
 import type { EpochEnd, StoredLog } from "../../../src/raft/storage/raft-log.ts";
 import { controllerIdsOf } from "../../storage/data/controller-ids.ts";
@@ -61,7 +61,7 @@ async function verifyCopies(
     );
   }
   const digests = controllers.flatMap(({ result }) => result.digest ?? []);
-  const majority = majorityOf(digests, controllers.length);
+  const majority = majorityDigest(digests, controllers.length);
   const results = controllers.map(({ result }): ControllerResult => {
     return result.digest === null ? result : { ...result, state: judged(result.digest, majority) };
   });

@@ -11,7 +11,7 @@ import type { DeletionReason, Snapshot } from "../../raft/storage/snapshot-store
 import type { RowKey } from "../../state/table/rows/row-key.ts";
 import { isInFuture } from "../quorum/peers/clock-comparison.ts";
 import { CLOCK_RETRY_MS } from "../quorum/peers/quorum-clock.ts";
-import { HistorySize, PRUNED_PART } from "./history-size.ts";
+import { HistorySize, PRUNED_FRACTION } from "./history-size.ts";
 import type { SnapshotGenerator } from "./snapshot-generator.ts";
 import type { StorageParts } from "./storage-parts.ts";
 
@@ -233,7 +233,7 @@ export class Cleaner {
     const offset = idleRuns.hasWork
       ? -1
       : idleRuns.startOfLast(historyRecords, committedEndOffset) - 1;
-    const byRecords = offset - state.oldestOffset > historyRecords * PRUNED_PART ? offset : -1;
+    const byRecords = offset - state.oldestOffset > historyRecords * PRUNED_FRACTION ? offset : -1;
     const byBytes = Math.min(this.#historySize.exceededOffset, committedEndOffset - 1);
     return Math.max(byRecords, byBytes > state.oldestOffset ? byBytes : -1);
   }

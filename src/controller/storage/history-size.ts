@@ -9,12 +9,12 @@ import type { StorageParts } from "./storage-parts.ts";
 
 export const MAX_HISTORY_BYTES = 2 ** 30;
 /** Pruning reads the whole table, so we wait until this fraction of the history has expired. */
-export const PRUNED_PART = 1 / 4;
+export const PRUNED_FRACTION = 1 / 4;
 /**
  * The history's limit as a fraction of the free space. A stored row takes up to three times the
  * size of its key and value.
  */
-const FREE_PART = 1 / 8;
+const FREE_FRACTION = 1 / 8;
 /**
  * The log keeps growing while rows wait in the buffer, so we also measure the free space after this
  * many bytes of rows.
@@ -25,7 +25,7 @@ export class HistorySize {
   readonly #parts: StorageParts;
   /**
    * Samples of a committed offset and the row bytes written up to then. We take one each time the
-   * history has grown by `PRUNED_PART` of its limit.
+   * history has grown by `PRUNED_FRACTION` of its limit.
    */
   readonly #sizes: { readonly offset: number; readonly writtenBytes: number }[] = [];
   #roomBytes = Number.POSITIVE_INFINITY;
@@ -54,7 +54,7 @@ export class HistorySize {
     if (hasGrown || replayFrom !== this.#measuredEndOffset) {
       const { usedBytes, freeBytes } = spaceOf(this.#parts);
       reserve?.keep(usedBytes);
-      this.#roomBytes = freeBytes * FREE_PART;
+      this.#roomBytes = freeBytes * FREE_FRACTION;
       this.#measuredEndOffset = replayFrom;
       this.#measuredWrittenBytes = writtenBytes;
     }
@@ -62,7 +62,7 @@ export class HistorySize {
     const limitBytes = isLimited ? Math.min(this.#roomBytes, MAX_HISTORY_BYTES) : this.#roomBytes;
     const sizes = this.#sizes;
     const addedBytes = writtenBytes - (sizes.at(-1)?.writtenBytes ?? Number.NEGATIVE_INFINITY);
-    if (addedBytes < limitBytes * PRUNED_PART || committedEndOffset < 0) return;
+    if (addedBytes < limitBytes * PRUNED_FRACTION || committedEndOffset < 0) return;
     // Only stored versions can be pruned, and one write of a whole buffer could fill a small
     // database.
     if (sizes.length > 0) state.requestWrite(committedEndOffset);

@@ -19,8 +19,8 @@ const WITHOUT_NEW_EPOCH: Patch = {
 function withoutBarrier(field: "errorCode" | "topics"): Patch {
   return {
     file: `${HANDLERS}/handler.ts`,
-    find: "isFinalOverHttp(decision, context);",
-    replace: `(!decision.response?.${field} && isFinalOverHttp(decision, context));`,
+    find: "needsBarrierOverHttp(decision, context);",
+    replace: `(!decision.response?.${field} && needsBarrierOverHttp(decision, context));`,
   };
 }
 

@@ -7,7 +7,7 @@ import { brokerConfigType } from "../../../state/configs/broker-config.ts";
 import { CLOUDFLARE_PROPERTIES } from "./definitions/quorum-properties.ts";
 import { type Properties, splitProperty } from "./listeners.ts";
 import { HTTPS_PREFIX, type NodeConfig } from "./node-config.ts";
-import { hasEffect, OF_CONTROLLER, OF_NODE } from "./property-readers.ts";
+import { COMMON_NAMES, hasEffect, NODE_NAMES } from "./property-readers.ts";
 
 /** Both lists are sorted. */
 export interface IgnoredProperties {
@@ -18,7 +18,7 @@ export interface IgnoredProperties {
 }
 
 /** These have an effect only on Cloudflare. */
-export const OF_CLOUDFLARE: ReadonlySet<string> = new Set(Object.keys(CLOUDFLARE_PROPERTIES));
+export const CLOUDFLARE_NAMES: ReadonlySet<string> = new Set(Object.keys(CLOUDFLARE_PROPERTIES));
 
 /** Properties that Kafka 3.9 or 4.0 defines, but 4.4 no longer does. */
 const REMOVED = new Set([
@@ -62,6 +62,8 @@ export function ignoredProperties(
 /** Whether Quorate or a release of Kafka defines the name, with or without prefixes. */
 function isDefined(name: string): boolean {
   const { key } = splitProperty(name.replace(HTTPS_PREFIX, ""));
-  const isListed = [OF_CONTROLLER, OF_CLOUDFLARE, OF_NODE, REMOVED].some((names) => names.has(key));
+  const isListed = [COMMON_NAMES, CLOUDFLARE_NAMES, NODE_NAMES, REMOVED].some((names) =>
+    names.has(key),
+  );
   return isListed || REMOVED_GROUPS.test(key) || brokerConfigType(key) !== null;
 }

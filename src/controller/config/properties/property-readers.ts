@@ -29,23 +29,23 @@ const GROUP_LIMIT_NAMES = GROUP_LIMITS.flatMap(({ min, max }) => [min, max])
   .filter((name) => name !== undefined);
 
 /** These have an effect on every host. */
-export const OF_CONTROLLER: ReadonlySet<string> = new Set([
+export const COMMON_NAMES: ReadonlySet<string> = new Set([
   ...CONTROLLER_DEFAULTS.keys(),
   ...GROUP_LIMIT_NAMES,
   ...Object.keys(COMMON_PROPERTIES),
 ]);
 
 /** These have an effect only with `quorate controller`. */
-export const OF_NODE: ReadonlySet<string> = new Set(Object.keys(NODE_PROPERTIES));
+export const NODE_NAMES: ReadonlySet<string> = new Set(Object.keys(NODE_PROPERTIES));
 
 /** These have an effect on a listener with TLS. */
-const OF_TLS = new Set(Object.keys(TLS_PROPERTIES));
+const TLS_NAMES = new Set(Object.keys(TLS_PROPERTIES));
 
 /** These have an effect on a listener with SASL. */
-const OF_SASL = new Set(Object.keys(SASL_LISTENER_PROPERTIES));
+const SASL_NAMES = new Set(Object.keys(SASL_LISTENER_PROPERTIES));
 
 /** These also have an effect when prefixed with a SASL listener and a mechanism. */
-const OF_MECHANISM = new Set(["connections.max.reauth.ms", "sasl.jaas.config"]);
+const MECHANISM_NAMES = new Set(["connections.max.reauth.ms", "sasl.jaas.config"]);
 
 /**
  * Whether the controller reads the property `name`. `node` is null on hosts that do not take their
@@ -55,9 +55,9 @@ const OF_MECHANISM = new Set(["connections.max.reauth.ms", "sasl.jaas.config"]);
  * accept only the classes whose behaviour Quorate implements.
  */
 export function hasEffect(properties: Properties, name: string, node: NodeConfig | null): boolean {
-  if (node === null) return OF_CONTROLLER.has(name) || CLASS_PROPERTIES.has(name);
+  if (node === null) return COMMON_NAMES.has(name) || CLASS_PROPERTIES.has(name);
   return (
-    OF_CONTROLLER.has(name) ||
+    COMMON_NAMES.has(name) ||
     isReadByNode(name, node) ||
     (hasHttps(node) && isReadByHttps(name)) ||
     isReadByListener(name, node.listeners, properties)
@@ -73,7 +73,7 @@ function isReadByNode(name: string, node: NodeConfig): boolean {
   if (CLASS_PROPERTIES.has(name)) return usesClass(name, node.listeners, hasHttps(node));
   // A controller connects to the others through the first listener.
   const logsIn = usesSasl(node.listeners[0].securityProtocol);
-  return OF_NODE.has(name) || (logsIn && name === "sasl.mechanism.controller.protocol");
+  return NODE_NAMES.has(name) || (logsIn && name === "sasl.mechanism.controller.protocol");
 }
 
 /**
@@ -83,7 +83,7 @@ function isReadByNode(name: string, node: NodeConfig): boolean {
 function isReadByHttps(name: string): boolean {
   const key = name.replace(HTTPS_PREFIX, "");
   if (key === "ssl.client.auth") return key !== name;
-  return OF_TLS.has(key) && !/^ssl\.(principal|endpoint)\./.test(key);
+  return TLS_NAMES.has(key) && !/^ssl\.(principal|endpoint)\./.test(key);
 }
 
 /** A name without a prefix applies to each listener that has no value with its own prefix. */
@@ -98,12 +98,12 @@ function isReadByListener(
     listener === null ? !properties.has(listenerPrefix(one.name) + name) : one.name === listener,
   );
   const isOwnClass = listener !== null && CLASS_PROPERTIES.has(key);
-  const isOfSasl = (mechanism === null ? OF_SASL : OF_MECHANISM).has(key);
-  const isOfTls = mechanism === null && OF_TLS.has(key);
+  const isSaslProperty = (mechanism === null ? SASL_NAMES : MECHANISM_NAMES).has(key);
+  const isTlsProperty = mechanism === null && TLS_NAMES.has(key);
   return addressed.some(
     ({ securityProtocol }) =>
       isOwnClass ||
-      (isOfSasl && usesSasl(securityProtocol)) ||
-      (isOfTls && usesTls(securityProtocol)),
+      (isSaslProperty && usesSasl(securityProtocol)) ||
+      (isTlsProperty && usesTls(securityProtocol)),
   );
 }

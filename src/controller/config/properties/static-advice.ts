@@ -1,10 +1,10 @@
 /** Tells a user who tries to set a controller property as a dynamic config where it belongs. */
 
 import { dynamicSynonymOf, isDynamicBrokerConfig } from "../../../state/configs/broker-config.ts";
-import { OF_CONTROLLER, OF_NODE } from "./property-readers.ts";
+import { COMMON_NAMES, NODE_NAMES } from "./property-readers.ts";
 
 /** Prefixes of the properties that need to be set only on the controllers. */
-const OF_DECISIONS = [
+const CONTROLLER_ONLY_PREFIXES = [
   "auto.leader.rebalance.",
   "broker.session.timeout.",
   "controller.quota.",
@@ -24,9 +24,9 @@ const GUIDE = "See docs/reference/configuration.md#set-properties.";
  * other name, and for a property that has a dynamic synonym.
  */
 export function staticPropertyProblem(name: string): string | null {
-  if (!OF_CONTROLLER.has(name) && !OF_NODE.has(name)) return null;
+  if (!COMMON_NAMES.has(name) && !NODE_NAMES.has(name)) return null;
   if (isDynamicBrokerConfig(name) || dynamicSynonymOf(name) !== null) return null;
-  const advice = OF_DECISIONS.some((prefix) => name.startsWith(prefix))
+  const advice = CONTROLLER_ONLY_PREFIXES.some((prefix) => name.startsWith(prefix))
     ? "Set it in the controllers' properties, and restart the controllers."
     : "Brokers and controllers each read it from their own properties. Change it there, and restart them.";
   return `${name} is not a dynamic config. ${advice} ${GUIDE}`;

@@ -96,9 +96,9 @@ export class Following {
     request: ReadReplicaCall,
     reply: (reply: Reply & Staleness) => void,
   ) {
-    const isOfQuorum = request.read?.what === "quorum";
+    const isQuorumRead = request.read?.what === "quorum";
     const sinceMs = this.#sinceMs();
-    const describedMs = (isOfQuorum ? this.#described?.timeMs : null) ?? Number.POSITIVE_INFINITY;
+    const describedMs = (isQuorumRead ? this.#described?.timeMs : null) ?? Number.POSITIVE_INFINITY;
     return (result: Reply): void => {
       // A read of the log or of a watch gets the records that have arrived while it waited.
       const fromMs = ["log", "watch"].includes(request.kind) ? this.#sinceMs() : sinceMs;

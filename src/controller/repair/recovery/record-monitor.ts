@@ -47,7 +47,7 @@ export class RecordMonitor {
       faults.clear("record-rejected", nowMs);
     } else {
       faults.clear("build-outdated", nowMs);
-      this.#reportMisfit(nowMs);
+      this.#reportUnappliedRecord(nowMs);
     }
     if (failure !== null) replica.resign(nowMs);
 
@@ -59,7 +59,7 @@ export class RecordMonitor {
    * Handles a record that does not fit our state. The first time that such a record is already in
    * our log, throws a DamageError to rebuild the state.
    */
-  #reportMisfit(nowMs: number): void {
+  #reportUnappliedRecord(nowMs: number): void {
     const { replica, metadata, faults } = this.#parts;
     const { rejection } = replica;
     const failure = metadata.log.applyFailure;

@@ -33,7 +33,7 @@ export class RecoveryPeers {
     this.#controllerId = controllerId;
     this.#properties = properties;
     if (document !== null) this.#setDocument(document);
-    if (voters.length > 0) this.#setVoters(voters, { isOfLeader: false });
+    if (voters.length > 0) this.#setVoters(voters, { isFromLeader: false });
   }
 
   /** Null while the format document is lost. */
@@ -91,10 +91,10 @@ export class RecoveryPeers {
     const leader = intactLeader(reports);
     const [longest] = reports.toSorted((a, b) => compareEnds(b.logEnd, a.logEnd));
     const voters = (leader ?? longest)?.voters ?? [];
-    const isOfLeader = leader !== undefined;
+    const isFromLeader = leader !== undefined;
     // During a round the leader's report may still be missing.
-    if (!isOfLeader && !isRoundComplete) return;
-    this.#setVoters(voters.length > 0 ? voters : this.#voters, { isOfLeader });
+    if (!isFromLeader && !isRoundComplete) return;
+    this.#setVoters(voters.length > 0 ? voters : this.#voters, { isFromLeader });
   }
 
   #setDocument(document: FormatDocument): void {
@@ -104,18 +104,18 @@ export class RecoveryPeers {
     const { directoryId, bootstrapVoters } = membership;
     const self = { id, directoryId, clusterId: document.clusterId };
     this.#identity = { document, self, endpoints, bootstrapVoters };
-    this.#setVoters(bootstrapVoters, { isOfLeader: false });
+    this.#setVoters(bootstrapVoters, { isFromLeader: false });
   }
 
   /**
    * Until a leader has reported, we also ask the bootstrap servers, because all the voters that we
    * know may have been replaced.
    */
-  #setVoters(voters: readonly Voter[], { isOfLeader }: { readonly isOfLeader: boolean }): void {
+  #setVoters(voters: readonly Voter[], { isFromLeader }: { readonly isFromLeader: boolean }): void {
     this.#voters = voters;
     const ids = [
       ...voters.map(({ id }) => id).filter((id) => id !== this.#controllerId),
-      ...(isOfLeader ? [] : (this.#identity?.endpoints.bootstrapIdsBesides(voters) ?? [])),
+      ...(isFromLeader ? [] : (this.#identity?.endpoints.bootstrapIdsBesides(voters) ?? [])),
     ];
     if (ids.join() !== this.#ids.join()) this.#setIds(ids);
   }

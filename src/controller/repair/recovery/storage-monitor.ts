@@ -90,7 +90,7 @@ export class StorageMonitor {
       // A broker may have a voter's rights and could forge this request, so only a response can
       // start a repair. We also cap the offsets at the high watermark. A majority has the log up to
       // there, so forged offsets cannot make a majority look outdated.
-      if (isUsable && this.#setBackReason(report) === null)
+      if (isUsable && this.#olderCopyReason(report) === null)
         this.#onReport(report, replica.highWatermark, receivedMs);
       return { report: this.#report() };
     });
@@ -118,7 +118,7 @@ export class StorageMonitor {
     if (replica.isOvertaken) throw new DamageError("copy", FORMER_SOLE_VOTER);
     if (replica.unheardVoters.length > 0 || replica.waitsAsSoleVoter) {
       for (const report of this.#rounds.reports) {
-        const reason = this.#setBackReason(report);
+        const reason = this.#olderCopyReason(report);
         if (reason !== null) throw new DamageError("copy", reason);
         this.#onReport(report, replica.logEnd.endOffset, nowMs);
       }
@@ -200,7 +200,7 @@ export class StorageMonitor {
   }
 
   /** Returns an explanation if the report shows that our storage is an older copy, or else null. */
-  #setBackReason(report: VoterReport): string | null {
+  #olderCopyReason(report: VoterReport): string | null {
     const { replica, settings } = this.#parts;
     const { controllerId: id, membership, document } = settings;
     if (report.document.clusterId !== document.clusterId) return null;

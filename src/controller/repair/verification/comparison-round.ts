@@ -72,7 +72,7 @@ export class ComparisonRound {
       ({ progress }) => progress.digest ?? [],
     );
     const { epoch, number } = this.#request;
-    const digest = majorityOf(digests, voters.length);
+    const digest = majorityDigest(digests, voters.length);
     return { epoch, number, digest, isSplit: new Set(digests).size > 1 };
   }
 
@@ -123,7 +123,7 @@ export class ComparisonRound {
 }
 
 /** The digest that more than half of all voters have; null without one. */
-export function majorityOf(digests: readonly string[], voterCount: number): string | null {
+export function majorityDigest(digests: readonly string[], voterCount: number): string | null {
   const countOf = (digest: string) => digests.filter((other) => other === digest).length;
   return digests.find((digest) => countOf(digest) > voterCount / 2) ?? null;
 }

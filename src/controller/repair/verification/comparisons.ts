@@ -11,7 +11,7 @@ import { COMPUTE_DIGEST, isSameRound, type RoundRequest, VERDICT } from "./messa
 import type { Participation } from "./participation.ts";
 import type { VerificationParts } from "./verification-parts.ts";
 
-const OF_APACHE: VoterProgress = {
+const APACHE_PROGRESS: VoterProgress = {
   state: "unavailable",
   detail: "It is an Apache controller, which computes no digest.",
   digest: null,
@@ -105,7 +105,7 @@ export class Comparisons {
     const requestDigest: RequestDigest = (voterId, common, onResult) => {
       const body = { ...common, directoryId: voters.find(({ id }) => id === voterId)?.directoryId };
       if (peerMessages.apachePeers.has(voterId) && voterId !== controllerId)
-        onResult(OF_APACHE, scheduler.nowMs);
+        onResult(APACHE_PROGRESS, scheduler.nowMs);
       else if (voterId !== controllerId)
         peerMessages.request(voterId, COMPUTE_DIGEST, body, onResult);
       else onResult(this.#self.onRequest(body, scheduler.nowMs), scheduler.nowMs);

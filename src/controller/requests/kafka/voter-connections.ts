@@ -100,7 +100,9 @@ export class VoterConnections {
     decoded: DecodedRequest,
     nowMs: number,
   ): CheckedRequest {
-    const request = replica.waitsAsSoleVoter ? this.#withoutEvidence(connection, decoded) : decoded;
+    const request = replica.waitsAsSoleVoter
+      ? this.#withoutControllerMark(connection, decoded)
+      : decoded;
     const { api, body } = request;
     if (connection.client.listener === null || body === null) return { request };
     // Keep another generation's controllers away from Raft, even as observers. Raft's own refusal
@@ -114,7 +116,7 @@ export class VoterConnections {
       return isWithheld ? { request, voterClaim: NO_LEADER_YET } : { request };
     }
     const refusal = this.#admit(connection, voterId, nowMs);
-    const voterClaim = refusal === null ? "granted" : this.#survivable(refusal, voterId);
+    const voterClaim = refusal === null ? "granted" : this.#nonFatalForApache(refusal, voterId);
     const isTrusted = config.voterPrincipals.size === 0 || config.voterPrincipals.has(voterId);
     if (api !== "beginQuorumEpoch" || isTrusted) return { request, voterClaim };
     // Any principal in quorate.voter.principals can claim an ID that is not listed there. Drop the
@@ -138,7 +140,7 @@ export class VoterConnections {
    * Changes the error code for an Apache controller, which would exit on
    * CLUSTER_AUTHORIZATION_FAILED. A mistake in our properties must not stop it.
    */
-  #survivable(refusal: Refusal, voterId: number): Refusal {
+  #nonFatalForApache(refusal: Refusal, voterId: number): Refusal {
     if (this.#options.parts()?.peerMessages.apachePeers.has(voterId) !== true) return refusal;
     return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, refusal.message);
   }
@@ -148,7 +150,7 @@ export class VoterConnections {
    * the client lacks a voter's rights, clear the replica epoch that marks its fetch as a
    * controller's.
    */
-  #withoutEvidence({ client }: KafkaConnection, request: DecodedRequest): DecodedRequest {
+  #withoutControllerMark({ client }: KafkaConnection, request: DecodedRequest): DecodedRequest {
     if (request.api !== "fetch" || request.body === null) return request;
     const { config, parts } = this.#options;
     const body = request.body as RequestOf<"fetch">;

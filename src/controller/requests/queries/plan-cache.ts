@@ -28,7 +28,7 @@ const RETENTION_MS = 30_000;
  */
 const NEXT_PAGE_MS = 1000;
 /** A plan counts as large if it takes more than this fraction of the memory for plans. */
-const LARGE_PART = 0.1;
+const LARGE_FRACTION = 0.1;
 
 export class PlanCache {
   readonly #budget: WorkBudget;
@@ -82,7 +82,7 @@ export class PlanCache {
   #makeRoom(nowMs: number): boolean {
     const plan = this.#last?.plan;
     if (plan === undefined || plan instanceof Refusal) return true;
-    if (plan.memoryBytes <= LARGE_PART * this.#shareBytes) return true;
+    if (plan.memoryBytes <= LARGE_FRACTION * this.#shareBytes) return true;
     const releaseMs = Math.min(this.#lastPageMs + NEXT_PAGE_MS, this.#continuedMs + RETENTION_MS);
     if (nowMs < releaseMs) return false;
     this.#last = null;

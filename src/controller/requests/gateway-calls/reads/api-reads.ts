@@ -35,7 +35,7 @@ import {
   refusalReply,
   type SendResult,
 } from "./read-admission.ts";
-import { ownerOf, replying, timingOut } from "./read-scheduling.ts";
+import { overloadHandler, ownerOf, replying } from "./read-scheduling.ts";
 import type { MetadataRead } from "./read-table.ts";
 import { stalledReply } from "./stalled-changes.ts";
 import { type ReadReply, type ViewReadParts, ViewReads } from "./view-reads.ts";
@@ -181,7 +181,7 @@ export class ApiReads {
     const { readSource, metrics } = this.#parts;
     readSource.readCommitted({
       owner: ownerOf(caller),
-      onOverload: timingOut(metrics, caller, reply),
+      onOverload: overloadHandler(metrics, caller, reply),
       describesQuorum: read?.what === "quorum",
       onFailed: reply,
       run(view, at) {

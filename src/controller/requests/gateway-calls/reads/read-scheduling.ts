@@ -24,7 +24,7 @@ export function scheduleRead(
   reply: Reply,
   run: Task["run"],
 ): void {
-  const onOverload = timingOut(metrics, caller, reply);
+  const onOverload = overloadHandler(metrics, caller, reply);
   scheduler.schedule({ lane: "read", owner: ownerOf(caller), onOverload, run });
 }
 
@@ -40,7 +40,7 @@ export function ownerOf(caller: Caller): string {
  * Returns the callback that throttles a read after it has waited for `WORK.readBacklogMs`. The
  * gateway batches reads, so a slow read would also hold up other clients' replies.
  */
-export function timingOut(
+export function overloadHandler(
   metrics: ControllerMetrics,
   caller: Caller,
   reply: Reply,

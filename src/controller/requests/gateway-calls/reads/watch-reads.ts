@@ -28,7 +28,7 @@ import {
 import { parsePosition, type WatchPosition } from "../../queries/watch/watch-position.ts";
 import type { Send } from "../call-entry.ts";
 import type { LogReadParts, LogReads } from "./log-reads.ts";
-import { ownerOf, timingOut } from "./read-scheduling.ts";
+import { overloadHandler, ownerOf } from "./read-scheduling.ts";
 import { NO_ROOM, WaitingRoom } from "./waiting-room.ts";
 
 /** What log messages call this request. */
@@ -145,7 +145,7 @@ export class WatchReads {
     const { readSource, metrics } = this.#parts;
     readSource.readCommitted({
       owner: ownerOf(read.caller),
-      onOverload: timingOut(metrics, read.caller, read.reply),
+      onOverload: overloadHandler(metrics, read.caller, read.reply),
       describesQuorum: false,
       run: () => this.#schedule(read, position),
       onFailed: read.reply,
@@ -158,7 +158,7 @@ export class WatchReads {
     scheduler.schedule({
       lane: "read",
       owner: queueOf(read),
-      onOverload: request.isOfHeartbeat ? undefined : timingOut(metrics, caller, reply),
+      onOverload: request.isOfHeartbeat ? undefined : overloadHandler(metrics, caller, reply),
       run: () => this.#start(read, position),
     });
   }

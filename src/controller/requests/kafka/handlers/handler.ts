@@ -124,13 +124,13 @@ export function mutation<N extends ApiName>(
     }
     const { pipeline, scope } = leadership.active;
     const decision = decide(metadata.view(), request, context, scope);
-    const isFinal = linearizable || isFinalOverHttp(decision, context);
+    const isFinal = linearizable || needsBarrierOverHttp(decision, context);
     const options = { deadlineMs, linearizable: isFinal, responseRecords };
     if (isSteps(decision)) {
       const steps = isBrokerApi(api) ? decision : withinWorkLimit(parts, decision, context);
       return refusedWhenAborted(writing(pipeline, steps, context, options), responder);
     }
-    pipeline.write(explained(decision, context), responder, options);
+    pipeline.write(withRequestCause(decision, context), responder, options);
     return undefined;
   };
 }
@@ -140,7 +140,10 @@ export function mutation<N extends ApiName>(
  * has been replaced, and an HTTP broker acts on what it is told, even by exiting. Only an accepted
  * heartbeat is exempt, because the next heartbeat corrects it.
  */
-function isFinalOverHttp(decision: ReturnType<Decide<ApiName>>, context: RequestContext): boolean {
+function needsBarrierOverHttp(
+  decision: ReturnType<Decide<ApiName>>,
+  context: RequestContext,
+): boolean {
   if (context.responder.transport !== "http") return false;
   if (context.api !== "brokerHeartbeat" || isSteps(decision)) return true;
   return "errorCode" in decision.response;
@@ -151,7 +154,7 @@ function isFinalOverHttp(decision: ReturnType<Decide<ApiName>>, context: Request
  * do not spend a record on an anonymous client, or on a principal that the stored response already
  * names.
  */
-function explained(decision: Decision<object>, context: RequestContext): Decision<object> {
+function withRequestCause(decision: Decision<object>, context: RequestContext): Decision<object> {
   const { api, caller, responseRecords } = context;
   const isNamed = caller.principal !== ANONYMOUS && responseRecords === undefined;
   if (!isNamed || isBrokerApi(api)) return withCause(decision, decision.cause);
@@ -190,7 +193,7 @@ function* writing(
 ): Steps<void> {
   const decided = yield* steps;
   if (decided === null) return;
-  const decision = explained(decided, context);
+  const decision = withRequestCause(decided, context);
   // Write without yielding. While a divisible request is paused, another change could run and
   // invalidate these records.
   if (decision.records.length > 0 && schedulingOf(context.api)?.isDivisible === true) {

@@ -110,7 +110,7 @@ function handleChange(
   }
   const next =
     voterChangeRefusal(parts.settings.config, caller) ??
-    invalidity(parts, change, request) ??
+    validateChange(parts, change, request) ??
     hostedQuorumRefusal(parts, kind, context) ??
     plannedVoters(parts, change, context.nowMs);
   if (next instanceof Refusal) {
@@ -204,7 +204,7 @@ function respondWith(active: ActiveController, refusal: Refusal, context: Reques
   else responder.respond(response, null);
 }
 
-function invalidity(
+function validateChange(
   { settings: { document, membership } }: HandlerParts,
   { kind, voter }: VoterChange,
   { clusterId }: ChangeRequest,
