@@ -1,6 +1,7 @@
 /**
- * Authenticates requests of the gateway. This happens in the same event and on the same state as
- * the request itself, so a token that was revoked before is never accepted.
+ * Checks the access token of an HTTP request, and returns its `Caller`. The controller does this
+ * rather than the gateway, on the same state as the request itself, so that a token that has
+ * already been revoked is never accepted.
  */
 
 import { RateLimit } from "../../../limits/rate-limit.ts";
@@ -14,7 +15,7 @@ import { anonymousHttpCaller, type Callers, GATEWAY } from "./callers.ts";
 import { ReplacedSecrets, type RevocationParts } from "./replaced-secrets.ts";
 
 interface RequestContext {
-  /** The name of the request in the log. */
+  /** What log messages call the request. */
   readonly request: string;
   readonly nowMs: number;
   /** Checks the token against this controller's own log, even without contact to a leader. */
@@ -24,7 +25,10 @@ interface RequestContext {
 const NO_TOKEN = "An access token is required. Expected: Authorization: Bearer kr_<id>_<secret>.";
 /** The same for all invalid tokens, so that it does not reveal which token ids exist. */
 const INVALID_TOKEN = "The access token is unknown, has expired or was revoked.";
-/** The sender has held the token. The reason keeps its retries from revoking the new secret. */
+/**
+ * We can be specific here, because the sender once held a valid secret. `reason` lets it stop
+ * retrying before that gets the token revoked.
+ */
 const REPLACED_SECRET = {
   kind: "unauthenticated",
   message:
@@ -59,7 +63,8 @@ export class ApiAuthentication {
   }
 
   /**
-   * Authenticates a request, also again after it has waited. A null `sender` is the gateway itself.
+   * Like `admit`, but without the rate limit, for example to check a request again after it has
+   * waited. A null `sender` is the gateway itself.
    */
   authenticate(
     sender: RequestIdentity | null,
@@ -72,8 +77,8 @@ export class ApiAuthentication {
       if (settings.config.httpAuthenticationRequired) return tokenRefusal(sender);
       return anonymousHttpCaller(sender);
     }
-    // A new leader may not know yet that a revocation is committed, but it has the record in its
-    // log.
+    // The leader uses its newest state. After an election it may not know yet that a revocation in
+    // its log is committed.
     const view =
       leadership.isActive || allowsStaleState ? metadata.view() : metadata.committedView();
     const token = view.accessToken(credentials.tokenId);

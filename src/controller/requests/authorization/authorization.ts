@@ -17,13 +17,14 @@ import type { Caller } from "./caller.ts";
 const { CLUSTER_ACTION, ALTER, ALTER_CONFIGS, DESCRIBE } = AclOperation;
 
 /**
- * An operation on the cluster; "per-resource" when the handler or its decision checks the
- * permission for each resource, as `src/state/configs/config-resources.ts` does for configs; "none"
- * when no ACL is needed.
+ * What an API requires:
+ * - An ACL operation on the cluster.
+ * - "per-resource", if its handler checks the permission for each resource in the request.
+ * - "none", if it needs no ACL.
  */
 type RequiredOperation = number | "per-resource" | "none";
 
-/** Has every API: a new one does not compile without an entry. */
+/** The type requires an entry for every API, so a new API cannot be forgotten. */
 const REQUIRED_OPERATIONS: { readonly [N in ApiName]: RequiredOperation } = {
   fetch: CLUSTER_ACTION,
   fetchSnapshot: CLUSTER_ACTION,
@@ -78,17 +79,17 @@ export function isBrokerApi(api: ApiName): boolean {
 
 /** Why the caller must not use the API at all, or null. */
 export function authorizationRefusal(api: ApiName, caller: Caller): Refusal | null {
-  // Kafka's tools begin with this request, also at a bridge. Its response has only the endpoints
-  // that a broker reads in the log.
+  // Kafka's tools start with DescribeCluster, even through a bridge, which has a broker's token.
+  // The response only lists endpoints that a broker can read in the log anyway.
   const isBrokerLookup = api === "describeCluster" && isBrokerPrincipal(caller.principal);
   const operation = isBrokerLookup ? DESCRIBE : REQUIRED_OPERATIONS[api];
   if (operation === "none") return null;
   if (!caller.isAuthorizerReady) {
-    // Not CLUSTER_AUTHORIZATION_FAILED: a broker shuts down on that error, and retries on this one.
+    // A broker retries after this error, whereas CLUSTER_AUTHORIZATION_FAILED would shut it down.
     return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, "The ACLs are not known yet.");
   }
   if (operation === "per-resource" || caller.authorize(onCluster(operation))) return null;
-  // The gateway names the permission of its route instead.
+  // Over HTTP we need no message, because the gateway names the permission that its route requires.
   if (caller.kind !== "connection") return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
   const message = `Request ${APIS[api].name} needs ${nameOf(AclOperation, operation)} permission.`;
   return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
@@ -146,12 +147,12 @@ function bitFieldOf(operations: readonly number[]): number {
   return operations.reduce((bits, operation) => bits | (1 << operation), 0);
 }
 
-/** The action that an operation on the cluster is for the authorizer. */
+/** Describes an operation on the cluster, for `Caller.authorize`. */
 export function onCluster(operation: number) {
   return { operation, resourceType: ResourceType.CLUSTER, resourceName: CLUSTER_NAME };
 }
 
-/** The action that an operation on a topic is for the authorizer. */
+/** Describes an operation on a topic, for `Caller.authorize`. */
 export function onTopic(operation: number, resourceName: string) {
   return { operation, resourceType: ResourceType.TOPIC, resourceName };
 }

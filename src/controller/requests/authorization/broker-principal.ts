@@ -1,7 +1,7 @@
 /**
- * Access tokens of the principals `Broker:<name>` are for bridges and HTTP brokers. They have
- * the permissions that a broker needs and no others, with or without an authorizer. ACLs and
- * super.users do not apply to them.
+ * Bridges and HTTP brokers use access tokens whose principal is `Broker:<name>`. Such a token has
+ * exactly the permissions that a broker needs, with or without an authorizer. ACLs and super.users
+ * do not apply to it.
  */
 
 import { AclOperation, ResourceType } from "../../../protocol/acl-vocabulary.ts";
@@ -20,8 +20,7 @@ export function isBrokerAction({
   if (resourceType === ResourceType.CLUSTER) {
     return operation === AclOperation.CLUSTER_ACTION || operation === AclOperation.DESCRIBE;
   }
-  // A broker creates these topics itself. It forwards the creation of all others with the principal
-  // of its client.
+  // A broker creates the internal topics in its own name, and all others in its client's name.
   const isInternal = resourceType === ResourceType.TOPIC && INTERNAL_TOPICS.includes(resourceName);
   return isInternal && operation === AclOperation.CREATE;
 }

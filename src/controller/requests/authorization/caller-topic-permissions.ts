@@ -25,8 +25,8 @@ export function callerTopicPermissions(caller: Caller): TopicPermissions {
 }
 
 /**
- * Whether messages must not name a topic. Only the HTTP API guarantees that; Kafka clients get
- * Kafka's messages.
+ * Whether an error message must avoid naming this topic. Only the HTTP API promises that. Kafka
+ * clients get the same messages as from Kafka.
  */
 export function isTopicHidden(caller: Caller, name: string): boolean {
   return (

@@ -5,8 +5,7 @@ import type { AuthorizedAction } from "../../../state/acls/authorizer.ts";
 /** The kinds of callers. */
 export type CallerOrigin =
   /**
-   * Another controller: over the internal link, or with a request of Raft that `voter-rights.ts`
-   * allows.
+   * Another controller, on the internal link or with a Raft request that `voter-rights.ts` allows.
    */
   | { readonly kind: "voter" }
   /** The gateway on its own behalf. */
@@ -45,8 +44,9 @@ export interface CallerIdentity {
 
 interface Permissions {
   /**
-   * False while no permission can be checked, because this controller does not know the ACLs yet
-   * (Kafka's AuthorizerNotReadyException), and always for the wildcard principal.
+   * False while this controller does not know the ACLs yet, like Kafka's
+   * AuthorizerNotReadyException. Also false if ACLs apply and the caller claims to be the wildcard
+   * principal.
    */
   readonly isAuthorizerReady: boolean;
   /** Checks the permission for an action. A denial is logged unless `quiet`. */
@@ -60,7 +60,7 @@ export function tokenIdOf(caller: CallerOrigin): string | null {
   return caller.kind === "token" ? caller.tokenId : null;
 }
 
-/** Quotas apply to the callers to which ACLs apply. */
+/** Quotas apply only to Kafka clients, and to HTTP clients with an access token. */
 export function isExemptFromQuotas({ kind }: CallerOrigin): boolean {
   return kind !== "connection" && kind !== "token";
 }

@@ -1,12 +1,12 @@
 /**
- * The secret that a rotation has replaced may have leaked. During the overlap it cannot change
- * access tokens. Its use after the overlap shows that two parties hold the token, and the
- * controller cannot tell which of them has rotated it. It then revokes the token, as OAuth does for
- * refresh tokens (RFC 9700, section 4.14.2).
+ * Limits the harm that a token's old secret can do after a rotation, since it may have leaked.
+ * During the overlap it still works, but cannot change access tokens. If it is used after that, two
+ * parties must hold the token, and we cannot tell which of them rotated it. We then revoke the
+ * token, as OAuth does with refresh tokens (RFC 9700, section 4.14.2).
  *
- * The token of a broker is exempt, because a broker retries for ever, and would lock out the others
- * that share its token. Such a token cannot rotate itself, so its new secret has never gone to a
- * thief of the old one.
+ * A broker's token is never revoked this way. A broker retries forever, so it would lock out the
+ * other brokers that share its token. In return, such a token cannot rotate itself, so a thief
+ * cannot get its new secret.
  */
 
 import { hexToBytes } from "@noble/hashes/utils.js";
@@ -31,9 +31,12 @@ import type { QuorumClock } from "../../quorum/peers/quorum-clock.ts";
 import { isBrokerPrincipal } from "./broker-principal.ts";
 import { clientHost } from "./client-host.ts";
 
-/** Requests that were in flight at the end of the overlap, and their retries, are only refused. */
+/**
+ * For this long after the overlap, we refuse the old secret without revoking the token. That allows
+ * for requests that were in flight, and their retries.
+ */
 const GRACE_MS = 10_000;
-/** The interval of log lines about a token that is not revoked. */
+/** If the token cannot be revoked, we log the use of its old secret at most this often. */
 const REPORT_INTERVAL_MS = 60_000;
 const MAX_REPORTED = 1000;
 
@@ -48,7 +51,7 @@ export function replacedSecretDenial(
   if (credentials === null) return null;
   const token = view.accessToken(credentials.tokenId);
   if (token === null || !isReplacedSecret(token, credentials.secretHash)) return null;
-  // The gateway repeats the rotation after a leader change.
+  // Allow a retry of the rotation itself, which the gateway sends after a leader change.
   const isOwnRotation = change.what === "rotate" && change.tokenId === token.tokenId;
   if (isOwnRotation && isSameHash(token.secretHash, change.secretHash)) return null;
   const message =
@@ -90,13 +93,13 @@ export class ReplacedSecrets {
     const { settings, metadata, leadership, events } = this.#parts;
     const { active } = leadership;
     if (active === null || metadata.view().accessToken(tokenId) === null) return;
-    // The first secret follows from the bootstrap token, which must have no power over an existing
-    // cluster.
+    // The cluster's first secret is derived from the bootstrap token. Whoever has that token must
+    // not be able to revoke anything in an existing cluster.
     const isFirstSecret = isReplacedSecret(
       token,
       hexToBytes(settings.document.accessToken?.secretHash ?? ""),
     );
-    // Without an administrator's token no other token could ever be created.
+    // The administrator must keep a token, or nobody could ever create another.
     const revoked =
       !isFirstSecret &&
       !isBrokerPrincipal(principal) &&

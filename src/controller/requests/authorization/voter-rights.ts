@@ -29,8 +29,8 @@ export type LocalState = {
 } | null;
 
 /**
- * False while the state is missing, or is built again from old records and may contain what was
- * revoked long ago.
+ * Whether the state can be trusted for logins. While it is being rebuilt from old records, it may
+ * contain permissions that were revoked long ago.
  */
 export function isUsable(state: LocalState): state is NonNullable<LocalState> {
   return state !== null && !state.metadata.log.isRebuilding && !state.replica.isRefetching;
@@ -52,7 +52,8 @@ export function voterRefusal(
   if (!config.authorizerEnabled || config.superUsers.has(principal)) return null;
   if (isUsable(state)) {
     const { metadata } = state;
-    // After a restart of all voters none knows what is committed until they have elected a leader.
+    // If all voters have restarted, none knows what is committed until they elect a leader. We then
+    // use the newest state, and accept only an explicit ACL.
     const isKnown = metadata.committedEndOffset > 0;
     const view = isKnown ? metadata.committedView() : metadata.view();
     const rule = decidingRule(view, config, client, onCluster(AclOperation.CLUSTER_ACTION));
@@ -79,7 +80,7 @@ function identityProblem(
   if (proof === "access-token" || proof === "delegation-token") {
     return "A connection that has authenticated with a token cannot act as a voter.";
   }
-  // Controllers present their certificate whenever a listener requests one.
+  // A real controller always presents its certificate when the listener asks for one.
   const clientAuth = proof === "none" && listenerProperty(properties, listener, "ssl.client.auth");
   const isTls = listenerSecurity.get(listener)?.securityProtocol === "SSL";
   if (isTls && clientAuth && clientAuth.toLowerCase() === "requested") {
@@ -89,9 +90,8 @@ function identityProblem(
 }
 
 /**
- * Why the caller must not change the SCRAM credentials of a user, or null. A broker can forward
- * requests in any name and grant itself any permission. It could otherwise set a password for the
- * principal of a voter, and then vote.
+ * Protects the SCRAM credentials of voters. A broker can forward requests in anyone's name, so it
+ * could otherwise set a voter's password, and then vote. Returns null if the change is allowed.
  */
 export function voterCredentialRefusal(
   { voterPrincipals }: ControllerConfig,
@@ -108,7 +108,7 @@ export function voterCredentialRefusal(
   return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
 }
 
-/** False for both kinds of token, which others can obtain in the name of the principal. */
+/** False for access tokens and delegation tokens, which others can obtain in a principal's name. */
 function hasOwnCredentials(caller: Extract<Caller, { kind: "connection" }>): boolean {
   return caller.mayRequestTokens && caller.hasAccessToken !== true;
 }
@@ -119,9 +119,9 @@ const HOSTED_CONTROLLERS = new Refusal(
 );
 
 /**
- * Why the caller must not register a controller, or null. Tools connect to the registered
- * endpoints, so a broker could otherwise receive their passwords, also that of a voter, or lead
- * them to the bridge of another cluster.
+ * Keeps a broker from registering a fake controller. Tools connect to the registered endpoints, so
+ * the broker could collect their passwords, even a voter's, or send them to another cluster's
+ * bridge. Returns null if the registration is allowed.
  */
 export function controllerRegistrationRefusal(
   { config, document }: Pick<Settings, "config" | "document">,
@@ -139,7 +139,8 @@ export function controllerRegistrationRefusal(
 }
 
 /**
- * Why the caller must not change the voters, or null. A broker can forward requests in any name.
+ * With quorate.voter.principals, refuses a voter change that a broker has forwarded, because a
+ * broker can forward requests in anyone's name.
  */
 export function voterChangeRefusal(
   { voterPrincipals }: ControllerConfig,

@@ -1,6 +1,6 @@
 /**
- * The form of an entry of `read-table.ts`: one read of the metadata, with its input, its permission
- * and its handler.
+ * Defines how a metadata read is declared: its input, its permission and its handler.
+ * `read-table.ts` lists the reads.
  */
 
 import type * as v from "valibot";
@@ -62,14 +62,11 @@ export interface ReadEntry<Fields extends v.ObjectEntries, Result, Context = Rea
    */
   revealedTopic?(read: InputOf<Fields>): string | null;
   /**
-   * For frequent reads, which then share calls. The result must have no bytes or big integers: its
-   * JSON measures its size.
+   * Lets the gateway combine several of these reads in one call. The result is measured as JSON, so
+   * it must not contain bytes or bigints.
    */
   readonly isBatched?: true;
-  /**
-   * Only if the result depends on nothing but the committed state and the permissions of the
-   * caller.
-   */
+  /** Caches the result. It must depend only on the committed state and the caller's permissions. */
   readonly isCached?: true;
   /**
    * Returns the result without `what`, or its steps. Throws an InvalidPositionError for an invalid
@@ -87,7 +84,10 @@ export function metadataRead<
   return entry;
 }
 
-/** Does not log denials: the caller has not requested these topics. */
+/**
+ * Finds the topics on which the caller has a permission. Logs no denials, because the caller did
+ * not ask for those topics by name.
+ */
 export function* topicVisibility(
   { caller, allowedNames }: ReadContext,
   operation: number,

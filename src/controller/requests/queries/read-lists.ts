@@ -47,7 +47,9 @@ import { metadataRead, topicVisibility } from "./read-entry.ts";
 import { describeCluster, describeClusterConfigs, filtered } from "./read-permissions.ts";
 import type { TopicVisibility } from "./visible-topics.ts";
 
-/** The marked partitions that one read examines: a million offline ones take a hundred reads. */
+/**
+ * How many marked partitions one read examines. A million offline partitions take a hundred reads.
+ */
 const MAX_MARKED = 10_000;
 
 const MARK = keyOf<Exclude<PartitionMark, "awaiting-survivor"> | MinIsrState>({
@@ -114,7 +116,10 @@ export const listReads = {
       };
     },
   }),
-  /** Offline partitions have the mark "imbalanced" too, but are not listed for it. */
+  /**
+   * Lists the partitions with a mark, such as "leaderless". Offline partitions are also marked
+   * "imbalanced", but we leave them out of that list.
+   */
   "marked-partitions": metadataRead({
     input: { mark: MARK, page: PAGE },
     permission: filtered,

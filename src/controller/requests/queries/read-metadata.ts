@@ -89,8 +89,9 @@ export const clusterReads = {
     run: (view, { brokerId }) => ({ broker: view.broker(brokerId) }),
   }),
   /**
-   * By broker id: the age of the last heartbeat, null without a session; and its metadata offset,
-   * if there is one.
+   * What the active controller knows about each broker's session, by broker ID. `agesMs` is the
+   * time since the last heartbeat, or null without a session. `offsets` has the metadata offsets
+   * that brokers have reported.
    */
   heartbeats: metadataRead({
     input: {},
@@ -118,8 +119,8 @@ export const clusterReads = {
     },
   }),
   /**
-   * Explains the response to a request of a broker, which need not have the permission to describe
-   * the cluster.
+   * Lets the gateway explain a response to a broker. It needs CLUSTER_ACTION rather than DESCRIBE,
+   * which a broker may lack.
    */
   "broker-session": metadataRead({
     input: {
