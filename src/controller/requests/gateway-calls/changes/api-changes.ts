@@ -90,7 +90,7 @@ function withWatch(parts: WriteParts, write: Write, reply: Send<WrittenReply>): 
     const isPending = isStale || wantShutDown || isFenced !== Boolean(wantFence);
     const maxWaitMs = isPending ? Math.min(watch.maxWaitMs, PENDING_WAIT_MS) : watch.maxWaitMs;
     const filter = { brokerId, topics: null };
-    const read = { ...watch, maxWaitMs, sender, filter, isOfHeartbeat: true } as const;
+    const read = { ...watch, maxWaitMs, sender, filter, isInHeartbeat: true } as const;
     parts.reads.watches.read(read, parts.scheduler.nowMs, (watched) => {
       if (isStale) return reply(written);
       if (watched.kind !== "watched") return reply(watched);

@@ -48,7 +48,7 @@ type Request = WatchRead & {
    * Set if the read is part of a heartbeat. Its response is then always small, and it does not
    * count towards the request rate, because the heartbeat already has.
    */
-  readonly isOfHeartbeat?: true;
+  readonly isInHeartbeat?: true;
 };
 
 interface Read {
@@ -97,7 +97,7 @@ export class WatchReads {
   }
 
   read(request: Request, nowMs: number, reply: Send<WatchReply>): void {
-    const caller = this.#authorize(request, request.isOfHeartbeat ? "authenticate" : "admit");
+    const caller = this.#authorize(request, request.isInHeartbeat ? "authenticate" : "admit");
     if (caller instanceof ApiRefusal) {
       reply(caller.reply);
       return;
@@ -158,7 +158,7 @@ export class WatchReads {
     scheduler.schedule({
       lane: "read",
       owner: queueOf(read),
-      onOverload: request.isOfHeartbeat ? undefined : overloadHandler(metrics, caller, reply),
+      onOverload: request.isInHeartbeat ? undefined : overloadHandler(metrics, caller, reply),
       run: () => this.#start(read, position),
     });
   }
@@ -171,7 +171,7 @@ export class WatchReads {
     if (start instanceof ApiRefusal) return reply(start.reply);
     const wasBehind = isBehind(request.position);
     const size =
-      wasBehind && !request.isOfHeartbeat ? SIZE.watchPartBytes : SIZE.smallWatchPartBytes;
+      wasBehind && !request.isInHeartbeat ? SIZE.watchPartBytes : SIZE.smallWatchPartBytes;
     const part = new PartBuilder(this.#sources, request.filter, start, size);
     const committed = this.#committed();
     yield* part.advance(committed);
@@ -270,6 +270,6 @@ export class WatchReads {
  * so that they do not wait behind the images of other clients with the same principal.
  */
 function queueOf({ caller, isFromBroker, request }: Read): string {
-  const role = request.isOfHeartbeat ? " heartbeat" : " broker";
+  const role = request.isInHeartbeat ? " heartbeat" : " broker";
   return ownerOf(caller) + (isFromBroker ? role : "");
 }
