@@ -47,7 +47,7 @@ export function controllerTarget(source: Source, file: ControllerFile): Target {
         `Wrote controller ${self.id} with epoch ${epoch}.`,
         await startSentence(file),
         ...(aside === null ? [] : [`The former data is in ${aside}.`]),
-        "The quorum survives no failure until you add voters: see docs/operating/runbook.md.",
+        "The quorum survives no failure until you add voters: see docs/operating/repair-self-hosted.md.",
       ];
       return { message: sentences.join(" "), accessToken };
     },

@@ -16,9 +16,9 @@ test("every command of the guide for three machines works", async () => {
   expect(steps).toEqual([]);
   await shell.run(`each 'on $n "systemctl stop quorate-controller"'`);
 
-  const directories = "127.0.0.1[123]/var/lib/quorate/metadata";
+  const directories = "127.0.0.1[012]/var/lib/quorate/metadata";
   expect(await shell.run("quorate verify --data 127.0.0.12/var/lib/quorate/metadata")).toMatch(
-    /^2 +equal /m,
+    /^3002 +equal /m,
   );
   expect(
     await shell.run(`quorate migrate export ${directories} --output exported --execute`),

@@ -1,5 +1,5 @@
 /**
- * The commands of docs/operating/runbook.md and backup.md for a service on one machine, with nginx
+ * The commands of docs/operating/one-machine.md and backup.md for a service on one machine, with nginx
  * and a stock broker.
  */
 
@@ -51,9 +51,7 @@ async function newMachine() {
   await packTarball(root);
   await shell.run(`cd ${root}`);
   const steps = new Set([
-    ...stepsOf("docs/operating/runbook.md", replacements).filter(({ section }) =>
-      section.endsWith("on one machine"),
-    ),
+    ...stepsOf("docs/operating/one-machine.md", replacements),
     ...stepsOf("docs/operating/backup.md", replacements).filter(
       ({ section }) => !section.endsWith("npm start"),
     ),

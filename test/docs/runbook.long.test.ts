@@ -1,4 +1,4 @@
-/** The commands of docs/operating/runbook.md, after the failure that each section describes. */
+/** The commands of docs/operating/repair-self-hosted.md, after the failure that each section describes. */
 
 import { expect, test } from "vitest";
 import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
@@ -12,7 +12,7 @@ test("every command of the runbook repairs the failure of its section", async ()
   const workstation = await newWorkstation();
   await workstation.runThrough("Format and start");
   const { shell } = workstation;
-  const { steps, runThrough } = workstation.open("docs/operating/runbook.md");
+  const { steps, runThrough } = workstation.open("docs/operating/repair-self-hosted.md");
   const repair = async (section: string, ...failure: string[]): Promise<void> => {
     for (const command of failure) await shell.run(command);
     await runThrough(section);
@@ -22,17 +22,17 @@ test("every command of the runbook repairs the failure of its section", async ()
   const findDisk = (n: number) =>
     `on ${n} 'rm -rf ${METADATA} && mv /var/lib/quorate/lost ${METADATA} && ${START}'`;
 
-  await repair("Replace a lost controller", loseDisk(2));
+  await repair("Replace a lost controller", loseDisk(3001));
   await repair(
     "A controller runs on an old copy",
-    `on 3 '${STOP} && cp -a ${METADATA} /var/lib/quorate/lost && ${START}' && healthy`,
+    `on 3002 '${STOP} && cp -a ${METADATA} /var/lib/quorate/lost && ${START}' && healthy`,
     // A transfer ends only when the successor has acknowledged the whole log.
-    "quorate token create --principal User:before && for n in 1 3 1; do quorate voter lead $n; done",
-    `on 3 '${STOP}' && ${findDisk(3)}`,
+    "quorate token create --principal User:before && for n in 3000 3002 3000; do quorate voter lead $n; done",
+    `on 3002 '${STOP}' && ${findDisk(3002)}`,
   );
   await repair(
     "A change of the voters does not complete",
-    `quorate voter remove 3 && on 3 '${STOP}'`,
+    `quorate voter remove 3002 && on 3002 '${STOP}'`,
   );
   await shell.run("BACKUP=metadata.backup; quorate backup $BACKUP");
   const [broker] = await startBrokers(
@@ -47,20 +47,19 @@ test("every command of the runbook repairs the failure of its section", async ()
   };
   await recover(
     "The majority is lost",
-    loseDisk(2),
-    loseDisk(3),
+    loseDisk(3001),
+    loseDisk(3002),
     "until quorate status | grep 'No active controller'; do :; done",
   );
-  await repair("A former voter returns", findDisk(3));
+  await repair("A former voter returns", findDisk(3002));
   expect(await shell.run("quorate token list")).toContain("User:before");
-  await recover("All controllers are lost", loseDisk(1), loseDisk(2), loseDisk(3));
+  await recover("All controllers are lost", loseDisk(3000), loseDisk(3001), loseDisk(3002));
   await expect.poll(() => shell.run("quorate status")).toMatch(/^11 +active /m);
   await broker?.kill();
   await repair("All addresses have changed");
   await repair(
     "A machine is retired",
-    "on 4 'mkdir /etc/quorate /var/lib/quorate' && cp 127.0.0.1{1,4}/etc/systemd/system/ -rT",
+    "on 3003 'mkdir /etc/quorate /var/lib/quorate' && cp 127.0.0.1{0,3}/etc/systemd/system/ -rT",
   );
-  // operations.long.test.ts runs the remaining sections.
-  expect(steps.filter(({ section }) => !section.endsWith("on one machine"))).toEqual([]);
+  expect(steps).toEqual([]);
 }, 1_800_000);

@@ -15,14 +15,17 @@ import { GuideShell, replaced, type Step, stepsOf } from "./guide-shell.ts";
 const GUIDE = "docs/operating/machines.md";
 
 /**
- * The last but one digit of an address, by the first letter of the host name. `c1` and `d1` are the
- * same machine.
+ * The last but one digit of an address, by the first letter of the host name. `c3001` and `d3001`
+ * are the same machine, and their addresses end in 1.
  */
 const NETWORKS: Readonly<Record<string, number>> = { c: 1, d: 2, b: 3 };
 
 function withAddresses(text: string): string {
   return text
-    .replaceAll(/([bcd])(\$?\w)\.example\.com/g, (_, name, n) => `127.0.0.${NETWORKS[name]}${n}`)
+    .replaceAll(/([bcd])(?:300)?(\$?\w)\.example\.com/g, (_, name, id: string) => {
+      const lastDigit = id.startsWith("$") ? `$((${id} % 10))` : id;
+      return `127.0.0.${NETWORKS[name]}${lastDigit}`;
+    })
     .replaceAll("DNS:", "IP:");
 }
 
@@ -30,7 +33,7 @@ export type Workstation = Awaited<ReturnType<typeof newWorkstation>>;
 
 export async function newWorkstation() {
   const root = testFolder();
-  for (const id of [1, 2, 3, 4]) {
+  for (const id of [0, 1, 2, 3]) {
     for (const folder of ["etc/systemd/system", "var/lib", "root"])
       mkdirSync(join(root, `127.0.0.1${id}`, folder), { recursive: true });
     symlinkSync(`127.0.0.1${id}`, join(root, `127.0.0.2${id}`));
@@ -88,7 +91,7 @@ export async function brokerAccess({ root, kafkaPort, shell }: Workstation): Pro
   await shell.run("issue broker 127.0.0.31");
   const store = "listener.name.controller.ssl";
   return {
-    controllers: [1, 2, 3].map((n) => `127.0.0.1${n}:${kafkaPort}`).join(),
+    controllers: [0, 1, 2].map((n) => `127.0.0.1${n}:${kafkaPort}`).join(),
     clusterId: await shell.run("echo $CLUSTER_ID"),
     properties: {
       "listener.security.protocol.map": "CONTROLLER:SSL,PLAINTEXT:PLAINTEXT",

@@ -56,7 +56,7 @@ const SECTIONS: readonly (readonly [heading: string, text: string, definitions: 
   ["TLS", `${OF_NODE}, on a listener with [TLS](../operating/tls.md).`, TLS_PROPERTIES],
   [
     "SASL",
-    `${OF_NODE}, on a listener with [SASL](../operating/sasl.md).`,
+    `${OF_NODE}, on a listener with [SASL](../operating/tls.md#sasl).`,
     { ...SASL_LISTENER_PROPERTIES, ...SASL_LOGIN_PROPERTIES },
   ],
 ];

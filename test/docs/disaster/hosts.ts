@@ -27,7 +27,7 @@ export async function onMachines(workstation: Workstation): Promise<DrillHost> {
         `each 'on $n "systemctl stop quorate-controller && rm -r /var/lib/quorate/metadata"'`,
       );
     },
-    recover: () => runSection("docs/operating/runbook.md", "All controllers are lost"),
+    recover: () => runSection("docs/operating/repair-self-hosted.md", "All controllers are lost"),
   };
 }
 

@@ -61,7 +61,7 @@ export const NODE_PROPERTIES = {
   },
   "quorate.voter.principals": {
     byDefault: null,
-    doc: "`<voter id>=<principal>`, separated by semicolons: [the principals that may act as voters](../operating/sasl.md#voters).",
+    doc: "`<voter id>=<principal>`, separated by semicolons: [the principals that may act as voters](../operating/tls.md#voters).",
   },
   "quorate.http.listener": {
     byDefault: "http://127.0.0.1:8080",
@@ -165,6 +165,6 @@ export const SASL_LOGIN_PROPERTIES = {
   },
   "sasl.jaas.config": {
     byDefault: null,
-    doc: '`username` and `password` of this controller; for PLAIN also `user_<name>="<password>"` for each user. It needs the prefix `listener.name.<listener>.<mechanism>.`, in lower case. Without it, [the JAAS file](../operating/sasl.md#jaas-files) applies.',
+    doc: '`username` and `password` of this controller; for PLAIN also `user_<name>="<password>"` for each user. It needs the prefix `listener.name.<listener>.<mechanism>.`, in lower case. Without it, [the JAAS file](../operating/tls.md#jaas-files) applies.',
   },
 } as const satisfies Definitions;
