@@ -31,7 +31,7 @@ async function writeKafkaScripts(): Promise<string> {
   return folder;
 }
 
-test("after the requests of the README, a stock broker passes messages before and after the loss of the active controller", async () => {
+test("after the requests of the README, a stock broker passes messages before and after the replacement of the active controller", async () => {
   // The broker of the README sends one heartbeat, and the machine may be busy.
   const { cwd, output, client } = await startDev(["--property=broker.session.timeout.ms=60000"]);
   const shell = await shellIn(cwd);

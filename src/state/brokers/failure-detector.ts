@@ -8,7 +8,7 @@
  * - The "hold". If all brokers fall silent together, the network is the likely cause, so we
  *   postpone their fencing.
  *
- * docs/operating/broker-failures.md explains the rules for operators.
+ * docs/internals/fencing.md explains the rules for operators.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
