@@ -4,7 +4,7 @@ name: quorate
 
 x-cluster: &cluster
   CLUSTER_ID: ${CLUSTER_ID:-bT0vXk3pQ8yJc1mR5uHw2A}
-  KAFKA_CONTROLLER_QUORUM_VOTERS: 1@controller-1:9093,2@controller-2:9093,3@controller-3:9093
+  KAFKA_CONTROLLER_QUORUM_VOTERS: 3000@controller-3000:9093,3001@controller-3001:9093,3002@controller-3002:9093
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
   KAFKA_LOG_DIRS: /var/lib/kafka/data
   KAFKA_DEFAULT_REPLICATION_FACTOR: 3
@@ -28,7 +28,7 @@ x-controller-variables: &controller-variables
 x-broker: &broker
   image: ${KAFKA_IMAGE:-apache/kafka:4.3.1}
   restart: unless-stopped
-  depends_on: [controller-1, controller-2, controller-3]
+  depends_on: [controller-3000, controller-3001, controller-3002]
 
 x-broker-variables: &broker-variables
   <<: *cluster
@@ -38,28 +38,28 @@ x-broker-variables: &broker-variables
   KAFKA_INTER_BROKER_LISTENER_NAME: INTERNAL
 
 services:
-  controller-1:
+  controller-3000:
     <<: *controller
     environment:
       <<: *controller-variables
-      KAFKA_NODE_ID: 1
-    volumes: ["controller-1:/var/lib/kafka/data"]
+      KAFKA_NODE_ID: 3000
+    volumes: ["controller-3000:/var/lib/kafka/data"]
     ports: ["127.0.0.1:8080:8080"]
 
-  controller-2:
+  controller-3001:
     <<: *controller
     environment:
       <<: *controller-variables
-      KAFKA_NODE_ID: 2
-    volumes: ["controller-2:/var/lib/kafka/data"]
+      KAFKA_NODE_ID: 3001
+    volumes: ["controller-3001:/var/lib/kafka/data"]
     ports: ["127.0.0.1:8081:8080"]
 
-  controller-3:
+  controller-3002:
     <<: *controller
     environment:
       <<: *controller-variables
-      KAFKA_NODE_ID: 3
-    volumes: ["controller-3:/var/lib/kafka/data"]
+      KAFKA_NODE_ID: 3002
+    volumes: ["controller-3002:/var/lib/kafka/data"]
     ports: ["127.0.0.1:8082:8080"]
 
   broker-1:
@@ -90,9 +90,9 @@ services:
     ports: ["127.0.0.1:29094:9092"]
 
 volumes:
-  controller-1:
-  controller-2:
-  controller-3:
+  controller-3000:
+  controller-3001:
+  controller-3002:
   broker-1:
   broker-2:
   broker-3:

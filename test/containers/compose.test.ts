@@ -16,7 +16,7 @@ import { ROOT, testFolder } from "../support/command.ts";
  */
 const MAX_COMPRESSED_BYTES = 140_000_000;
 const PATIENT = { timeout: 300_000, interval: 2000 };
-const CONTROLLERS = ["controller-1", "controller-2", "controller-3"];
+const CONTROLLERS = ["controller-3000", "controller-3001", "controller-3002"];
 const BROKERS = ["broker-1", "broker-2", "broker-3"];
 /** As with Docker, which mounts no temporary folder. */
 const READ_ONLY = ["--read-only", "--read-only-tmpfs=false"];
@@ -116,12 +116,12 @@ test("the example forms a quorum that brokers join, and replaces a killed contro
   await expect.poll(() => compose("ps"), PATIENT).toContain("NAME");
   await compose("up", "--detach", ...CONTROLLERS);
   await expectHealthy(...containers);
-  expect(await shell("controller-1", "id -u; touch /var/lib/kafka/file 2>&1 || true")).toMatch(
+  expect(await shell("controller-3000", "id -u; touch /var/lib/kafka/file 2>&1 || true")).toMatch(
     /^1000\n.*Read-only file system$/,
   );
   await compose("up", "--detach");
 
-  const token = await shell("controller-1", "quorate token first --cluster-id $CLUSTER_ID");
+  const token = await shell("controller-3000", "quorate token first --cluster-id $CLUSTER_ID");
   const get = async (path: string) => {
     const url = `http://127.0.0.1:8080/kafka/v3/clusters/bT0vXk3pQ8yJc1mR5uHw2A${path}`;
     return JSON.parse(await sandbox.run(["curl", "-sSf", `-HAuthorization: Bearer ${token}`, url]));
