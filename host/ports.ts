@@ -4,20 +4,20 @@ import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { connect, createServer, type Server } from "node:net";
 
-/** The only address on which the hosts listen. */
+/** The only address on which `quorate start` and the bridge listen. */
 export const LOOPBACK = "127.0.0.1";
 /** The Kafka port of the first controller of a new cluster. */
 export const DEFAULT_KAFKA_PORT = 9093;
 
 const WAKE_TIMEOUT_MS = 2000;
 
-// Only ports below the ephemeral range: the system could assign an ephemeral port to an outgoing
-// connection before it is used here, or while the process that listened on it restarts.
+// We choose ports below the ephemeral range. The system could give an ephemeral port to an outgoing
+// connection before we listen on it, or while its server restarts.
 const FIRST_PORT = 15_000;
 const END_PORT = firstEphemeralPort();
 /**
- * A process takes its ports from blocks of this size, and owns a block by listening on the block's
- * first port. So no other process chooses a port between its choice and its use here.
+ * Each process takes ports from its own blocks, and claims a block by listening on its first port.
+ * This keeps two Quorate processes from choosing the same port before either has opened it.
  */
 const BLOCK_SIZE = 32;
 const BLOCK_COUNT = Math.floor((END_PORT - FIRST_PORT) / BLOCK_SIZE);

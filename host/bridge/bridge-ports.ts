@@ -1,6 +1,9 @@
-// The loopback ports of a bridge. Brokers learn the port of each voter from the log, but find the
-// quorum through their fixed bootstrap servers. So a port stays open after the removal of its
-// voter, and leads to the other voters in turn.
+// Opens a bridge's loopback ports, and decides which controller each connection goes to. Normally
+// each voter has its own port, which brokers learn from the metadata log.
+//
+// Brokers first find the quorum through their bootstrap servers, and those do not change when a
+// voter is removed. The port of a removed voter therefore stays open, and its connections go to the
+// current voters in turn.
 
 import { createServer, type Server } from "node:net";
 import { LOOPBACK } from "../ports.ts";
@@ -8,7 +11,7 @@ import { LocalConnection } from "./local-connection.ts";
 
 interface OpenPort {
   readonly server: Server;
-  /** The controller of each connection. */
+  /** The ID of the controller to which each connection is forwarded. */
   readonly connections: Map<LocalConnection, number>;
 }
 
@@ -42,9 +45,9 @@ export class BridgePorts {
   ): Promise<PortFailure[]> {
     this.#voterPorts = voterPorts;
     for (const [id, port] of voterPorts) {
-      // A broker that has connected before this bridge knew the voter would keep talking to another
-      // one. Heartbeats move by themselves at NOT_CONTROLLER, and until then they reach the leader:
-      // closing their connection would cost the broker most of its session.
+      // If a broker connected before we knew this port's voter, we forwarded it to a different
+      // controller, so make it reconnect. Heartbeat connections stay open. They move by themselves
+      // on NOT_CONTROLLER, and closing them would use up most of the broker's session.
       for (const [local, reachedId] of this.#open.get(port)?.connections ?? [])
         if (reachedId !== id && !local.carriesHeartbeats) local.socket.destroy();
     }
@@ -76,8 +79,8 @@ export class BridgePorts {
       this.#forward(controllerId, local);
     });
     return new Promise((resolve, reject) => {
-      // The listener stays: a failed accept, for example without a free descriptor, must not end
-      // the process.
+      // Keep the error handler after the port has opened. A failed accept, for example when file
+      // descriptors run out, must not crash the process.
       server.on("error", reject).listen(port, LOOPBACK, () => {
         this.#open.set(port, { server, connections });
         resolve();

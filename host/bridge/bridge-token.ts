@@ -13,12 +13,17 @@ export interface TokenOptions {
   onTokenLost?: (error: QuorateError) => void;
 }
 
-/** Brokers reconnect many times a second, and the cluster limits the rate of invalid tokens. */
+/**
+ * How long a refused token is not sent. Brokers reconnect many times a second, and the cluster
+ * limits the rate of requests with invalid tokens.
+ */
 const REFUSED_PAUSE_MS = 5000;
 
 /**
- * Follows the token file, and withholds a secret that the cluster has refused. It is tried again
- * after a pause, because a restore can make it valid, unless a rotation has replaced it.
+ * Supplies the token for each connection, and picks up changes to the token file.
+ *
+ * If the cluster refuses the token, we stop sending it for a while and then try again, because a
+ * restore can make it valid. A secret that was replaced by a rotation is not tried again.
  */
 export class BridgeToken {
   readonly #options: TokenOptions;
@@ -31,8 +36,8 @@ export class BridgeToken {
   }
 
   /**
-   * The token for the next connection. Undefined without authentication; null while there is only a
-   * refused one.
+   * Returns the token for the next connection, or undefined if none is configured. Returns null if
+   * the token was refused and must not be sent now.
    */
   current(): string | undefined | null {
     const { tokenFile } = this.#options;
@@ -40,7 +45,7 @@ export class BridgeToken {
       const text = tokenFile === undefined ? "" : readSecretFile(tokenFile);
       if (/^[\w-]+$/.test(text)) this.#text = text;
     } catch {
-      // The file is missing or empty while it is replaced.
+      // The file can be missing or empty while it is being replaced. Keep the previous token.
     }
     const refused = this.#refused;
     const isWithheld =

@@ -49,7 +49,7 @@ export async function warnOfPermissions(
   client: QuorateClient,
   print: (line: string) => void,
 ): Promise<void> {
-  // The first connection reports an unreachable gateway or an invalid token.
+  // Ignore errors here. The first broker connection reports an unreachable gateway or a bad token.
   const principal = await client.caller().then(
     ({ value }) => value.principal,
     () => null,

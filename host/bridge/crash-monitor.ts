@@ -1,6 +1,9 @@
-// Checks the listeners of the brokers behind a bridge, which a controller on Cloudflare cannot
-// reach. The active controller requests the routine checks on the connection with the heartbeats of
-// a broker. When that connection ends, the bridge continues by itself.
+// Detects that a broker behind the bridge has crashed, so that it can be fenced before its session
+// expires. A controller on Cloudflare cannot reach the broker's listeners, so it asks the bridge to
+// check them. Its requests arrive on the WebSocket that carries the broker's heartbeats.
+//
+// When that connection closes, the bridge keeps checking by itself for a while. If the listeners
+// now refuse connections, it reports the crash to every voter.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { WebSocket } from "ws";
@@ -10,12 +13,14 @@ import { ListenerChecker } from "../network/listener-checker.ts";
 import type { LocalConnection } from "./local-connection.ts";
 
 const FIRST_PAUSE_MS = 20;
-/** The proof is sent again after this time, for a controller that was restarting. */
+/** A crash report is sent once more after this time, in case a controller was restarting. */
 const REPEAT_MS = 1000;
 
 export class CrashMonitor {
   readonly #checker = new ListenerChecker();
-  /** By broker id, the newest request. It ends the checks that an earlier connection has caused. */
+  /**
+   * The newest request for each broker ID. A new request cancels `#suspect` for the older request.
+   */
   readonly #requests = new Map<number, ListenerRequest>();
   readonly #tellVoters: (text: string) => void;
 
@@ -45,7 +50,8 @@ export class CrashMonitor {
   }
 
   /**
-   * Calls `onChecked` after the first check, whose proof can still use the WebSocket of the broker.
+   * Checks a broker's listeners at growing intervals after its connection has closed. `remote` is
+   * kept open until the first call of `onChecked`, so that it can carry the first check's report.
    */
   async #suspect(
     request: ListenerRequest,

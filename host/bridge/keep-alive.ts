@@ -1,11 +1,10 @@
-// Detects a WebSocket whose network path or controller is lost. Neither causes an error, and a
-// broker would wait 30 s for its response.
+// Detects that a WebSocket's network path or controller has gone. Neither raises an error, so
+// without this check a broker would wait 30 s for its response.
 
 import type { WebSocket } from "ws";
 
 /**
- * The silence after which the bridge asks for a sign of life. Longer than a fetch waits for
- * records.
+ * After this much silence, the bridge sends a probe. It is longer than a fetch waits for records.
  */
 export const PROBE_AFTER_MS = 2000;
 /** The silence after which the connection counts as lost. */
@@ -28,7 +27,8 @@ interface KeepAliveOptions {
  */
 export function keepAlive(remote: WebSocket, options: KeepAliveOptions): void {
   let receivedBytes = options.receivedBytes();
-  // Counted in checks, so that a pause of this process is no silence of the other side.
+  // Count checks instead of reading the clock, so that a pause of this process is not mistaken for
+  // silence from the other side.
   let silentMs = 0;
   const timer = setInterval(() => {
     // A connection that is paused for backpressure receives nothing.

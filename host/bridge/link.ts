@@ -1,6 +1,8 @@
-// Opens the WebSockets of a bridge to one controller. A broker gives up a connection after 2 s, and
-// a handshake over the internet can take longer. So a handshake outlasts the connection that has
-// caused it, and its WebSocket serves the broker's next attempt.
+// Opens a bridge's WebSockets to one controller. Normally each broker connection gets a new
+// WebSocket, and the two close together.
+//
+// A broker gives up on a connection after 2 s, but a handshake over the internet can take longer.
+// In that case we let the handshake finish, and keep the WebSocket for the broker's next attempt.
 
 import type { IncomingMessage } from "node:http";
 import WebSocket from "ws";
@@ -35,14 +37,14 @@ export interface LinkOptions {
 /** An open WebSocket. */
 interface Remote {
   readonly webSocket: WebSocket;
-  /** Null while it is unused. */
+  /** The broker connection that uses the WebSocket, or null while it is unused. */
   local: LocalConnection | null;
 }
 
 export const TOKEN_ADVICE =
   "Pass a token from `quorate token create --principal Broker:bridge` with --token-file or QUORATE_TOKEN. Each cluster has its own; check --cluster.";
 
-/** By the status with which the gateway refuses a connection. */
+/** Advice for each HTTP status with which the gateway can refuse a connection. */
 const ADVICE: Readonly<Record<number, string>> = {
   401: `${TOKEN_ADVICE} A new token in the file needs no restart.`,
   403: TOKEN_ADVICE,
@@ -194,8 +196,8 @@ export class Link {
   }
 
   /**
-   * The connection that gets the result of a handshake: the one that has caused it, or else the
-   * oldest.
+   * Picks the connection that gets a handshake's result. This is the connection that started the
+   * handshake or, if it is no longer waiting, the oldest waiting connection.
    */
   #takeWaiting(cause: LocalConnection): LocalConnection | undefined {
     const local = [cause, ...this.#waiting].find(

@@ -7,18 +7,15 @@ import { WAKE, WAKE_AFTER_MS } from "../../workers/controller/connections/hibern
 import { RequestGate } from "./request-gate.ts";
 
 /**
- * Each message of this size is followed by a ping. The pongs show that a long upload over a slow
- * link makes progress.
+ * A message of at least this size is followed by a ping. The pongs tell `keepAlive` that a long
+ * upload over a slow link is still making progress.
  */
 const LARGE_MESSAGE_BYTES = 16_384;
 
 export class LocalConnection {
   readonly socket: Socket;
   readonly #requests = new RequestGate((bytes, onSent) => this.#send(bytes, onSent));
-  /**
-   * Called when the connection has ended on either side. An open WebSocket stays open until it
-   * resolves.
-   */
+  /** Called when either side closes. We do not close the WebSocket until the promise resolves. */
   onEnd: (() => Promise<void>) | null = null;
   #remote: WebSocket | null = null;
   #sendFirst: (() => void) | null = null;
@@ -64,8 +61,8 @@ export class LocalConnection {
   }
 
   /**
-   * Sends the message for which a sleeping controller has asked, when the request has waited long
-   * enough.
+   * Called when a sleeping controller asks to be woken. Sends `WAKE` if the current request is
+   * still unanswered after `WAKE_AFTER_MS`.
    */
   wakeController(): void {
     clearTimeout(this.#wakeTimer);

@@ -1,6 +1,6 @@
-// Passes on one Kafka request of a connection at a time, as Kafka's server reads them. A controller
-// cannot pause a WebSocket: it would answer all pipelined requests at once, and close the
-// connection for its unsent bytes.
+// Forwards a connection's Kafka requests one at a time, which is how Kafka's server reads them. The
+// bridge has to do this because a controller cannot pause a WebSocket. It would answer all
+// pipelined requests at once, and then close the connection for having too many unsent bytes.
 
 import { Writable } from "node:stream";
 import { PREFIX_BYTES } from "../../src/protocol/frame-splitter.ts";
@@ -72,7 +72,7 @@ export class RequestGate extends Writable {
   onResponseBytes(bytes: Uint8Array): void {
     if (this.#responses.next(bytes) === null) return;
     this.#isInFlight = false;
-    // Not at once: the echo that confirms this response should reach the controller first.
+    // Delay the next request, so that the echo confirming this response is sent first.
     if (this.#resume !== null) setImmediate(this.#resume);
     this.#resume = null;
   }

@@ -1,5 +1,5 @@
-// Keeps the ports of a bridge up to date. It reads the voters only on a sign of a change, because
-// Cloudflare bills each request.
+// Keeps a bridge's ports in step with the voters. Cloudflare bills each request, so we do not poll.
+// Instead, `refresh` is called whenever a connection suggests that the voters may have changed.
 
 import { setTimeout as wait } from "node:timers/promises";
 import type { KafkaQuorum } from "../../client/generated/types.ts";
@@ -15,7 +15,7 @@ interface VoterFollowerOptions {
   readonly print: (line: string) => void;
 }
 
-/** Between two reads. A new voter can lead a moment after its addition. */
+/** The shortest pause between reads. A new voter can become leader moments after it is added. */
 const MIN_PAUSE_MS = 50;
 const MAX_PAUSE_MS = 5000;
 
@@ -57,7 +57,7 @@ export class VoterFollower {
     this.#isReading = false;
   }
 
-  /** Null after a failure. The connections report an unreachable gateway and an invalid token. */
+  /** Returns null on failure. `Link` already logs an unreachable gateway or an invalid token. */
   async #quorum({ token }: Bridge): Promise<KafkaQuorum | null> {
     const text = token.current();
     try {

@@ -15,10 +15,11 @@ const PACKAGE = "org.apache.kafka.common.config.provider";
 const VARIABLE = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
 
 /**
- * Replaces the variables of the declared providers, and removes the declarations. Throws if a
- * required property has a variable without a value, whose text Kafka would use even as a password.
- * Other such properties keep their text, because they may be meant for the brokers that share the
- * file.
+ * Replaces provider variables with their values, and removes the `config.providers` properties.
+ *
+ * Throws if a required property has a variable that cannot be resolved. (Kafka would use the
+ * variable's text, even as a password.) Other properties are left unresolved, because they may be
+ * meant for brokers that share the file.
  */
 export function resolveConfigProviders(
   properties: Properties,

@@ -47,27 +47,29 @@ import { resolveConfigProviders } from "./config-providers.ts";
 import { withJaasFile } from "./jaas-file.ts";
 
 export interface ControllerFile {
-  /** With the overrides, the defaults of the host, and secrets. */
+  /**
+   * The file's properties, together with the overrides, the host's defaults and resolved secrets.
+   */
   readonly properties: Readonly<Record<string, string>>;
   /** Every advertised listener has a host. */
   readonly node: NodeConfig;
   readonly config: ControllerConfig;
   /**
-   * The listeners that advertise no host. They have the short name of the machine until the start
-   * resolves the full one.
+   * The names of the listeners that were advertised without a host. They use the machine's short
+   * name until `advertisedProperties` resolves its full name.
    */
   readonly unnamedListeners: readonly string[];
   /** The absolute path of metadata.log.dir. */
   readonly metadataDirectory: string;
-  /** The metadata directory and those of log.dirs, sorted. */
+  /** The metadata directory and the directories in log.dirs, sorted. */
   readonly directories: readonly string[];
   /**
    * Whether the HTTP API requires the local token (`local-token.ts`) in the place of access tokens.
    */
   readonly needsLocalToken: boolean;
-  /** How the listeners are open to the network. */
+  /** Warnings about listeners that are on the network without full protection. */
   readonly networkWarnings: readonly string[];
-  /** Sentences for the log, including those. */
+  /** All warnings to log at startup, including `networkWarnings`. */
   readonly warnings: readonly string[];
 }
 
@@ -80,7 +82,7 @@ export function readControllerFile(
   return controllerFileOf(new Map([...parseProperties(readText(path)), ...replaced]));
 }
 
-/** Like `readControllerFile`, for the properties as they are written. */
+/** Like `readControllerFile`, for properties that are already parsed. */
 export function controllerFileOf(written: Properties): ControllerFile {
   const given = withExternalValues(written);
   const secret = secretFromEnvironment("DELEGATION_TOKEN_SECRET_KEY");
@@ -132,7 +134,7 @@ export function controllerFileOf(written: Properties): ControllerFile {
  * that is missing.
  */
 function withExternalValues(written: Properties): Map<string, string> {
-  // The listeners determine which properties have an effect, and can have variables themselves.
+  // Resolve twice. The listeners decide which properties are required, but can contain variables.
   const node = nodeConfig(resolveConfigProviders(written));
   return withJaasFile(resolveConfigProviders(written, (name) => hasEffect(written, name, node)));
 }
@@ -158,7 +160,7 @@ export function readDocument({
   return readFormatDocument(metadataDirectory, meta);
 }
 
-/** A static voter with two addresses works only if both lead to it. */
+/** Warns if a static voter's advertised address differs from controller.quorum.voters. */
 export function addressWarnings({ node }: ControllerFile): string[] {
   const [advertised] = node.advertisedListeners;
   const voter = node.voters.find(({ id }) => id === node.nodeId);
@@ -193,7 +195,7 @@ function parseOverride(text: string): [string, string] {
   return [name, value];
 }
 
-/** Other names count as network addresses, because what they resolve to can change. */
+/** Any name but localhost counts as a network address, because what it resolves to can change. */
 function isLoopback(host: string): boolean {
   const address = canonicalIp(host) ?? "";
   return (

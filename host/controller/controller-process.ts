@@ -1,6 +1,6 @@
-// The workerd process with the controller of `quorate controller`. It has only Unix sockets in a
-// private folder. The host starts and stops the controller through
-// `workers/machine/host-entrypoint.ts`.
+// The workerd process that runs one self-hosted controller. It has no network access of its own,
+// only Unix sockets in a private folder. The host starts the controller, and asks it to resign,
+// through `workers/machine/host-entrypoint.ts`.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { type ClientRequest, request } from "node:http";
@@ -14,10 +14,7 @@ import type { VoterConditions } from "../workerd/recoveries.ts";
 import { Workerd } from "../workerd/workerd.ts";
 import { statusAt } from "./own-status.ts";
 
-/**
- * The paths of the sockets. The host listens on `dialer` and `checks`, and this process on the
- * others.
- */
+/** The paths of the sockets. The host listens on `dialer` and `checks`, and workerd on the rest. */
 export type SocketPaths = Readonly<
   Record<"host" | "calls" | "kafka" | "dialer" | "checks", string>
 >;
@@ -33,7 +30,7 @@ export interface ControllerProcessOptions {
   readonly properties: Readonly<Record<string, string>>;
   readonly document: FormatDocument;
   readonly networkWarnings: readonly string[];
-  /** Why an empty database is a loss; absent if the controller may format it. */
+  /** If set, an empty database counts as lost, with this reason. Otherwise it may be formatted. */
   readonly lossIfEmpty?: string;
   readonly recoveries: VoterConditions;
   readonly onLine?: (line: string) => void;
@@ -43,9 +40,13 @@ export interface ControllerProcessOptions {
 /** A controller reads little at its start, but its disk can be slow. */
 const START_TIMEOUT_MS = 60_000;
 const STATUS_TIMEOUT_MS = 1000;
-/** Reads until the host closes the pipe, which the system does however the host ends. */
+/**
+ * A shell script that kills process $0 once its input closes, which happens when the host exits.
+ */
 const WATCHDOG = "trap '' HUP INT TERM; read -r _; kill -s KILL $0";
-/** The Worker needs none of these. */
+/**
+ * Matches the properties with TLS secrets. The host handles TLS, so the Worker does not get them.
+ */
 const TLS_SECRET = /(^|\.)ssl\.(.*\.)?(password|key|chain|certificates)$/;
 
 export function socketPaths(folder: string): SocketPaths {
@@ -62,14 +63,14 @@ export function socketPaths(folder: string): SocketPaths {
 export class ControllerProcess extends Workerd {
   readonly #hostSocket: string;
   /**
-   * It is opened at the start and completed later, because after SIGTERM only open connections
-   * work.
+   * The request that makes the controller resign. We open it at startup and finish it in `resign`,
+   * because workerd accepts no new connections after SIGTERM.
    */
   #resignRequest: ClientRequest | null = null;
   #resigned: Promise<unknown> = Promise.resolve();
   /**
-   * Why the controller has failed at the last start; null if it has opened its database. The next
-   * call tries again.
+   * Why the controller failed at the last start, or null if it opened its database. After a
+   * failure, the next call to the controller tries again.
    */
   failure: string | null = null;
 
@@ -112,8 +113,8 @@ export class ControllerProcess extends Workerd {
   }
 
   /**
-   * To be called before a running process is restarted. If its controller has caught up, the next
-   * one can vote at once.
+   * Call this before restarting a running process. It records whether the controller has caught up,
+   * in which case it can vote immediately after the restart.
    */
   async prepareRestart(): Promise<void> {
     const { pid } = this;
@@ -185,15 +186,14 @@ function configParts(
   };
 }
 
-/**
- * Kills a child when this process has ended, also by SIGKILL. Node cannot ask the system for that.
- */
+/** Kills `child` when this process exits, even by SIGKILL. Node has no built-in way to do that. */
 export function endWithHost(child: ChildProcess): void {
   const watchdog = spawn("/bin/sh", ["-c", WATCHDOG, String(child.pid)], {
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,
   });
-  // Without a shell, a workerd that is left behind has no network, and the next start ends it.
+  // If there is no shell, workerd may outlive us. It then has no network, and the next start kills
+  // it.
   watchdog.on("error", () => undefined);
   child.once("close", () => watchdog.kill("SIGKILL"));
 }

@@ -1,5 +1,5 @@
-// The HTTP listener of `quorate controller`. The quorum does not depend on its thread, which is
-// restarted however often it fails.
+// Keeps a self-hosted controller's HTTP listener running. The listener has its own thread. The
+// quorum does not depend on that thread, so we keep restarting it however often it fails.
 
 import { type ThreadData, ThreadedHttpFront } from "../network/front/threaded-http-front.ts";
 import type { WriteLine } from "../output/write-event.ts";
@@ -53,7 +53,7 @@ export class HttpService {
     return `${protocol}://${addressText({ host: host || "0.0.0.0", port: this.#front.port })}`;
   }
 
-  /** Restarts the gateway, which runs but cannot continue. */
+  /** Restarts the gateway's thread although it has not exited, as after the clock is set back. */
   restartGateway(reason: string): void {
     this.#supervisor.restart(GATEWAY, reason);
   }

@@ -25,8 +25,9 @@ const FILE_PROPERTY = "java.security.auth.login.config";
 const LOGIN_OPTIONS = ["username", "password"];
 
 /**
- * Adds `sasl.jaas.config` for each mechanism of a controller listener that lacks it. Throws if the
- * file is needed and invalid. Controllers also log in at each other with the entry KafkaServer.
+ * Fills in missing `sasl.jaas.config` properties from the JAAS file, for each mechanism of each
+ * controller listener. The KafkaServer entry also supplies the credentials with which controllers
+ * log in to each other. Throws if the file is needed and invalid.
  */
 export function withJaasFile(properties: Properties): Map<string, string> {
   const completed = new Map(properties);
@@ -50,9 +51,11 @@ export function withJaasFile(properties: Properties): Map<string, string> {
 }
 
 /**
- * The options for PLAIN and SCRAM in the first of the entries that the file has. If several login
- * modules have an option, the first one of `mechanism` counts. Null if KAFKA_OPTS names no file.
- * Throws an error without passwords if the file is invalid or lacks the entry.
+ * Returns the PLAIN and SCRAM options of the first entry in `names` that the JAAS file contains, or
+ * null if KAFKA_OPTS names no file. If several login modules set an option, the first module for
+ * `mechanism` wins.
+ *
+ * Throws if the file is invalid or has no such entry. The message never contains a password.
  */
 export function readJaasEntry(
   names: readonly string[],

@@ -1,5 +1,6 @@
-// The network sockets of `quorate controller`: a front for each controller listener, the dialer,
-// and the checker of the brokers' listeners.
+// Opens the network sockets of `quorate controller`, whose workerd process has none of its own. A
+// "front" accepts the connections of each controller listener, the dialer connects to the other
+// controllers, and the listener checker probes the brokers' ports.
 
 import type { Listener } from "../../src/controller/config/properties/listeners.ts";
 import { usesTls } from "../../src/controller/config/properties/listeners.ts";
@@ -26,7 +27,7 @@ export async function openCertificates(
     byListener.set(listener, await ListenerTls.open({ listener, protocol, properties, writeLine }));
   }
   if (node.httpListener.protocol === "https") {
-    // Only a check. The thread of the HTTP front reads the stores again, and reports the warnings.
+    // Only validate the stores here. The HTTP thread reads them again, and logs any warnings.
     const tls = await ListenerTls.open({
       listener: "HTTPS",
       protocol: "HTTPS",
@@ -73,8 +74,8 @@ export async function openNetwork(
 }
 
 /**
- * The properties of the running controller: its advertised listeners have the full name of the
- * machine, and the ports of `bound`.
+ * Returns the properties with `advertised.listeners` completed. A missing host becomes the
+ * machine's full name, and port 0 becomes the port in `bound`.
  */
 export async function advertisedProperties(
   { node, properties, unnamedListeners }: ControllerFile,

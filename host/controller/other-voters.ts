@@ -1,6 +1,7 @@
-// Decides for a lone controller whether the quorum can spare its damaged database. The host cannot
-// see the files of the other voters, so it asks the leader which of them keep up. Without an answer
-// the database stays where it is.
+// Decides whether a self-hosted controller may give up its damaged database. `StorageGuard` does
+// that only if a majority is intact without this controller. The host cannot see the other voters'
+// files, so it asks the leader which voters are keeping up. While no leader answers, the database
+// stays where it is.
 
 import { setTimeout as wait } from "node:timers/promises";
 import { ErrorCode } from "../../src/base/error-code.ts";
@@ -32,10 +33,7 @@ interface OtherVotersOptions {
 
 const PAUSE_MS = 1000;
 const TIMEOUT_MS = 5000;
-/**
- * The first version of DescribeQuorum with the times of the voters, and of DescribeCluster for
- * controllers.
- */
+/** Version 1 added the voters' timestamps to DescribeQuorum, and controllers to DescribeCluster. */
 const VERSION = 1;
 /** The endpoint type of KIP-919. */
 const CONTROLLERS = 2;
@@ -54,7 +52,8 @@ export class OtherVoters implements VoterConditions {
   }
 
   /**
-   * True only during `onSpared`, so that no decision uses an old answer. Otherwise begins to ask.
+   * Normally returns false, and starts asking the leader in the background. It returns true only
+   * during the `onSpared` callback, so that no decision is based on an old answer.
    */
   canSpare(controllerId: number): boolean {
     if (!this.#isAsking) void this.#askUntilSpared(controllerId);
@@ -88,10 +87,7 @@ function hasMajorityWithout(controllerId: number, first: Quorum, second: Quorum)
   return 2 * intact.length > second.currentVoters.length;
 }
 
-/**
- * The ids of the voters that have caught up with the leader between two of its descriptions, among
- * them its own.
- */
+/** The IDs of the voters, including the leader, that caught up between two of its responses. */
 export function caughtUpBetween(first: Quorum, second: Quorum): number[] {
   return second.currentVoters.flatMap(({ replicaId, lastCaughtUpTimestamp }) => {
     const before = first.currentVoters.find((voter) => voter.replicaId === replicaId);

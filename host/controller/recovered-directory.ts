@@ -1,4 +1,6 @@
-// What `quorate controller` does when `quorate recover` has replaced its directory.
+// Lets a running `quorate controller` switch to a directory prepared by `quorate recover`. The host
+// polls for a pending replacement (see `replacement.ts`), stops the controller, moves the new files
+// into place, and starts it again.
 
 import { whileLocked } from "../storage/data/data-lock.ts";
 import { isFenced, setFenced } from "../storage/data/meta-properties.ts";
@@ -17,8 +19,8 @@ export interface RunningController {
 const POLL_MS = 250;
 
 /**
- * Completes a decided replacement in a metadata directory, if there is one, and abandons a
- * conversion that is not decided. Throws if its controller runs.
+ * Cleans up after an interrupted command. It completes a replacement that was already decided, or
+ * abandons a conversion that was not. Throws if that is needed while a controller is running.
  */
 export async function completeWhileStopped(directory: string): Promise<void> {
   if (!hasReplacement(directory) && !isFenced(directory)) return;

@@ -1,6 +1,6 @@
-// The folder with the Unix sockets of a long-running host. The sockets stay in the data directory,
-// because servers clean their temporary folder. If that path is too long for a socket, a temporary
-// link shortens it.
+// Provides the folder for a host's Unix sockets. It is in the data directory, because servers
+// delete old files from their temporary folder. Socket paths must be short, so if the folder's path
+// is too long, we reach it through a temporary symbolic link.
 
 import { existsSync, lutimesSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -37,7 +37,8 @@ function renewLink(link: string, folder: string): void {
       lutimesSync(link, new Date(), new Date());
       return;
     }
-    // The name is known by now, so an existing folder may be that of another user.
+    // Other users may have seen the folder's name and created it, so do not reuse an existing
+    // folder.
     rmSync(dirname(link), { recursive: true, force: true });
     mkdirSync(dirname(link), FOLDER_MODE);
     symlinkSync(folder, link);

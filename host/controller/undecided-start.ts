@@ -1,7 +1,9 @@
-// The first start on a directory that was empty, when no operator has said whether the controller
-// is new or has lost its disk. The controller runs as after a loss, so it neither votes nor
-// acknowledges, and answers the same question of the others. It is new only if every other
-// controller has reported that it has no log: a committed record is on at least one of them.
+// Finds out whether a container with an empty directory is a new controller or has lost its disk. A
+// controller that has forgotten its log must not vote as if it were new.
+//
+// We start it as if the disk were lost, so that it neither votes nor acknowledges records, and ask
+// the other controllers whether they have a log. Meanwhile it answers the same question from them.
+// It is new only if all of them say no, because at least one would have any committed record.
 
 import { setTimeout as wait } from "node:timers/promises";
 import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
@@ -47,12 +49,12 @@ interface UndecidedOptions {
 
 const LOSS_EVENTS = ["storage-lost", "repair-blocked"];
 const PAUSE_MS = 250;
-/** Longer than the timeout of the dialer, whose failure has the better reason. */
+/** Longer than the dialer's timeout, so that we get the dialer's more precise error. */
 const TIMEOUT_MS = 15_000;
 
 /**
- * The other voters, and the bootstrap servers that are no voters: those may have been added since
- * the cluster began.
+ * The controllers to ask: the other initial voters, and any additional bootstrap servers, which may
+ * have become voters since the cluster was created.
  */
 export function otherControllers(
   { node }: Pick<ControllerFile, "node">,
@@ -82,7 +84,8 @@ export async function findLog(question: Question): Promise<string | null> {
       throw new Error(`controller ${identity.nodeId} answers at this address`);
     return identity.generation !== null;
   };
-  // A bootstrap name can lead to this controller, and also to those that have the log.
+  // A bootstrap name can stand for several controllers, including ourselves, so try its addresses
+  // in turn.
   const hasLog = async ({ id: nodeId, host, port }: OtherController): Promise<boolean> => {
     if (nodeId !== undefined) return await hasLogAt({ host, port, nodeId });
     const answers = Array.from({ length: BOOTSTRAP_TURNS }, (_, turn) =>
@@ -90,12 +93,12 @@ export async function findLog(question: Question): Promise<string | null> {
     );
     const results = await Promise.allSettled(answers);
     if (results.some((one) => one.status === "fulfilled" && one.value)) return true;
-    // Rejects if one of them has not reported.
+    // Reject if any address did not answer, because it may have a log.
     await Promise.all(answers);
     return false;
   };
-  // One report is enough: a record that a controller gets later was not acknowledged by the lost
-  // disk.
+  // One answer from each controller is enough. If it gets a record later, our lost disk cannot have
+  // acknowledged that record.
   const ask = async (other: OtherController): Promise<void> => {
     const reasons = new Set<string>();
     while (!isFound) {
@@ -114,15 +117,15 @@ export async function findLog(question: Question): Promise<string | null> {
 }
 
 /**
- * Runs the controller with `start`, and waits for the answer. A new controller is stopped for
- * `record`, and started again.
+ * Starts the controller, finds out whether it is new, and passes the answer to `record`. A new
+ * controller is stopped before that call, and started again afterwards.
  */
 export async function startUndecided(
   { nodeId, document, sockets, others, writeLine }: UndecidedOptions,
   start: (writeLine: WriteLine) => Promise<RunningController>,
   record: (isNew: boolean) => Promise<void>,
 ): Promise<RunningController> {
-  // A new controller has lost nothing, so these faults are logged only after the answer.
+  // Hold back the log lines about lost storage. They would be false alarms for a new controller.
   let held: string[] | null = [];
   const recovering = await start((line) => {
     if (held !== null && LOSS_EVENTS.includes(parseEvent(line)?.event ?? "")) held.push(line);

@@ -1,4 +1,4 @@
-// The Kafka release of a cluster: `quorate start --release`.
+// Validates `quorate start --release`, and compares it with an existing cluster's metadata.version.
 
 import { connect } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";

@@ -13,7 +13,7 @@ export interface HostOptions {
   readonly controllers: readonly ControllerEndpoint[];
   /** Properties of every controller, by Kafka's names. */
   readonly properties: Readonly<Record<string, string>>;
-  /** The id of a new cluster; by default a random one. An existing cluster must have it too. */
+  /** The ID for a new cluster, random by default. If given, an existing cluster's ID must match. */
   readonly clusterId?: string | undefined;
   /** The Kafka release of a new cluster, such as "4.0". */
   readonly release?: string | undefined;

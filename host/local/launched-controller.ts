@@ -19,7 +19,10 @@ interface LaunchOptions {
   readonly onExit: (reason: string) => void;
 }
 
-/** All controllers stop together, so the leader would wait in vain for a successor. */
+/**
+ * The time between SIGTERM and SIGKILL. It is short because all controllers stop together, so the
+ * leader would wait in vain for a successor.
+ */
 const MAX_STOP_MS = 500;
 
 export class LaunchedController {
@@ -43,8 +46,7 @@ export class LaunchedController {
   async restart(): Promise<void> {
     const { name, program, file, env, onLine, onExit } = this.#options;
     const args = ["--disable-warning=ExperimentalWarning", program, "controller", file];
-    // Its own process group: Ctrl-C in the terminal would otherwise end it before the shutdown
-    // does.
+    // Use a separate process group, or Ctrl-C would reach the child before our orderly shutdown.
     const child = spawn(process.execPath, args, { env, detached: true });
     if (child.pid === undefined) throw (await once(child, "error"))[0];
     this.#child = child;

@@ -62,8 +62,7 @@ export async function launchControllers(options: HostOptions, program: string): 
   });
   const close = async (): Promise<void> => {
     supervisor.close();
-    // Listed first, because a process that is exiting has no command line, but still has its
-    // database open.
+    // List them first. An exiting process has no command line, but still has its database open.
     const workerd = existsSync(data) ? workerdProcessesOf(data) : [];
     await Promise.all(controllers.map(({ child }) => child.stop()));
     await killProcesses(workerd);
@@ -78,8 +77,8 @@ export async function launchControllers(options: HostOptions, program: string): 
   for (const { name, child, url } of running) print(`${name}: process ${child.pid}, HTTP ${url}`);
   for (const { name, child } of controllers) supervisor.add(name, child);
   const open = async (): Promise<OpenedCluster> => {
-    // An existing quorum also runs without a leader: it may be waiting for a controller whose
-    // folder is unusable.
+    // Do not wait for a leader in an existing quorum, which may need a controller that cannot
+    // start.
     if (created === null)
       return openCluster(baseUrl, { ...options, ifMissing: lostClusterMessage(data) });
     await waitForLeader(baseUrl);

@@ -26,9 +26,9 @@ export interface OpenedCluster {
 
 interface NewCluster {
   readonly controllers: readonly ControllerEndpoint[];
-  /** By default a random one. An existing cluster must have it too. */
+  /** The ID for a new cluster, random by default. If given, an existing cluster's ID must match. */
   readonly clusterId?: string | undefined;
-  /** A Kafka release such as "4.0"; by default that of the HTTP API. */
+  /** A Kafka release such as "4.0". If it is omitted, the HTTP API's default applies. */
   readonly release?: string | undefined;
   /** The error message if there is no cluster; absent if one may be created. */
   readonly ifMissing?: string | undefined;

@@ -62,7 +62,7 @@ export async function startSingleHost(options: HostOptions, workerSource?: strin
       const opening = openCluster(baseUrl, { ...options, ifMissing });
       const cluster = await Promise.race([opening, unusable.promise]);
       if (typeof cluster === "string") throw new Error(cluster);
-      // The quorum keeps running: an operator may still read from the intact controller.
+      // If storage becomes unusable later, keep running, so that an intact controller can be read.
       void unusable.promise.then(options.print);
       return cluster;
     },

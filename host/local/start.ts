@@ -1,5 +1,7 @@
-// `quorate start`: a quorum on this machine, in one process or with one `quorate controller` for
-// each voter.
+// Implements `quorate start`, which runs a whole quorum on this machine. It locks the data folder,
+// chooses the ports, starts the controllers, creates or opens the cluster, and prints how to use
+// it. The controllers share one workerd process (`single-host.ts`), unless `--processes` gives each
+// its own `quorate controller` (`launcher.ts`).
 
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
@@ -73,7 +75,9 @@ export class ControllerOutput {
     else this.#held.push({ line, receivedAt: new Date() });
   }
 
-  /** Prints the lines so far, and further ones as they arrive. */
+  /**
+   * Prints the lines that were held back during startup. Later lines are printed as they arrive.
+   */
   release(): void {
     for (const { line, receivedAt } of this.#held.splice(0)) this.#print(line, receivedAt);
     this.#isReleased = true;
@@ -85,11 +89,11 @@ export interface StartOptions {
   data: string;
   /** Whether the caller removes `data` after the stop. */
   temporary?: boolean;
-  /** 0 for a free one. */
+  /** Use 0 for any free port. */
   httpPort: number;
   /**
-   * The Kafka port of the first controller; 0 for a free one in a new cluster. Default: that of the
-   * existing cluster, or 9093.
+   * The first controller's Kafka port. With 0, a new cluster gets free ports. Default: the existing
+   * cluster's port, or 9093.
    */
   kafkaPort?: number | undefined;
   /** The id of a new cluster. Default: a random UUID. */
@@ -98,17 +102,17 @@ export interface StartOptions {
   controllerIds?: readonly number[] | undefined;
   /** Runs `quorate controller` for each voter. */
   processes: boolean;
-  /** The script of the `quorate` command, for `processes`. Default: that of this process. */
+  /** The script of the `quorate` command, for `processes`. Default: the running script. */
   program?: string;
   /** Adds simulated brokers and topics. */
   demo?: boolean;
   /**
-   * The Kafka release for which a new cluster is created: "4.0". Default: the one of the HTTP API.
+   * The Kafka release for a new cluster, such as "4.0". If omitted, the HTTP API's default applies.
    */
   release?: string | undefined;
   /** Properties of every controller, by Kafka's names. */
   properties?: Readonly<Record<string, string>>;
-  /** Allows an authorizer although the brokers on this machine are no super users. */
+  /** Allows an authorizer even if local brokers, which are User:ANONYMOUS, are not super users. */
   restrictAnonymous?: boolean;
   /** The source of a Worker to run in place of Quorate's, for tests without `processes`. */
   workerSource?: string;

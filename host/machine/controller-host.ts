@@ -1,5 +1,6 @@
-// The host of `quorate controller`: it checks and locks the metadata directory, and keeps the
-// controller and its gateway running.
+// Runs `quorate controller`, one self-hosted controller. `startController` validates the
+// properties, locks the metadata directory, opens the listeners, and starts workerd with the
+// controller in it. From then on, the host restarts workerd or the HTTP thread if either exits.
 
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -70,11 +71,13 @@ interface Setup {
   readonly certificates: Certificates;
 }
 
-/** What all runs of the process have in common. */
+/** The options that stay the same when workerd is restarted. */
 type CommonOptions = Omit<ControllerProcessOptions, "recoveries">;
 
 const FIRST_PAUSE_MS = 1000;
-/** Longer than the Worker waits for a successor. It ends the wait for a process that hangs. */
+/**
+ * How long a shutdown waits before killing workerd. Longer than the Worker waits for a successor.
+ */
 const MAX_HANDOVER_MS = 5000;
 const PROCESS_NAME = "workerd";
 const OPEN_API =
@@ -138,7 +141,7 @@ async function readSetup(
   const file = readControllerFile(path, override);
   const { metadataDirectory: directory } = file;
   await completeWhileStopped(directory);
-  // Before the adoption, so that unusable stores leave the directory to Apache.
+  // Check the TLS stores before adopting, so that Apache can still use the directory if they fail.
   const certificates = await openCertificates(file, writeLine);
   if (adopt && hasApacheLog(directory) && !isMetadataDirectory(directory)) {
     requireNodeSqlite();
@@ -159,7 +162,7 @@ async function readSetup(
   return { file, certificates };
 }
 
-/** Locks the directory until this process exits. `advice` ends the error if it is in use. */
+/** Locks the directory until this process exits. If it is in use, the error ends with `advice`. */
 export async function claimFolder(
   metadataDirectory: string,
   advice: string,
@@ -175,8 +178,8 @@ export async function claimFolder(
 }
 
 /**
- * Only this run of the process may format an empty database. It has no network, so the controller
- * gives no vote and no acknowledgement that a repetition after a crash could forget.
+ * Runs workerd once just to create the database. All other runs treat an empty database as lost. A
+ * crash here only repeats the formatting, so this run must not vote or acknowledge any records.
  */
 async function formatDatabase(directory: string, common: CommonOptions): Promise<void> {
   const first = new ControllerProcess({
@@ -206,8 +209,8 @@ async function supervise(
   );
   const others = bootstrapVoters.filter(({ id }) => id !== nodeId);
   const addresses = [...others.flatMap(({ endpoints }) => endpoints), ...bootstrapServers];
-  // A quorum that began with one voter may have grown. Only the bootstrap servers can name the
-  // others then, also by one name.
+  // A quorum that began with one voter may have grown. We can tell only from the bootstrap servers,
+  // where any address but our own may stand for other voters.
   const own = bootstrapVoters.flatMap(({ endpoints }) => endpoints);
   const isOwn = (server: Address): boolean => own.some((one) => isSameAddress(one, server));
   const isAlone =

@@ -1,5 +1,6 @@
-// The host of `quorate follow`: the processes of `quorate controller` without a Kafka listener,
-// behind a dialer that only reads.
+// Runs `quorate follow`, which keeps a read-only copy of another cluster's metadata and serves it
+// over HTTP. It uses the same workerd process and HTTP thread as `quorate controller`, but has no
+// Kafka listener, and its dialer lets only reads through.
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -39,7 +40,7 @@ import { claimFolder, PermanentError } from "./controller-host.ts";
 export interface FollowOptions extends ClusterOptions {
   readonly data: string;
   readonly httpPort: number;
-  /** Those of `READ_REPLICA_PROPERTIES`, and the cluster's defaults for configs. */
+  /** Overrides for `READ_REPLICA_PROPERTIES`, and the followed cluster's default configs. */
   readonly property: Readonly<Record<string, string>>;
 }
 
@@ -55,10 +56,10 @@ const OTHER_FOLDER = "Use --data for another folder.";
 const PROCESS_NAME = "workerd";
 
 const READ_REPLICA_PROPERTIES = {
-  // More than a week of the two NoOpRecords that Apache's controllers write each second.
+  // Enough for over a week of the NoOpRecords that Apache's controllers write twice a second.
   "metadata.max.retention.bytes": "1073741824",
   "metadata.log.max.snapshot.interval.ms": "86400000",
-  // No election waits for a follower, and it may be far from its cluster.
+  // Use generous timeouts. The cluster may be far away, and no election depends on us.
   "controller.quorum.fetch.timeout.ms": "5000",
   "controller.quorum.request.timeout.ms": "5000",
   "controller.quorum.retry.backoff.ms": "200",
@@ -84,7 +85,7 @@ export async function startReadReplica(
     options.bootstrapController,
     expectedId,
   ).catch((error: Error) => {
-    // The copy is most useful while its cluster is down.
+    // Start anyway if we have a copy, which is most useful while its cluster is down.
     if (storedId === undefined || !(error instanceof UnreachableError)) throw error;
     return storedId;
   });
@@ -132,7 +133,7 @@ function propertiesOf({ property, bootstrapController }: FollowOptions): Record<
   return properties;
 }
 
-/** Marks an empty folder as that of a follower. Throws for a folder with other content. */
+/** Marks an empty folder as belonging to `quorate follow`. Throws if it has other content. */
 async function createDataFolder(data: string): Promise<void> {
   const path = join(data, READ_REPLICA_FILE);
   createPrivateFolder(data);

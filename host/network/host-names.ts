@@ -5,9 +5,9 @@ import { lookup, lookupService } from "node:dns/promises";
 import { hostname } from "node:os";
 
 /**
- * The host to which Node binds in the place of `host`; empty for all interfaces. A JVM accepts IPv6
- * connections at 0.0.0.0 too. Of the addresses of a name it prefers that of IPv4, also as a client.
- * An unknown name is returned unchanged.
+ * Returns the address that Node must bind to behave like a JVM, or "" for all interfaces. A JVM
+ * accepts IPv6 connections at 0.0.0.0 too, and prefers a name's IPv4 address both as a server and
+ * as a client. An unknown name is returned unchanged.
  */
 export async function bindHost(host: string): Promise<string> {
   if (host === "" || host === "0.0.0.0") return "";
@@ -15,9 +15,11 @@ export async function bindHost(host: string): Promise<string> {
 }
 
 /**
- * The fully qualified name of this machine, as from Java's getCanonicalHostName: the name of its
- * address if that name leads back to the address, and otherwise the address. In a pod, other pods
- * cannot resolve the short name. That is returned if it has no address.
+ * Returns this machine's fully qualified name, like Java's getCanonicalHostName. We need it because
+ * Kubernetes pods cannot resolve each other's short names.
+ *
+ * Falls back to the IP address if the reverse lookup gives no name that resolves to that address,
+ * and to the short name if there is no address.
  */
 export async function canonicalHostName(): Promise<string> {
   const address = await addressOf(hostname());

@@ -1,6 +1,7 @@
-// Checks whether the listeners of a broker accept TCP connections. It sends no byte, so it needs no
-// credentials. The addresses come from the controller, which takes them from the registration of
-// the broker.
+// Checks whether a broker's listeners accept TCP connections. If they used to and now refuse them,
+// the controller can fence the broker without waiting for its session to expire. The controller
+// sends us the addresses from the broker's registration. A check sends no data, so it needs no
+// credentials.
 
 import { lookup } from "node:dns";
 import { once } from "node:events";
@@ -17,12 +18,12 @@ import {
 import { withPrivateUmask } from "../storage/secrets/private-files.ts";
 
 interface Incarnation {
-  /** Its epoch and its addresses. */
+  /** The broker's epoch and addresses, as JSON. When they change, the history starts again. */
   readonly key: string;
   readonly history: ListenerHistory;
   /**
-   * For each address, the IP address that has accepted a connection. A refusal by another one would
-   * prove nothing.
+   * For each listener, the IP address that accepted a connection. Later checks use the same
+   * address, because a refusal from a different machine would prove nothing.
    */
   readonly ips: (string | undefined)[];
 }
@@ -39,7 +40,8 @@ export class ListenerChecker {
     const { brokerId, epoch, addresses, isSuspected } = request;
     const { history, ips } = this.#incarnationOf(request);
     const outcomes = addresses.map(async ({ host, port }, index): Promise<ConnectOutcome> => {
-      // An address that has never accepted is no part of a proof, and its timeout would delay one.
+      // An address that has never accepted cannot prove a crash, and its timeout would delay the
+      // report.
       if (isSuspected && ips[index] === undefined) return "failed";
       const signal = AbortSignal.timeout(TIMEOUT_MS);
       const lookup = this.#lookupInTurn(signal);
@@ -71,8 +73,8 @@ export class ListenerChecker {
   }
 
   /**
-   * Node resolves only two names at a time, and a slow name of a broker must not delay a connection
-   * to a controller.
+   * Resolves brokers' names one at a time. Node runs only two lookups at once, and slow broker
+   * names must not delay a connection to another controller.
    */
   #lookupInTurn(signal: AbortSignal): LookupFunction {
     return (host, options, callback) => {
@@ -95,7 +97,7 @@ export class ListenerChecker {
  */
 export async function serveListenerChecks(path: string): Promise<Server> {
   const checker = new ListenerChecker();
-  // Without a timeout, the Worker never sends a request on a connection that is being closed.
+  // Never close idle connections, or the Worker might send a request just as we close.
   const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
     json(request)
       .then((body) => checker.check(body as ListenerRequest))

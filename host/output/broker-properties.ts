@@ -7,20 +7,14 @@ import { shellWord } from "./shell-word.ts";
 const FIRST_NODE_ID = 11;
 const BROKER_PORT = 9092;
 
-/**
- * Below Kafka's defaults of 30, 10 and 30 s, for which a broker waits for a controller whose
- * machine is lost.
- */
+/** With Kafka's defaults of 30, 10 and 30 s, a broker is slow to give up on a lost controller. */
 export const SHORT_TIMEOUTS = [
   "controller.socket.timeout.ms=3000",
   "socket.connection.setup.timeout.ms=3000",
   "socket.connection.setup.timeout.max.ms=3000",
 ];
 
-/**
- * For brokers without a bridge, one line each. A bridge closes the connections to a lost controller
- * itself.
- */
+/** Advice for brokers that connect directly. A bridge detects a lost controller by itself. */
 export const TIMEOUT_ADVICE = [
   "A broker waits 30 s for a controller that stops responding. These properties of the broker shorten the wait:",
   "",
@@ -60,7 +54,7 @@ export function brokerFileText(
 
 /** Describes how to start a broker whose properties are in the file `path`, one line each. */
 export function describeBrokerStart(clusterId: string, path: string): string[] {
-  // Kafka's tools take a separate value that begins with a dash for an option.
+  // Kafka's tools would mistake a separate argument that begins with a dash for an option.
   const separator = clusterId.startsWith("-") ? "=" : " ";
   return [
     "To join a Kafka broker, format its log directory once, and then start it:",

@@ -11,7 +11,7 @@ export const UNKNOWN_TOPIC = 40403;
 /** These messages of the gateway already say what became of the change. */
 const STATES_OUTCOME = /^The (outcome is unknown|change was applied|change is stored)\b/;
 
-/** `principal` is that of the access token, if it is known. */
+/** Returns the error's message with advice. Pass the access token's `principal` if it is known. */
 export function explain(error: unknown, principal = ""): string {
   if (!(error instanceof QuorateError)) {
     return printable(error instanceof Error ? error.message : String(error));
@@ -59,7 +59,7 @@ function adviceFor(error: QuorateError, principal: string): string | null {
     case null:
       return adviceWithoutVerdict(error);
     case 400:
-      // Kafka's protocol has one error code for this and for an invalid replication factor.
+      // Compare the message, because Kafka uses the same code for an invalid replication factor.
       return message === NO_USABLE_BROKER
         ? "Start a broker, and retry when `quorate broker list` shows it as active."
         : null;

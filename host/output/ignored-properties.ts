@@ -5,13 +5,14 @@ import type { Properties } from "../../src/controller/config/properties/listener
 import type { NodeConfig } from "../../src/controller/config/properties/node-config.ts";
 
 /**
- * A longer name without a dot is probably a line of a key whose previous line lacks the backslash.
+ * Longer names without a dot are not printed. Such a "name" is probably a line of a private key,
+ * after a line that lacks its trailing backslash.
  */
 const MAX_WORD_LENGTH = 20;
 
 /**
- * Prints names, never values. `node` is null unless the host is `quorate controller`. Throws for an
- * unknown name that begins with `quorate.`, because no plug-in of Kafka can explain it.
+ * Prints the names of ignored properties, never their values. `node` is null except for `quorate
+ * controller`. Throws for an unknown `quorate.` name, which cannot belong to a Kafka plug-in.
  */
 export function reportIgnoredProperties(
   properties: Properties,

@@ -8,7 +8,7 @@ export function isEventLine(line: string): boolean {
   return line.startsWith('{"event":"') && line.endsWith("}");
 }
 
-/** Null for a line that is no complete event. */
+/** Returns null if the line is not a complete event. */
 export function parseEvent(line: string): LogEvent | null {
   try {
     return isEventLine(line) ? JSON.parse(line) : null;

@@ -8,8 +8,8 @@ import { faultSentence, faultsOfMetrics } from "../../client/sentences/faults.ts
 const UNAVAILABLE = 503;
 
 /**
- * Throws the remedy of `build-outdated` if that fault explains the `error` of a request. Such a
- * controller has no metadata with which to authorize a caller, so only the metrics name its fault.
+ * If the `build-outdated` fault explains a request's `error`, throws an error with its remedy. We
+ * look in the metrics, because an outdated controller has no metadata to authorize other calls.
  */
 export async function throwIfOutdated(client: QuorateClient, error: unknown): Promise<void> {
   if (!(error instanceof QuorateError) || error.status !== UNAVAILABLE) return;

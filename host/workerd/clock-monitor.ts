@@ -1,13 +1,13 @@
-// Asks a workerd process whether its clock was set back, which stops its timers. The process
-// compares two of its own readings, so a late response of a busy or suspended process cannot be
-// mistaken for a step.
+// Detects that the system clock was set back, which stalls workerd's timers, so that the host can
+// restart workerd. We poll the process, and it compares two of its own clock readings. A late
+// response from a busy or suspended process therefore cannot be mistaken for a clock change.
 
 import { Agent, get, type RequestOptions } from "node:http";
 import { text } from "node:stream/consumers";
 import { CLOCK_PATH } from "../../workers/bindings/system-clock.ts";
 
 const INTERVAL_MS = 500;
-/** A shorter standstill, such as that of a leap second, ends sooner than a restart. */
+/** Smaller steps, such as a leap second, are quicker to wait out than to fix with a restart. */
 const MAX_SET_BACK_MS = 1000;
 
 /**

@@ -1,7 +1,8 @@
-// Finds the errors of SQLite in the output of a workerd process, and the controller to which each
-// belongs. The Worker reports them as `database-failed`. When workerd cannot open a database, the
-// Worker only gets a reference; workerd prints the error with that reference on the other stream,
-// without the name of the database.
+// Finds SQLite errors in workerd's output for `StorageGuard`, and works out which controller each
+// belongs to. Normally the Worker logs a `database-failed` event that says both.
+//
+// If workerd cannot open a database at all, the Worker gets only a reference number, and workerd
+// prints the error without naming the database. We then match the two lines by that reference.
 
 import type { LogEvent } from "../output/log-event.ts";
 
@@ -15,8 +16,8 @@ export interface DatabaseFailure {
 
 const CODE = /: SQLITE_([A-Z]+)/;
 /**
- * workerd prints this for a message of SQLite that is no valid UTF-8. Only one about a malformed
- * schema quotes stored bytes.
+ * What workerd prints if SQLite's message is not valid UTF-8. This implies a malformed schema,
+ * because no other message quotes stored bytes.
  */
 export const UNPRINTABLE_ERROR =
   /^workerd\/.*sqlite\.c\+\+:\d+: failed: bad kj::Exception description$/;
@@ -25,7 +26,9 @@ const MAX_REFERENCES = 1000;
 const MAX_REASON_LENGTH = 200;
 
 export class DatabaseFailures {
-  /** Each half waits here for the other one, by reference. */
+  /**
+   * The controller ID and the error seen so far for each reference. They arrive in either order.
+   */
   readonly #halves = new Map<string, { controllerId?: number; reason?: string }>();
   #lastReason: string | null = null;
 

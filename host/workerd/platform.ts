@@ -1,5 +1,5 @@
-// Detects the platforms on which a host cannot run. Its start would otherwise fail with an error
-// about a socket or a missing file.
+// Refuses unsupported platforms with a clear message. Otherwise the start would fail with an
+// obscure error about a socket or a missing file.
 
 /** The Linux binary of workerd is linked against this version. */
 const OLDEST_GLIBC = "2.35";

@@ -21,10 +21,7 @@ export const WORKER_FILE = "worker.js";
  * change at each start.
  */
 export const LOST_STORAGE = "LOST_STORAGE";
-/**
- * The variable with what was read from the databases that this start has replaced, by controller
- * id.
- */
+/** The variable with the votes rescued from just-quarantined databases, by controller ID. */
 export const SALVAGED = "SALVAGED";
 
 /** The variable for `NodeOptions.isStorageComplete`. */
@@ -52,9 +49,8 @@ interface HostParts {
 }
 
 /**
- * A stream that has failed keeps its error as a root of the garbage collector. An asynchronous
- * stack trace refers to the functions that await the read, and through them to the stream, so an
- * aborted connection would never be freed.
+ * Avoids a memory leak. A failed stream keeps its error as a garbage collection root. The error's
+ * async stack trace refers back to the stream, so an aborted connection would never be freed.
  */
 const V8_FLAGS = ["--no-async-stack-traces"];
 
@@ -68,7 +64,7 @@ export function workerdConfig(parts: HostParts): string {
   const services = [
     '(name = "worker", worker = .worker)',
     ...storage.services,
-    // The default service needs the system's CA certificates, without which workerd does not start.
+    // Replace workerd's default service, which fails to start if the system has no CA certificates.
     '(name = "internet", network = (allow = []))',
     ...parts.services,
   ];

@@ -1,4 +1,5 @@
-// Which controllers of a local quorum are intact, and so can give a damaged one its data back.
+// Tracks which controllers of a local quorum are intact, so that `StorageGuard` can tell whether a
+// damaged controller could get its data back from the others.
 
 /**
  * - `intact`: it has a role in the quorum, and no repair is in progress.

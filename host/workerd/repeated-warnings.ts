@@ -1,26 +1,27 @@
+// Keeps workerd's repeated messages from flooding the log.
+//
 // workerd prints a warning with a stack trace when a batch answers a read whose client has
-// disconnected. That is harmless, but lets any client fill the log. Keeping each request alive with
-// `waitUntil` would avoid it, for 5 % of the time of every read. It also prints an error for each
-// call to a controller whose database it cannot open.
+// disconnected. This is harmless, but any client can trigger it. Avoiding it with `waitUntil` would
+// slow every read by 5 %. workerd also prints an error for each call to a controller whose database
+// it cannot open.
 
 import { UNPRINTABLE_ERROR } from "./database-failures.ts";
 
 export const DISCONNECT_WARNING =
   "Warning: A promise was resolved or rejected from a different request context";
 const SQLITE_ERROR = /^workerd\/.*: SQLITE_[A-Z_]+$/;
-/** Any flag of V8 causes it (`process-config.ts`). The start takes about 5 ms longer. */
+/** Printed whenever a V8 flag is set, as in `process-config.ts`. It costs about 5 ms at startup. */
 const UNUSED_CACHE = /^workerd\/.* bootstrap compile cache failed its compatibility check/;
 
 export class RepeatedWarnings {
-  /** Bounded by the number of places in the Worker's source. */
+  /**
+   * The lines printed so far. The set is bounded, since stack frames come from the Worker's source.
+   */
   readonly #seen = new Set<string>();
   #isInWarning = false;
   #isAfterError = false;
 
-  /**
-   * Whether a line of workerd's output belongs to such a message, and has occurred before or adds
-   * nothing.
-   */
+  /** Whether to drop a line of workerd's output, because it repeats a warning or adds nothing. */
   isRepeated(line: string): boolean {
     // Events come from another stream, and can arrive within a stack trace.
     if (line.startsWith("{")) return line.startsWith('{"event":"internal-error"');

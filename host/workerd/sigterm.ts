@@ -1,6 +1,6 @@
-// Detects that a workerd process has received SIGTERM. It then accepts no new connections and waits
-// until the open ones have ended, but brokers and peers never end theirs: without help it would
-// neither exit nor accept connections.
+// Kills a workerd process that has received SIGTERM. On that signal, workerd stops listening and
+// waits for its connections to close. Brokers and other controllers never close theirs, so it would
+// hang forever. We detect this state when its HTTP socket starts to refuse connections.
 
 import type { ChildProcess } from "node:child_process";
 import { connect, type Socket } from "node:net";
@@ -21,8 +21,8 @@ interface ExitHandlers {
 }
 
 /**
- * Reports the exit of a workerd process, and kills it shortly after SIGTERM. Returns the function
- * that ends both.
+ * Reports workerd's exit, and kills it shortly after a SIGTERM. Returns a function to stop
+ * monitoring.
  */
 export function monitorExit(child: ChildProcess, handlers: ExitHandlers): () => void {
   let isEnding = false;
@@ -75,8 +75,8 @@ class SigtermMonitor {
   }
 
   /**
-   * Holds an idle connection. workerd also closes it after a while; a new one then shows whether
-   * the port is open.
+   * Holds an idle connection, which workerd closes on SIGTERM. It also closes idle connections
+   * after a while, so we reconnect to see whether the socket is still listening.
    */
   #connect(): void {
     let isRefused = false;

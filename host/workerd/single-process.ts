@@ -92,7 +92,7 @@ function secretsOf({ properties, bootstrapToken }: SingleProcessOptions): Record
 
 function configOf(options: SingleProcessOptions): string {
   const { dataPath, httpPort, kafkaPorts } = options;
-  // workerd cannot open the port of a further voter while it runs.
+  // Fix the set of voters, because workerd cannot open a port for a new voter while it runs.
   const properties = localProperties({ ...options.properties, "quorate.voters.fixed": "true" });
   const withoutSecrets = Object.entries(properties).filter(([name]) => !isSecretProperty(name));
   const kafkaSockets = [...kafkaPorts].map(([controllerId, port]) => {

@@ -1,7 +1,12 @@
-// Keeps a workerd process away from damaged databases: checks them before each start, monitors the
-// output for errors of SQLite, and moves a damaged one into quarantine. Its controller then starts
-// empty, and recovers from the other voters. It also copies a database whose controller is about to
-// give up committed records.
+// Replaces damaged database files, which a controller cannot do from inside workerd. `Workerd`
+// calls `beforeStart` before each start, and passes every line of output to `onLine`.
+//
+// If SQLite reports damage and a majority is intact without that controller, `onLine` asks for a
+// restart. `beforeStart` then moves the database into quarantine, as it does when its own check of
+// the files finds damage. The controller starts empty, and recovers from the other voters.
+//
+// A controller that is about to give up committed records uses the same restart to have its
+// database copied first.
 
 import { accessSync, constants, existsSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -47,8 +52,8 @@ interface StorageGuardOptions {
   readonly controllerIds: readonly number[];
   readonly recoveries: VoterConditions;
   /**
-   * Why a controller that finds an empty database has lost its storage. If absent, only a
-   * quarantine is such a loss.
+   * If set, an empty database counts as lost, with this reason. Otherwise it counts as lost only
+   * after a quarantine.
    */
   readonly lossIfEmpty?: string | undefined;
   readonly print: (line: string) => void;
@@ -59,17 +64,15 @@ class Run {
   readonly failures = new DatabaseFailures();
   readonly suspectCounts = new Map<number, number>();
   /**
-   * By controller. A later run must not get these votes, because the controller may have voted
-   * again.
+   * The rescued votes, by controller ID. They are valid only for this run, in which the controller
+   * may vote again.
    */
   readonly salvaged = new Map<number, Salvaged>();
   /** The controllers that have reported a repair. */
   readonly repairing = new Set<number>();
   /** The controllers that have run on their database. */
   readonly opened = new Set<number>();
-  /**
-   * The last damage that has not ended the run, because the quorum could not spare its controller.
-   */
+  /** The latest damage that we left in place because the quorum could not spare its controller. */
   tolerated: DatabaseFailure | null = null;
   isCaughtUp = false;
 }
@@ -118,10 +121,7 @@ export class StorageGuard {
     };
   }
 
-  /**
-   * The controllers of this run have caught up with a leader, so they lack nothing that an earlier
-   * run has acknowledged.
-   */
+  /** Records that the controllers have caught up, and so have everything they ever acknowledged. */
   onCaughtUp(): void {
     this.#run.isCaughtUp = true;
   }
@@ -175,7 +175,7 @@ export class StorageGuard {
     return tolerated === null ? null : this.#onDamage(tolerated);
   }
 
-  /** Returns the loss with the detail for the fault of the controller. */
+  /** Copies the database into quarantine, and adds the copy's location to the loss's `detail`. */
   #keepLog(controllerId: number, { detail, lostOffsets }: Loss): Loss {
     const folder = quarantineCommitted(
       databaseOf(this.#options.folder, controllerId),
@@ -189,10 +189,11 @@ export class StorageGuard {
 
   #prepare(controllerId: number): string | null {
     const database = databaseOf(this.#options.folder, controllerId);
-    // Another controller in the same process must not depend on these files.
+    // In a shared process, one controller's unwritable files must not keep the others from
+    // starting.
     if (this.#options.controllerIds.length === 1) requireWritable(database);
-    // Nothing verifies an alarm, which names the controller to run. The host starts each
-    // controller, and it sets a new one.
+    // Delete workerd's alarms, which nothing checks for damage. They are not needed, because the
+    // host starts each controller, which then sets a new alarm.
     for (const suffix of DATABASE_FILES)
       rmSync(join(dirname(database), ALARM_DATABASE + suffix), { force: true });
     completeQuarantine(database);
@@ -243,8 +244,8 @@ export class StorageGuard {
       recoveries.set(controllerId, "other");
       return `the database of controller ${controllerId} is damaged`;
     }
-    // With the rest of its database the controller may still complete a majority. The next failure
-    // decides again.
+    // Keep the damaged database, because the controller may still be needed for a majority. We
+    // decide again at the next failure.
     this.#run.tolerated = failure;
     if (!this.#run.opened.has(controllerId)) recoveries.set(controllerId, "closed");
     return null;

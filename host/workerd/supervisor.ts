@@ -1,10 +1,11 @@
-// Restarts the processes of a host after they have exited, until a majority of them cannot run.
+// Restarts a host's processes when they exit, with growing pauses. If so many keep failing that no
+// majority can run, it gives up and resolves `failed`.
 
 import { RestartBackoff } from "./restart-backoff.ts";
 
 /**
- * After so many short runs in a row, a process counts as unable to run. With pauses of 1, 2, 4 and
- * 8 s between them.
+ * After this many short runs in a row, a process counts as unable to run. With the usual first
+ * pause of 1 s, the pauses add up to 15 s.
  */
 const MAX_FAILURES = 6;
 const NO_MAJORITY = "No majority of the controllers can run";
@@ -24,9 +25,9 @@ interface Entry {
 interface SupervisorOptions {
   /** The pause before the second restart in a row; it doubles from there. */
   readonly firstPauseMs: number;
-  /** Begins the reason in `failed`. By default it is about the majority of the controllers. */
+  /** The start of the message in `failed`. Default: `NO_MAJORITY`. */
   readonly consequence?: string;
-  /** For processes without which the quorum runs. `failed` then never resolves. */
+  /** Set this for processes that the quorum does not need. `failed` then never resolves. */
   readonly neverGivesUp?: boolean;
   readonly print: (line: string) => void;
 }

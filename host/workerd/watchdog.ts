@@ -1,5 +1,4 @@
-// Cleans up after this process has ended in any way, also by SIGKILL, at which no code of its own
-// runs.
+// Cleans up after this process exits, even after SIGKILL, when none of its own code can run.
 
 import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
@@ -19,7 +18,7 @@ export function afterThisProcess(action: keyof typeof SCRIPTS, target: string): 
     detached: true,
     cwd: "/",
   });
-  // Without a shell, the next start in the same folder ends the left processes.
+  // If there is no shell, the next start in the same folder kills any leftover processes.
   shell.on("error", () => undefined).unref();
   (shell.stdin as Socket | null)?.unref();
   return () => {

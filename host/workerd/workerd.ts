@@ -1,4 +1,6 @@
-// One workerd process that serves the configuration in a folder.
+// Starts and stops a workerd process. Each start writes the Worker and its configuration to a
+// folder, lets `StorageGuard` check the databases, and waits until all sockets are listening. An
+// unexpected exit is only reported here. Restarting is up to `Supervisor`.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -77,22 +79,19 @@ export async function killAllWorkerd(): Promise<void> {
   await Promise.all([...running].map(killed));
 }
 
-/**
- * Writes the Worker and the configuration into the folder. It may have been replaced since the last
- * start.
- */
+/** Writes the Worker and its configuration, in case the folder is new or has been replaced. */
 function writeWorkerdFiles(options: WorkerdOptions): void {
   const { folder, source, config } = options;
   createPrivateFolder(resolve(folder, STORAGE_FOLDER));
   const texts = { [WORKER_FILE]: source, [CONFIG_FILE]: config };
   for (const [name, text] of Object.entries(texts)) {
     const path = resolve(folder, name);
-    // A full disk must not prevent a restart.
+    // Skip unchanged files, so that a full disk does not prevent a restart.
     if (!existsSync(path) || readFileSync(path, "utf8") !== text) writePrivateFile(path, text);
   }
 }
 
-/** Runs workerd, once at a time. */
+/** Runs at most one workerd process at a time. */
 export class Workerd {
   readonly #options: WorkerdOptions;
   readonly #guard: StorageGuard;
@@ -157,8 +156,7 @@ export class Workerd {
       spawn(
         WORKERD,
         ["serve", "--control-fd=3", ...flags, resolve(folder, CONFIG_FILE), "config"],
-        // Its own process group: Ctrl-C in the terminal would otherwise end it before the shutdown
-        // does.
+        // Use a separate process group, or Ctrl-C would kill workerd before our orderly shutdown.
         {
           stdio: ["ignore", "pipe", "pipe", "pipe", lockDescriptor ?? "ignore"],
           detached: true,

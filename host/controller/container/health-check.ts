@@ -1,5 +1,6 @@
-// `quorate-health [alive]` in the image: exits with 0 if the controller is ready, or only alive.
-// Probes run it every few seconds, so it is a small program of its own.
+// The container image's `quorate-health` program. It exits with 0 if the controller is ready or,
+// given the argument `alive`, if it responds at all. Probes run it every few seconds, so it is kept
+// small and separate from `quorate`.
 
 import { containerHealth } from "./health.ts";
 

@@ -17,7 +17,7 @@ export interface Health {
   readonly sentence: string;
 }
 
-/** A probe can have a shorter one. */
+/** The probe that runs this check may have a shorter timeout of its own. */
 const TIMEOUT_MS = 25_000;
 
 /**

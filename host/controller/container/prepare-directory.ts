@@ -1,5 +1,6 @@
-// Formats the directory of a controller in a container if it is empty. An empty directory of a
-// voter never counts as new by itself.
+// Prepares the metadata directory for `quorate container`, and formats it if it is empty. A voter
+// with an empty directory may be new or may have lost its disk, so we never assume that it is new.
+// By default, its first start asks the other controllers (see `undecided-start.ts`).
 
 import { createHash } from "node:crypto";
 import { chmodSync, statSync } from "node:fs";
@@ -23,14 +24,14 @@ export interface DirectoryOptions extends Pick<FormatOptions, "releaseVersion"> 
   /** `id@host:port,…`, each with or without a directory id. */
   readonly initialControllers?: string;
   /**
-   * With "false", a voter with an empty directory recovers also if no other controller has a log.
+   * If "false", a voter's empty directory counts as lost, even if no other controller has a log.
    */
   readonly newCluster?: "true" | "false";
   /** With "true", the directory of an Apache controller is left for the controller to adopt. */
   readonly adopt?: "true" | "false";
 }
 
-/** That of `apache/kafka`, so that brokers without CLUSTER_ID belong to the same cluster. */
+/** The default of the `apache/kafka` image, so that brokers without CLUSTER_ID can join. */
 const DEFAULT_CLUSTER_ID = "5L6g3nShT-eMCtK--X86sw";
 const UUID_BYTES = 16;
 const PRIVATE = 0o700;
@@ -87,8 +88,9 @@ function membershipOptions(
 }
 
 /**
- * All controllers derive the same directory ids. The derivation must never change: a lost voter
- * recovers under its id.
+ * Adds a directory ID to each entry that lacks one. It is derived from the node ID and the cluster
+ * ID, so all controllers agree on it. Never change the derivation: a voter that loses its disk must
+ * get the same ID again to recover.
  */
 function withDirectoryIds(initialControllers: string, clusterId: string): string {
   return initialControllers.replaceAll(
@@ -97,7 +99,7 @@ function withDirectoryIds(initialControllers: string, clusterId: string): string
       const hash = createHash("sha256")
         .update(`${Number(id)}@${clusterId}`)
         .digest();
-      // Tools take an id that begins with a dash for an option.
+      // Avoid a leading dash, which would make command-line tools mistake the ID for an option.
       hash.writeUInt8(hash.readUInt8(0) >> 1, 0);
       return `${entry}:${hash.subarray(0, UUID_BYTES).toString("base64url")}`;
     },

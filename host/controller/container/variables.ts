@@ -1,5 +1,5 @@
-// The properties of a controller in a container, from the variables and the mounts of the image
-// `apache/kafka`.
+// Builds a controller's properties from a container's environment variables and mounted files,
+// following the conventions of the `apache/kafka` image.
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,9 +14,12 @@ const VOLUME = "var/lib/kafka/data";
 const KAFKA_DEFAULT = "tmp/kafka-logs";
 /** The variables of Kafka's scripts, its JVM and its logging. */
 const NO_PROPERTY = /^KAFKA_(VERSION|(\w+_)?OPTS|(TOOLS_)?LOG4J_\w+|JMX_\w+)$/;
-/** By the number of underscores. */
+/** In a variable's name, one underscore stands for ".", two for "_" and three for "-". */
 const SEPARATORS = ["", ".", "_", "-"];
-/** Each of these names a file in `SECRETS`: a store, or one that contains a password. */
+/**
+ * Each key is a setting that names a file in `SECRETS`. Its value is the Kafka property that gets
+ * the file's path (for a store) or content (for a password).
+ */
 const SECRET_FILES: Readonly<Record<string, string>> = {
   "ssl.keystore.filename": "ssl.keystore.location",
   "ssl.truststore.filename": "ssl.truststore.location",
@@ -26,8 +29,8 @@ const SECRET_FILES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Those of a mounted file, replaced by those of the variables, with the defaults of the image.
- * `root` is that of the file system.
+ * Merges the mounted server.properties, the KAFKA_ variables, which override it, and the image's
+ * defaults. Paths are resolved under `root`.
  */
 export function containerProperties(variables: Variables, root = "/"): Map<string, string> {
   const mounted = join(root, MOUNTED_FILE);
@@ -55,8 +58,8 @@ function propertyName(variable: string): string {
 }
 
 /**
- * Apache's image writes the text into a properties file, so its escapes apply. Several lines, as of
- * a key, stay as they are.
+ * Applies the escapes of a properties file, because Apache's image writes each value into such a
+ * file. A value with several lines, such as a PEM key, is left unchanged.
  */
 function propertyValue(text: string): string {
   const parsed = parseProperties(`name=${text}`);

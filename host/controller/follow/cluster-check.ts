@@ -1,5 +1,5 @@
-// Finds the id of the cluster to follow, and checks its release and the permissions, so that a
-// mistake ends the command with its remedy.
+// Checks a running Kafka cluster before we read its metadata log. It finds the cluster ID, and
+// verifies the Kafka release and our permissions, so that a mistake fails early and with advice.
 
 import type { Socket } from "node:net";
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
@@ -18,13 +18,12 @@ export interface ClusterOptions {
   readonly clusterId?: string;
 }
 
-/** No controller responds. This can end without a change of the options. */
+/**
+ * No controller responds. The outage may be temporary, so the options are not necessarily wrong.
+ */
 export class UnreachableError extends Error {}
 
-/**
- * A controller has responded, and cannot be followed. Any other failure may come from its security
- * protocol.
- */
+/** A controller responded but failed a check, so the security protocol is not the problem. */
 class CheckError extends Error {}
 
 /** The controllers run a release before Kafka 3.9. */
@@ -32,7 +31,7 @@ export class OldReleaseError extends CheckError {}
 
 /** Longer than the dialer takes to report a failure. */
 const TIMEOUT_MS = 15_000;
-/** That of Kafka 3.9, the first whose responses have the address of the leader. */
+/** Kafka 3.9's Fetch version. Its controllers are the first to return the leader's address. */
 export const FETCH_VERSION = 17;
 /** The first version of DescribeCluster for controllers, and their endpoint type (KIP-919). */
 const DESCRIBE_VERSION = 1;
@@ -87,8 +86,7 @@ function checkRelease(apiKeys: readonly ApiVersionRange[]): void {
 }
 
 async function checkAccess(socket: Socket, expectedId: string | undefined): Promise<string> {
-  // A controller checks the permission and the cluster id before it finds that the request has no
-  // partition.
+  // An empty fetch is enough, because a controller checks the permission and the cluster ID first.
   const fetched = await call(socket, "fetch", FETCH_VERSION, { clusterId: expectedId ?? null });
   if (fetched.errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
     throw new CheckError(

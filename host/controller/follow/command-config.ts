@@ -38,7 +38,7 @@ export async function readSecurity(
   const given = resolveConfigProviders(written, isUsed);
   const login = usesSasl(protocol) ? loginOf(given) : null;
   if (!usesTls(protocol)) return { login, tls: null };
-  // A client has no listeners, and no rules for other clients.
+  // Drop the properties that only make sense for a server.
   const own = [...given].filter(([name]) => /^ssl\.(?!client\.auth|principal\.)/.test(name));
   const tls = await ListenerTls.open({
     listener: "client",

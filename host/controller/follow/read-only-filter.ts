@@ -1,6 +1,6 @@
-// The only way from a follower to its cluster leads through this filter. It passes on requests that
-// read, so neither a bug in the Worker nor a record in the log can make the follower vote,
-// register, acknowledge or write.
+// Keeps `quorate follow` from changing the cluster that it follows. The dialer passes all of the
+// Worker's requests through this filter, which allows only reads. Neither a bug in the Worker nor a
+// record in the log can then make it vote, register, acknowledge or write.
 
 import { Transform } from "node:stream";
 import type { RequestOf } from "../../../src/protocol/apis.ts";
@@ -10,10 +10,7 @@ import { readRequest, readRequestBody } from "../../../src/protocol/request-fram
 /** The longest part of an allowed request is the cluster id. */
 const MAX_REQUEST_BYTES = 65_536;
 
-/**
- * Passes on the requests of one connection. Fails at the first one that is not allowed, and sends
- * no byte of it.
- */
+/** Filters one connection. At a forbidden request, the stream fails without sending any of it. */
 export function readOnlyFilter(): Transform {
   const splitter = new FrameSplitter(MAX_REQUEST_BYTES);
   return new Transform({
@@ -32,8 +29,8 @@ export function readOnlyFilter(): Transform {
 }
 
 /**
- * A fetch with a replica id would acknowledge records in the name of that replica. An epoch marks
- * the fetch of a Quorate controller.
+ * Fetches must be anonymous. A replica ID would acknowledge records on that replica's behalf, and a
+ * replica epoch would mark the sender as a Quorate controller.
  */
 function isReadOnly(request: Uint8Array): boolean {
   const frame = readRequest(request);

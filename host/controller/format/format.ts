@@ -61,7 +61,8 @@ export async function format(options: FormatOptions, print: (line: string) => vo
   const empty = directories.filter((directory) => !formatted.has(directory));
   if (empty.length === 0) print("All of the log directories are already formatted.");
   const level = `${METADATA_FEATURE} ${levelName(document.metadataVersion)}`;
-  // First, so that a formatted data directory shows that the metadata directory has existed.
+  // Format the metadata directory first. If we later find it empty beside a formatted data
+  // directory, we know that it was lost.
   if (empty.includes(metadataDirectory)) {
     requireNoDatabase(metadataDirectory);
     const accessToken = await accessTokenOf(file, options);

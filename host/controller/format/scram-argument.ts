@@ -7,7 +7,7 @@ import { MAX_ITERATIONS, MIN_ITERATIONS } from "../../../src/protocol/sasl/scram
 import { scramKeys } from "../../../src/state/credentials/scram-keys.ts";
 import { parseInteger, splitJava } from "../../../src/state/java/java-text.ts";
 
-/** `number` is that of UserScramCredentialRecord. */
+/** `number` is the mechanism's code in a UserScramCredentialRecord. */
 const MECHANISMS = new Map([
   ["SCRAM-SHA-256", { number: 1, hash: "sha256", hashBytes: 32 }],
   ["SCRAM-SHA-512", { number: 2, hash: "sha512", hashBytes: 64 }],

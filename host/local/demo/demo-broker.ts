@@ -18,8 +18,8 @@ export interface DemoBrokerOptions {
   /** While this is true the broker sends nothing. */
   readonly isSilent: () => boolean;
   /**
-   * For a heartbeat and a fetch together, with a new connection and a registration if they are
-   * needed. Default: 2 s.
+   * The time limit for one heartbeat and fetch, including any connecting and registering. Default:
+   * 2 s.
    */
   readonly timeoutMs?: number;
 }
@@ -48,7 +48,7 @@ export class DemoBroker {
     return !this.#isFenced && !this.#options.isSilent();
   }
 
-  /** Grows with each failure. */
+  /** The number of connection attempts so far. Each failure leads to another attempt. */
   get connectionCount(): number {
     return this.#connectionCount;
   }
@@ -128,7 +128,7 @@ export class DemoBroker {
 
   async #register(connection: KafkaClient): Promise<bigint> {
     const { brokerId, clusterId, rack } = this.#options;
-    // With the same ids after a restart of the demo, the controller does not assume that data was
+    // Use the same IDs after a restart of the demo, or the controller would assume that data was
     // lost.
     const id = Buffer.from(`demo-${brokerId}`.padEnd(16)).toString("base64url");
     const listeners = [

@@ -1,5 +1,6 @@
-// The cluster of `--demo` and of `quorate/testing`: simulated brokers, whose replicas catch up as
-// soon as they are active, or at the rate of an operation.
+// Simulates brokers for `--demo` and `quorate/testing`. There are no messages to replicate, so a
+// loop simply adds the replicas of active brokers to their ISRs. If a throttled operation is moving
+// a partition, the loop first waits as long as the copy would take.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KafkaPartition, QuorateClient } from "../../../client/quorate-client.ts";
@@ -30,8 +31,8 @@ export class DemoCluster {
   }
 
   /**
-   * Joins the brokers in `racks`. With `addsTopics` it fills a cluster that has none. Call `close`
-   * also if this throws.
+   * Starts a broker for each ID in `racks`, and waits until all but the silent brokers are active.
+   * With `addsTopics`, a cluster without topics gets the demo's. Call `close` even if this throws.
    */
   async start(
     racks: ReadonlyMap<number, string | null>,
@@ -108,7 +109,8 @@ export class DemoCluster {
         const expanded = value.data.flatMap(
           (partition) => withActiveReplicas(partition, active) ?? [],
         );
-        // The same silent broker is missing on the other pages, of which there can be thousands.
+        // Assume that the remaining pages, possibly thousands, are waiting for the same silent
+        // broker.
         if (expanded.length === 0 && lacksBroker) break;
         const copied = await this.#withoutThrottled(expanded);
         isDone &&= copied.length === expanded.length;

@@ -1,4 +1,4 @@
-// The brokers, topics and first changes of the demo: those of a small shop.
+// The demo's brokers, topics and first changes, modelled on a small online shop.
 
 import type { KafkaPartition, QuorateClient } from "../../../client/quorate-client.ts";
 

@@ -1,5 +1,5 @@
-// Runs the brokers of `--demo`. A file in the data folder tells the running demo that a broker is
-// silent.
+// Runs the simulated brokers of `--demo`. `quorate demo silence` runs in another process, so it
+// silences a broker by creating a file in the data folder.
 
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -9,14 +9,14 @@ import { createPrivateFolder, writePrivateFile } from "../../storage/secrets/pri
 import { DemoCluster } from "./demo-cluster.ts";
 import { DEMO_RACKS, SPARE_BROKER_IDS } from "./demo-metadata.ts";
 
-/** The default data folder. It keeps simulated brokers out of a real cluster. */
+/** The demo has its own default data folder, to keep simulated brokers out of a real cluster. */
 export const DEMO_DATA = ".quorate-demo";
 
 const silentFolder = (data: string): string => join(data, "silent-brokers");
 
 /**
- * Starts the brokers; returns the function that stops them. Only spare brokers without a
- * registration are silent.
+ * Starts the brokers, and returns a function that stops them. Spare brokers start silent unless
+ * they registered in an earlier run.
  */
 export async function startDemo(client: QuorateClient, data: string): Promise<() => Promise<void>> {
   const brokers = await client.brokers.list().all();

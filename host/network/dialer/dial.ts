@@ -12,16 +12,19 @@ import {
 import { readHeader } from "../front/read-header.ts";
 
 /**
- * So many connections reach each controller behind a name with several addresses, or behind a load
- * balancer that takes turns.
+ * How many connections we try in order to reach every controller behind one bootstrap name. The
+ * name may have several addresses, or lead to a round-robin load balancer.
  */
 export const BOOTSTRAP_TURNS = 10;
-/** Less than the timeouts of the dialer and of its users. */
+/**
+ * An attempt that fails after this long counts as a timeout. The actual timeouts are all longer.
+ */
 const SILENCE_MS = 2000;
 
 /**
- * Calls `attempt` with the addresses behind a bootstrap name until it succeeds, or `isOver`.
- * Rejects with the last failure. A timeout or a refusal of this client also ends the attempts.
+ * Calls `attempt` for each address behind a bootstrap name until it succeeds. Gives up early if
+ * `isOver` returns true, an attempt times out, or the server refuses this client. Rejects with the
+ * last failure.
  */
 export async function inTurns<T>(
   { host, port }: DialRequest,

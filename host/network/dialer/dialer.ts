@@ -1,6 +1,9 @@
-// Opens the connections of the Worker to other controllers. workerd can neither reload certificates
-// nor say why a connection has failed, so the host resolves the name, connects, negotiates and
-// authenticates. Then it forwards the bytes.
+// Opens the Worker's connections to other controllers. The host does this because workerd can
+// neither reload certificates nor say why a connection failed.
+//
+// The Worker connects to the dialer's Unix socket and sends a `DialRequest`. The dialer resolves
+// the name, connects, and performs the TLS, ApiVersions and SASL handshakes. It replies with a
+// `DialResult`, and then forwards bytes in both directions.
 
 import { lookup } from "node:dns";
 import { type EventEmitter, once } from "node:events";
@@ -22,8 +25,8 @@ import { handshake } from "./handshake.ts";
 type Callback = Parameters<LookupFunction>[2];
 
 /**
- * Returns a `lookup` for sockets with the same options, which has at most one call in progress for
- * each name. It keeps no result.
+ * Wraps `lookup` so that concurrent lookups of a name share one call. Results are not cached. All
+ * callers must pass the same options.
  */
 export function sharedLookup(lookup: LookupFunction): LookupFunction {
   const waiting = new Map<string, Callback[]>();
@@ -43,9 +46,9 @@ export function sharedLookup(lookup: LookupFunction): LookupFunction {
 }
 
 /**
- * Returns a `lookup` that orders the addresses of a name for a `DialRequest`. As in Kafka's
- * clients, only those of the first family take turns: one address of each family is one server.
- * They are sorted, because name servers vary the order.
+ * Wraps `lookup` so that each `turn` puts a different address first, or with `isExact` returns only
+ * that address. As in Kafka's clients, only the first address family takes turns, since an IPv4 and
+ * an IPv6 address are taken to be one server. We sort because name servers vary the order.
  */
 export function lookupInTurn(
   lookup: LookupFunction,
@@ -69,7 +72,7 @@ export interface DialerOptions {
   readonly path: string;
   /** The properties file. Its first controller listener determines the security protocol. */
   readonly properties: Properties;
-  /** Of that listener; null if its protocol has no TLS. */
+  /** The TLS settings of the first controller listener, or null if it does not use TLS. */
   readonly tls: ListenerTls | null;
 }
 
@@ -89,11 +92,11 @@ export interface Security {
 }
 
 /**
- * For TCP alone. Its retransmissions back off, so a new attempt finds a repaired network or a new
- * address sooner.
+ * The time limit for the TCP connection alone. TCP's retransmissions back off, so a new attempt
+ * notices a repaired network or a new address sooner.
  */
 const CONNECT_TIMEOUT_MS = 2500;
-/** For all steps together: the default of Kafka's socket.connection.setup.timeout.ms. */
+/** The time limit for the whole setup. It is Kafka's default socket.connection.setup.timeout.ms. */
 const SETUP_TIMEOUT_MS = 10_000;
 /** The TLS alerts with which a server refuses the certificate of a client. */
 const CERTIFICATE_ALERT = /ALERT_.*(CERTIFICATE|UNKNOWN_CA)/;
@@ -108,7 +111,7 @@ export async function startDialer({
   return await startSecuredDialer(path, { tls, login: voterLogin(properties) });
 }
 
-/** The same for a client that has no listener. */
+/** Like `startDialer`, but takes the security settings instead of a controller's properties. */
 export async function startSecuredDialer(path: string, security: Security): Promise<RunningDialer> {
   const sockets = new Set<Socket>();
   const server = createServer((worker) => {
@@ -158,7 +161,7 @@ export async function setUp(
   const lookup = lookupInTurn(LOOKUP, order);
   const tcp = connect({ host, port, lookup, noDelay: true }).on("error", () => {});
   let peer = tcp;
-  // Not `tcp`: Node can crash if a TLS socket is written to after the socket below it was
+  // Destroy `peer`, not `tcp`. Node can crash on a write to a TLS socket whose TCP socket is
   // destroyed.
   owner.on("close", () => peer.destroy());
   const expire = (timeoutMs: number) => {

@@ -1,5 +1,6 @@
-// What the Kafka front and the HTTP front have in common: a listening server of Node, the identity
-// of its clients, and the log of failed handshakes.
+// Accepts connections for the two "fronts", the servers that the host runs in front of workerd for
+// Kafka and for HTTP. It opens the port, limits concurrent TLS handshakes, logs failed handshakes,
+// and passes on each connection with the client's address and principal.
 
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import type { TLSSocket, Server as TlsServer } from "node:tls";
@@ -49,7 +50,9 @@ interface Handshake {
   readonly lastResponseAt: 0;
 }
 
-/** For the listening server. After the delay Node sends ten probes, one per second. */
+/**
+ * Options for a listening server. After the keep-alive delay, Node sends ten probes a second apart.
+ */
 export const TCP_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 };
 /**
  * The default of `net.core.somaxconn`. A client that finds the backlog full repeats its SYN only
@@ -78,8 +81,8 @@ export class Acceptor {
   /** Opens the port. Rejects with a message for the operator if that fails. */
   async listen(server: Server): Promise<Front> {
     const { total, logins, ofVoters } = this.limits;
-    // Node refuses further connections, whatever their client. So this leaves room for all that the
-    // other limits allow.
+    // At this limit, Node refuses every client, even a voter. Leave room for all the connections
+    // that our own limits allow.
     server.maxConnections = total + ofVoters + 3 * logins;
     server.on("connection", (tcp) => this.#track(tcp));
     await listen(server, this.#options);
@@ -139,7 +142,7 @@ export class Acceptor {
 
   #limitHandshakes(server: TlsServer): void {
     const limit = new ConnectionLimit<Handshake>(this.limits.logins);
-    // Node does not tell which TCP socket belongs to a TLS socket, but both have the same ends.
+    // Node does not say which TCP socket belongs to a TLS socket, so match them by their addresses.
     const byEnds = new Map<string, Handshake>();
     server.on("connection", (tcp: Socket) => {
       const ends = endsOf(tcp);
@@ -161,15 +164,15 @@ export class Acceptor {
   }
 
   #reportFailedHandshakes(server: TlsServer, tls: ListenerTls): void {
-    // Node reports an invalid certificate after closing the socket, which then has no address. This
-    // is the only earlier event with the socket.
+    // Node reports an invalid certificate after closing the socket, when its address is gone. Save
+    // the address at `keylog`, the only earlier event that gives us the socket.
     const hosts = new WeakMap<TLSSocket, string | null>();
     server.on("keylog", (_secret, socket) => hosts.set(socket, hostOf(socket)));
     server.prependListener("tlsClientError", (error, socket) => {
       const reason = socket.authorizationError
         ? certificateFailure(socket, tls.content("truststore"))
         : tlsFailure(error);
-      // A check of the port closes its connection before any key is agreed, and is not reported.
+      // Do not log port probes, which disconnect before any key is agreed.
       if (reason !== null || hosts.has(socket))
         this.#report(hosts.get(socket) ?? hostOf(socket), reason ?? CLOSED);
       socket.destroy();
@@ -200,8 +203,8 @@ function endsOf({ remoteAddress, remotePort, localAddress }: Socket): string {
 type ListenerAddress = Pick<FrontOptions, "listener" | "host" | "port">;
 
 /**
- * Throws the error with which the listeners would fail to open now. Its `cause` is the code of the
- * system.
+ * Opens and closes the listeners' ports as a trial. Rejects if that fails, with the system's error
+ * code as the `cause`.
  */
 export async function checkAddresses(addresses: readonly ListenerAddress[]): Promise<void> {
   const servers: Server[] = [];
@@ -218,7 +221,7 @@ export async function checkAddresses(addresses: readonly ListenerAddress[]): Pro
 
 function listen(server: Server, address: ListenerAddress): Promise<void> {
   return new Promise((resolve, reject) => {
-    // Stays for later errors, such as a lack of file descriptors, after which the server goes on.
+    // Keep the handler, so that a later error, such as running out of descriptors, is not fatal.
     server.on("error", (error) => reject(listenError(address, error)));
     server.listen(
       { port: address.port, host: address.host || undefined, backlog: BACKLOG },

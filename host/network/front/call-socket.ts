@@ -12,11 +12,13 @@ import { decodeResult, encodeProcessCall } from "../../../workers/machine/gatewa
 
 interface Link {
   readonly opened: Promise<WebSocket>;
-  /** By the id of the call. */
+  /** The unanswered calls, by call ID. */
   readonly pending: Map<number, PromiseWithResolvers<CallResult>>;
 }
 
-/** Connects at the first call, and again at the first one after the process has ended. */
+/**
+ * Connects on the first call. If workerd exits, pending calls fail and the next call reconnects.
+ */
 export class CallSocket implements ControllerProcess {
   readonly #path: string;
   #link: Link | null = null;

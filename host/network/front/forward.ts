@@ -1,4 +1,4 @@
-// Joins a connection on the network with one to workerd.
+// Pipes a network connection to workerd and back.
 
 import type { Socket } from "node:net";
 
@@ -27,8 +27,8 @@ export function forward(
   }
   network.allowHalfOpen = true;
   let hasEnded = false;
-  // The end of a connection waits behind its unsent bytes, so a peer that does not read would
-  // outlast every limit of the Worker.
+  // A connection closes only after its remaining bytes are sent. Without this timer, a peer that
+  // stops reading could keep it open despite all of the Worker's limits.
   let unreadTimer: NodeJS.Timeout | undefined;
   const awaitReading = (): void => {
     clearTimeout(unreadTimer);

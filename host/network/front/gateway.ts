@@ -21,7 +21,9 @@ export interface GatewaySettings {
   readonly properties: Readonly<Record<string, string>>;
 }
 
-/** Call it once in a thread of its own: it changes the state of the Worker's modules. */
+/**
+ * Creates the gateway. Call it only once, in a dedicated thread, because it changes module state.
+ */
 export async function openGateway(settings: GatewaySettings): Promise<Gateway> {
   const { controllerId, isReadReplica, socketPath, properties } = settings;
   const waitUntil = (): void => undefined;

@@ -1,5 +1,6 @@
-// The front of the HTTP listener. It ends TLS, names the client's address, closes idle and slow
-// connections, and passes the requests to the gateway.
+// The HTTP server of a self-hosted controller. It terminates TLS, adds the client's address as a
+// header, and passes each request to the gateway. Most of this file limits the memory and the
+// connections that slow or hostile clients can tie up.
 
 import {
   createServer,
@@ -28,22 +29,20 @@ export type Gateway = (request: Request, abort: () => void) => Response | Promis
 
 export interface HttpFrontOptions extends FrontOptions {
   readonly gateway: Gateway;
-  /** Of the stores of all listeners, for `/metrics`. */
+  /** Returns when the certificates of all listeners expire, for `/metrics`. */
   readonly expiries: () => readonly CertificateExpiry[];
   /** If present, the front authenticates clients with it, and the gateway gets no token. */
   readonly localToken?: LocalToken | undefined;
 }
 
-/**
- * Node reads and keeps any number of requests that wait behind the first one of their connection.
- */
+/** Without this limit, Node would read and keep any number of pipelined requests. */
 const MAX_PIPELINED_REQUESTS = 4;
 /**
  * Longer than the usual interval of Prometheus, and than the time after which clients and proxies
  * close idle connections.
  */
 const IDLE_TIMEOUT_MS = 65_000;
-/** The time for a whole request, as a multiple of that for its headers. */
+/** The time limit for a whole request, as a multiple of the limit for its headers. */
 const REQUEST_TIMEOUT_FACTOR = 6;
 
 const INVALID_TARGET = { error_code: 400, message: "Invalid Host header or request target." };
@@ -120,8 +119,7 @@ class Requests {
   readonly #options: HttpFrontOptions;
   readonly #maxAbandoned: number;
   /**
-   * By network, the requests on which the gateway still works although their connections have
-   * closed.
+   * Counts the requests that are still running after their connections closed, by client network.
    */
   readonly #abandoned = new Map<string, number>();
   #abandonedCount = 0;
@@ -136,7 +134,7 @@ class Requests {
         console.error("The gateway has failed:", error);
         return new Response(null, { status: 500 });
       },
-      // The library's faster Response loses changed headers when it is copied.
+      // The faster Response class of @hono/node-server loses changed headers when it is copied.
       overrideGlobalObjects: false,
     },
   );
@@ -148,7 +146,8 @@ class Requests {
 
   serve(connection: HttpConnection, request: IncomingMessage, response: ServerResponse): void {
     const { socket, address } = connection;
-    // The limit on connections does not bound the memory of requests that have lost theirs.
+    // A request uses memory even after its connection closes, so limiting connections is not
+    // enough.
     const isExcess =
       this.#abandonedCount >= this.#maxAbandoned && this.#abandoned.has(networkOf(address));
     connection.inFlight += 1;
@@ -216,17 +215,18 @@ class Requests {
 }
 
 /**
- * A load balancer chooses a controller for each connection. One that is cut off from the quorum
- * responds with 503 and ends its event streams, and its clients would return to it on the same
- * connection.
+ * Whether to close the connection after this response. A controller that is cut off from the quorum
+ * responds with 503 and ends its event streams. Closing makes the client reconnect, which lets a
+ * load balancer pick another controller.
  */
 function endsConnection({ status, headers }: Response): boolean {
   return status === 503 || headers.get("Content-Type") === "text/event-stream";
 }
 
 /**
- * Node would send 408 also on an unused connection, where a client can take it for the response to
- * its first request.
+ * Closes a connection after a malformed or slow request. Unlike Node, we send no 408 on a timeout,
+ * because a client with an unused connection could mistake it for the response to its first
+ * request.
  */
 function closeAfterError(socket: Socket, { code }: NodeJS.ErrnoException, isIdle: boolean): void {
   const status = code === "HPE_HEADER_OVERFLOW" ? 431 : 400;

@@ -10,8 +10,8 @@ import { startHttpFront } from "./http-front.ts";
 import type { ThreadData } from "./threaded-http-front.ts";
 
 /**
- * A third of the usual share on Linux. With less, other programs of a busy machine would make
- * health checks time out.
+ * Lowers this thread's priority to a third of the usual CPU share on Linux. Any lower, and health
+ * checks would time out on a busy machine.
  */
 const NICE_STEPS = 5;
 
@@ -44,6 +44,6 @@ try {
   if (process.platform === "linux")
     setPriority(Math.min(getPriority() + NICE_STEPS, constants.priority.PRIORITY_LOW));
 } catch {
-  // A sandbox forbids the call.
+  // A sandbox may forbid the call. The thread then keeps its normal priority.
 }
 parentPort?.postMessage(port);

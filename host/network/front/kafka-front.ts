@@ -1,5 +1,6 @@
-// The front of a controller listener. workerd neither reveals client certificates nor reloads its
-// own, so the host ends TLS.
+// Accepts Kafka connections on a controller listener, and forwards them to workerd. The host
+// terminates TLS, because workerd neither exposes client certificates nor reloads its own. A header
+// at the start of each connection tells the Worker the client's address and principal.
 
 import { createServer, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
@@ -14,18 +15,19 @@ import { Acceptor, type Front, type FrontOptions, TCP_OPTIONS } from "./acceptor
 import { forward } from "./forward.ts";
 import { connectToWorkerd } from "./workerd-socket.ts";
 
-/** For the first request of a dialer. */
+/** The response to a dialer's first request, ApiVersions, while our controller is not running. */
 const RESPONSE = Buffer.from(
   encodeResponseFrame(APIS.apiVersions, API_VERSIONS_REQUEST.version, 0, {
     errorCode: ErrorCode.BROKER_NOT_AVAILABLE,
   }),
 );
-/** workerd can close its side before the first request has arrived. */
+/** How long we wait for the client's first request if workerd closes before it arrives. */
 const REQUEST_WAIT_MS = 1000;
 
 /**
- * Monitors a new connection. Returns the function that closes it if workerd has ended it without
- * any response.
+ * Watches a new connection to see whether it comes from another controller's dialer. Returns a
+ * function that closes the connection, for use when workerd has closed without responding. A dialer
+ * gets `RESPONSE` first, so that it does not blame its security settings.
  */
 export function detectDialer(socket: Socket): () => void {
   let client: "unknown" | "dialer" | "other" = "unknown";
@@ -75,7 +77,7 @@ export function startKafkaFront(options: KafkaFrontOptions): Promise<Front> {
       tlsServer.emit("connection", tcp);
     };
   }
-  // A TCP server stands before the TLS server, so that the rate also delays the handshakes.
+  // Put a TCP server in front of the TLS server, so that the rate limit applies before handshakes.
   const server = createServer({ ...TCP_OPTIONS, pauseOnConnect: true });
   return acceptor.listen(server.on("connection", withinRate(acceptsPerSecond, accept)));
 }

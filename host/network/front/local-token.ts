@@ -1,6 +1,6 @@
-// Keeps the other users of a machine away from an HTTP API on loopback that requires no access
-// tokens. Access tokens are records in the log, which a follower and a quorum with Apache voters
-// cannot write. The local token is a file instead, so it admits exactly the users that can read the
+// Protects a loopback HTTP API from the machine's other users when access tokens are off. Access
+// tokens are records in the log, so neither `quorate follow` nor a quorum with Apache voters can
+// create them. The local token is a file instead, and admits exactly the users who could read the
 // metadata on disk anyway.
 
 import { createHash, timingSafeEqual } from "node:crypto";
@@ -14,8 +14,8 @@ export interface LocalToken {
 }
 
 /**
- * What the console needs before its sign-in, and the health checks. Nothing here can be normalized
- * to another path.
+ * The paths that need no token: the health checks, and what the console loads before sign-in. The
+ * pattern excludes anything, such as "..", that would be normalized to a different path.
  */
 const PUBLIC_TARGET =
   /^\/(?:|log|compare|tour|docs|livez|readyz|openapi\.json|v1\/metadata\/id|(?:assets|topics|brokers)(?:\/[\w-][\w.-]*)*)(?:\?|$)/;
@@ -39,7 +39,7 @@ export function isAdmitted(
   return isRead && PUBLIC_TARGET.test(url) && PLAIN_HOST.test(headers.host ?? "");
 }
 
-/** Responds with 401 in the form of the gateway. */
+/** Responds with 401, in the gateway's error format. */
 export function demandToken(response: ServerResponse, { path }: LocalToken): void {
   const message = `This listener requires the token in the file ${path}.`;
   response

@@ -1,5 +1,5 @@
-// Bounds the memory of a request body that the gateway has not read yet. Most of it is outside the
-// limit on the thread's heap.
+// Limits the memory used by request bodies that the gateway has not read yet. The thread's heap
+// limit is not enough, because most of this memory is outside the heap.
 
 import { IncomingMessage } from "node:http";
 
@@ -8,8 +8,8 @@ const MAX_QUEUED_CHUNKS = 64;
 const METHODS_WITHOUT_BODY = ["GET", "HEAD", "TRACE"];
 
 /**
- * Joins the queued chunks. Node limits only their bytes, and a chunk of one byte occupies several
- * hundred.
+ * An incoming request that regularly merges its queued chunks. Node limits only their total length,
+ * but a one-byte chunk takes several hundred bytes of memory.
  */
 export class CompactMessage extends IncomingMessage {
   #chunkCount = 0;
@@ -22,15 +22,15 @@ export class CompactMessage extends IncomingMessage {
 }
 
 /**
- * The request with a body that has no queue of its own. The library uses `Readable.toWeb`, which
- * keeps each chunk apart, and on Node 20.12 reads up to a gigabyte ahead.
+ * Returns the request with a body that is read only on demand. @hono/node-server uses
+ * `Readable.toWeb`, which queues each chunk separately, and on Node 20.12 reads up to 1 GB ahead.
  */
 export function withUnbufferedBody(request: Request, incoming: IncomingMessage): Request {
   const { url, method, headers } = request;
   if (METHODS_WITHOUT_BODY.includes(method)) return request;
   const source: UnderlyingSource<Uint8Array> = {
-    // An iterator that stayed open would keep the library from discarding the rest of a refused
-    // body.
+    // Use a new iterator for each chunk. An open iterator would keep @hono/node-server from
+    // discarding the rest of a refused body.
     async pull(controller) {
       for await (const chunk of incoming.iterator({ destroyOnReturn: false }))
         return controller.enqueue(chunk);

@@ -5,10 +5,11 @@ import { Socket } from "node:net";
 type Written = (error?: Error | null) => void;
 
 /**
- * workerd can respond and close while a client is still sending, as for a body that is too large.
- * Node would destroy the socket at the failed write, with the response unread. Here that write
- * never completes, and the socket ends after its last byte. The two methods are those of Node's
- * "API for stream implementers".
+ * A socket that stays readable after a write fails because workerd has closed. workerd can respond
+ * and close while a client is still sending, as when a request is too large. Node would destroy the
+ * socket with the response unread, so we leave the failed write pending instead.
+ *
+ * Both methods belong to Node's documented "API for stream implementers".
  */
 class WorkerdSocket extends Socket {
   override _write(chunk: unknown, encoding: BufferEncoding, written: Written): void {

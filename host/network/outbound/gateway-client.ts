@@ -5,7 +5,7 @@ import { QuorateClient, type QuorateClientOptions } from "../../../client/quorat
 import { nodeFetch } from "./node-fetch.ts";
 import { agentFor, COMMON_HEADERS } from "./route.ts";
 
-/** To be used instead of `new QuorateClient`. */
+/** Use this instead of `new QuorateClient`, so that the proxy settings in route.ts apply. */
 export function gatewayClient(options: QuorateClientOptions): QuorateClient {
   return new QuorateClient({
     fetch: nodeFetch,

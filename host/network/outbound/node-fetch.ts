@@ -52,7 +52,8 @@ export function responseOf(message: IncomingMessage): Response {
     return new Response(null, { status, headers });
   }
   const isCompressed = message.headers["content-encoding"] === "gzip";
-  // The reader of the body gets the errors. It may start after the pipeline has stopped listening.
+  // Ignore errors here, since the body's reader gets them. The extra handler is needed because the
+  // reader may start after `pipeline` has stopped listening.
   const body: Readable = isCompressed
     ? pipeline(message, createGunzip(), () => undefined).on("error", () => undefined)
     : message;

@@ -1,5 +1,6 @@
-// The way of every request and WebSocket from the command or a bridge to a gateway. All use
-// node:http, so they have the same proxy and the same trusted certificates on each version of Node.
+// Decides whether the CLI or a bridge reaches a gateway directly or through a proxy. Requests and
+// WebSockets all use node:http, so they share the same proxy and trusted certificates on every
+// version of Node.
 
 import { type ClientRequest, Agent as HttpAgent } from "node:http";
 import { Agent as HttpsAgent } from "node:https";
@@ -17,8 +18,9 @@ const plainAgent = new HttpAgent(POOL);
 const tlsAgent = new HttpsAgent(POOL);
 
 /**
- * The proxy for a URL by HTTPS_PROXY and NO_PROXY; null for a direct connection. A URL without
- * TLS has none, because the proxy could read its access token. Throws if HTTPS_PROXY is invalid.
+ * Returns the proxy that HTTPS_PROXY and NO_PROXY select for a URL, or null to connect directly.
+ * URLs without TLS never use the proxy, which could read the access token. Throws if HTTPS_PROXY is
+ * invalid.
  */
 export function proxyFor(url: URL): URL | null {
   const text = process.env.https_proxy || process.env.HTTPS_PROXY;
@@ -26,7 +28,7 @@ export function proxyFor(url: URL): URL | null {
   if (getProxyForUrl(`https://${url.host}`) === "") return null;
   const complete = text.includes("://") ? text : `http://${text}`;
   if (/^https?:/i.test(complete) && URL.canParse(complete)) return new URL(complete);
-  // The value can contain a password.
+  // Leave the value out of the message, because it can contain a password.
   throw new Error("HTTPS_PROXY is invalid. Allowed: an http:// or https:// URL");
 }
 
@@ -41,7 +43,7 @@ export function agentFor(url: URL, signal: AbortSignal | null | undefined): Http
   const agent = new HttpsProxyAgent(proxy, { ...SLOW_LINK, signal: connecting.signal });
   return agent.once("proxyConnect", ({ statusCode }, request: ClientRequest) => {
     signal?.removeEventListener("abort", abort);
-    // Otherwise the page of the proxy would pass for a response of the gateway.
+    // Otherwise the proxy's error page would be mistaken for a response from the gateway.
     if (statusCode !== 200) request.destroy(new Error(`no tunnel: status ${statusCode}`));
   });
 }

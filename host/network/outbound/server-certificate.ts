@@ -1,4 +1,4 @@
-// Reads the certificate of a gateway on the way that requests take (see route.ts).
+// Reads a gateway's TLS certificate, through the same proxy that requests use (see route.ts).
 
 import { request as httpsRequest } from "node:https";
 import type { TLSSocket } from "node:tls";
@@ -7,7 +7,7 @@ import { agentFor, proxyFor } from "./route.ts";
 
 /** When the certificate at an https URL expires, in ms since 1970. It only makes a handshake. */
 export function certificateExpiryMs(url: URL, signal: AbortSignal): Promise<number> {
-  // The shared agent resumes TLS sessions, which show no certificate.
+  // Avoid the shared agent. It resumes TLS sessions, and a resumed session has no certificate.
   const agent = proxyFor(url) === null ? false : agentFor(url, signal);
   return new Promise((resolve, reject) => {
     const request = httpsRequest(url, { ...SLOW_LINK, agent, signal }).on("error", reject);

@@ -11,8 +11,8 @@ const OBSOLETE_VERSIONS = ["SSLv2Hello", "SSLv3", "TLSv1", "TLSv1.1"];
 const TLS_12_SUITE =
   /^TLS_(?:(ECDHE_ECDSA|ECDHE_RSA|DHE_RSA)|RSA)_WITH_(?:AES_(128|256)_(GCM|CBC)_(SHA\d*)|CHACHA20_POLY1305_SHA256)$/;
 /**
- * Before 3.5, OpenSSL's default lets a client choose a group of 8,192 bits, which costs the server
- * a hundred times more.
+ * The groups allowed for key exchange. Before OpenSSL 3.5, the default lets a client choose an
+ * 8,192-bit group, which costs the server a hundred times more work.
  */
 const GROUPS = /^3\.[0-4]\./.test(process.versions.openssl)
   ? "X25519:P-256:P-384:P-521:X448"
@@ -53,7 +53,7 @@ function range(versions: readonly Version[]): SecureContextOptions {
   return { minVersion: versions[0], maxVersion: versions.at(-1) };
 }
 
-/** The suites of TLS 1.3 have the same names. Empty for a suite that is not supported. */
+/** Translates a Java suite name, or returns "" if it is unsupported. TLS 1.3 names are the same. */
 function opensslName(suite: string): string {
   if (/^TLS_(AES_\d+_GCM|CHACHA20)_\w+$/.test(suite)) return suite;
   const match = TLS_12_SUITE.exec(suite);

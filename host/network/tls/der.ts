@@ -45,8 +45,8 @@ export function fieldsOf(sequence: Buffer): Element[] {
 }
 
 /**
- * For `X509Certificate`. Given DER, it first searches the bytes for a certificate in PEM, and takes
- * that one instead.
+ * Encodes DER as PEM. Always give `X509Certificate` PEM: it searches DER input for an embedded PEM
+ * certificate, and would parse that instead.
  */
 export function pemOf(certificate: Uint8Array, label = "CERTIFICATE"): string {
   const lines =
@@ -68,8 +68,8 @@ function elementsOf(bytes: Buffer): Element[] {
     const first = bytes[offset + 1] ?? 0x80;
     const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
     const start = offset + 2 + lengthBytes;
-    // OpenSSL accepts a tag of several bytes. Reading it as one would turn the text of a value into
-    // further attributes.
+    // Reject multi-byte tags, which OpenSSL accepts. If we misread such a tag as a single byte, the
+    // text of a value could pass for additional attributes.
     if ((tag & LONG_TAG) === LONG_TAG || first === 0x80 || lengthBytes > 4 || start > bytes.length)
       throw new Error(NOT_DER);
     const end = start + (first < 0x80 ? first : bytes.readUIntBE(offset + 2, lengthBytes));

@@ -17,7 +17,7 @@ export interface ClientSettings {
   /** Completes the handshake with a refused server too, so that its certificates can be read. */
   readonly isTrial?: boolean;
   readonly secureContext: SecureContext;
-  /** As the server is advertised. */
+  /** The server's advertised host. */
   readonly host: string;
   readonly verifiesHostName: boolean;
   /** Null if the server may have any principal. */
@@ -31,14 +31,13 @@ export interface ClientSettings {
 const NO_CERTIFICATE = "UNABLE_TO_GET_ISSUER_CERT";
 
 /**
- * The principal of a client of a `tls.Server`; null without a certificate or without a mapping.
- * Throws with the reason if the client must be refused. As in Java, a certificate must be valid
- * also where it is only requested.
+ * Returns a TLS client's principal, or null if there is no certificate or no mapping. Throws with
+ * the reason if the client must be refused. As in Java, even an optional certificate must be valid.
  *
- * Only verified certificates are read, because both methods of Node have a bug. In Node 22,
- * `getPeerCertificate` crashes the process if an extended key usage has an OID of more than 586
- * bytes, which a trusted authority would have to sign. In Node 22 and 24, `getPeerX509Certificate`
- * leaks the issuers that the client has sent, on every connection.
+ * We read only verified certificates, because both of Node's methods for this have a bug:
+ * - In Node 22, `getPeerCertificate` crashes the process if an extended key usage has an OID of
+ *   over 586 bytes. To get this far, such a certificate would need a trusted signature.
+ * - In Node 22 and 24, `getPeerX509Certificate` leaks the client's issuers on every connection.
  */
 export function clientPrincipal(
   socket: TLSSocket,
@@ -74,16 +73,17 @@ export function clientHandshake(tcp: Duplex, settings: ClientSettings): TLSSocke
     checkServerIdentity,
     ...(isIP(host) === 0 && { servername: host }),
   });
-  // For `checkServerIdentity` Node calls this public method with `detailed`, which also converts
-  // unverified issuers that the server has added. Those can crash Node 22 (see `clientPrincipal`).
+  // Before `checkServerIdentity`, Node calls this public method with `detailed` set, which also
+  // parses any unverified issuers that the server sent. They can crash Node 22 (see
+  // `clientPrincipal`), so force `detailed` to false.
   Object.assign(socket, { getPeerCertificate: socket.getPeerCertificate.bind(socket, false) });
   // After the handshake, Node reports an invalid record but keeps the connection open.
   return socket.on("error", (error) => socket.destroy(error));
 }
 
 /**
- * A server votes and leads with its responses, and the certificate of a broker can contain the host
- * of a voter.
+ * Throws unless the server has the expected host name and principal. The name alone is not enough:
+ * a broker's certificate can list a voter's host, and we trust responses as a voter's or leader's.
  */
 function checkServer(certificate: Buffer, settings: ClientSettings): void {
   const { host, verifiesHostName, binding } = settings;

@@ -73,8 +73,8 @@ function readPkcs12(bytes: Buffer, { isKeyStore, password }: StoreRequest): Stor
 }
 
 /**
- * The same holds for certificates. forge keeps the signed part of a decoded one, so its signature
- * stays valid.
+ * Returns a certificate as DER, whether or not forge has decoded it. forge keeps the original
+ * signed part, so the signature stays valid.
  */
 function certificateOf({ cert, asn1 }: forge.pkcs12.Bag): Uint8Array {
   const encoded = forge.asn1.toDer(cert ? forge.pki.certificateToAsn1(cert) : asn1);

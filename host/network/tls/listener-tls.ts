@@ -1,6 +1,6 @@
-// The TLS material of one listener, from Kafka's `ssl.*` properties. It serves the connections that
-// the listener accepts and those that the controller opens to other voters, and follows changes of
-// its files.
+// Holds one listener's TLS keys, certificates and settings, from Kafka's `ssl.*` properties. They
+// are used both to accept connections and to connect to other voters. The files are checked every
+// second, so certificates can be renewed without a restart.
 
 import { constants } from "node:crypto";
 import type { Socket } from "node:net";
@@ -34,7 +34,7 @@ export interface ListenerTlsOptions {
   /** The name of the listener. For HTTPS it only appears in the log and in metrics. */
   readonly listener: string;
   readonly protocol: TlsProtocol;
-  /** True if it accepts no connections, and so needs no key store. */
+  /** True if we only open connections, in which case a key store is optional. */
   readonly isClient?: boolean;
   /** All properties of the controller, with their secrets. */
   readonly properties: Readonly<Record<string, string>>;
@@ -94,7 +94,7 @@ export class ListenerTls {
       const location = properties.get("ssl.keystore.location");
       throw propertyError(location, `the listener ${options.listener} needs a key store`);
     }
-    // Before the stores, so that `quorate migrate check` finds invalid properties also without the
+    // Validate the properties first, so that `quorate migrate check` finds mistakes without the
     // files.
     const tls = new ListenerTls(options, properties);
     for (const source of [keys, trust].filter(({ isSet }) => isSet)) {

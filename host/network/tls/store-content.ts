@@ -14,13 +14,16 @@ export interface StoreContent {
   readonly certificates: readonly X509Certificate[];
   /** Sentences about content that Java treats differently. */
   readonly warnings: readonly string[];
-  /** The certificate that expires first among those that matter. */
+  /** The certificate that expires first, normally ignoring a key's root and expired authorities. */
   readonly expiring: X509Certificate;
-  /** The certificate that becomes valid last among those that matter. */
+  /**
+   * The certificate whose start date makes the store usable: the latest in a key's chain, or the
+   * earliest in a trust store.
+   */
   readonly newest: X509Certificate;
   /**
-   * The certificates of a trust store that are no authorities and lack their issuer. `tls.Server`
-   * does not accept them from clients.
+   * The subjects of trusted certificates that are not authorities, and whose issuer is missing from
+   * the store. `tls.Server` does not accept these certificates from clients.
    */
   readonly pinnedSubjects?: readonly string[];
   /** The names that authorities with different keys share in a trust store. */
@@ -34,7 +37,7 @@ const TLS_USAGES = [
 ];
 const SEQUENCE_TAG = 0x30;
 
-/** Throws with a reason that does not name the store. */
+/** Throws if the entries are unusable. The caller adds the store's name to the message. */
 export function storeContent(kind: StoreKind, entries: StoreEntries, nowMs: number): StoreContent {
   if (kind === "keystore" && entries.key === null) throw new Error("it contains no private key");
   if (entries.certificates.length === 0) throw new Error("it contains no certificate");
@@ -52,7 +55,7 @@ export function storeContent(kind: StoreKind, entries: StoreEntries, nowMs: numb
         `The key store has several keys, and only that of ${subjectName((chain[0] as X509Certificate).raw)} is used. Keep one key, with a certificate for both servers and clients.`,
       ]
     : [];
-  // A peer has its own copy of the root, which may be a renewed one.
+  // Ignore the root's dates. A peer uses its own copy of the root, which may have been renewed.
   const sent = chain.filter((each, index) => index === 0 || each.subject !== each.issuer);
   return {
     options,
@@ -89,13 +92,13 @@ function parseCertificate(bytes: Uint8Array): X509Certificate {
 }
 
 /**
- * Trust stores often keep authorities that have expired long ago. Those count only if there is no
- * other.
+ * Trust stores often keep long-expired authorities, so we ignore their dates unless all have
+ * expired.
  */
 function trustContent(certificates: readonly X509Certificate[], nowMs: number): StoreContent {
   const current = certificates.filter((each) => expiryMs(each) >= nowMs);
   const counted = current.length > 0 ? current : certificates;
-  // Java trusts every certificate of the store, also one that is no root.
+  // Java trusts every certificate in the store, even if it is not a root.
   const options = { ca: certificates.map(trustAnchor), allowPartialTrustChain: true };
   const pinnedSubjects = certificates
     .filter(({ ca, issuer }) => !ca && !certificates.some(({ subject }) => subject === issuer))
@@ -125,9 +128,9 @@ function hasSameKey(a: X509Certificate, b: X509Certificate): boolean {
 }
 
 /**
- * `tls.Server` ignores `allowPartialTrustChain`, so a chain can end at an intermediate authority
- * only if that is marked as trusted, as by `openssl x509 -addtrust`. The mark overrides the
- * extended key usage of the authority, so it must not allow more.
+ * Returns a trusted certificate as PEM. `tls.Server` ignores `allowPartialTrustChain`, so we mark
+ * an intermediate authority as trusted, as `openssl x509 -addtrust` does. The mark overrides the
+ * authority's extended key usage, so it lists only the usages that were already allowed.
  */
 function trustAnchor(certificate: X509Certificate): string {
   const { ca, subject, issuer, raw } = certificate;

@@ -8,10 +8,7 @@ export interface StoreEntries {
    */
   readonly key: string | null;
   readonly hasFurtherKeys?: boolean;
-  /**
-   * In DER. With a key: its certificate and the issuers of that, in any order. Otherwise the
-   * trusted certificates.
-   */
+  /** In DER. For a key, its certificate chain in any order. Otherwise the trusted certificates. */
   readonly certificates: readonly Uint8Array[];
 }
 

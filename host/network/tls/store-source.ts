@@ -52,7 +52,7 @@ export type StoreKind = "keystore" | "truststore";
 /** The `cause` of the error for a file that is missing or cannot be opened. */
 export const UNREADABLE_STORE = "unreadable-store";
 
-/** The package has the thread as a file of its own, beside the other bundles. */
+/** In the npm package, the thread's script is a separate file beside the other bundles. */
 const THREAD = new URL(`./store-thread${extname(import.meta.url)}`, import.meta.url);
 const FILE_ERRORS: Readonly<Record<string, string>> = {
   ENOENT: "does not exist",
@@ -150,7 +150,8 @@ export class StoreSource {
       if (missing !== undefined) throw propertyError(given, `needs ${missing.name}`);
       if (this.isFile) throw propertyError(given, `cannot be combined with ${this.#location.name}`);
     }
-    // As in Kafka. An empty variable in a template must not make the public authorities trusted.
+    // Refuse an empty location, as Kafka does. Otherwise an unset variable in a template would make
+    // us trust the public authorities.
     if (this.kind === "truststore" && !this.isSet && this.#valueOf(this.#location) === "")
       throw propertyError(
         this.#location,

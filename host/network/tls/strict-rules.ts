@@ -1,6 +1,6 @@
-// The rules for certificates in which OpenSSL is stricter than Java. Node reports only a code for a
-// refused chain, so these functions find the certificate behind the code, and the remedy. They only
-// produce messages: no connection depends on them.
+// Explains why OpenSSL refuses a certificate that Java accepts. Node reports only an error code, so
+// these functions find the certificate at fault and suggest a remedy. They only produce messages,
+// and never decide whether a connection is accepted.
 
 import type { X509Certificate } from "node:crypto";
 import { extensionOf, fieldsOf, signatureAlgorithmOf } from "./der.ts";
@@ -57,8 +57,8 @@ export function explainRefusal(code: string, presented: PresentedChain): string 
 }
 
 /**
- * The rules that apply only to clients, for the chain of a remote server. Without its key, no
- * handshake can test it as a client.
+ * Predicts why we would refuse a remote server's chain if it connected to us as a client. We do not
+ * have its private key, so we cannot try a handshake. Returns null if no rule is broken.
  */
 export function predictClientRefusal(chain: Certificates, trusted: Certificates): string | null {
   const presented = { chain, trusted, usage: "clientAuth" } as const;
@@ -89,8 +89,7 @@ function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): bool
 }
 
 /**
- * From the certificate of the peer up to the last issuer in the trust store. Empty if the store has
- * none of them.
+ * The chain from the peer's certificate to its last trusted issuer. Empty if none of it is trusted.
  */
 function trustedPath({ chain, trusted }: PresentedChain): Certificates {
   const candidates = [...trusted.filter((one) => !hasExpired(one)), ...trusted, ...chain];
@@ -144,10 +143,7 @@ function ambiguousIssuer(path: Certificates, { trusted }: PresentedChain): strin
   return null;
 }
 
-/**
- * Not `keyUsage` of Node, which is unsafe for the long OIDs that a peer can send (see
- * `clientPrincipal`).
- */
+/** Avoids Node's `keyUsage`, which is unsafe with very long OIDs (see `clientPrincipal`). */
 function hasUsage({ raw }: X509Certificate, oid: string): boolean {
   const usages = extensionOf(raw, OIDS.extendedKeyUsage);
   return usages === null || fieldsOf(usages).some(({ content }) => content.toString("hex") === oid);

@@ -1,6 +1,6 @@
-// The subject of a certificate as Java's `X500Principal.getName()` prints it: RFC 2253. ACLs match
-// this text exactly. Node's own text has another order and other escapes, and lacks the encoding
-// that Java prints for an attribute such as emailAddress.
+// Formats a certificate's subject as Java's `X500Principal.getName()` does (RFC 2253), because ACLs
+// must match this text exactly. Node's own format has a different order and different escapes, and
+// lacks the hexadecimal form that Java uses for attributes such as emailAddress.
 
 import { children, type Element, subjectOf } from "./der.ts";
 
@@ -30,9 +30,11 @@ const ENCODINGS: Readonly<Record<number, "utf8" | "latin1" | "utf16be">> = {
   27: "latin1",
   30: "utf16be",
 };
-/** Ten times a long name. */
+/** About ten times the size of a long subject. */
 const MAX_NAME_BYTES = 4096;
-/** An OID made from a UUID has 20. The time to print a number grows with the square of its size. */
+/**
+ * Printing a number takes quadratic time, so limit its size. An OID made from a UUID has 20 bytes.
+ */
 const MAX_OID_BYTES = 64;
 
 /** Throws for a certificate that is not in DER, and for a subject that is too long. */

@@ -14,8 +14,8 @@ const NO_VERSION = "it supports none of the versions of ssl.enabled.protocols";
 const REFUSED = "it does not accept the certificate of this controller";
 
 /**
- * By the codes of Node, without their prefixes. The peer is "it". Node does not tell which
- * certificate of a chain has failed.
+ * Explanations by Node's error code, without its prefix. "It" is the peer. Node does not say which
+ * certificate in a chain failed.
  */
 const REASONS: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: "its certificate or one of its authorities has expired",

@@ -37,7 +37,7 @@ export class TlsProperties {
   }
 
   /**
-   * An empty value overrides the default, and one with the prefix also overrides the value without.
+   * Returns the prefixed property, else the plain property, else the default. Empty counts as set.
    */
   get(key: string): Property {
     const byDefault = String((TLS_PROPERTIES as Definitions)[key]?.byDefault ?? "");
@@ -51,8 +51,8 @@ export class TlsProperties {
   }
 
   /**
-   * As in Kafka (KIP-684), a listener with another way to authenticate takes it only with its
-   * prefix.
+   * Returns `ssl.client.auth`. SASL_SSL and HTTPS listeners have another way to authenticate, so
+   * they honour only the prefixed property, as in Kafka (KIP-684).
    */
   clientAuth(): ClientAuth {
     const property = this.get(CLIENT_AUTH);

@@ -1,4 +1,4 @@
-// The node ids of the controllers of a data folder. The names of their databases derive from them.
+// Records the controllers' node IDs in a data folder. We need the IDs to find their databases.
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";

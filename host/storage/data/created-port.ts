@@ -1,5 +1,5 @@
-// The Kafka ports with which a cluster was created. Brokers learn them from the metadata log, so
-// the controllers must listen there.
+// Remembers the Kafka ports with which `quorate start` created a cluster. Brokers learn these ports
+// from the metadata log, so later starts must use them too.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,13 +8,12 @@ import type { QuorateClient } from "../../../client/quorate-client.ts";
 import { DEFAULT_KAFKA_PORT } from "../../ports.ts";
 import { writePrivateFile } from "../secrets/private-files.ts";
 
-/** Contains the port of the first controller; the others have the next ones. */
+/** The file with the first controller's port. The other controllers use the ports that follow. */
 const FILE = "kafka-port";
 const LOOPBACK_HOST = /^(localhost|127\..*|::1)$/;
 
 /**
- * Returns the port of the first controller: the given one, or that of the existing cluster. Throws
- * when they differ.
+ * Returns the first controller's port. Throws if `given` differs from an existing cluster's port.
  */
 export function choosePort(data: string, given: number | undefined): number {
   const created = readCreatedPort(data);
@@ -24,8 +23,8 @@ export function choosePort(data: string, given: number | undefined): number {
 }
 
 /**
- * Checks the port of a cluster that an interrupted start has created, and remembers it. Without the
- * permission to read the metadata log, the port remains unknown.
+ * If a start was interrupted before it recorded the port, asks the cluster for the port and records
+ * it now. Throws if it differs from `port`. Does nothing if we may not read the quorum.
  */
 export async function checkUnknownPort(
   data: string,
@@ -61,9 +60,8 @@ function requireSamePort(data: string, port: number, created: number): void {
 }
 
 /**
- * The Kafka port of each controller in the metadata log, in the order of their ids. Only of those
- * with a loopback address: brokers reach others through programs that may listen on other ports.
- * Null without the permission to read them.
+ * Returns the controllers' Kafka ports in ID order, or null if we may not read them. Only loopback
+ * addresses count, because brokers reach other addresses through programs with their own ports.
  */
 async function portsInLog(client: QuorateClient): Promise<ReadonlyMap<number, number> | null> {
   try {

@@ -1,5 +1,8 @@
-// Gives each data folder and metadata directory one writer. Two would run the same voter twice,
-// which corrupts its log.
+// Makes sure that only one process writes to a data folder or metadata directory. Two hosts would
+// run the same voter twice, and corrupt its log.
+//
+// The lock itself is in `kernel-lock.ts`. This file also records the host's process ID, makes the
+// folder private, and kills any workerd processes that a crashed host left behind.
 
 import { existsSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import { resolve } from "node:path";
@@ -50,10 +53,7 @@ const WRITABLE_BY_OTHERS = 0o022;
 
 const POLL_MS = 20;
 const MAX_POLLS = 1500;
-/**
- * Another command can hold the lock for a moment, and so do the children of a killed host while
- * they exit.
- */
+/** We retry, because another command or a killed host's children can hold the lock for a moment. */
 const LOCK_ATTEMPTS = 30;
 const LOCK_RETRY_MS = 100;
 
@@ -62,10 +62,7 @@ export interface FolderLock extends DirectoryLock {
   readonly hasEndedProcesses: boolean;
 }
 
-/**
- * Creates and locks a data folder of `quorate start`, and makes it private. `advice` ends the error
- * if it is in use.
- */
+/** Creates and locks a private data folder. If it is in use, the error ends with `advice`. */
 export async function lockDataFolder(
   folder: string,
   advice = "Use --data for another folder.",
@@ -110,8 +107,7 @@ export async function lockForHost(
 }
 
 /**
- * Runs `action` as the only writer of an existing directory. `advice` ends the error if it is in
- * use.
+ * Runs `action` with an existing directory locked. If it is in use, the error ends with `advice`.
  */
 export async function whileLocked<T>(
   directory: string,
@@ -127,8 +123,8 @@ export async function whileLocked<T>(
 }
 
 async function lockDirectory(directory: string, advice: string): Promise<FolderLock> {
-  // A host records its id before it starts workerd, so this order cannot mistake the children of a
-  // new host for left ones.
+  // List the processes before reading the pid file. A host writes that file before it starts
+  // workerd, so we cannot mistake a new host's children for orphans.
   const workerd = workerdProcessesOf(directory);
   const left = hasPidFile(directory) && recordedHost(directory) === null ? workerd : [];
   await killProcesses(left);
@@ -174,7 +170,7 @@ function hasPidFile(folder: string): boolean {
   return pidFilesOf(folder).some(existsSync);
 }
 
-/** Null if the host has ended, or runs in another container. */
+/** The host's process ID, or null if it has exited or runs in another container. */
 export function recordedHost(folder: string): number | null {
   return (
     pidFilesOf(folder)
@@ -200,7 +196,7 @@ function requireUnshared(folder: string): void {
   }
 }
 
-/** A folder that also has other contents, such as a home folder, keeps its own mode. */
+/** Makes our files private. A folder with other contents, such as a home folder, keeps its mode. */
 function restrictAccess(folder: string): void {
   const own = readdirSync(folder).filter((name) => OWN_ENTRIES.includes(name));
   if (isDedicated(folder) && statSync(folder).uid === process.getuid?.())
@@ -231,8 +227,8 @@ export async function killProcesses(processes: readonly KnownProcess[]): Promise
 }
 
 /**
- * The workerd processes with a configuration in the data folder. In another container the same path
- * can be another folder.
+ * Finds the workerd processes whose configuration is in the folder. Processes in other containers
+ * are ignored, because the same path can mean a different folder there.
  */
 export function workerdProcessesOf(folder: string): KnownProcess[] {
   const start = `${realpathSync(folder)}/`;

@@ -1,11 +1,9 @@
-// Exclusive locks of directories. The kernel releases them when their process ends, and they are
-// valid across containers.
-//
-// Node has no call for file locks, so a process takes each of these two that its machine provides:
-// - Kafka's fcntl lock on `.lock`, through SQLite. It needs Node 22.13, and also excludes Apache
-//   Kafka.
-// - flock(2) on the directory. On Linux it needs the program flock. A child can inherit it, and it
-//   survives the deletion of files.
+// Locks a directory exclusively. The kernel releases the lock when its process exits, and it works
+// across containers. Node has no API for file locks, so we use two workarounds, and take both locks
+// where we can:
+// - Kafka's fcntl lock on `.lock`, through SQLite. It needs Node 22.13, and keeps Apache Kafka out.
+// - flock(2) on the directory, which on Linux needs the `flock` program. A child can inherit this
+//   lock, and deleting files does not break it.
 
 import { spawnSync } from "node:child_process";
 import { closeSync, constants, existsSync, openSync, statSync } from "node:fs";
@@ -38,8 +36,8 @@ type NoLock = "taken" | "unavailable";
 const lockedFiles = new Set<DatabaseSync>();
 
 /**
- * Locks an existing directory. Returns null if it is locked, also by this process. Throws if it
- * cannot be locked.
+ * Locks an existing directory. Returns null if it is already locked, even by this process, and
+ * throws on any other failure.
  */
 export function tryLock(directory: string): DirectoryLock | null {
   const { ino } = statSync(directory);
@@ -110,8 +108,8 @@ function isBusy(error: unknown): boolean {
 }
 
 /**
- * The database that holds the lock. SQLite locks a range that Kafka's lock of the whole file
- * includes.
+ * Takes the fcntl lock by opening the file as a database, which holds the lock until it is closed.
+ * SQLite locks only a byte range, but that conflicts with Kafka's lock on the whole file.
  */
 function tryFcntlLock(path: string, { readOnly }: { readOnly: boolean }): DatabaseSync | NoLock {
   const sqlite = loadNodeSqlite();

@@ -1,5 +1,6 @@
-// The metadata.log.dir of a self-hosted controller. docs/internals/hosts.md describes its
-// files.
+// Reads and writes the files in a self-hosted controller's metadata.log.dir. They record who the
+// controller is and whether it may start with an empty database, and keep Apache Kafka from using
+// the directory. docs/internals/hosts.md describes each file.
 
 import { createHash } from "node:crypto";
 import {
@@ -20,15 +21,18 @@ import { META_PROPERTIES, type MetaProperties, writeMetaProperties } from "./met
 
 /** The folder of Apache's metadata log. */
 export const METADATA_FOLDER = "__cluster_metadata-0";
-/** Marks the data folder of a follower. It is empty until a cluster has responded. */
+/**
+ * Marks the data folder of `quorate follow`. It gets the cluster ID once a cluster has responded.
+ */
 export const READ_REPLICA_FILE = "follower.json";
 /**
- * Outside the folder of the process, so that a controller knows its identity and its voters without
- * its database.
+ * The format document. It is outside workerd's folder, so a controller that loses its database
+ * still knows its identity and its voters.
  */
 const DOCUMENT_FILE = "quorate-format.json";
 /**
- * Allows an empty database. Its absence is the safe state: a lost folder loses the permission too.
+ * While this file exists, the controller may start with an empty database. If the folder is lost,
+ * the permission is lost with it, which is the safe outcome.
  */
 const FIRST_START_FILE = "first-start";
 /**
@@ -40,8 +44,7 @@ const APACHE_NOTE =
   "This directory belongs to a Quorate controller. This file keeps an Apache Kafka controller from starting here with an empty log.\nDo not delete it. `quorate migrate revert` converts the directory for Apache Kafka.\n";
 
 /**
- * The paths in a directory that make up a controller, also an Apache one. The lock and the sockets
- * belong to its host.
+ * The paths that hold a Quorate or Apache controller's state. They exclude the lock and sockets.
  */
 export const METADATA_ENTRIES = [
   META_PROPERTIES,
@@ -130,7 +133,7 @@ export function writeQuorateFiles(
   writeDurableFile(join(directory, DOCUMENT_FILE), `${JSON.stringify(stored, null, 2)}\n`);
 }
 
-/** Throws if the document is missing or damaged, or is not the one of `meta`. */
+/** Throws if the document is missing or damaged, or if its IDs differ from those in `meta`. */
 export function readFormatDocument(directory: string, meta: MetaProperties): FormatDocument {
   const path = join(directory, DOCUMENT_FILE);
   const document = existsSync(path) ? parseDocument(readFileSync(path, "utf8")) : null;
@@ -164,7 +167,7 @@ export function isUndecided(directory: string): boolean {
   return existsSync(join(processFolder(directory), UNDECIDED_FILE));
 }
 
-/** Makes the next start of an undecided controller its first one. */
+/** Records that an undecided controller is new, so that it may start with an empty database. */
 export function allowFirstStart(directory: string): void {
   const folder = processFolder(directory);
   renameSync(join(folder, UNDECIDED_FILE), join(folder, FIRST_START_FILE));

@@ -1,6 +1,9 @@
-// Replaces the controllers of a data folder or of a metadata directory, and keeps the former ones
-// below `replaced`. One rename decides the replacement. After a crash, the next process that locks
-// the folder completes it.
+// Replaces the controllers' files in a data folder or metadata directory, as after a restore, in a
+// way that survives a crash at any point:
+// 1. `decideReplacement` writes the new files to `restoring`, and renames it to `restored`. This
+//    rename is the commit point, after which the replacement is "decided".
+// 2. `completeReplacement` moves the old files under `replaced`, and the new files into place. If
+//    it is interrupted, the next start runs it again.
 
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
@@ -16,19 +19,19 @@ import { LOCK_FILE, tryLock } from "./kernel-lock.ts";
 const STAGING = "restoring";
 const DECIDED = "restored";
 /**
- * In `DECIDED` until the former entries have moved. Its lines are their new folder, and their
- * paths.
+ * A file in `DECIDED` that exists until the old entries have moved. Its first line is their
+ * destination, and the other lines are their paths.
  */
 const JOURNAL = "set-aside";
-/** In `DECIDED` until the replacement is complete. */
+/** A marker file in `DECIDED` that exists until the replacement is complete. */
 const INCOMPLETE = "incomplete";
 /** Keeps the controllers of a folder from starting. */
 const FORMER_VOTER = "former-voter";
 
 /**
- * Decides to replace `entries`, which are paths in `folder`, by what `write` puts into a new
- * folder. Returns the folder to which they will move; null if none of them exists. Changes none of
- * them, so their controller can still run.
+ * Commits to replacing `entries`, which are paths in `folder`, with the files that `write` creates.
+ * The entries are not touched yet, so their controller may still be running. Returns the folder to
+ * which they will move, or null if none exists.
  */
 export function decideReplacement(
   folder: string,
@@ -37,7 +40,7 @@ export function decideReplacement(
 ): string | null {
   const staging = join(folder, STAGING);
   createPrivateFolder(staging);
-  // The lock of the folder itself may belong to a running controller.
+  // Lock only the staging folder, because a running controller may hold the lock on `folder`.
   const lock = tryLock(staging);
   if (lock === null) throw new Error(`Another process is replacing the controllers in ${folder}.`);
   const time = new Date().toISOString().replaceAll(/[-:]|\..*/g, "");
@@ -64,7 +67,7 @@ export function decideReplacement(
   return hasFormer ? join(folder, aside) : null;
 }
 
-/** Whether a replacement is decided and not complete. The folder may then have parts of both. */
+/** Whether a replacement is decided but incomplete. The folder may then mix old and new files. */
 export function hasReplacement(folder: string): boolean {
   return existsSync(join(folder, DECIDED, INCOMPLETE));
 }
@@ -105,7 +108,9 @@ export function formerVoterProblem(folder: string): string | null {
   return `${folder} belongs to a quorum that a recovery or a restore has replaced, and cannot start again. It can be a source of \`quorate recover\`: see docs/operating/backup.md#recover.`;
 }
 
-/** Merges a folder with an existing one, which has the sockets of the host. */
+/**
+ * Moves a file or folder. An existing folder is merged into, since it may hold the host's sockets.
+ */
 function move(from: string, to: string): void {
   if (statSync(to, { throwIfNoEntry: false })?.isDirectory()) {
     for (const name of readdirSync(from)) move(join(from, name), join(to, name));

@@ -14,9 +14,8 @@ interface RunningProcess {
 }
 
 /**
- * A text that identifies a running process, also after its id was used again; null when no such
- * process runs. A process that has exited does not run, even if its parent has not read its status
- * yet.
+ * Returns a process's start time, which tells it apart from a later process with the same ID.
+ * Returns null if the process is not running, or is a zombie.
  */
 export function identityOf(pid: number): string | null {
   if (!isLinux) return runPs(["-o", "lstart=", "-p", String(pid)]).trim() || null;
@@ -28,8 +27,7 @@ export function identityOf(pid: number): string | null {
     17: threads,
     19: startTime = null,
   } = text.slice(text.lastIndexOf(")") + 2).split(" ");
-  // The state is that of the main thread. The sockets of the process stay open until its last
-  // thread has exited.
+  // `state` describes only the main thread. Sockets stay open until the last thread has exited.
   return (state === "Z" || state === "X") && Number(threads) <= 1 ? null : startTime;
 }
 

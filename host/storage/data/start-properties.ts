@@ -1,5 +1,6 @@
-// Refuses properties of `quorate start` that would lock out brokers or the administrator, or open a
-// protected cluster.
+// Checks the properties of `quorate start`. It refuses settings that would lock out the brokers or
+// the administrator. It also remembers whether authentication and the authorizer (the
+// "protections") were on, so that forgetting an option at the next start does not turn them off.
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";

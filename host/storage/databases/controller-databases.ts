@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { databaseDamage } from "./database-damage.ts";
 import { lossOf } from "./quarantine.ts";
 
-/** The folder of the databases, in the folder of the process. */
+/** The subfolder in which a workerd process keeps its databases. */
 export const STORAGE_FOLDER = "storage";
 
 /**
@@ -18,7 +18,7 @@ export const UNIQUE_KEY = "quorate-controller";
 
 const ID_BYTES = 16;
 
-/** The folder of the process with all controllers. */
+/** The folder of the workerd process that runs all controllers of a plain `quorate start`. */
 export function singleFolder(data: string): string {
   return join(data, "single");
 }

@@ -11,12 +11,12 @@ const MAX_WRITE_VERSION = 2;
 const WRITE_VERSION_POSITION = 18;
 
 /**
- * Describes the damage; null if there is none, or no database. No process may use it. Throws the
- * errors of the file system.
+ * Describes the damage, or returns null if the database is intact or absent. The database must not
+ * be in use. Throws file system errors.
  */
 export function databaseDamage(path: string): string | null {
   if (sizeOf(path) === 0) {
-    // SQLite would delete the log.
+    // SQLite would silently delete a write-ahead log that has no database.
     return sizeOf(`${path}-wal`) === 0 ? null : "a write-ahead log has no database";
   }
   if (byteAt(path, WRITE_VERSION_POSITION) > MAX_WRITE_VERSION) {

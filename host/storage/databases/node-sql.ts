@@ -17,7 +17,7 @@ function open(path: string, options: { readOnly?: boolean } = {}): DatabaseSync 
   return new sqlite.DatabaseSync(path, options);
 }
 
-/** Copies one state of a database that another process is using. */
+/** Makes a consistent copy of a database, even while another process is using it. */
 export function copyOpenDatabase(from: string, to: string): void {
   const database = open(from, { readOnly: true });
   try {
@@ -39,8 +39,8 @@ export class NodeSql implements Sql {
 
   exec(statement: string, ...params: SqlValue[]): void {
     checkSqlLimits(statement, params);
-    // node:sqlite counts the columns of a prepared statement before SQLite compiles it again for
-    // the new table.
+    // Drop the cached statements after a schema change. node:sqlite would use their old column
+    // count, because it reads the count before SQLite recompiles them.
     if (SCHEMA_CHANGE.test(statement)) this.#statements.clear();
     if (params.length === 0) this.#database.exec(statement);
     else this.#prepared(statement).run(...params);

@@ -1,21 +1,21 @@
-// Moves a damaged database out of the way of its controller. A marker beside the database is
-// written first, and stays until the controller has recovered. So after a crash at any point the
-// move is completed, and the controller is told of its loss.
+// Moves a damaged database into the `quarantine` folder, so that its controller can start empty and
+// recover from the other voters. `StorageGuard` does this while workerd is stopped.
+//
+// We first write a marker file beside the database, and keep it until the controller has recovered.
+// After a crash at any point, the marker lets us finish the move and tell the controller that it
+// has lost data.
 
 import { copyFileSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { createPrivateFolder, flush, writeDurableFile } from "../secrets/private-files.ts";
 
-/**
- * The suffixes of the files of a database. The write-ahead log comes first: without its main file,
- * no process uses it.
- */
+/** The suffixes of a database's files, in the order in which they are moved. */
 export const DATABASE_FILES = ["-wal", "-shm", ""];
 /** The suffix of the marker. */
 const MARKER_FILE = "-lost";
 
 /**
- * The newest copies of a controller that are kept, besides the first one of an unfinished recovery.
+ * How many recent copies we keep per controller, besides the first copy of an unfinished recovery.
  */
 const KEPT_COPIES = 2;
 const COPY_NAME = /^controller-(\d+)\.(\d+)$/;
@@ -38,7 +38,7 @@ export function quarantine(database: string, controllerId: number, detail: strin
   const first = readMarker(database)?.first ?? name;
   writeMarker(database, { detail, first, moving: name });
   completeQuarantine(database);
-  // A marker that cannot be read names no copy, and any of them may be the only one.
+  // If the marker is unreadable, delete nothing. We cannot tell which copy has the original data.
   const older = first === "" ? [] : copyNames(database, controllerId).slice(0, -KEPT_COPIES);
   for (const other of older.filter((one) => one !== first))
     rmSync(join(quarantineOf(database), other), { recursive: true });
@@ -68,7 +68,7 @@ export function quarantineCommitted(database: string, controllerId: number): str
   return folderOf(number);
 }
 
-/** The database in one folder of a quarantine; null for another folder. */
+/** The path of the database in a quarantined copy, or null if `folder` contains no database. */
 export function databaseIn(folder: string): string | null {
   const name = readdirSync(folder).find((one) => /^[0-9a-f]{64}\.sqlite$/.test(one));
   return name === undefined ? null : join(folder, name);
@@ -109,12 +109,14 @@ export function quarantinedDatabases(database: string, controllerId: number): st
   );
 }
 
-/** In the folder of the process, which may be a file system of its own. */
+/** The quarantine folder. It is inside workerd's folder, which may be a separate file system. */
 function quarantineOf(database: string): string {
   return resolve(database, "../../../quarantine");
 }
 
-/** Numbers order the copies, because the clock can be set back. */
+/**
+ * The names of a controller's copies, oldest first. They are numbered because clocks can go back.
+ */
 function copyNames(database: string, controllerId: number): string[] {
   const folder = quarantineOf(database);
   return (existsSync(folder) ? readdirSync(folder) : [])

@@ -1,6 +1,8 @@
-// Reads the vote of a controller from a database with a damaged write-ahead log. SQLite would drop
-// all transactions from the damage on, but their frames have checksums of their own. With its vote,
-// the controller can rejoin while another voter is down.
+// Rescues a controller's vote from a database whose write-ahead log is damaged. A controller that
+// still knows its vote can rejoin even while another voter is down.
+//
+// SQLite would drop every transaction after the damage. Each frame has its own checksum, though, so
+// we replay the frames into a copy, and read the vote if its page is intact.
 
 import { constants, copyFileSync, rmSync } from "node:fs";
 import type { Salvaged } from "../../../src/controller/node/part-event.ts";

@@ -1,12 +1,11 @@
-// Finds damage in the write-ahead log of a SQLite database
-// (https://sqlite.org/fileformat2.html#walformat). SQLite ignores the first invalid frame and all
-// later ones without an error, so the check must run before anything opens the database.
+// Finds damage in SQLite's write-ahead log (https://sqlite.org/fileformat2.html#walformat). SQLite
+// silently ignores the first invalid frame and everything after it, which could lose acknowledged
+// writes. This check must therefore run before anything opens the database.
 //
-// An invalid frame alone is normal: a power failure leaves any subset of the sectors of the last
-// transaction, and the file ends with frames of rolled-back transactions and of earlier
-// generations. But SQLite begins a transaction only when the previous one is on disk. So a frame
-// that continues the checksum of a commit frame proves that everything up to that commit was once
-// valid.
+// An invalid frame alone is normal. A power failure can leave any part of the last transaction on
+// disk, and the file can end with rolled-back or outdated frames. However, SQLite begins a
+// transaction only when the previous transaction is on disk. If an invalid frame is followed by a
+// commit and then by a frame that continues its checksum, it was valid once and has been damaged.
 
 import { closeSync, existsSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
 import { endianness } from "node:os";
@@ -20,7 +19,8 @@ const DEFAULT_PAGE_BYTES = 4096;
 /** The smallest unit that a disk writes as a whole. */
 const SECTOR_BYTES = 512;
 /**
- * Of the number of committed frames in the index (mxFrame in https://sqlite.org/walformat.html).
+ * Where the -shm file stores the number of committed frames (mxFrame in
+ * https://sqlite.org/walformat.html).
  */
 const FRAME_COUNT_POSITION = 16;
 
@@ -171,7 +171,7 @@ function* framesOf(file: number, header: Header): Generator<Frame> {
 
 /** A page with its frame header: page number, commit marker, salt and checksum. */
 class Frame {
-  /** From 1. */
+  /** The frame's position in the log, counting from 1. */
   readonly number: number;
   readonly salt: bigint;
   readonly stored: Checksum;
@@ -199,7 +199,7 @@ class Frame {
     this.#start = previous.stored;
     this.#isLittleEndian = isLittleEndian;
     this.computed = this.#checksum(previous.stored);
-    // The second comparison finds the successor of a frame whose stored checksum is damaged.
+    // The second comparison accepts this frame if only the previous frame's checksum is damaged.
     this.isIntact =
       bytes.getUint32(0) !== 0 &&
       (isSame(this.stored, this.computed) ||
@@ -214,7 +214,7 @@ class Frame {
     return new Uint8Array(this.#bytes.buffer, FRAME_HEADER_BYTES);
   }
 
-  /** Whether the page number is impossible, or the checksum fits the frame with another one. */
+  /** Whether the page number is impossible, or a different page number would fit the checksum. */
   hasWrongPageNumber(): boolean {
     if (this.isIntact) return false;
     // The checksum is linear, and the page number is its first word. A change of that word alone
@@ -235,7 +235,7 @@ class Frame {
     // A torn write can combine the marker of an older frame with the checksum of this one.
     const isInOneSector = (this.#position % SECTOR_BYTES) + FRAME_HEADER_BYTES <= SECTOR_BYTES;
     if (marker !== 0) return isInOneSector;
-    // A flipped bit erases a marker that is a power of two.
+    // One flipped bit can turn a marker that is a power of two into 0, so try each such value.
     return Array.from({ length: 32 }, (_, bit) => 2 ** bit).some((original) =>
       isSame(this.stored, this.#checksum(this.#start, original)),
     );

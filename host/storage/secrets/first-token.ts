@@ -1,5 +1,6 @@
-// The first access token of controllers that are formatted separately. Each derives it from the
-// same secret and the cluster id, so it is valid whichever of them becomes the first leader.
+// Derives the administrator's first access token for self-hosted controllers. They are formatted
+// separately, but from the same secret and cluster ID, so the token is valid no matter which
+// controller becomes the first leader.
 
 import { tokenText } from "../../../src/controller/call-data/access-token-text.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/config/administrator.ts";

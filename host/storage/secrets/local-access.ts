@@ -10,8 +10,8 @@ import { newSecret } from "./secret-sources.ts";
 
 const FILE = "bootstrap-token";
 /**
- * The size of Kafka's largest request. The default is lower because of the memory of a Durable
- * Object.
+ * The size of Kafka's largest request. Our usual default is lower, to fit Cloudflare's memory
+ * limit.
  */
 const CLIENT_BUFFER_BYTES = 100 * 1024 * 1024;
 

@@ -85,19 +85,19 @@ export function makePrivate(path: string): void {
     try {
       makePrivate(join(path, name));
     } catch {
-      // The private folder protects it. It may be the read-only or failed disk of one controller,
-      // without which the others run.
+      // Skip this entry, which the private parent folder protects anyway. It may be one
+      // controller's read-only or failed disk, and the other controllers can run without it.
     }
   }
 }
 
 /**
- * Calls `create`. Files and sockets that it creates at once are private, and so are those of a
- * process that it starts.
+ * Calls `create` with a private umask, which covers the files and sockets that it creates
+ * synchronously. Child processes that it starts inherit the umask.
  */
 export function withPrivateUmask<T>(create: () => T): T {
-  // A thread, as of a test runner with `quorate/testing`, cannot set the mask. The private data
-  // folder protects its files.
+  // Worker threads cannot set the umask, and test runners may run `quorate/testing` in such a
+  // thread. The private data folder still protects the files.
   if (!isMainThread) return create();
   const previous = process.umask(UMASK);
   try {
