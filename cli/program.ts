@@ -1,5 +1,5 @@
-// All commands of `quorate`. Loading them takes longer than most of them run, so a command line
-// loads only the module of its command.
+// Lists all `quorate` commands. Loading every command's module would take longer than most commands
+// run, so `createProgram` imports only the module that the command line needs.
 
 import { createRequire } from "node:module";
 import type { Command } from "commander";
@@ -155,14 +155,14 @@ const MODULES: readonly CommandModule[] = [
 const HOST_COMMANDS = ["dev", "start", "controller", "container", "follow"];
 
 /**
- * Returns the program that can parse `args`, in which other commands have only a name and a
- * summary. Without `args`, all commands are complete.
+ * Builds the program. Only the command named in `args` is loaded, and the others get just a name
+ * and a summary. Without `args`, all commands are loaded.
  */
 export async function createProgram(args?: readonly string[]): Promise<Command> {
   const program = new KafkaStyleCommand("quorate")
     .description("A KRaft controller quorum without servers")
     .version(createRequire(import.meta.url)("../package.json").version);
-  // No option of the program itself has a value.
+  // No top-level option takes a value, so the first plain word is the command.
   const chosen = args?.find((word) => !word.startsWith("-") && word !== "help") ?? "";
   const needsAll = args === undefined || chosen === "completion";
   for (const { summaries, add } of MODULES) {

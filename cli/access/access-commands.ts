@@ -1,4 +1,4 @@
-// `quorate token` and `quorate acl`: their arguments.
+// Defines the `quorate token` and `quorate acl` commands, which token.ts and acl.ts implement.
 
 import type { Command } from "commander";
 import type { QuorateClient } from "../../client/quorate-client.ts";

@@ -33,7 +33,7 @@ export async function allowRoles(
   return aclTable(acls);
 }
 
-/** Deletes the ACLs of the roles, also those that another role shares. */
+/** Deletes the roles' ACLs, even if another role of the principal needs them too. */
 export async function removeRoles(
   client: QuorateClient,
   principal: string,
@@ -51,7 +51,9 @@ export async function listAcls(client: QuorateClient, principal?: string): Promi
   return aclTable(await client.acls.search({ principal }).all());
 }
 
-/** Throws for an invalid principal or prefix, and without a role. */
+/**
+ * The ACLs that make up the roles. Throws for an invalid principal or prefix, or if no role is set.
+ */
 export function aclsOf(
   principal: string,
   { readOnly, monitor, createPrefix = [], managePrefix = [] }: Roles,

@@ -1,5 +1,5 @@
-// The command that runs a bridge. It listens on the ports in the metadata log, because brokers
-// connect to those.
+// `quorate bridge`: waits for the cluster, and then starts a bridge (see host/bridge). The ports
+// come from the metadata log, because that is where brokers learn them.
 
 import { setTimeout as wait } from "node:timers/promises";
 import type { Command } from "commander";
@@ -25,7 +25,7 @@ import { logMessage as print } from "../server/log-message.ts";
 
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 2000;
-/** The port is part of the cluster, so another one would not help. */
+/** The ports are stored in the cluster, so we cannot advise choosing a different port. */
 const PORT_ADVICE =
   "The bridge needs this port for the brokers of this cluster. If the cluster itself or another bridge to it already listens there, you need no further bridge. Otherwise stop the process that uses the port. Two clusters with bridges on one machine need values of --kafka-port that are at least 9 apart.";
 
@@ -75,11 +75,11 @@ async function runBridge({
 interface BridgeSettings extends TokenOptions {
   readonly url: string;
   readonly print: (line: string) => void;
-  /** Ends the error for a port that is in use. */
+  /** The advice to add to the error if a port is in use. */
   readonly portAdvice: string;
 }
 
-/** Forwards the ports of the voters, also of later ones, until this process exits. */
+/** Forwards each voter's port until this process exits, and opens ports for voters added later. */
 export async function bridgeQuorum(
   quorum: KafkaQuorum,
   { url, print, portAdvice, ...tokenOptions }: BridgeSettings,

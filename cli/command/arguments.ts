@@ -11,7 +11,7 @@ import { usageError } from "./exit-status.ts";
 
 export function portOf(text: string): number {
   const port = Number(text);
-  // The other controllers use the next ports.
+  // Leave room for the other controllers, which use the ports that follow.
   const maxPort = 65_535 - MAX_CONTROLLERS;
   if (Number.isInteger(port) && port >= 1 && port <= maxPort) return port;
   throw new InvalidArgumentError(`Expected a port from 1 to ${maxPort}.`);
@@ -22,7 +22,7 @@ export function portOrZeroOf(text: string): number {
   return text === "0" ? 0 : portOf(text);
 }
 
-/** Ascending. */
+/** Parses a list of controller IDs, and sorts it in ascending order. */
 export function controllerIdListOf(text: string): number[] {
   const ids = parseControllerIds(text);
   if (ids === null) throw new InvalidArgumentError(`Expected ${ID_LIST}.`);
@@ -35,7 +35,7 @@ export function addProperty(
 ): Record<string, string> {
   const [name, value] = pairOf(text);
   if (isSecretProperty(name)) {
-    // Commander would print the value with an InvalidArgumentError.
+    // Do not throw an InvalidArgumentError, because Commander would print the secret with it.
     throw usageError(
       `${name} is a secret, and other users can read arguments. The only secret that controllers use is ${DELEGATION_SECRET_PROPERTY}: set DELEGATION_TOKEN_SECRET_KEY or DELEGATION_TOKEN_SECRET_KEY_FILE.`,
     );
@@ -100,7 +100,9 @@ export function urlOption(): Option {
   return new Option("--url <url>", "base URL of the gateway").env("QUORATE_URL").argParser(urlOf);
 }
 
-/** The same with one or more addresses. The value keeps the commas, as the client accepts it. */
+/**
+ * Like `urlOption`, but allows several URLs. They stay comma-separated, which the client accepts.
+ */
 export function urlListOption(): Option {
   return new Option("--url <url,...>", "base URL of the gateway, or of several for failover")
     .env("QUORATE_URL")
@@ -137,7 +139,9 @@ export function urlOf(text: string): string {
   throw new InvalidArgumentError("Expected an http, https, ws or wss URL.");
 }
 
-/** Throws unless the type is capitalized: `broker:bridge` would be a user. */
+/**
+ * Throws unless the principal's type is capitalized. `broker:bridge` would not count as a broker.
+ */
 export function checkPrincipal(principal: string): void {
   if (/^[A-Z]\w*:./.test(principal)) return;
   throw usageError(

@@ -1,4 +1,5 @@
-// Sends a Kafka request to brokers, at the listeners in their registrations.
+// Sends a Kafka request directly to the brokers, for facts that the controller does not know, such
+// as replica sizes and log end offsets. We connect to the listeners in their registrations.
 
 import { EventEmitter } from "node:events";
 import type { KafkaBroker } from "../../client/quorate-client.ts";
@@ -18,17 +19,18 @@ const MAX_RESPONSE_BYTES = 100 * 2 ** 20;
 const MAX_FAILURES = 10;
 
 interface Question<Q extends Fields, A extends Fields, Answer> {
-  /** Continues "Cannot read". */
+  /** What is asked for, such as "the sizes". It follows "Cannot read" in messages. */
   readonly subject: string;
   readonly api: Api<Q, A>;
   requestFor(brokerId: number): Init<Q>;
-  /** Throws the reason if the response has no answer. */
+  /** Extracts the answer, or throws with the reason why there is none. */
   answerOf(response: Decoded<A>): Answer;
 }
 
 /**
- * Asks those of `brokers` that are not fenced, or only `ids` among them. `gaps` has sentences about
- * those that gave no answer. Rejects if the file `commandConfig` cannot be read.
+ * Asks every unfenced broker, or only the unfenced brokers in `ids`. Returns the `answers` by
+ * broker ID, and in `gaps` sentences that explain missing answers. Rejects if the `commandConfig`
+ * file cannot be read.
  */
 export async function askBrokers<Q extends Fields, A extends Fields, Answer>(
   brokers: readonly KafkaBroker[],
@@ -50,7 +52,7 @@ export async function askBrokers<Q extends Fields, A extends Fields, Answer>(
     const reasons: string[] = [];
     for (const listener of broker.listeners.filter((one) => one.security_protocol === protocol)) {
       try {
-        // The response does not name its broker.
+        // Responses contain no broker ID, so at a shared address we cannot tell who answered.
         if (owners.get(addressText(listener))?.length !== 1)
           throw new Error("other brokers have the same address");
         answers.set(broker.broker_id, await askListener(listener, broker, security, question));
@@ -73,7 +75,7 @@ export async function askBrokers<Q extends Fields, A extends Fields, Answer>(
   return { answers, gaps: gapsOf(question.subject, failures, httpIds) };
 }
 
-/** A registration names only the security of a listener, so its name has to tell the protocol. */
+/** A registration does not say whether a listener speaks Kafka or HTTP, so we go by its name. */
 function servesOnlyHttp({ listeners }: KafkaBroker): boolean {
   return listeners.every(({ name }) => /^https?$/i.test(name));
 }

@@ -13,7 +13,7 @@ import { localDeployment, localTokenFor } from "./local-deployment.ts";
 import { type Output, show } from "./output.ts";
 
 export interface GatewayOptions {
-  /** One or more, separated by commas. */
+  /** One or more base URLs, separated by commas. */
   readonly url: string;
   readonly tokenFile?: string;
 }
@@ -21,11 +21,11 @@ export interface GatewayOptions {
 /** The address of controllers on this machine. */
 const DEFAULT_URL = "http://127.0.0.1:8080";
 const NOT_STARTED = "\nCommands find `npm start` only while it runs, and only in its folder.";
-/** Short, because a user waits; a gateway without a leader responds after 5 s. */
+/** Kept short because a user is waiting. A gateway without a leader responds after 5 s. */
 const TIMEOUT_MS = 15_000;
 const MAX_TRIES = 2;
 /**
- * With several addresses, each attempt begins with a search, which takes 2 s if there is no leader.
+ * Extra time for several URLs. Each attempt first searches them, which takes 2 s without a leader.
  */
 const SEARCHES_MS = 5000;
 
@@ -60,8 +60,8 @@ export function clientOf({ url, tokenFile }: GatewayOptions): QuorateClient {
 }
 
 /**
- * Makes the action of a command. `action` gets a client, the arguments and the options. Its output
- * is printed.
+ * Wraps `action` for Commander. It is called with a client, followed by the command's arguments and
+ * options. Its result is printed, and advice is added to its errors.
  */
 export function run<A extends unknown[]>(
   action: (client: QuorateClient, ...parameters: A) => Promise<Output> | Promise<void>,
@@ -78,14 +78,15 @@ export function run<A extends unknown[]>(
       const isDenied = verdictOf(requestErrorOf(error)) === 403;
       const caller = isDenied ? await client?.caller().catch(() => null) : null;
       const isMissing = requestErrorOf(error)?.status === null && hasDefaultUrl(this);
-      // The message may quote the gateway, whose line breaks must not begin a line of the output.
+      // `explain` also replaces line breaks, so that text from the gateway cannot forge output
+      // lines.
       const message = explain(error, caller?.value.principal);
       throw new Error(isMissing ? message + NOT_STARTED : message, { cause: error });
     }
   };
 }
 
-/** A closed pipe is no error: `quorate log | head`. */
+/** Exits quietly if the reader closes the pipe, as in `quorate log | head`. */
 function exitOnClosedPipe(error: NodeJS.ErrnoException): void {
   if (error.code !== "EPIPE") exitWithError(error);
   process.exit();

@@ -26,7 +26,7 @@ function addressesOf(text: string): Address[] {
     const addresses = bootstrapServersOf(new Map([[BOOTSTRAP_SERVERS, text]]));
     if (addresses.length > 0 && addresses.every(({ host }) => host !== "")) return addresses;
   } catch {
-    // Its message names a property.
+    // Use our own message below, because this error refers to a property instead of the option.
   }
   throw new InvalidArgumentError("Expected host:port, or several with commas.");
 }

@@ -1,10 +1,10 @@
-// The tree of commands, and what all of them share: `--json`, and the errors of usage.
+// Walks the tree of commands, and gives them all the `--json` option and uniform usage errors.
 
 import type { Command } from "commander";
 import { usageError } from "./exit-status.ts";
 import { setJson } from "./output.ts";
 
-/** The heading in the help. */
+/** The heading under which the help lists `--url` and related options. */
 export const CONNECTION_OPTIONS = "Connection:";
 
 /** A command and all commands below it, each before its subcommands. */
@@ -18,7 +18,8 @@ export function fullNameOf(command: Command): string {
 }
 
 /**
- * Call it when the tree is complete. Commander accepts the options of the program at any position.
+ * Adds `--json` and our usage errors. Call it after all commands are added. `--json` is defined
+ * only on the program, because Commander accepts the program's options at any position.
  */
 export function withConventions(program: Command): Command {
   program

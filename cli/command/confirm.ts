@@ -1,4 +1,4 @@
-// The question before a destructive change.
+// Asks the user to confirm a destructive change.
 
 import { createInterface } from "node:readline/promises";
 import { Option } from "commander";

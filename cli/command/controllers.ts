@@ -1,4 +1,4 @@
-// The state of single controllers.
+// Reads per-controller values from the gateway's Prometheus metrics.
 
 /** The values of a metric in the text of `/metrics`, by controller id. */
 export function metricByController(metrics: string, name: string): Map<number, number> {

@@ -1,5 +1,5 @@
-// The exit statuses of failed commands. Those from 64 on are the ones of sysexits.h, and leave 2 to
-// 4 for the findings of checks.
+// Maps errors to exit statuses. Statuses from 64 up follow sysexits.h, which leaves 2 to 4 for
+// commands such as `quorate doctor` to report what they found.
 
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import { isDenial, isTemporary } from "../../client/http/verdict.ts";

@@ -2,9 +2,7 @@
 
 import { Command, type Option, type ParseOptionsResult } from "commander";
 
-/**
- * Of the tools that Quorate replaces, only kafka-storage.sh accepts the beginning of a long option.
- */
+/** Of the tools that Quorate replaces, only kafka-storage.sh accepts abbreviated long options. */
 const ABBREVIATING_COMMAND = "format";
 
 /** A command that also accepts `-t=<value>` and `-override`. Its subcommands do the same. */
@@ -41,8 +39,8 @@ function findOption(command: Command, flag: string): Option | undefined {
     ({ short, long }) => short === flag || long === flag || long === `-${flag}`,
   );
   if (exact !== undefined || command.name() !== ABBREVIATING_COMMAND) return exact;
-  // Kafka has a short form for each of its options. Quorate's own must not make an abbreviation
-  // ambiguous.
+  // Match only Kafka's options, which all have a short form, so that ours cannot make an
+  // abbreviation ambiguous.
   const matches = options.filter(
     ({ short, long }) => short !== undefined && long?.startsWith(flag),
   );

@@ -1,4 +1,6 @@
-// How commands and shells find the deployment that `npm start` runs in the current folder.
+// Lets commands and shells find the deployment that `npm start` runs in the current folder.
+// `quorate dev` writes its URL and token to a private file, and other commands use them as
+// defaults.
 
 import { lstatSync, readFileSync, rmSync } from "node:fs";
 import { parseEnv } from "node:util";
@@ -11,11 +13,13 @@ import { DEFAULT_CLUSTER } from "../../workers/bindings/cluster-record.ts";
 /** A private folder, which the running `quorate dev` has locked. */
 export const RUN_FOLDER = ".wrangler/quorate";
 /**
- * Assignments for a shell. They export nothing, because commands send an exported token to every
- * address.
+ * A file for shells to source. It exports nothing, because commands would send an exported token to
+ * any URL.
  */
 export const ENV_FILE = `${RUN_FOLDER}/env`;
-/** An assignment to a variable that the shell has exported before would export the new value. */
+/**
+ * Unset the variables first. If one was already exported, assigning to it would export our value.
+ */
 const UNSET_LINE = "unset QUORATE_URL QUORATE_CLUSTER QUORATE_TOKEN QUORATE_TOKEN_FILE";
 
 export interface LocalDeployment {
@@ -41,9 +45,9 @@ export function withdrawDeployment(): void {
 
 /** Null unless this user runs `quorate dev` in the current folder now. */
 export function localDeployment(): LocalDeployment | null {
-  // The file remains after a crash, when another program can take the port.
+  // The file survives a crash, and another program may have taken the port since.
   if (recordedHost(RUN_FOLDER) === null) return null;
-  // In a shared folder such as /tmp, another user could redirect commands with their tokens.
+  // In a shared folder such as /tmp, another user could plant this file to collect our tokens.
   const paths = [".wrangler", RUN_FOLDER, ENV_FILE];
   const isOwn = (path: string): boolean =>
     lstatSync(path, { throwIfNoEntry: false })?.uid === (process.getuid?.() ?? 0);
@@ -53,7 +57,7 @@ export function localDeployment(): LocalDeployment | null {
   return url?.startsWith(`http://${LOOPBACK}:`) && token ? { url, token } : null;
 }
 
-/** The stored token if `url` is the address of its cluster, and otherwise undefined. */
+/** Returns the local administrator's token, but only if `url` is the local default cluster. */
 export function localTokenFor(url: string): string | undefined {
   const local = localDeployment();
   if (local === null) return undefined;

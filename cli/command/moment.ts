@@ -1,9 +1,9 @@
-// Points of the past on the command line: an offset, a time, or an age.
+// Parses a "moment", which is a point in the log's history given as an offset, a time or an age.
 
 import { InvalidArgumentError } from "commander";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 
-/** Without a field: the newest offset. */
+/** If neither field is set, the moment is now. */
 export interface Moment {
   readonly offset?: number;
   readonly timestampMs?: number;
@@ -32,9 +32,9 @@ export function momentOf(text: string): Moment {
 }
 
 /**
- * The offset at which to read, and its description. An offset inside a batch stands for the state
- * after that batch, and a time before the log for its start. Throws for an offset outside the
- * history.
+ * Returns the offset at which to read a moment's state, and a description for the user. An offset
+ * inside a batch is rounded up to the batch's end, and a time before the log means the log's start.
+ * Throws if the offset is outside the retained history.
  */
 export async function resolveMoment(
   client: QuorateClient,

@@ -21,8 +21,8 @@ let jsonOption = false;
 let serviceLog: ServiceLog | null = null;
 
 /**
- * From now on no failure of the output ends the process. The caller flushes the result before it
- * exits.
+ * Sends all later output through a `ServiceLog`, so that a failed write cannot crash the process.
+ * Flush the returned log before exiting.
  */
 export function openServiceLog(format: "text" | "json"): ServiceLog {
   process.stderr.on("error", () => undefined);
@@ -69,7 +69,9 @@ export function write(line: string): void {
   else serviceLog.write(line);
 }
 
-/** A list as a table. `columns` has the cell of an item for each heading. */
+/**
+ * Formats a list as a table. `columns` maps each heading to a function that returns an item's cell.
+ */
 export function listOutput<T extends object>(
   items: readonly T[],
   columns: Readonly<Record<string, (item: T) => string | number>>,

@@ -1,5 +1,5 @@
-// The log of a command that runs as a service. A full disk, a closed pipe or a stalled reader costs
-// lines, but never the service.
+// Writes the log of a long-running command. If the disk is full, the pipe is closed or the reader
+// stalls, we drop lines and keep running. The number of dropped lines is logged later.
 
 import type { Writable } from "node:stream";
 
@@ -12,7 +12,7 @@ export class ServiceLog {
   readonly #stream: Writable;
   readonly #describeLoss: (count: number) => string;
   #droppedCount = 0;
-  /** A failed write may have left the beginning of its line. */
+  /** Whether the last write failed, and so may have left a partial line. */
   #hasFailed = false;
 
   /** `describeLoss` returns the line that reports dropped lines when the stream works again. */

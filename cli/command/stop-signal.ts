@@ -1,9 +1,9 @@
-// When a command that runs until it is stopped has to end.
+// Tells a long-running command when to stop: on a signal, or when npm's shell around it exits.
 
 const PARENT_CHECK_MS = 250;
 /**
- * Where npm's shell is bash, that shell replaces itself with the command. One Ctrl-C then arrives
- * twice: from the terminal, and from npm.
+ * Signals within this time count as one. If npm's shell is bash, it replaces itself with our
+ * command, and one Ctrl-C then arrives twice: from the terminal and from npm.
  */
 const DUPLICATE_SIGNAL_MS = 1000;
 /**
@@ -12,18 +12,19 @@ const DUPLICATE_SIGNAL_MS = 1000;
  */
 const IGNORED_SIGNALS = ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"];
 
-/** Resolves at the first signal to stop. One that comes over a second later ends the process. */
+/** Resolves at the first stop signal. Another signal over a second later exits immediately. */
 export function stopSignal(): Promise<void> {
   let firstSignalMs: number | undefined;
   for (const signal of IGNORED_SIGNALS) process.on(signal, () => undefined);
-  // Node undoes the effect of nohup on SIGHUP, but nohup also redirects the output away from the
-  // terminal.
+  // Stop on SIGHUP only if we write to a terminal. Node resets nohup's signal handling, so we
+  // recognize nohup by the redirected output.
   const hasTerminal = process.stdout.isTTY || process.stderr.isTTY;
   return new Promise((stopped) => {
     for (const signal of ["SIGINT", "SIGTERM", ...(hasTerminal ? ["SIGHUP"] : [])]) {
       process.on(signal, () => {
         firstSignalMs ??= performance.now();
-        // Unlike the default effect of the signal, this kills the controllers.
+        // `process.exit` runs the exit handlers that kill the controllers. Dying by signal would
+        // not.
         if (performance.now() - firstSignalMs > DUPLICATE_SIGNAL_MS) process.exit(1);
         stopped();
       });
@@ -33,7 +34,8 @@ export function stopSignal(): Promise<void> {
 }
 
 /**
- * npm passes signals to the shell in which it runs a script. dash ends without passing them on.
+ * Polls for our parent's exit. npm forwards signals to its shell, but dash exits without relaying
+ * them.
  */
 function onParentExit(exited: () => void): void {
   const parent = process.ppid;

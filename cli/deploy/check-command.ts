@@ -1,5 +1,6 @@
-// `quorate deploy check`: the build command of wrangler.toml, which stops `wrangler deploy` before
-// an invalid variable reaches the controllers, and `wrangler dev` beside `npm start`.
+// `quorate deploy check`, which Wrangler runs as the build command in wrangler.toml. It stops a
+// deployment before an invalid setting reaches the controllers. It also keeps `wrangler dev` from
+// starting while `npm start` is using the same data.
 
 import type { Command } from "commander";
 import { reportIgnoredProperties } from "../../host/output/ignored-properties.ts";

@@ -27,7 +27,7 @@ const VARIABLES: readonly string[] = [
   "DELETION_GRACE_SECONDS",
   "QUORATE_BASE_PATH",
 ] satisfies (keyof Env)[];
-/** Enough for CONTROLLER_PROPERTY. */
+/** The edit distance up to which a name counts as misspelled. It covers CONTROLLER_PROPERTY. */
 const MAX_TYPOS = 3;
 
 /**
@@ -129,7 +129,7 @@ function objectsProblem({ durable_objects: own }: Environment, top: Environment)
   return null;
 }
 
-/** An environment may be protected differently from the top level, but it has to say so. */
+/** Finds protective properties that the top level sets and an environment forgets to repeat. */
 function omittedProtection(
   { [PROPERTIES]: own = {} }: Env,
   { [PROPERTIES]: top = {} }: Env,

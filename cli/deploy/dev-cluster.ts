@@ -1,5 +1,5 @@
-// The cluster of `quorate dev`: the default cluster of the deployment, and the files that belong
-// to it.
+// Opens or creates the default cluster for `quorate dev`, and keeps its files in the data folder:
+// the administrator's token, the bridge's token and a broker's server.properties.
 
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -25,9 +25,9 @@ export interface ClusterOptions {
   readonly url: string;
   readonly data: string;
   readonly worker: NameClaim;
-  /** They are added to those that the cluster has. */
+  /** Properties to set on the cluster. An existing cluster keeps its other properties. */
   readonly properties: Readonly<Record<string, string>>;
-  /** The other options apply only to a new cluster. */
+  /** Default properties. Like the options below, they apply only to a new cluster. */
   readonly firstProperties: Readonly<Record<string, string>>;
   readonly controllerCount: number;
   readonly kafkaPort?: number | undefined;
@@ -36,13 +36,15 @@ export interface ClusterOptions {
 
 export interface DevCluster {
   readonly isNew: boolean;
-  /** It has the token of the administrator. */
+  /** A client with the administrator's token. */
   readonly client: QuorateClient;
   readonly adminToken: string;
   readonly bridgeTokenFile: string;
-  /** For the link to the console. Unlike the stored tokens it is printed, so it expires. */
+  /**
+   * The token in the link to the console. It is printed, so unlike the stored tokens it expires.
+   */
   readonly consoleToken: string;
-  /** From the creation of the cluster; none if it existed. */
+  /** The warnings from creating the cluster. Empty if it already existed. */
   readonly warnings: readonly string[];
 }
 
@@ -76,7 +78,7 @@ export async function openCluster(options: ClusterOptions): Promise<DevCluster> 
   const tokenFile = adminTokenFile(data);
   if (isNew && existsSync(tokenFile)) requireSameWorker(options);
   if (isNew) for (const path of [brokerFile(data), tokenFile]) rmSync(path, { force: true });
-  // After an interrupted first start, the repeated request finishes the same cluster.
+  // If the first start was interrupted, repeating the request completes the same cluster.
   const created = existsSync(tokenFile) ? null : await createCluster(deployment, options);
   if (created !== null) writeDurableFile(tokenFile, `${created.token}\n`);
   const stored = isNew ? properties : registered.properties;
@@ -95,7 +97,10 @@ export async function openCluster(options: ClusterOptions): Promise<DevCluster> 
   return { isNew, client, adminToken, bridgeTokenFile, consoleToken: value.access_token, warnings };
 }
 
-/** A new cluster replaces the stored token, which the cluster of a renamed Worker still needs. */
+/**
+ * Throws if the Worker seems to have been renamed, since we would overwrite its old cluster's
+ * token.
+ */
 function requireSameWorker({ data, worker }: ClusterOptions): void {
   const others = storedWorkers(data).filter((name) => name !== worker.name);
   if (others.length === 0) return;
@@ -112,7 +117,7 @@ async function createCluster(
   options: ClusterOptions,
 ): Promise<{ token: string; warnings: readonly string[] }> {
   const { kafkaPort = DEFAULT_KAFKA_PORT, controllerCount, release } = options;
-  // A cluster keeps its ports, so it must not get one that another program uses.
+  // Check the ports first, because the cluster will keep them.
   const advice = "Choose other ports with --kafka-port, as in: npm start -- --kafka-port 9193";
   await checkPortsFree(
     Array.from({ length: controllerCount }, (_, index) => ({ port: kafkaPort + index, advice })),
@@ -128,8 +133,8 @@ async function createCluster(
 }
 
 /**
- * Returns the path of a valid token. Every local process can use the bridge, so it has only the
- * permissions of a broker.
+ * Returns the path of the bridge's token, and creates the token if it is missing or invalid. It has
+ * only a broker's permissions, because every local process can use the bridge.
  */
 async function ensureBridgeToken(
   admin: QuorateClient,

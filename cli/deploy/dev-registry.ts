@@ -1,8 +1,8 @@
-// Decides whether `quorate dev` joins Wrangler's dev registry, in which Workers under
-// `wrangler dev` look up the targets of their service bindings by name.
+// Decides whether `quorate dev` joins Wrangler's dev registry, where Workers under `wrangler dev`
+// look up their service bindings by name. We join only if no running server has our name.
 //
-// Miniflare alone handles a name that is taken by waiting for it. A second instance would then get
-// the traffic as soon as the first one restarts, and the entry of a killed instance would block its
+// Left to itself, Miniflare would wait for the name to become free. A second instance would then
+// take over the traffic whenever the first restarts, and a killed instance's entry would block its
 // successor for 90 s.
 
 import { once } from "node:events";
@@ -34,7 +34,7 @@ export async function claimName(registry: Registry, name: string): Promise<NameC
 
 async function tryClaim(registry: Registry, name: string): Promise<boolean> {
   const path = registry.getDefaultDevRegistryPath();
-  // Two instances that start together would both find no entry.
+  // Without a lock, two instances that start together would both find the name free.
   const lockFolder = join(path, ".quorate-locks", name);
   createPrivateFolder(lockFolder);
   const lock = tryLock(lockFolder);

@@ -1,5 +1,5 @@
-// Finds Wrangler and reads its configuration. It is a development dependency: a quorum on this
-// machine does not need it.
+// Finds Wrangler and reads wrangler.toml for `quorate dev`. Wrangler may be missing, because it is
+// only a development dependency and self-hosted controllers do not need it.
 
 import { accessSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -17,7 +17,7 @@ const NEEDS_WRANGLER =
  */
 export function wranglerPath(): string {
   const { path, engines } = findWrangler();
-  // Only Wrangler's launcher checks this. Its script and its module crash on an older Node.
+  // We bypass Wrangler's launcher, which normally checks this. Wrangler crashes on an older Node.
   const oldest = /[\d.]+/.exec(engines.node)?.[0] ?? "";
   const { node } = process.versions;
   if (node.localeCompare(oldest, "en", { numeric: true }) >= 0) return path;
@@ -41,7 +41,7 @@ function findWrangler(): { readonly path: string; readonly engines: { readonly n
 export function readDeploymentVars(): DeploymentVars {
   wranglerPath();
   const config = readConfigFile("wrangler.toml");
-  // Only the file's build command knows the administrator's name.
+  // Skip the check of super.users, because only the build command knows the administrator's name.
   requireValidConfig("wrangler.toml", config, null);
   return (config.env?.[process.env.CLOUDFLARE_ENV ?? ""] ?? config).vars ?? {};
 }

@@ -65,7 +65,9 @@ function checkDataCentres({ diagnostics }: MeasuredFacts): Outcome {
   return { observed: placementText(placement), findings: [...shared, ...unlocated, ...unmeasured] };
 }
 
-/** The places without which the other voters are no majority. */
+/**
+ * Warns about each machine or data centre whose failure would leave the voters without a majority.
+ */
 function sharedPlaces(placement: Placement, voterCount: number, remedy: string): Finding[] {
   if (voterCount <= 2) {
     const size = voterCount === 1 ? "one voter" : "two voters";

@@ -1,5 +1,6 @@
-// Collects the facts for the checks: over the HTTP API, from the TLS handshake of the gateway, and
-// from backup files.
+// Collects the facts for `quorate doctor` from the HTTP API, the gateway's TLS handshake and any
+// backup files. If a fact cannot be read, it usually becomes `Missing`, and the other checks still
+// run.
 
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -85,7 +86,9 @@ async function readClusterId({ client, url }: Gateway): Promise<string> {
   }
 }
 
-/** A scrape does not wake a parked cluster, which reports almost nothing. */
+/**
+ * Reads the metrics. A parked cluster reports almost nothing, so we wake it and read them again.
+ */
 async function metricsAfterWaking(client: QuorateClient): Promise<string> {
   const { value: metrics } = await client.gateway.metrics();
   if (![...metricByController(metrics, "quorate_controller_parked").values()].includes(1))
@@ -117,7 +120,8 @@ async function readPartitions(client: QuorateClient): Promise<PartitionFacts> {
   const { value: counts } = await client.cluster.counts();
   const brokers = await client.brokers.list({ includeHeartbeatAge: true }).all();
   const facts = { counts, brokers, unprotectedTopics: await readUnprotectedTopics(client) };
-  // The counts of replicas read all partitions.
+  // Counting replicas reads every partition, so skip it if all are in sync and there is only one
+  // rack.
   const isComplete = counts.offline_partitions + counts.under_replicated_partitions === 0;
   if (isComplete && new Set(brokers.map(({ rack }) => rack)).size < 2)
     return { ...facts, rackViolations: 0 };
@@ -140,7 +144,7 @@ async function readUnprotectedTopics(client: QuorateClient): Promise<string[] | 
   return names;
 }
 
-/** Rethrows any other error than that of a request. */
+/** Turns a failed request into `Missing`, and rethrows any other error. */
 function missingOf(error: unknown): Missing {
   if (!(error instanceof QuorateError)) throw error;
   return new Missing(error.message);
@@ -181,8 +185,8 @@ async function readCertificates(
       expiryMs: Number(seconds) * 1000,
     }),
   );
-  // The metrics of the gateway itself, to which the certificates belong, are absent until a
-  // controller has checked the token.
+  // The certificates are among the gateway's own metrics, which it omits unless a controller has
+  // checked our token.
   const isComplete = metrics.includes("quorate_controller_uptime_seconds{");
   if (!isComplete)
     found.push(
@@ -194,7 +198,7 @@ async function readCertificates(
   return { found, controllerIds: id === null ? [] : [id] };
 }
 
-/** The certificate that clients see, which can be that of a proxy. */
+/** Reads the certificate that clients see, which may belong to a proxy. */
 async function readServerCertificate(url: URL): Promise<Certificate | Missing> {
   try {
     const expiryMs = await certificateExpiryMs(url, AbortSignal.timeout(HANDSHAKE_TIMEOUT_MS));

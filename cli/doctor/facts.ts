@@ -16,7 +16,7 @@ export type Probe = NonNullable<Diagnostics["voters"][number]["probe"]>;
 
 /** A fact that could not be collected. */
 export class Missing {
-  /** A sentence. */
+  /** Why the fact is missing, as a full sentence. */
   readonly reason: string;
 
   constructor(reason: string) {
@@ -65,7 +65,9 @@ export interface PartitionFacts {
   readonly brokers: readonly (BrokerFacts & Pick<KafkaBroker, "rack" | "can_check_listeners">)[];
   /** Absent if they were not needed, or could not be read. */
   readonly replicaCounts?: KafkaReplicaCounts["brokers"];
-  /** 0 with fewer than two racks. */
+  /**
+   * The number of partitions that are spread unevenly over the racks. 0 with fewer than two racks.
+   */
   readonly rackViolations: number | Missing;
   /**
    * The existing internal topics without deletion protection; absent if the caller may not describe

@@ -13,7 +13,7 @@ export interface Finding {
 export interface Outcome {
   /** What was observed, without a judgement. Empty if nothing was. */
   readonly observed: string;
-  /** A check passes only without any. */
+  /** The check passes only if this is empty. */
   readonly findings: readonly Finding[];
   /** True if the cluster has nothing to check, such as round trips with one voter. */
   readonly isInapplicable?: true;
@@ -34,7 +34,9 @@ export function notChecked(reason: string): Outcome {
   return { observed: "", findings: [unknown(reason)] };
 }
 
-/** The findings of one scope. `quorate status` and the console show the same ones. */
+/**
+ * The health findings about controllers or brokers, as `quorate status` and the console show them.
+ */
 export function healthFindings(
   { quorum: { stall, faults, members, description }, partitions }: Facts,
   scope: HealthFinding["scope"],

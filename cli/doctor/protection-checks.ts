@@ -85,7 +85,7 @@ function backupAge(
     const message = `The cluster has no backup there. ${remedy}`;
     return { observed: `none in ${place}`, findings: [warning(message)] };
   }
-  // The time of a backup is not from the clock of this machine.
+  // Measure the age on the cluster's clock, because the backup's time does not come from ours.
   const ageOf = (timeMs: number): number => Math.max(diagnostics.replied_timestamp_ms - timeMs, 0);
   const completeMs = Math.max(newestMs, unchangedMs ?? 0);
   const complete =
@@ -97,7 +97,10 @@ function backupAge(
   };
 }
 
-/** Only a suggestion: a cluster without policies is as safe as one with Apache's controllers. */
+/**
+ * Suggests deletion protection, but never warns, because Apache's controllers do not have it
+ * either.
+ */
 export function checkProtection({ partitions }: Facts): Outcome {
   if (partitions instanceof Missing) return notChecked(partitions.reason);
   const names = partitions.unprotectedTopics;
@@ -132,7 +135,9 @@ function httpFindings({ diagnostics, url }: MeasuredFacts): Finding[] {
   return messages.filter((message) => message !== false).map(warning);
 }
 
-/** On the other hosts Kafka's protocol is reachable only with a token, or on loopback. */
+/**
+ * Checks the Kafka listeners of `quorate controller`. Other hosts require a token or use loopback.
+ */
 function listenerFindings({ diagnostics }: MeasuredFacts): Finding[] {
   if (diagnostics.host !== "machines") return [];
   const { probes, unmeasured } = probesOf(diagnostics);

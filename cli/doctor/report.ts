@@ -36,7 +36,7 @@ const CHECKS = {
 export type CheckName = keyof typeof CHECKS;
 export const CHECK_NAMES = Object.keys(CHECKS) as CheckName[];
 
-/** 2 and 3 are also those of `quorate status`. */
+/** `quorate status` uses 2 and 3 with the same meanings. */
 export const EXIT_STATUS = { ok: 0, warning: 2, critical: 3, unknown: 4 } as const;
 const WORST_FIRST = ["critical", "warning", "unknown"] as const;
 

@@ -1,4 +1,5 @@
-// Checks the two times that a commit takes, a round trip and a flush, and the clocks.
+// The timing checks of `quorate doctor`: the network round trip and the disk flush, which together
+// make up a commit's latency, and the differences between clocks.
 
 import { duration } from "../../client/sentences/words.ts";
 import { MAX_CLOCK_SKEW_MS } from "../../src/controller/quorum/peers/clock-comparison.ts";
@@ -55,7 +56,7 @@ export function checkRoundTrips({ diagnostics, quorum }: MeasuredFacts): Outcome
   return { observed: observed.join(", "), findings: [...broken, ...slow, ...unmeasured] };
 }
 
-/** `toMajority` has the round trip that a commit takes with each voter as the leader. */
+/** Warns if commits are slow. `toMajority` has each voter's round trip to its nearest majority. */
 function slowCommits(
   toMajority: readonly { readonly id: number; readonly ms: number }[],
   leaderId: number | null,
@@ -78,7 +79,7 @@ export function checkFlush({ diagnostics }: MeasuredFacts): Outcome {
     diagnostics.host === "cloudflare"
       ? "If that lasts, move it to another region with `quorate voter replace`."
       : "Give it an SSD that no broker writes to, and check the load of its machine.";
-  // A development server may have a slow disk, but not one that refuses the write.
+  // Ignore slow flushes on a development server. A failed measurement is still reported.
   const slow = probes
     .filter(([, probe]) => diagnostics.host !== "emulator" && probe.flush_ms > SLOW_FLUSH_MS)
     .map(([id, { flush_ms: ms }]) =>
@@ -88,7 +89,9 @@ export function checkFlush({ diagnostics }: MeasuredFacts): Outcome {
   return { observed, findings: [...slow, ...unmeasured] };
 }
 
-/** Includes the clock of this machine, because voters with the same wrong time cannot notice it. */
+/**
+ * Compares the voters' clocks with each other and with ours, in case they all share the same error.
+ */
 export function checkClocks({ diagnostics, quorum, sentMs, receivedMs }: MeasuredFacts): Outcome {
   const { probes, unmeasured } = probesOf(diagnostics);
   const stoppedIds = quorum.faults

@@ -1,4 +1,4 @@
-// The evidence that `quorate election unclean` shows before it asks.
+// The table of replicas that `quorate election unclean` prints before it asks for confirmation.
 
 import type { KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
 import { DISK_PROBLEM_TEXTS } from "../../client/sentences/disks.ts";
@@ -15,7 +15,9 @@ export interface Proposal {
   readonly choice: number | Obstacle;
 }
 
-/** The partitions whose rows have times. Each costs a read of its history. */
+/**
+ * Only this many partitions get times in the table, because each needs a request for its history.
+ */
 const MAX_TIMED = 20;
 
 const RESTORE_NOTE =
@@ -41,7 +43,8 @@ export async function candidateTable(
 
 /** The time in ms of each recent partition epoch. */
 async function readEpochTimes(client: QuorateClient, partition: KafkaPartition) {
-  // The history needs further permissions, and may be cleaned. The epochs still show the order.
+  // The history needs extra permissions and may be gone. Without it, the epochs still show the
+  // order.
   const entries = await client.history
     .ofPartition(partition.topic_name, partition.partition_id)
     .first()

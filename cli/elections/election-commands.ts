@@ -15,7 +15,7 @@ import {
   type UncleanResult,
 } from "./unclean-election.ts";
 
-/** Some partitions have no new leader. */
+/** The exit status if some partitions did not get a new leader. */
 const PARTIAL_STATUS = 2;
 
 type Result = KafkaElectionResultList["data"][number] & Partial<UncleanResult>;

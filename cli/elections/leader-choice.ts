@@ -1,5 +1,7 @@
-// Chooses the leader of an offline partition from the log end offsets of its replicas, and the
-// order in which they left the ISR.
+// Chooses an offline partition's leader for `quorate election unclean`. The other replicas will
+// truncate their logs to match the leader, so we look for a replica that has all of their messages.
+// The evidence is their log end offsets and the order in which they left the ISR. If that does not
+// settle it, we return an `Obstacle`, and the operator decides.
 
 import type { KafkaPartition } from "../../client/quorate-client.ts";
 import { brokerList } from "../../client/sentences/words.ts";
@@ -62,7 +64,10 @@ export function replicasOf(
     );
 }
 
-/** The id of the available replica to which no other one would lose messages. */
+/**
+ * Returns the ID of an available broker that can lead without truncating another replica, or the
+ * reason why there is none. `acceptsDoubt` allows a choice that the evidence cannot confirm.
+ */
 export function chooseLeader(
   replicas: readonly ReplicaEvidence[],
   acceptsDoubt: boolean,
@@ -81,7 +86,7 @@ export function chooseLeader(
   return (acceptsDoubt ? null : doubtAbout(leader, replicas)) ?? leader.brokerId;
 }
 
-/** Null if no replica is known to have more messages than that of `leaderId`. */
+/** Describes what electing `leaderId` may lose. Null if no other replica appears to have more. */
 export function lossWith(leaderId: number, replicas: readonly ReplicaEvidence[]): Obstacle | null {
   const truncated = truncatedBy(leaderId, replicas);
   if (truncated.length === 0) return null;
@@ -102,7 +107,9 @@ function rivalsOf(first: ReplicaEvidence, replicas: readonly ReplicaEvidence[]):
   return { kind: "undecided", reason };
 }
 
-/** The controller allows these choices, but the command does not make them unasked. */
+/**
+ * Finds a gap in the evidence. The controller would allow the election, but we require `--accept`.
+ */
 function doubtAbout(
   leader: ReplicaEvidence,
   replicas: readonly ReplicaEvidence[],

@@ -19,11 +19,17 @@ import { partitionName } from "../sizes/log-dirs.ts";
 /** By broker id, and then by `partitionName`. */
 export type LogEnds = ReadonlyMap<number, ReadonlyMap<string, number>>;
 
-/** With this id, any replica reports the end of its own log, also without a leader. */
+/**
+ * With this replica ID, a broker reports the end of its own log even if the partition has no
+ * leader.
+ */
 const DEBUGGING_REPLICA_ID = -2;
 const LATEST = { currentLeaderEpoch: -1, timestamp: -1n };
 
-/** As Apache Kafka defines it, in its first flexible version. Controllers do not serve it. */
+/**
+ * Kafka's ListOffsets API in its first flexible version. It is defined here since only brokers
+ * serve it.
+ */
 export const LIST_OFFSETS = {
   key: 2,
   name: "ListOffsets",

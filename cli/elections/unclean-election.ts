@@ -25,13 +25,13 @@ export interface UncleanOptions extends ConfirmOptions {
 
 type ElectionResult = KafkaElectionResultList["data"][number];
 
-/** `leader_id` and `evidence` are null if the partition has got no leader. */
+/** `leader_id` and `evidence` are null if no leader was elected. */
 export interface UncleanResult extends ElectionResult {
   readonly leader_id: number | null;
   readonly evidence: keyof typeof EVIDENCE_TEXTS | null;
 }
 
-/** Continues "elected broker 11". */
+/** The words that follow "elected broker 11" in the output. */
 export const EVIDENCE_TEXTS = {
   "log-end-offsets": "by the log end offsets",
   "isr-order": "by the order of leaving the ISR",
@@ -39,7 +39,7 @@ export const EVIDENCE_TEXTS = {
   operator: "as requested",
 };
 
-/** Keeps a request with long topic names and their offsets below the limit for a body. */
+/** Keeps a request under the body size limit, even with long topic names. */
 const PARTITIONS_PER_REQUEST = 200;
 
 const OPEN_TRANSACTIONS =
@@ -57,9 +57,9 @@ const REMEDIES: Readonly<Record<Obstacle["kind"], string>> = {
 };
 
 /**
- * Returns a result for each of the partitions, which are offline, and the advice for the operator.
- * `isNamed` says that the operator has named a single partition. Throws if the confirmation is
- * missing, or `--leader` is not active.
+ * Proposes leaders for the `offline` partitions, asks for confirmation, and elects them. Returns
+ * each partition's result, and advice. `isNamed` is true if the operator named a single partition.
+ * Throws if the operator does not confirm, or if `--leader` is not active.
  */
 export async function electUncleanly(
   client: QuorateClient,

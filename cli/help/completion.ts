@@ -6,8 +6,8 @@ import { commandsOf, fullNameOf } from "../command/command-tree.ts";
 import { show } from "../command/output.ts";
 
 /**
- * Each calls `_quorate_candidates` with the current word and the words before it, and offers files
- * if there is no candidate.
+ * Builds each shell's script. The script passes the current word and the preceding words to
+ * `_quorate_candidates`, and falls back to file names if there are no candidates.
  */
 const SHELLS = {
   bash: (shared: string) => `${shared}
@@ -38,7 +38,7 @@ export function addCompletionCommand(program: Command): void {
     });
 }
 
-/** In the syntax that both shells share. */
+/** Generates the shell function `_quorate_candidates`, in syntax that bash and zsh both accept. */
 function candidatesFunction(program: Command): string {
   const commands = commandsOf(program);
   const names = commands.slice(1).map((command) => `"${fullNameOf(command)}"`);

@@ -5,7 +5,7 @@ import { CONNECTION_OPTIONS, commandsOf, fullNameOf } from "../command/command-t
 import { EXIT_MEANINGS } from "../command/exit-status.ts";
 import { EXAMPLES, FIRST_EXAMPLES, OWN_STATUSES, TASKS } from "./tasks.ts";
 
-/** Call it when the tree is complete. */
+/** Completes the help. Call it after all commands are added. */
 export function withHelp(program: Command): Command {
   const order = Object.values(TASKS).flat();
   // The help lists commands and groups in this order.

@@ -32,7 +32,7 @@ export const FIRST_EXAMPLES = [
   "quorate topic create --help",
 ];
 
-/** Each belongs to the command with which it begins. Every command has one. */
+/** Each example appears in the help of the command that it runs. Every command needs an example. */
 export const EXAMPLES = `
 quorate start --data /var/lib/quorate
 quorate start --temporary --http-port 0 --kafka-port 0 --json
@@ -163,7 +163,7 @@ const PERMANENT = {
 };
 const CANCELLED = { 2: "with --wait: the operation was cancelled" };
 
-/** The exit statuses that only one command has. */
+/** The exit statuses that are specific to a command, by the command's full name. */
 export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, string>>>> = {
   "quorate controller": PERMANENT,
   "quorate container": PERMANENT,

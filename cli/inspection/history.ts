@@ -1,5 +1,5 @@
-// `quorate why` and `quorate diff`: why a partition has its leader or the quorum its voters, and
-// what differs between two moments.
+// `quorate why` explains how a partition got its leader, or how the quorum got its voters. `quorate
+// diff` shows how the metadata differs between two points in time.
 
 import type { HistoryEntry, MetadataItem, QuorateClient } from "../../client/quorate-client.ts";
 import { isUnrecorded, requestReason } from "../../client/sentences/causes.ts";

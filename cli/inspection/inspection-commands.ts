@@ -138,8 +138,8 @@ async function printLog(client: QuorateClient, options: LogOptions): Promise<voi
 }
 
 /**
- * Never rejects: the log can have records of a deleted topic, and `--follow` can wait for a new
- * one.
+ * Prints a note if the topic does not exist. This is not an error, because the log can contain a
+ * deleted topic's records, and `--follow` can wait for a new topic.
  */
 async function noteUnknownTopic(
   client: QuorateClient,

@@ -22,12 +22,14 @@ interface LogCommand extends LogRange {
   readonly json?: boolean | undefined;
 }
 
-/** Records in log order. Null when no further ones are available for now. */
+/** Yields records in log order, and null whenever there are no more for now. */
 type Parts = AsyncGenerator<readonly LogRecord[] | null, void, undefined>;
 
 /** `--follow` fails after the gateway has been unreachable for this long. */
 const MAX_DISCONNECTED_MS = 300_000;
-/** An event is complete after this pause: a filter can hide its last record. */
+/**
+ * After this pause we print an unfinished event, because a filter may have hidden its last record.
+ */
 const IDLE_MS = 250;
 const RECENT_EVENTS = 5;
 
@@ -52,7 +54,7 @@ export async function* logLines(
 export async function recentEventLines(client: QuorateClient): Promise<string[]> {
   const { value } = await client.log.read({ before: Number.MAX_SAFE_INTEGER, maxRecords: 2000 });
   const collector = new EventCollector();
-  // The sentence about a part of a batch would have wrong numbers.
+  // Skip a batch that we read only in part, because its sentence would have the wrong counts.
   for (const record of value.data)
     if (record.batch_base_offset >= value.next_offset) collector.add(record);
   return collector.events().filter(changesMetadata).slice(-RECENT_EVENTS).map(eventLine);
@@ -73,7 +75,7 @@ async function* committed(client: QuorateClient, { from, ...rest }: LogRange): P
 }
 
 async function* followed(client: QuorateClient, range: LogRange): Parts {
-  // Fails at once for a wrong URL or token; the feed would retry.
+  // Fail now if the URL or the token is wrong. The feed would keep retrying.
   await client.caller({ signal: range.signal });
   const ended = new AbortController();
   const signal = AbortSignal.any([ended.signal, range.signal ?? ended.signal]);

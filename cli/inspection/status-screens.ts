@@ -10,8 +10,7 @@ import { recentEventLines } from "./log.ts";
 import { readStatus, type Status } from "./status.ts";
 
 /**
- * Yields the screen whenever its lines change. An unavailable cluster is a screen like any other; a
- * refused token ends the command.
+ * Yields a new screen whenever the status changes. An outage is shown, but a refused token throws.
  */
 export async function* statusScreens(
   client: QuorateClient,
@@ -23,7 +22,8 @@ export async function* statusScreens(
       (lines) => ["", ...lines],
       (error: unknown) => {
         if (verdictOf(error) !== 403) throw error;
-        // The role --monitor may not read the log, and the controller logs every denial.
+        // Stop asking. A token with only --monitor may not read the log, and every denial is
+        // logged.
         mayReadLog = false;
         return [];
       },

@@ -19,7 +19,7 @@ import { printable, tableLines } from "../../host/output/table.ts";
 import { type Moment, resolveMoment, timeText } from "../command/moment.ts";
 import { listOutput, type Output } from "../command/output.ts";
 
-/** 2 and 3 are those of `quorate doctor` for a warning and for a critical finding. */
+/** As in `quorate doctor`, 2 means a warning and 3 a critical finding. */
 export const EXIT_STATUS: Readonly<Record<Verdict, number>> = {
   healthy: 0,
   degraded: 2,
@@ -57,7 +57,8 @@ export async function readStatus(client: QuorateClient): Promise<Status> {
       client.cluster.counts(),
     ]),
   );
-  // Again: a busy or starting follower can miss one deadline of the gateway.
+  // Ask again if anything is missing, because a busy or starting follower can miss a single
+  // deadline.
   const isComplete = described !== null && members.data.every(({ state }) => state !== null);
   const latest = isComplete ? members : ((await listMembers(client)) ?? members);
   const { follower } = latest;
@@ -112,7 +113,9 @@ export async function listMembers(client: QuorateClient): Promise<KafkaQuorumMem
   }
 }
 
-/** The command waits for an election only if a majority responds. */
+/**
+ * Whether a leader is worth waiting for: a majority responds, or a controller says that it leads.
+ */
 function canHaveLeader({ data, majority }: KafkaQuorumMemberList): boolean {
   const states = data.flatMap(({ state }) => state ?? []);
   return states.length >= majority || states.some(({ role }) => role === "leader");
@@ -160,7 +163,7 @@ export async function readPastStatus(client: QuorateClient, moment: Moment): Pro
     client.quorum.listElections({ atOffset, pageSize: 1 }).first(),
     client.quorum.listVoterSets({ atOffset, pageSize: 1 }).first(),
   ]);
-  // The voters of a static quorum are only in its elections.
+  // A static quorum has no voter sets in its log, but its election records list the voters.
   const voterIds = (sets.data[0] ?? elections.data[0])?.voter_ids;
   const lines = [
     `Cluster             ${printable(counts.cluster_id)}`,
@@ -192,13 +195,15 @@ function countLines(counts: KafkaClusterCounts): string[] {
   ];
 }
 
-/** When and why the leader became the leader, as it has seen that itself. */
+/** When and why the current leader took over, according to the leader itself. */
 function leaderChangeLines({ last_leader_change: change }: KafkaQuorum): string[] {
   if (change === null) return [];
   return [`Leader since        ${timeText(change.timestamp_ms)}, ${change.cause}`];
 }
 
-/** The ids of the registered controllers, if an observer is no broker. */
+/**
+ * The IDs of registered controllers, for labelling observers. Empty if all observers are brokers.
+ */
 async function registeredControllerIds(
   client: QuorateClient,
   { observers }: KafkaQuorum,

@@ -18,11 +18,10 @@ interface WatchOptions {
 }
 
 /**
- * Runs until a signal stops it. Throws when it gets no first image, and when its token or
- * permission is revoked.
+ * Runs until a stop signal. Throws if the initial metadata cannot be read, or access is revoked.
  */
 export async function printWatch(client: QuorateClient, options: WatchOptions): Promise<void> {
-  // The cache would keep trying a wrong URL until the timeout.
+  // Fail now if the URL is wrong. The cache would keep retrying until its timeout.
   await client.cluster.id();
   const denied = new AbortController();
   const { broker: brokerId, topics } = options;

@@ -99,8 +99,8 @@ async function unregisterBroker(client: QuorateClient, id: number, options: Conf
     await confirm(options, sentences.join(" "));
   }
   await client.brokers.unregister(id);
-  // A member of the ELR, or an unclean election, may have taken over. If the read fails, the change
-  // has still succeeded.
+  // Check what really went offline, since an ELR member or an unclean election may have taken over.
+  // If this read fails, use our prediction, because the broker is unregistered either way.
   const offline = await client.partitions
     .listByState("offline")
     .all()
@@ -123,8 +123,8 @@ async function unregisterBroker(client: QuorateClient, id: number, options: Conf
 }
 
 /**
- * The partitions whose other replicas on registered brokers are all emptied, so that only this
- * broker upholds the veto.
+ * Finds the offline partitions in which every other registered replica was emptied. Only this
+ * broker's registration keeps an emptied replica from becoming their leader.
  */
 async function keptOnlyBy(client: QuorateClient, id: number, offline: readonly KafkaPartition[]) {
   const suspects = offline.filter(({ disk_problems }) => disk_problems !== undefined);

@@ -8,7 +8,7 @@ import { listedWithoutCount } from "../../src/base/name-list.ts";
 const MAX_NAMED_TOPICS = 3;
 const FORCE = "To end the maintenance without that, add --force.";
 
-/** For a broker in the state `draining`. */
+/** Explains why a broker is still `draining`. */
 export async function drainingReason(client: QuorateClient, id: number): Promise<string> {
   const all = await client.brokers.list({ includeHeartbeatAge: true }).all();
   const active = all.filter((one) => !one.is_fenced && !one.is_in_controlled_shutdown);
@@ -19,8 +19,8 @@ export async function drainingReason(client: QuorateClient, id: number): Promise
 }
 
 /**
- * For a broker in the state `recovering`. Reads only one page of partitions, because the command
- * repeats it.
+ * Explains why a broker is still `recovering`. It is polled, so it reads only one page of
+ * partitions.
  */
 export async function recoveringReason(
   client: QuorateClient,

@@ -77,7 +77,7 @@ function countsOf(text: string): Range {
   return { ...(min && { min: Number(min) }), ...(max && { max: Number(max) }) };
 }
 
-/** Several values of one config are alternatives. */
+/** Parses one `--config` option. Repeating a config's name adds another allowed value. */
 function addBound(text: string, before: readonly ConfigBound[] = []): ConfigBound[] {
   const [, name, value] = /^([^=]+)=(.*)$/.exec(text) ?? [];
   if (name === undefined || value === undefined)
@@ -132,7 +132,10 @@ async function setPolicy(client: QuorateClient, name: string, options: SetOption
   };
 }
 
-/** Names the bounds that `general` loses, because a new maximum also lifts its minimum. */
+/**
+ * Warns if the `specific` policy overrides bounds of the `general` policy. A range is overridden as
+ * a whole, so setting only a maximum also removes the general policy's minimum.
+ */
 function overrideNotes(specific: KafkaPolicy, general: KafkaPolicy): string[] {
   const inner = { patternType: specific.pattern_type, pattern: specific.pattern };
   const outer = { patternType: general.pattern_type, pattern: general.pattern };
@@ -185,7 +188,7 @@ function topicsText({
   return pattern === "" ? "all topics" : `${pattern}*`;
 }
 
-/** As the options of `quorate policy set`. */
+/** Formats a policy's rules as the `quorate policy set` options that would create them. */
 function rulesText(
   policy: Partial<KafkaPolicy> & Pick<KafkaPolicy, "configs" | "name_prefixes">,
 ): string {
@@ -209,7 +212,7 @@ function rulesText(
 }
 
 async function deletePolicy(client: QuorateClient, name: string, options: ConfirmOptions) {
-  // The deletion of an unknown policy succeeds, which would hide a typing error.
+  // Look the policy up first. Deleting an unknown policy succeeds, which would hide a typo.
   const policy = await findPolicy(client, name);
   if (policy === undefined)
     throw new CommandError(

@@ -1,4 +1,5 @@
-// The protection of topics, and its gaps, as text.
+// Describes a topic's deletion protection. It also warns if a protected topic inherits configs from
+// the brokers' defaults, because changing those defaults could still discard its messages.
 
 import type { KafkaPolicyCheck, KafkaTopicProtection } from "../../client/quorate-client.ts";
 

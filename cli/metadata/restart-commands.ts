@@ -1,5 +1,7 @@
-// `quorate broker ok-to-stop` and `quorate broker maintenance`: restart brokers without failing
-// producers.
+// `quorate broker ok-to-stop` and `quorate broker maintenance`, which help to restart brokers
+// without failing producers. Each command is a list of stages, such as reserving a broker and
+// waiting for its leaderships to move. With `--wait`, `runAttempts` repeats a stage until it
+// passes.
 
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
@@ -37,8 +39,7 @@ interface RestartOptions {
 interface Attempt extends Output {
   readonly status: 0 | typeof NOT_YET_STATUS | typeof UNAVOIDABLE_STATUS;
   /**
-   * The message of a failed request. Unlike the printed line, it stays the same when the request is
-   * repeated.
+   * A failed request's message. Unlike the printed line it has no request ID, so repeats are equal.
    */
   readonly errorMessage?: string;
 }
@@ -125,7 +126,7 @@ async function enableMaintenance(
   const startedMs = performance.now();
   let wasRefused = false;
   async function reserve(): Promise<Attempt> {
-    // The check of a reservation delays other changes, so a waiting command repeats only the read.
+    // Trying to reserve delays other changes, so after a refusal, poll with the read-only check.
     const before = wasRefused && !force ? await check(client, query) : null;
     if (before !== null && before.status !== 0) return before;
     try {
@@ -219,7 +220,10 @@ async function runAttempts(
   return last;
 }
 
-/** Outlasts an election of the controllers, and prints each new reason for waiting. */
+/**
+ * Repeats a stage while waiting can help, even across elections, and prints each new reason to
+ * wait.
+ */
 async function repeatUntil(
   endMs: number,
   stage: () => Promise<Attempt>,
@@ -240,14 +244,15 @@ async function repeatUntil(
     const reason = attempt.errorMessage ?? line;
     if (reason !== printed) note(`Waiting. ${line}`);
     printed = reason;
-    // The check of a large cluster must not keep a controller busy.
+    // Pause at least as long as the attempt took, so that slow checks cannot keep a controller
+    // busy.
     await sleep(Math.min(Math.max(POLL_MS, nowMs - startedMs), endMs - nowMs));
   }
 }
 
 /**
- * Passes only on heartbeats from after `sinceMs`, because a broker that was killed just before is
- * still in its ISRs.
+ * Like `check`, but a success must be based on heartbeats after `sinceMs`. A broker that was killed
+ * just before then is still in its ISRs, and would make the stop look safe.
  */
 async function checkSince(
   client: QuorateClient,

@@ -273,7 +273,7 @@ async function deleteTopic(client: QuorateClient, name: string, options: Confirm
     const { value, etag } = await client.topics.get(name);
     const partitions = counted(value.partitions_count, "partition");
     await confirm(options, `This deletes topic ${name} with its ${partitions} and all messages.`);
-    // The answer does not apply to another topic that has got the name in the meantime.
+    // Delete only the topic that the user confirmed, not a new topic that has since taken its name.
     ifMatch = etag ?? undefined;
   }
   await client.topics.delete(name, { ifMatch });

@@ -34,7 +34,8 @@ export function readAssignmentFile(path: string): Assignment[] {
     const problem = field === null ? issue.message : `The field ${field} is missing or invalid`;
     throw usageError(`Cannot read ${path}. ${problem}. Expected a file such as ${EXAMPLE}`);
   }
-  // The controller compares only the partitions of one request, and a large file takes several.
+  // Check for duplicates here. A large file takes several requests, which the controller checks
+  // separately.
   const names = new Set<string>();
   return parsed.output.partitions.map(({ topic, partition, replicas, log_dirs }) => {
     if (names.has(`${topic}/${partition}`))

@@ -1,4 +1,4 @@
-// Plans and operations as text.
+// Formats reassignment plans, and the operations that carry them out, for the terminal.
 
 import type { KafkaOperation, KafkaReassignmentPlan } from "../../client/quorate-client.ts";
 import {
@@ -50,7 +50,7 @@ export function findingLines(plan: KafkaReassignmentPlan): string[] {
   ];
 }
 
-/** "3: logs/0, logs/1 and 1 more". Only the count if all topics are hidden. */
+/** For example "3: logs/0, logs/1 and 1 more". Just the count if we may not describe the topics. */
 function partitionList(
   count: number,
   partitions: KafkaReassignmentPlan["skipped_partitions"],

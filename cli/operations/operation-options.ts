@@ -1,4 +1,4 @@
-// The options of the commands that start an operation.
+// The options shared by the commands that move replicas, such as `quorate rebalance`.
 
 import { type Command, InvalidArgumentError } from "commander";
 import { MAX_ACTIVE_MOVES } from "../../src/state/operations/move-steps.ts";
@@ -7,12 +7,15 @@ import { countUpTo, integerOf } from "../command/arguments.ts";
 import { usageError } from "../command/exit-status.ts";
 import type { SizeOptions } from "../sizes/cluster-sizes.ts";
 
-/** The risk that only the command line can find. */
+/**
+ * The risk that a plan was not checked against disk sizes. It is the CLI's own, not the
+ * controller's.
+ */
 export const UNKNOWN_SIZES = "unknown-sizes";
 const ALL_RISKS = [...RISKS, UNKNOWN_SIZES] as const;
 type AcceptedRisk = (typeof ALL_RISKS)[number];
 
-/** The rest is for what producers write during the operation. */
+/** How full a plan may make a disk. The rest is left for what producers write during the moves. */
 export const DEFAULT_DISK_PERCENT = 85;
 
 export interface ExecuteOptions extends SizeOptions {
@@ -46,8 +49,8 @@ const UNIT_BYTES = new Map([
 export const RATE_HELP = "replication throttle per broker and second, such as 100MiB, or unlimited";
 
 /**
- * Bytes per second; 0 for "unlimited". The unit is required, because a move never ends at a rate of
- * 50 bytes.
+ * Parses a rate into bytes per second, or 0 for "unlimited". We require a unit, because a bare "50"
+ * would mean 50 bytes, and the moves would never finish.
  */
 export function rateOf(text: string): number {
   if (text === "unlimited") return 0;

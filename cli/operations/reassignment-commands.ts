@@ -45,7 +45,7 @@ import {
 } from "./start-operation.ts";
 import { waitForOperation } from "./wait-for-operation.ts";
 
-/** Between the two measurements of `reassignment list`. */
+/** The time between the two size measurements from which `reassignment list` computes a trend. */
 const TREND_MS = 3000;
 
 export function addReassignmentCommands(program: Command): void {
@@ -196,8 +196,7 @@ async function cancel(
     throw usageError(
       "Pass both a topic and a partition to cancel one reassignment, or neither to cancel the running operation.",
     );
-  // For an unknown partition, the error of this read names the existing ones. Its other errors must
-  // not prevent the change.
+  // Read the partition first, for a better error if it does not exist. Ignore any other failure.
   await client.partitions.get(topic, partition).catch((error: unknown) => {
     if (requestErrorOf(error)?.errorCode === UNKNOWN_TOPIC) throw error;
   });
@@ -313,7 +312,7 @@ async function readPartitions(
   return partitions;
 }
 
-/** Without the replicas that a reassignment is adding. */
+/** A partition's replicas, without those that a reassignment is still adding. */
 function settledReplicas({ replica_ids, adding_replicas }: KafkaPartition): number[] {
   return replica_ids.filter((id) => !adding_replicas.includes(id));
 }

@@ -1,5 +1,5 @@
-// What `broker decommission`, `rebalance` and `topic alter --replication-factor` share: they print
-// a plan, save it, and start it.
+// Gets a plan for commands such as `broker decommission` and `rebalance`, checks it against the
+// brokers' disks, and prints it. `--save` writes the plan to a file, and `--execute` starts it.
 
 import { writeFileSync } from "node:fs";
 import type {
@@ -52,8 +52,8 @@ export async function runPlan(
 }
 
 /**
- * The controller's plan tells which brokers and partitions a rebalance may change. Its moves are
- * not used.
+ * Runs `rebalance --by size`, which the CLI plans itself. We still ask the controller for a plan,
+ * but only to learn the risks, the skipped partitions and which brokers can receive replicas.
  */
 export async function runPlanBySize(client: QuorateClient, options: PlanOptions): Promise<Output> {
   const { to_broker_ids, ...topics } = scopeOf(options);

@@ -1,4 +1,6 @@
-// Checks the moves of a plan against the disks, and starts exactly these moves.
+// Checks that a plan fits on the brokers' disks, and starts it. The controller does not know
+// replica sizes, so the CLI makes this check. It then sends the checked moves as an explicit list,
+// so that the controller runs exactly those moves instead of planning again.
 
 import { randomUuid } from "../../client/areas/operations.ts";
 import { verdictOf } from "../../client/http/verdict.ts";
@@ -25,13 +27,13 @@ import { waitForOperation } from "./wait-for-operation.ts";
 export interface Proposal {
   readonly request: StartOperationRequest;
   readonly moves: readonly Move[];
-  /** The further moves, in topics that the caller may not describe. */
+  /** The number of additional moves, in topics that the caller may not describe. */
   readonly hiddenCount?: number;
-  /** Those that the controller has found. */
+  /** The risks that the controller found in the plan. */
   readonly risks?: readonly RiskName[];
   /** The brokers that `--to` can name. */
   readonly receiverIds?: readonly number[];
-  /** If the plan has needed them already. */
+  /** The sizes, if they were already read for planning. */
   readonly sizes?: ClusterSizes;
 }
 
@@ -41,7 +43,7 @@ export interface CheckedProposal extends Proposal {
   readonly lines: readonly string[];
 }
 
-/** With the longest names, this many fit into a request. */
+/** This many assignments fit into one request, even with the longest topic names. */
 const ASSIGNMENTS_PER_PART = 2048;
 
 export function limitsOf({ maxDiskPercent, rate }: ExecuteOptions): DiskLimits {
@@ -80,8 +82,8 @@ export async function checkProposal(
 }
 
 /**
- * The brokers with room, if a plan that copies only to them fits their disks and has no further
- * risk. Otherwise none.
+ * Looks for a value of `--to` to suggest when a plan would fill a disk. Returns the brokers with
+ * room if a plan limited to them fits and adds no risk, and otherwise an empty list.
  */
 async function otherDestinations(
   client: QuorateClient,
@@ -103,7 +105,7 @@ async function otherDestinations(
       moves.push(...value.data);
     }
   } catch (error) {
-    // These brokers cannot reach the goal.
+    // The controller has no valid plan that uses only these brokers.
     if (verdictOf(error) === 400) return [];
     throw error;
   }
@@ -131,14 +133,17 @@ function fullDiskText(
     .join(" ");
 }
 
-/** Throws if a disk would be too full, and if sizes are unknown and that risk is not accepted. */
+/**
+ * Starts the moves. Throws if a disk would get too full, or if sizes are unknown without
+ * `--accept`.
+ */
 export async function startOperation(
   client: QuorateClient,
   proposal: CheckedProposal,
   options: ExecuteOptions,
 ): Promise<Output> {
   const { request, moves, check, hiddenCount = 0 } = proposal;
-  // Without any sizes nothing was checked, so the controller may plan by itself.
+  // List the moves only if we know them all and could check them. Otherwise the controller plans.
   const isListed =
     request.goal === "assignments" || (hiddenCount === 0 && check?.brokers.length !== 0);
   const assignments =
@@ -153,7 +158,7 @@ export async function startOperation(
       ? `One operation can run ${grouped(MAX_LISTED_MOVES)} checked moves. Divide the plan with --to or --topics, or divide the file.`
       : refusalOf(proposal, options);
   if (refusal !== null) {
-    // No option helps if the controller refuses anyway, so its reason comes first.
+    // If the controller would refuse anyway, report its reason, because our advice would not help.
     await validateRequest(client, request, RISKS);
     throw new CommandError(`${refusal} Nothing was changed.`, ExitStatus.REFUSED);
   }
@@ -227,7 +232,8 @@ async function sendParts(
   try {
     for (const part of rest) ({ value } = await client.operations.start(part));
   } catch (error) {
-    // No move has started. An extended decommission keeps its earlier id, and must go on.
+    // Cancel the half-sent operation, which has not moved anything yet. If we were extending a
+    // running decommission, it has a different ID and must continue.
     const { value: current } = await client.operations.current();
     if (current?.operation_id === operation_id) await client.operations.cancel();
     throw error;

@@ -81,14 +81,17 @@ class CopyMeter {
     this.#dueMs = performance.now() + SAMPLE_MS;
     this.#hasSizes ||= sample !== null && sample.logDirs.size > 0;
     if (this.#hasSizes || sample === null || sample.gaps.length === 0) return;
-    // Further attempts would only fill the logs of the brokers with failed logins.
+    // Stop measuring, because retries would only fill the brokers' logs with failed logins.
     this.#dueMs = Number.POSITIVE_INFINITY;
     note("Cannot show how many bytes remain. The operation is not affected.");
     for (const gap of sample.gaps) note(gap);
   }
 }
 
-/** An operation takes hours, so the command outlasts elections and restarts of the gateway. */
+/**
+ * Reads the operation after a pause. It can run for hours, so we retry through elections and
+ * restarts.
+ */
 async function poll(client: QuorateClient): Promise<KafkaOperation | null> {
   const endMs = performance.now() + MAX_OUTAGE_MS;
   for (let attempt = 0; ; attempt++) {

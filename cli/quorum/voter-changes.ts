@@ -1,5 +1,6 @@
-// `quorate voter add`, `remove`, `replace` and `lead`. They keep no state of their own, so each can
-// be interrupted and repeated.
+// Implements `quorate voter add`, `remove`, `replace` and `lead`. The leader may refuse a change
+// for now, as while a new controller catches up, so we retry and print the reason for waiting. The
+// commands keep no state of their own, so each can be interrupted and run again.
 
 import { NOT_POSSIBLE_YET } from "../../client/areas/quorum.ts";
 import type { AddVoterRequest, KafkaQuorum, QuorumReplica } from "../../client/generated/types.ts";
@@ -11,7 +12,7 @@ import { counted, sentencesOf } from "../../client/sentences/words.ts";
 import { replacementAdvice } from "../../src/controller/call-data/verification.ts";
 import { monitorVoters, POLL_MS, toleranceLine, voterIdsText, type Wait } from "./voter-state.ts";
 
-/** Where a deployment on Cloudflare creates a new controller, or where one on a machine listens. */
+/** On Cloudflare, the new controller's region and the port at which bridges offer it. */
 export type Placement = Pick<AddVoterRequest, "region" | "port">;
 
 interface VoterChangesOptions {
@@ -20,10 +21,7 @@ interface VoterChangesOptions {
   /** Gets the progress of a controller that catches up. Without it, each change is printed. */
   readonly onCatchUp?: ((reason: string) => void) | undefined;
   readonly wait: Wait;
-  /**
-   * The sum of the pauses between attempts, during which a joining controller gets no further
-   * record.
-   */
+  /** How long to wait without progress. Only pauses count, and catching up restarts the count. */
   readonly timeoutMs: number;
 }
 
@@ -32,12 +30,12 @@ interface Obstacle {
   readonly reason: string;
   /** The end of the log of a controller that catches up. */
   readonly endOffset?: number;
-  /** For the error after the timeout. */
+  /** Advice to add to the error if the step times out. */
   readonly advice?: string;
 }
 
 const MAX_PAUSE_MS = 2000;
-/** In records. A controller that keeps up under load is less far behind. */
+/** The lag, in records, up to which a controller counts as keeping up under load. */
 const MAX_LAG = 1000;
 
 export class VoterChanges {
@@ -68,7 +66,7 @@ export class VoterChanges {
     else if (isHosted(quorum)) {
       const state = voterOf(quorum, id) === undefined ? "not" : "no longer";
       print(`Controller ${id} is ${state} a voter, and its storage is deleted.`);
-      // An older metadata.version has no record for that.
+      // Ignore a failure, because an older metadata.version cannot unregister controllers.
       await this.#client.controllers.unregister(id).catch(() => null);
     } else {
       print(
@@ -81,7 +79,7 @@ export class VoterChanges {
     const quorum = await this.#quorum();
     if (oldId === newId)
       return isHosted(quorum) ? this.#replaceStorage(oldId, quorum) : this.#replaceDirectory(oldId);
-    // Neither is a voter only after a mistake: the new voter is added first.
+    // An interrupted run leaves at least one of the two as a voter, so this must be a wrong ID.
     if (voterOf(quorum, oldId) === undefined && voterOf(quorum, newId) === undefined)
       throw notAVoter(quorum, oldId, newId);
     await this.add(newId);
@@ -102,14 +100,17 @@ export class VoterChanges {
     });
   }
 
-  /** Returns the quorum that the line describes. */
+  /** Prints how many failures the quorum survives, and returns the quorum. */
   async printTolerance(): Promise<KafkaQuorum> {
     const state = await monitorVoters(this.#client, this.#options.wait);
     this.#options.print(toleranceLine(state));
     return state.quorum;
   }
 
-  /** An id has one object or process, so the voter is deleted before its successor can catch up. */
+  /**
+   * Gives a hosted voter new storage. An ID has only one Durable Object, so we must delete it
+   * first.
+   */
   async #replaceStorage(id: number, quorum: KafkaQuorum): Promise<void> {
     const { print, placement } = this.#options;
     const voter = voterOf(quorum, id);
@@ -119,7 +120,7 @@ export class VoterChanges {
         `A controller cannot keep its id when it moves to another region. Run ${otherId} with --region.`,
       );
     if (voter === undefined) {
-      // An interrupted command has left the registration.
+      // If the controller is still registered, an earlier run was interrupted after removing it.
       const registered = await this.#client.controllers.list().all();
       if (!registered.some(({ controller_id }) => controller_id === id))
         throw notAVoter(quorum, id, id);
@@ -134,8 +135,8 @@ export class VoterChanges {
   }
 
   /**
-   * One id cannot be listed twice, so the voter is removed first, but only when its new directory
-   * has the log.
+   * Replaces a self-hosted voter's directory. An ID cannot be a voter twice, so we remove the old
+   * directory before adding the new directory, but only after the new directory has caught up.
    */
   async #replaceDirectory(id: number): Promise<void> {
     const { print, wait } = this.#options;
@@ -162,7 +163,7 @@ export class VoterChanges {
     await this.add(id);
   }
 
-  /** False if the controller was a voter before. */
+  /** Adds a voter. Returns false if the controller was already a voter. */
   async #add(id: number): Promise<boolean> {
     let isAdded = true;
     await this.#retry(async () => {
@@ -174,7 +175,8 @@ export class VoterChanges {
         const quorum = await this.#quorum();
         if (error.errorCode === NOT_POSSIBLE_YET) return joinObstacle(id, quorum, error.message);
         const voter = voterOf(quorum, id);
-        // With a margin, a controller that has just been formatted would be reported as a voter.
+        // Allow no time margin, or a freshly formatted controller would be reported as already a
+        // voter.
         if (!isHosted(quorum) && voter !== undefined && awaitsReplacement(quorum, voter, 0))
           throw new Error(replacementAdvice(id));
         isAdded = false;
@@ -184,7 +186,7 @@ export class VoterChanges {
     return isAdded;
   }
 
-  /** False if the controller was no voter before. */
+  /** Removes a voter. Returns false if there was nothing to remove. */
   async #remove(id: number, directoryId?: string): Promise<boolean> {
     let isRemoved = true;
     await this.#retry(async () => {
@@ -192,7 +194,8 @@ export class VoterChanges {
         await this.#client.quorum.removeVoter(id, { directoryId });
       } catch (error) {
         if (!hasCode(error, 404)) throw error;
-        // Kafka's protocol has the same error for the only voter.
+        // Kafka's protocol uses the same error for an unknown voter and for removing the last
+        // voter.
         const { voters } = await this.#quorum();
         if (voters.length === 1 && voters[0]?.replica_id === id)
           throw new Error(`Controller ${id} is the only voter. Add another one first.`);
@@ -233,7 +236,7 @@ export class VoterChanges {
   }
 }
 
-/** Whether the host creates and deletes the controllers. */
+/** Whether the deployment creates and deletes controllers by itself, as on Cloudflare. */
 export function isHosted({ bootstrap_endpoints: endpoints }: KafkaQuorum): boolean {
   return endpoints.length > 0;
 }
@@ -244,14 +247,14 @@ function notAVoter(quorum: KafkaQuorum, oldId: number, newId: number): Error {
   );
 }
 
-/** `reason` is that of the refusal. */
+/** Explains why a controller cannot join yet. `reason` is the message of the leader's refusal. */
 function joinObstacle(id: number, quorum: KafkaQuorum, reason: string): Obstacle {
   const [observer] = observersAmong(quorum, [id]);
   if (observer !== undefined) return catchUpOf(observer, quorum) ?? { reason };
   return { reason, advice: isHosted(quorum) ? cancelAdvice(id) : startAdvice(quorum) };
 }
 
-/** A refusal tells the caller of the API to try again, which this command does by itself. */
+/** Removes the advice to retry from a refusal's message, because this command retries by itself. */
 function withoutAdvice(reason: string): string {
   const isFact = (text: string, index: number) => index === 0 || !/\b(retry|repeat)\b/i.test(text);
   return sentencesOf(reason).filter(isFact).join(" ");
@@ -265,7 +268,7 @@ function hasCode(error: unknown, errorCode: number): error is QuorateError {
   return error instanceof QuorateError && error.errorCode === errorCode;
 }
 
-/** Throws other errors. */
+/** Turns a temporary error into a reason to wait, and rethrows any other error. */
 function temporaryObstacle(error: unknown): Obstacle {
   if (!(error instanceof QuorateError) || error.isOutcomeUnknown) throw error;
   if (error.errorCode === NOT_POSSIBLE_YET || isTemporary(error)) return { reason: error.message };
@@ -276,7 +279,7 @@ function voterOf({ voters }: KafkaQuorum, id: number): QuorumReplica | undefined
   return voters.find(({ replica_id }) => replica_id === id);
 }
 
-/** Null for an observer that keeps up. */
+/** Describes how far behind an observer is, or returns null if it is keeping up. */
 function catchUpOf(observer: QuorumReplica, quorum: KafkaQuorum): Obstacle | null {
   const { replica_id: id, log_end_offset: endOffset, lag } = observer;
   if (endOffset > 0 && lag <= MAX_LAG) return null;

@@ -1,4 +1,4 @@
-// `quorate voter`: the arguments of its commands.
+// Defines the `quorate voter` commands, which voter-changes.ts and voter-state.ts implement.
 
 import { setTimeout as wait } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
@@ -96,7 +96,10 @@ async function replace(
   return change(client, options, (changes) => changes.replace(oldId, newId ?? oldId));
 }
 
-/** On its own machine a former voter keeps its storage, and can be added again. */
+/**
+ * Asks before deleting a hosted voter's storage. A self-hosted voter keeps its files, so we do not
+ * ask.
+ */
 async function confirmDeletion(client: QuorateClient, id: number, options: ConfirmOptions) {
   if (options.yes || !isHosted((await client.quorum.get()).value)) return;
   await confirm(options, `This removes controller ${id} from the voters and deletes its storage.`);

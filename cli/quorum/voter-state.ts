@@ -1,5 +1,5 @@
-// Which controllers fetch from the leader, how many failures the quorum survives, and
-// `quorate voter list`.
+// Finds out which controllers are running, by watching them fetch from the leader. The `quorate
+// voter` commands use this to list the voters and to say how many failures they survive.
 
 import type { KafkaQuorum, QuorumReplica } from "../../client/generated/types.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
@@ -20,8 +20,8 @@ export const POLL_MS = 250;
 const MONITOR_MS = 3000;
 
 /**
- * Monitors the quorum until the voters and the observers with `observerIds` have fetched, for 3 s
- * at most. The time of the last fetch alone would count a controller that has just stopped.
+ * Polls the quorum for up to 3 s, until all voters and the given observers have fetched again. We
+ * wait for a new fetch because a controller that has just stopped still has a recent fetch time.
  */
 export async function monitorVoters(
   client: QuorateClient,

@@ -36,7 +36,7 @@ async function* withProgress(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<
   let receivedBytes = 0;
   let sizeBytes = 0;
   for await (const chunk of chunks) {
-    // The header is verified later. Without its size, the progress is a count.
+    // Peek at the size in the header, only to show a percentage. The header is verified later.
     if (receivedBytes === 0)
       sizeBytes = Number(/"size_bytes":(\d+)/.exec(new TextDecoder().decode(chunk))?.[1] ?? 0);
     receivedBytes += chunk.length;

@@ -1,4 +1,4 @@
-// `quorate migrate`.
+// Defines `quorate migrate`, which moves a cluster from Apache's controllers to Quorate or back.
 
 import { type Command, Option } from "commander";
 import { readControllerFile } from "../../host/controller/controller-file.ts";

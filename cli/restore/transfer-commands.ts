@@ -189,8 +189,8 @@ async function runTransfer(
   const token = await transfer([paths].flat(), target, print).catch((error: unknown) => {
     if (error instanceof QuorateError)
       print("The request to the deployment failed. Repeat the command once the cause is removed.");
-    // The message may quote names from the source, whose line breaks must not begin a line of the
-    // output.
+    // The message may quote names from the source. Escape it, so that they cannot forge output
+    // lines.
     throw new Error(printable((error as Error).message), { cause: error });
   });
   if (token !== null) note("The output is an access token of the administrator.");

@@ -48,9 +48,7 @@ export function addVerifyCommand(program: Command): void {
     });
 }
 
-/**
- * Verifies a running quorum. Damage counts even if its repair has ended before the verification.
- */
+/** Verifies a running quorum. Damage that is repaired during the verification is still reported. */
 export async function verifyQuorum(
   client: QuorateClient,
   onProgress: (line: string) => void,

@@ -9,7 +9,9 @@ import { DEFAULT_CLUSTER } from "../../workers/bindings/cluster-record.ts";
 
 export type LogFormat = "text" | "json";
 
-/** Null for routine events, which only the JSON format has. */
+/**
+ * Turns each event into a sentence. Routine events return null, and appear only in the JSON log.
+ */
 const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = {
   "broker-unfenced": ({ brokerId }) => `broker ${brokerId} joined`,
   "broker-fenced": fencingSentence,
@@ -95,7 +97,8 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
 };
 
 /**
- * By the kind of change in the registry. The others concern voters, which have events of their own.
+ * The verb for each kind of registry change. Voter changes are omitted, as they have their own
+ * events.
  */
 const CLUSTER_VERBS: Readonly<Record<string, string>> = {
   register: "created",
@@ -124,10 +127,7 @@ const VERBS: Readonly<Record<string, string>> = {
   IncrementalAlterConfigs: "changed",
 };
 
-/**
- * The line to print, with its time; null if the format omits it. `receivedAt` is the time of a line
- * that has none.
- */
+/** Formats a log line, or returns null to omit it. `receivedAt` is used if the line has no time. */
 export function formatLine(line: string, format: LogFormat, receivedAt: Date): string | null {
   if (format === "json") {
     const message = { event: "message", message: line, time: receivedAt.toISOString() };
@@ -194,14 +194,14 @@ function roleSentence({ controllerId, role, epoch, cause }: LogEvent): string | 
 
 function auditSentence(event: LogEvent): string | null {
   const { principal, host, request, resources, resourceCount, outcome } = event;
-  // "replayed" is printed: it is the only line of a change whose controller has failed between the
-  // commit and the response.
+  // Do not skip "replayed". If a controller failed between commit and response, it is the change's
+  // only log line.
   if (outcome === "unchanged" || "resourceIndex" in event) return null;
   const names = [resources ?? []].flat().map(String);
   const omittedCount = Number(resourceCount) - names.length;
   const list = listed(names, { limit: names.length, omittedCount });
   const verb = VERBS[String(request)];
-  // Of several resources some may have been refused.
+  // Use the verb only for a single resource. With several, some may have been refused.
   if (outcome === "changed" && verb !== undefined && resourceCount === 1)
     return `${principal} ${verb} ${list}`;
   return `${principal || host} sent ${request}${list && ` for ${list}`}: ${outcome}`;

@@ -1,4 +1,4 @@
-// `quorate start`: its options, and its end at a signal.
+// Defines `quorate start`, and runs its quorum (see host/local/start.ts) until a stop signal.
 
 import { resolve } from "node:path";
 import { type Command, Option } from "commander";

@@ -1,4 +1,5 @@
-// Reads the sizes of a cluster from its brokers or from a file, and notes what is missing.
+// Reads the sizes of replicas and disks, from the brokers or from a file, and notes what is
+// missing.
 
 import { statSync } from "node:fs";
 import type { KafkaBroker, QuorateClient } from "../../client/quorate-client.ts";
@@ -12,15 +13,15 @@ export interface SizeOptions {
   readonly commandConfig?: string;
   /** The path of a file with the output of kafka-log-dirs.sh. */
   readonly sizes?: string;
-  /** The bytes of each log directory whose volume is not reported. */
+  /** The size in bytes to assume for a log directory whose volume size is not reported. */
   readonly diskSize?: number;
 }
 
 export interface ClusterSizes {
   readonly logDirs: LogDirs;
   /**
-   * What the replicas that are out of sync have yet to copy. After the replacement of a disk, a
-   * broker only seems to have room.
+   * What out-of-sync replicas have yet to copy. Without it, a broker with a freshly replaced disk
+   * would seem to have more room than it does.
    */
   readonly backlog: Copies;
   /** Sentences about missing or outdated sizes, with their remedies. */
@@ -30,7 +31,7 @@ export interface ClusterSizes {
 const MAX_FILE_AGE_MS = 3_600_000;
 const NEW_FILE = "Run kafka-log-dirs.sh --describe again, for all brokers and topics.";
 
-/** Rejects if a file of the options cannot be read. */
+/** Rejects if the `--sizes` or `--command-config` file cannot be read. */
 export async function readSizes(
   client: QuorateClient,
   options: SizeOptions,
@@ -65,8 +66,8 @@ export async function readSizes(
 }
 
 /**
- * The file has no time of its own, and a copy of it has a new one. So its replicas are also
- * compared with the metadata.
+ * Reads a `--sizes` file, and checks that it is current. Copying a file resets its modification
+ * time, so we also compare its replicas with the metadata.
  */
 async function readFile(
   client: QuorateClient,

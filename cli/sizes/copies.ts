@@ -25,7 +25,7 @@ export const NO_ARRIVALS: Arrivals = { count: 0, bytes: 0, largestBytes: 0 };
 
 export interface Copies {
   readonly bytes: number;
-  /** By broker. This assumes that the preferred leader sends each partition. */
+  /** The bytes that each broker sends, assuming that each partition's preferred leader sends it. */
   readonly sentBytes: ReadonlyMap<number, number>;
   readonly arrivals: ReadonlyMap<number, Arrivals>;
   /** The names of the partitions that each broker gives up. */
@@ -38,8 +38,8 @@ interface CopyOptions {
   /** The moves are in progress, so the bytes that a new replica already has are not counted. */
   readonly areStarted?: boolean;
   /**
-   * The copies in progress before these moves. The moves begin at their new replicas, which are
-   * incomplete, so the size of a partition is also read from the replicas that it is leaving.
+   * Copies that are already in progress. Their new replicas are incomplete, so we also look up a
+   * partition's size on the brokers that it is leaving.
    */
   readonly backlog?: Copies;
 }

@@ -1,5 +1,5 @@
-// Measures the copies in progress: their remaining bytes, whether these shrink, and the rate that
-// the producers leave them.
+// Measures the progress of reassignments by sampling replica sizes on the brokers. Two samples show
+// whether a copy is catching up, or whether new messages alone use up the throttle.
 
 import type { KafkaOperation, KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
 import { sizeText } from "../../client/sentences/operations.ts";
@@ -31,11 +31,11 @@ export interface Sample {
 export interface Copy extends Reassignment {
   readonly remainingBytes: number;
   /**
-   * Per second, since the earlier sample; negative while the copy catches up. Null if that sample
-   * lacks the copy.
+   * The change in `remainingBytes` per second, which is negative while the copy catches up. Null if
+   * there is no earlier measurement.
    */
   readonly trendBytes: number | null;
-  /** Per second. */
+  /** How many bytes per second producers add to the leader's log. */
   readonly writtenBytes: number;
 }
 
@@ -47,7 +47,9 @@ export async function takeSample(client: QuorateClient, options: SizeOptions): P
   return { timeMs, partitions, ...(await describeLogDirs(brokers, options, ids)) };
 }
 
-/** The copies whose leader and new replicas have reported. */
+/**
+ * Compares two samples. A partition is left out unless its leader and new brokers have reported.
+ */
 export function copiesBetween(earlier: Sample | null, now: Sample): Copy[] {
   return now.partitions.flatMap((partition) => {
     const bytes = bytesOf(partition, now);
@@ -75,7 +77,7 @@ function bytesOf(partition: Reassignment, { logDirs }: Sample) {
   return { leader, remaining: sumOf(lags.map((lag) => Math.max(lag, 0))) };
 }
 
-/** "shrinking by 2 MiB/s". */
+/** Formats a trend, such as "shrinking by 2 MiB/s". */
 export function trendText(bytesPerSecond: number): string {
   if (bytesPerSecond === 0) return "unchanged";
   return `${bytesPerSecond < 0 ? "shrinking" : "growing"} by ${sizeText(Math.abs(bytesPerSecond))}/s`;
@@ -91,7 +93,7 @@ export function copyLines(copies: readonly Copy[], operation: Throttled): string
   const needed = neededRate(copies, operation);
   if (needed === null) return [total];
   const names = listed(needed.copies.map((copy) => `${copy.topic_name}/${copy.partition_id}`));
-  // Just above the needed rate, the copy would get almost nothing.
+  // Advise twice the needed rate. Just above that rate, almost nothing would be left for the copy.
   const advised = Math.ceil((2 * needed.rate) / 2 ** 20);
   return [
     total,

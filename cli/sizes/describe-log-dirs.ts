@@ -24,8 +24,8 @@ const describeLogDirsRequest = schema("DescribeLogDirsRequest", "4-5", "4+", {
 });
 
 /**
- * As Apache Kafka 4.4.0 defines it, from the first version with the size of a volume (KIP-827) on.
- * Controllers do not serve it.
+ * Kafka 4.4.0's DescribeLogDirs response, from the first version that has volume sizes (KIP-827).
+ * It is defined here because only brokers serve it.
  */
 export const describeLogDirsResponse = schema("DescribeLogDirsResponse", "4-5", "4+", {
   throttleTimeMs: int32("4+"),

@@ -16,15 +16,15 @@ export interface DiskLimits {
 }
 
 /**
- * Part of the output of `--json`. The percentages are those of one log directory, and null without
- * its size.
+ * Part of the `--json` output. A broker's percentages describe the log directory that `diskUse`
+ * picks, and are null if a volume size is unknown.
  */
 export interface DiskCheck {
   readonly copied_bytes: number;
   /** Null without a throttle. */
   readonly min_duration_ms: number | null;
   readonly brokers: readonly ReturnType<typeof brokerUse>[];
-  /** Those that get data, and exceed the limit at the peak. */
+  /** The brokers that receive data and would exceed the limit at their peak. */
   readonly full_broker_ids: readonly number[];
   /** Sentences about what could not be checked. */
   readonly unchecked: readonly string[];
@@ -56,7 +56,7 @@ export function checkDisks(
   };
 }
 
-/** Rounded up, so that a printed value above the limit is never accepted. */
+/** Converts a fraction to percent. It rounds up, so that even a slight excess breaks the limit. */
 export function percentOf(part: number): number {
   return Math.ceil(100 * part - 1e-9);
 }
@@ -97,7 +97,7 @@ function gapsOf({ gaps }: ClusterSizes, copies: Copies, brokers: DiskCheck["brok
   ].filter((gap) => gap !== false);
 }
 
-/** None if no broker has reported. */
+/** The table of disk use. Empty if no broker has reported its sizes. */
 export function diskLines(check: DiskCheck, { rate }: DiskLimits): string[] {
   const { brokers, min_duration_ms: durationMs } = check;
   if (brokers.length === 0) return [];

@@ -29,7 +29,7 @@ export function diskUse(
     const { totalBytes, usedBytes, replicas } = directory;
     if (totalBytes === null) return null;
     const expectedBytes = (shares.get(directory) ?? 0) * arrivals.bytes;
-    // A replica is not divided, so a directory can exceed its share by the largest one.
+    // Replicas cannot be split, so a directory can exceed its share by up to the largest replica.
     const worstCaseBytes = Math.min(expectedBytes + arrivals.largestBytes, arrivals.bytes);
     const peak = (usedBytes + worstCaseBytes) / totalBytes;
     if (fullest !== null && fullest.peak >= peak) continue;

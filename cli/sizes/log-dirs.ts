@@ -1,5 +1,5 @@
-// What brokers report about their log directories, and the output of kafka-log-dirs.sh as one
-// source of it.
+// Holds the sizes of the brokers' log directories and replicas, and parses them from the output of
+// kafka-log-dirs.sh. `describe-log-dirs.ts` gets the same data directly from the brokers.
 
 import * as v from "valibot";
 import { readText } from "../../host/controller/controller-file.ts";
@@ -7,11 +7,10 @@ import { usageError } from "../command/exit-status.ts";
 
 /** A log directory that is online. */
 export interface LogDir {
-  /** Of its volume; null if the source lacks it. */
+  /** The size of the directory's volume, or null if it was not reported. */
   readonly totalBytes: number | null;
   /**
-   * All of the volume that the broker cannot use any more. Without the size of the volume, the
-   * bytes of the replicas.
+   * The volume's size minus its usable space. If these are unknown, the total size of the replicas.
    */
   readonly usedBytes: number;
   readonly isCordoned: boolean;
@@ -64,7 +63,9 @@ export function partitionBytes(
   return sizes.length === 0 ? undefined : Math.max(...sizes);
 }
 
-/** A future replica is the incomplete copy of a move between two directories of a broker. */
+/**
+ * Builds a `LogDir`. `replicas` omits "future" replicas, which are moving between a broker's disks.
+ */
 export function logDirOf(
   { partitions, totalBytes = -1, usableBytes = -1 }: Omit<v.InferOutput<typeof DIRECTORY>, "error">,
   isCordoned = false,

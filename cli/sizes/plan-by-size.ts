@@ -1,4 +1,5 @@
-// Plans `rebalance --by size`: reads the partitions, and gives the search what it may move.
+// Plans `rebalance --by size`. It works out which replicas may move and which brokers have room,
+// and leaves the choice of moves to `size-search.ts`.
 
 import type { MetadataItemPartition } from "../../client/generated/types.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
@@ -66,7 +67,7 @@ async function readMetadata(client: QuorateClient) {
     if (item.type === "CONFIG" && item.resource_type === "TOPIC" && item.name === MIN_ISR_CONFIG)
       minIsrs.set(item.resource_name, Number(item.value));
   }
-  // The default can come from the properties of the controller, which the image lacks.
+  // Ask a topic for the default, which may come from controller properties that the image lacks.
   const plain = partitions.find(({ topic_name }) => !minIsrs.has(topic_name));
   const config = plain && (await client.topicConfigs.get(plain.topic_name, MIN_ISR_CONFIG));
   const minIsrOf = (topic: string) => minIsrs.get(topic) ?? Number(config?.value.value);

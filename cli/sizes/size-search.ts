@@ -1,4 +1,6 @@
-// The local search of `rebalance --by size`. docs/internals/planning.md describes the method.
+// Chooses the moves for `rebalance --by size`. It keeps moving or swapping replicas between a
+// fuller and an emptier broker until the brokers hold about the same number of bytes, or no move is
+// worthwhile. docs/internals/planning.md describes the method.
 
 import { type Arrivals, NO_ARRIVALS, withArrival, withoutArrival } from "./copies.ts";
 import { sumOf } from "./log-dirs.ts";
@@ -6,7 +8,7 @@ import { sumOf } from "./log-dirs.ts";
 export interface SizedPartition {
   readonly bytes: number;
   readonly replicas: readonly number[];
-  /** Its bytes count, but its replicas stay. */
+  /** If true, the partition's bytes count towards its brokers, but its replicas may not move. */
   readonly isFixed: boolean;
 }
 
@@ -28,7 +30,7 @@ interface Item extends SizedPartition {
 interface Broker {
   readonly id: number;
   readonly rack: string | null | undefined;
-  /** Those that can move. */
+  /** The partitions on this broker that may move. */
   readonly items: Set<Item>;
   bytes: number;
   arrivals: Arrivals;
@@ -37,11 +39,11 @@ interface Broker {
 /** Tries to move bytes from the fuller broker to the emptier one. Returns whether it has. */
 type Pass = (from: Broker, to: Broker) => boolean;
 
-/** Two brokers count as even if they differ by at most this part of the mean. */
+/** Two brokers count as even if they differ by at most this fraction of the mean. */
 const TOLERANCE = 0.03;
-/** A partition below this part of the mean size is not worth a move. */
+/** A partition smaller than this fraction of the mean size is not worth moving. */
 const NEGLIGIBLE = 0.01;
-/** An exchange must relieve the fuller broker by this part of the bytes that it copies. */
+/** An exchange must relieve the fuller broker by this fraction of the bytes that it copies. */
 const MIN_GAIN = 0.2;
 /** Bounds the exchanges that are compared for two brokers. */
 const MAX_CANDIDATES = 64;
@@ -163,7 +165,7 @@ class SizeSearch {
   }
 }
 
-/** The partitions whose spread over the racks stays at least as even. Largest first. */
+/** The partitions that can move without making their rack spread worse, largest first. */
 function movable(from: Broker, to: Broker, maxBytes = Number.POSITIVE_INFINITY): Item[] {
   const found: Item[] = [];
   for (const item of from.items) {
@@ -176,10 +178,7 @@ function movable(from: Broker, to: Broker, maxBytes = Number.POSITIVE_INFINITY):
   return found.sort((a, b) => b.bytes - a.bytes);
 }
 
-/**
- * By how much a move changes the copies of the plan. A replica that the plan moves anyway can go
- * elsewhere for free.
- */
+/** How many bytes a move adds to the plan. Redirecting a replica that is already moving is free. */
 function addedBytes({ replicas, bytes }: Item, from: Broker, to: Broker): number {
   return bytes * (Number(replicas.includes(from.id)) - Number(replicas.includes(to.id)));
 }

@@ -109,7 +109,7 @@ async function runSmokeTest({ url, size }: Omit<TrialOptions, "token">): Promise
   };
   report(`Testing ${url} with the cluster ${trial.name}. This takes about a minute.`);
   try {
-    // An interruption waits for the creation, which could otherwise follow the removal.
+    // Do not interrupt the creation, or the cluster could appear after we have tried to remove it.
     steps.push(await runStep(CREATION, trial));
     for (const step of CHECKS) steps.push(await runStep(step, trial, stopped));
   } catch (error) {
@@ -133,8 +133,8 @@ function removalOf({ name }: Trial): Step {
 }
 
 /**
- * Resolves at a signal, and when the output is closed, as by `| head`. Neither may end the process
- * before the removal.
+ * Resolves on a stop signal, or when the output is closed, as by `| head`. We catch both so that
+ * the temporary cluster is still removed.
  */
 function interruption(): Promise<void> {
   return new Promise((resolve) => {

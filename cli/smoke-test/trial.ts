@@ -23,7 +23,7 @@ export interface TrialOptions {
   readonly size: CreateClusterRequest["size"];
 }
 
-/** Ends a cluster whose command was killed. */
+/** The cluster expires after this time, in case the command is killed before it can clean up. */
 const LIFETIME_SECONDS = 900;
 const PROPERTIES = {
   // Kafka's default, in place of the deployment's own value, so that the test takes the same time
@@ -40,8 +40,8 @@ const KEEP_MS = 15_000;
 /** Longer than the time between two alarms of a sleeping controller. */
 const IDLE_MS = 12_000;
 /**
- * Enough for several round trips of a slow link, and less than the time after which an alarm would
- * hide a lost wake.
+ * Long enough for a few round trips on a slow link. Short enough to notice that the bridge failed
+ * to wake a sleeping controller before its alarm does.
  */
 const BROKER_TIMEOUT_MS = 5000;
 const TIMEOUT_MS = 30_000;
@@ -73,7 +73,7 @@ export class Trial {
   }
 
   async createCluster(): Promise<void> {
-    // Without a registry, as under `quorate start`, the creation would concern the only cluster.
+    // Fail if there is no registry, as under `quorate start`. We would address its real cluster.
     await this.#owner.registry.list({ pageSize: 1 }).first();
     const { name } = this;
     this.mayExist = true;
@@ -111,7 +111,7 @@ export class Trial {
   async startBridgedBroker(): Promise<void> {
     const { value: quorum } = await this.#client.quorum.get();
     const { value } = await this.#client.accessTokens.create({ principal: "Broker:bridge" });
-    // Not the ports of the cluster, which the bridge of a real one may have.
+    // Use free ports instead of the cluster's own, which a real cluster's bridge may be using.
     const controllerPorts = await freePorts(quorum.voters.length);
     this.#bridge = await startBridge({
       url: `${this.#options.url.replace(/\/+$/, "")}/clusters/${this.name}`,
@@ -134,7 +134,9 @@ export class Trial {
     await this.#until("The broker has not joined", async () => broker.isActive);
   }
 
-  /** A session works without its socket too, so only the bill would show the problem. */
+  /**
+   * Checks that heartbeats use a WebSocket. They also work without it, so only the bill would tell.
+   */
   async requireSocket(): Promise<void> {
     const usesSocket = async () => this.#session?.usesSocket === true;
     await this.#until("The HTTP broker has no WebSocket", usesSocket);
@@ -201,8 +203,8 @@ export class Trial {
   }
 
   /**
-   * A sole voter sleeps now, and only the messages of the bridge end its waiting fetches. Among
-   * several, an election may interrupt the broker.
+   * Checks that an idle broker stays active. A single voter sleeps now, and answers fetches only if
+   * the bridge wakes it. With several voters we tolerate a reconnect, which an election may cause.
    */
   async idle(): Promise<void> {
     const connectionCount = this.#broker?.connectionCount;
@@ -224,8 +226,8 @@ export class Trial {
   }
 
   /**
-   * Each request has a connection of its own, and so can reach another machine of Cloudflare, as
-   * those of different clients do.
+   * A client that connects anew for each request, so that it can reach different Cloudflare
+   * machines.
    */
   #clientOf(token: string | undefined): QuorateClient {
     const { url } = this.#options;

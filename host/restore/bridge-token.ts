@@ -1,5 +1,5 @@
-// The token of the bridges, which exists before the import. They can then wait for the new
-// controllers on the machines of the brokers.
+// Adds an access token for the bridges to imported metadata. The token is chosen beforehand, so
+// bridges can already be running beside the brokers when the new controllers start.
 
 import { existsSync } from "node:fs";
 import { parseToken, tokenText } from "../../src/controller/call-data/access-token-text.ts";
@@ -14,8 +14,8 @@ import type { ReplayedCopy } from "./replay.ts";
 const PRINCIPAL = "Broker:bridge";
 
 /**
- * The record for the token in the file. Writes a random token to a missing file, and rejects for
- * other content than a token.
+ * Returns the record that creates the token in the file. If the file is missing, writes a random
+ * token to it first. Rejects if the file contains anything else.
  */
 export async function bridgeTokenRecord(
   path: string,

@@ -1,6 +1,6 @@
-// Asks running brokers how much of the metadata log they have applied. A broker reports the offset
-// of its last record as the FinalizedFeaturesEpoch of ApiVersions, which it answers before SASL and
-// without a permission.
+// Checks that a `quorate follow` copy is current enough to import, by asking the running brokers
+// how much of the log they have applied. A broker reports its last offset as FinalizedFeaturesEpoch
+// in ApiVersions, which needs neither SASL nor any permission.
 
 import { once } from "node:events";
 import { connect } from "node:net";
@@ -27,8 +27,8 @@ const TIMEOUT_MS = 5000;
 const REMEDY = "add the directories of a majority of the controllers as sources";
 
 /**
- * The messages of the risks `unverified` and `brokers-ahead`; null for each that the brokers `ids`
- * rule out.
+ * Asks the brokers in `ids`, and returns the messages for the risks `unverified` (some did not
+ * answer) and `brokers-ahead` (some have newer metadata). A message is null if there is no risk.
  */
 export async function compareWithBrokers(
   { copy, commandConfig }: ReadReplicaCopy,
@@ -41,7 +41,7 @@ export async function compareWithBrokers(
     (address) => address,
   );
   const ask = async (endpoint: Endpoint, { registrationOffset }: BrokerState): Promise<number> => {
-    // The response does not name its broker.
+    // Responses contain no broker ID, so at a shared address we cannot tell who answered.
     if (owners.get(addressText(endpoint))?.length !== 1)
       throw new Error("other brokers have the same address");
     const endOffset = await appliedEndOffset(endpoint, tls);
@@ -50,8 +50,8 @@ export async function compareWithBrokers(
   };
   const failures: string[] = [];
   const ahead: { readonly id: number; readonly endOffset: number }[] = [];
-  // The tail of the copy may come from a replaced leader, so only its committed records are known
-  // to be those of the brokers.
+  // Count only committed records. The rest may come from a deposed leader, and differ from the
+  // brokers'.
   const { committedEndOffset = 0 } = copy;
   const brokers = view.brokers().filter(({ brokerId }) => ids.includes(brokerId));
   const results = await Promise.allSettled(

@@ -1,5 +1,6 @@
-// The checks of the selected metadata: what new controllers cannot take over, and what would harm
-// the brokers.
+// Checks the metadata that `source.ts` has selected, before new controllers are created from it.
+// Metadata that we do not support is an error. Anything that could lose data or harm the brokers is
+// a `Risk`, which the operator must remove or name in `--accept`.
 
 import { listed } from "../../src/base/name-list.ts";
 import { withoutPauses } from "../../src/base/steps.ts";
@@ -51,7 +52,7 @@ export function requireSupported(replayed: ReplayedCopy): void {
   if (problem !== undefined) throw new Error(problem);
 }
 
-/** The hosts are written into configuration files and printed commands. */
+/** Throws for an invalid host, because hosts end up in configuration files and printed commands. */
 export function requireValidHosts(controllers: ReturnType<typeof formerControllers>): void {
   for (const { id, endpoints } of controllers) {
     if (endpoints.every(({ host }) => isHost(host))) continue;
@@ -59,7 +60,10 @@ export function requireValidHosts(controllers: ReturnType<typeof formerControlle
   }
 }
 
-/** Each feature level and migration that the controllers cannot continue, with the next step. */
+/**
+ * Returns a message with advice for each unsupported feature level or unfinished ZooKeeper
+ * migration.
+ */
 export function unsupportedMetadata({ view, store }: ReplayedCopy): string[] {
   if (view.featureLevel(METADATA_FEATURE) === 0) {
     const [topic] = withoutPauses(view.searchTopics(""));
@@ -93,8 +97,8 @@ function levelProblem(name: string, level: number): string | null {
 }
 
 /**
- * Throws for topics in a snapshot that no controller would have created. The state machine trusts
- * the leader that wrote a record, and brokers use the name of a topic as a path.
+ * Throws if a snapshot has a topic that no controller would have created. Replaying does not check
+ * this, because it trusts the log, and brokers use topic names as file paths.
  */
 export function requireValidTopics(batches: Iterable<Batch>): void {
   for (const batch of batches) {
@@ -117,9 +121,9 @@ function isReplicaList(replicas: readonly number[]): boolean {
 }
 
 /**
- * The voters of the source. Those of a static quorum have no directory ids, and endpoints only if
- * they have registered. A registration can be missing or outlast its voter, so the registrations
- * stand for the voters only if nothing else names them.
+ * Returns the old quorum's voters. In a static quorum they have no directory IDs, and have
+ * endpoints only if they registered. Registrations can be missing or outdated, so we take the
+ * voters' IDs from them only as a last resort.
  */
 export function formerControllers({
   voters,
@@ -133,8 +137,8 @@ export function formerControllers({
 }
 
 /**
- * During a change of the listener, the first endpoints of the controllers can belong to different
- * listeners.
+ * Puts a listener that all controllers share first. Their order can differ during a listener
+ * change.
  */
 function withSharedListenerFirst<T extends { readonly endpoints: readonly Endpoint[] }>(
   controllers: readonly T[],
@@ -151,9 +155,12 @@ function withSharedListenerFirst<T extends { readonly endpoints: readonly Endpoi
 }
 
 /**
- * Compares the selected metadata with all `copies` and `directories`, and connects to the addresses
- * of its controllers. If it is the copy of a follower and no other copies verify it, asks the
- * brokers. `isComplete` if all of those confirm it. `lines` name the messages at risk.
+ * Finds the risks of starting new controllers from `replayed`. It compares the metadata with all
+ * `copies` and broker `directories`, and checks whether the old controllers are still listening.
+ *
+ * If the metadata comes from `quorate follow` and no other copy verifies it, we also ask the
+ * running brokers. `isComplete` is true if they all confirm it. `lines` describe the messages at
+ * risk.
  */
 export async function findRisks(
   replayed: ReplayedCopy,
@@ -169,7 +176,7 @@ export async function findRisks(
   readonly lines: string[];
   readonly advice: string[];
 }> {
-  // First, because the response of a broker is final only after the controllers have stopped.
+  // Check this first, because a broker's answer is final only once the controllers have stopped.
   const running = await sourceRunning(replayed, recovery?.runningIds ?? []);
   const ofCopies = unverified(
     replayed,
@@ -198,7 +205,7 @@ export async function findRisks(
     "committed-loss": found("committed-loss"),
     "data-loss": dataLoss,
     "source-running": running,
-    // The target can add another.
+    // The target may report an `unprotected` risk of its own.
     unprotected: found("unprotected"),
     listener: otherListener(replayed),
   };
@@ -225,8 +232,8 @@ export function coverageOf(replayed: ReplayedCopy, copies: Copies) {
 }
 
 /**
- * A majority of the voters has every committed record. The brokers have every record that has had
- * an effect on messages.
+ * Warns that newer metadata may exist, unless we read a majority of the voters or all brokers. A
+ * majority has every committed record, and the brokers have every record that affected messages.
  */
 function unverified(
   replayed: ReplayedCopy,
@@ -256,7 +263,10 @@ function brokersAhead({ id, view }: ReplayedCopy, copies: Copies): string | null
   return `Brokers ${ids} have newer metadata and cannot follow the new controllers. To keep it, use ${newest.path} as a source of quorate recover.`;
 }
 
-/** A running minority that was read commits nothing more. */
+/**
+ * Warns if old controllers are listening. We ignore a minority that we have read, as it cannot
+ * commit.
+ */
 async function sourceRunning(
   replayed: ReplayedCopy,
   runningIds: readonly number[],
@@ -272,7 +282,9 @@ async function sourceRunning(
   return `A process listens on ${listed(open)}. Stop all former controllers: two quorums of one cluster would split its brokers.`;
 }
 
-/** The listeners of the controllers that differ from that of a hosted quorum. */
+/**
+ * The old controllers' listeners other than CONTROLLER:PLAINTEXT, which is all a hosted quorum has.
+ */
 export function otherListeners(view: MetadataView): string[] {
   return view
     .controllers()

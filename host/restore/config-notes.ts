@@ -1,5 +1,5 @@
-// Validates the configs of a source as a later change would. Kafka 3.9 accepts values that later
-// releases and Quorate refuse.
+// Warns about configs in imported metadata that Quorate ignores, or would refuse at their next
+// change. Kafka 3.9 accepts some values that later releases and Quorate do not.
 
 import { listed } from "../../src/base/name-list.ts";
 import { withoutPauses } from "../../src/base/steps.ts";
@@ -14,12 +14,11 @@ import { MetadataReader } from "../../src/state/table/metadata-reader.ts";
 import { ViewCaches } from "../../src/state/table/view-caches.ts";
 import type { ReplayedCopy } from "./replay.ts";
 
-/** The resources whose changes are refused for one reason. */
+/** A group of resources whose next config change would be refused for the same reason. */
 export interface InvalidConfig {
   readonly sentence: string;
   /**
-   * One of them, in the terms of kafka-configs.sh, and the config whose deletion removes the
-   * reason.
+   * One such resource, as kafka-configs.sh names it, and the config to delete to fix the problem.
    */
   readonly example: {
     readonly entityType: string;
@@ -29,7 +28,10 @@ export interface InvalidConfig {
 }
 
 const TIERED_STORAGE = "remote.log.storage.system.enable";
-/** By the entity type of kafka-configs.sh. Brokers validate their own configs. */
+/**
+ * The resource types to validate, by kafka-configs.sh entity type. Brokers validate their own
+ * configs.
+ */
 const VALIDATED = {
   topics: ConfigResource.TOPIC,
   groups: ConfigResource.GROUP,

@@ -1,5 +1,5 @@
-// Replaces the metadata directory of one `quorate controller` on its own machine. It becomes the
-// only voter.
+// The target of `quorate recover --config`. It replaces the metadata directory of the self-hosted
+// controller on this machine, which becomes the new quorum's only voter.
 
 import { existsSync, mkdirSync, statSync } from "node:fs";
 import { dirname } from "node:path";
@@ -16,9 +16,11 @@ import type { Source } from "./source.ts";
 import type { Target } from "./target.ts";
 
 const POLL_MS = 100;
-/** A controller that does not react for this time is suspended. */
+/** How many polls we wait for a running controller to switch to the new directory. */
 const MAX_HOST_POLLS = 300;
-/** The replacement is complete by then. A large snapshot can take longer to load. */
+/**
+ * How many polls we wait for it to lead. Running out is no error: a large snapshot loads slowly.
+ */
 const MAX_LEADER_POLLS = 100;
 
 /** Throws if the directory belongs to another node or to another user. */
@@ -80,8 +82,9 @@ async function startSentence(file: ControllerFile): Promise<string> {
 }
 
 /**
- * The controller could not open the private files of another user, such as root. Root owns the
- * mount points of volumes.
+ * Throws if another user owns the directory, because their controller could not open the private
+ * files that we write. A directory owned by root is allowed, since it may be a volume's mount
+ * point.
  */
 function requireOwner(directory: string): void {
   let path = directory;

@@ -22,24 +22,25 @@ export interface FirstSnapshot {
   readonly sizeBytes: number;
   /** The time of the last batch of the source. */
   readonly timestampMs: number;
-  /** Of the file before it is renumbered, in hexadecimal. It identifies the restore. */
+  /** The file's hash before any renumbering, in hexadecimal. It serves as the restore's ID. */
   readonly sha256: string;
   /**
-   * `highestEpochIn` of the same file. The plan and the target both need it, and only the first
-   * call reads.
+   * `highestEpochIn` of the original file. It is cached, since the plan and the target both need
+   * it.
    */
   highestEpoch(): number;
 }
 
 /**
- * Brokers may have handed out producer ids that the source does not know. Two producers with one id
- * would lose messages.
+ * How many producer IDs to skip. Brokers may have handed out IDs that the source does not know, and
+ * two producers with the same ID would lose messages.
  */
 const PRODUCER_ID_MARGIN = 1_000_000_000n;
 
 /**
- * Running brokers load this snapshot only if it is renumbered, so it and the `added` records may
- * change only what brokers do not use.
+ * Writes the replayed state to `path`, with the `added` records and without the old controllers'
+ * registrations. Running brokers do not load this snapshot unless it is renumbered, so `added` must
+ * not change anything that brokers use.
  */
 export function writeFirstSnapshot(
   replayed: ReplayedCopy,
@@ -79,7 +80,7 @@ function* encode({ store, id, timestampMs, quorumRecords, epochAt }: ReplayedCop
 }
 
 /**
- * The registration of a former controller would block upgrades to levels that it does not support.
+ * Unregisters the old controllers, which would block upgrades to levels that they do not support.
  */
 function unregistrations(view: MetadataView): MetadataRecord[] {
   return view.controllers().map(({ controllerId }) => ({
@@ -89,7 +90,7 @@ function unregistrations(view: MetadataView): MetadataRecord[] {
   }));
 }
 
-/** The record to add to a snapshot that is not renumbered. */
+/** A record that skips `PRODUCER_ID_MARGIN` producer IDs, for a snapshot that is not renumbered. */
 export function skippedProducerIds(view: MetadataView): MetadataRecord {
   const nextProducerId = view.nextProducerId() + PRODUCER_ID_MARGIN;
   return {

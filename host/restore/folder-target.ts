@@ -86,8 +86,8 @@ interface NewStart {
 }
 
 /**
- * The document and the snapshot of new controllers, with a new token of the administrator. Their
- * epoch is also above `replacedEpochs`.
+ * Prepares the new controllers' format document, first snapshot and administrator's token. Their
+ * first epoch is higher than the source's epochs and `replacedEpochs`.
  */
 export async function newRestore(
   source: Source,
@@ -121,7 +121,10 @@ function idsFor(source: Source, { controllerIds, controllers }: FolderOptions): 
   return given ?? freeIds(isKept ? former : defaultIds, source);
 }
 
-/** Returns the folder with the former controllers; null if there were none. */
+/**
+ * Writes the new controllers. Returns the folder to which the old files moved, or null if none
+ * existed.
+ */
 async function install(
   source: Source,
   { document, snapshot }: NewStart,

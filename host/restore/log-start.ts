@@ -1,4 +1,6 @@
-// The epoch and the snapshot with which the log of new Quorate controllers starts.
+// Chooses the epoch and the snapshot with which the new controllers' log starts. If the source may
+// be outdated, its snapshot is "renumbered" to skip any epochs and offsets that the old quorum may
+// have used since (see `renumbering.ts`).
 
 import { statSync } from "node:fs";
 import { setTimeout as wait } from "node:timers/promises";
@@ -20,8 +22,8 @@ import type { Source } from "./source.ts";
 import { checkpointBatches, writeChunks } from "./sources/batch-file.ts";
 
 /**
- * The first epoch, which is also above `replacedEpochs`. Throws for a clock before 2026, and if no
- * room for elections would be left.
+ * Returns an epoch above the source's epochs and `replacedEpochs`. Throws if it leaves no room for
+ * later elections, or if we must renumber and the clock shows a time before 2026.
  */
 export function firstEpoch(source: Source, replacedEpochs: readonly number[] = []): number {
   const nowMs = Date.now();
@@ -49,8 +51,7 @@ export function waitForNextEpoch(): Promise<void> {
 }
 
 /**
- * The snapshot that precedes the first epoch. A renumbered one is written beside that of the
- * source.
+ * Returns the snapshot to start `epoch` from. If it must be renumbered, this writes a second file.
  */
 export function snapshotFor({ snapshot, isRenumbered }: Source, epoch: number): FirstSnapshot {
   if (!isRenumbered) return snapshot;

@@ -1,5 +1,7 @@
-// The snapshots that Kafka writes omit Quorate's extension records, such as access tokens and topic
-// policies. Gets them from another copy if the logs connect, and otherwise names what is lost.
+// Rescues Quorate's extension records, such as access tokens and topic policies, when the newest
+// metadata comes from a broker. They are in the broker's log, but Kafka leaves them out of its
+// snapshots. We therefore try to replay the log on top of an older copy that has them. If that is
+// not possible, the plan says what is lost.
 
 import { NewerFormatError } from "../../src/base/malformed-error.ts";
 import { listed } from "../../src/base/name-list.ts";
@@ -22,8 +24,8 @@ interface Replayed {
 }
 
 /**
- * Replays the log of a broker on top of an earlier copy of a controller or a backup, or else from
- * its own oldest record on. Null if its newest snapshot is as good.
+ * Replays a broker's log on top of an older controller's copy or backup or, in a recovery, from its
+ * own oldest record. Returns null if this is not needed or not possible.
  */
 export function withExtensions(
   selected: MetadataCopy,
@@ -44,15 +46,16 @@ export function withExtensions(
   }));
   if (!isRecovery && continued.length === 0) return null;
   if (!omitsExtensions(selected)) return null;
-  // The log of an import comes from Apache's controllers, so a longer replay would only prolong the
-  // outage.
+  // An imported log was written by Apache, so replaying all of it would only prolong the outage.
   return firstComplete(isRecovery && whole ? [...continued, whole()] : continued, workspace);
 }
 
 /**
- * For a copy without extension records: adds the gaps of an earlier copy to the replayed state.
- * Unlike a token or a policy, a gap cannot have been removed since. Returns the lines for the plan,
- * and a risk if that copy has topic policies that are lost.
+ * Handles a copy whose extension records could not be rescued. Returns the plan's lines about the
+ * loss, and a risk if an older copy has topic policies that are now missing.
+ *
+ * It also takes over the older copy's log gaps, the offsets that earlier restores skipped. This is
+ * safe because a gap, unlike a token or a policy, cannot have been removed since.
  */
 export function keepGapsAndNameLosses(
   { used, replayed: { store, view } }: Replayed,
@@ -83,7 +86,7 @@ export function keepGapsAndNameLosses(
   return { lines, risks: [{ name: "unprotected", message }] };
 }
 
-/** An export drops the extension records, but `withExtensions` can find them again. */
+/** Warns that the tokens and policies that an export drops can return through `withExtensions`. */
 export function exportAdvice(view: MetadataView): string[] {
   if (view.accessTokenCount() === 0 && policyNames(view).length === 0) return [];
   return [
@@ -91,7 +94,10 @@ export function exportAdvice(view: MetadataView): string[] {
   ];
 }
 
-/** A broker also stores the snapshots that it has fetched from Quorate, and those omit nothing. */
+/**
+ * Whether the snapshot may lack extension records. Snapshots that a broker fetched from us have
+ * them.
+ */
 function omitsExtensions({ kind, snapshot }: MetadataCopy): boolean {
   if (kind !== "kafka" || snapshot === null) return false;
   for (const batch of snapshot.batches()) {
@@ -118,7 +124,7 @@ function firstComplete(copies: readonly MetadataCopy[], workspace: Workspace): R
       if (!omitsExtensions(used)) return { used, replayed: replay(used, workspace) };
     } catch (error) {
       if (((error as Error).cause ?? error) instanceof NewerFormatError) throw error;
-      // The selected copy has everything else, and the plan names the loss.
+      // Try the next copy. If none works, the selected copy still has all of Kafka's own metadata.
     }
   }
   return null;

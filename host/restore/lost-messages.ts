@@ -1,5 +1,7 @@
-// Compares the partition folders of the brokers with the selected metadata, and names the messages
-// that brokers would discard.
+// Finds the Kafka messages that would be lost if the cluster returned to older metadata, by
+// comparing it with the brokers' partition folders. There are two causes. Brokers discard replicas
+// that the metadata does not assign to them ("strays"). And an outdated ISR can let a replica that
+// is behind become leader, so that the others truncate their logs ("lags").
 
 import { RESTORED_ISR_STEPS } from "../../client/sentences/disks.ts";
 import { listed } from "../../src/base/name-list.ts";
@@ -34,8 +36,8 @@ export function lostMessages(
   );
   const partitions = Map.groupBy(replicas, ({ topicId, index }) => `${topicId}-${index}`);
   const lags = [...partitions.values()].flatMap((stored) => {
-    // With current metadata the ISR is right, and the offsets differ only because running brokers
-    // were read at different times.
+    // Skip brokers whose metadata is not newer. The ISR is right for them, and offsets differ only
+    // because we read running brokers at different times.
     const [best] = stored.filter(({ brokerId }) => mayBeNewer(brokerId)).sort(newestFirst);
     return best === undefined ? [] : lagsBehind(best, stored, view, readIds);
   });
@@ -56,7 +58,9 @@ export function lostMessages(
   };
 }
 
-/** The risk and its remedy if `lostMessages` has seen no directory of some brokers. */
+/**
+ * Advice for keeping the messages of brokers whose directories `lostMessages` could not compare.
+ */
 export function uncomparedAdvice(
   view: MetadataView,
   directories: readonly LogDirectory[],
@@ -96,8 +100,8 @@ function lagLine({ brokerId, role, fromOffset, best }: Lag): string {
 }
 
 /**
- * By the epoch of the last message, and then by length: the longer log of a former leader can end
- * with messages that were never committed.
+ * Orders replicas by their last message's epoch, and then by length. Length alone would mislead,
+ * because a former leader's log can end with messages that were never committed.
  */
 function newestFirst(a: StoredReplica, b: StoredReplica): number {
   const lastEpoch = ({ epochs, endOffset }: StoredReplica) =>
@@ -123,7 +127,7 @@ function lagsBehind(
   });
 }
 
-/** Null if no clean election chooses the broker. */
+/** Says why the broker could lead without an unclean election, or returns null if it could not. */
 function electableRole({ leader, isr, elr }: PartitionState, brokerId: number): string | null {
   if (leader === brokerId) return "the leader";
   if (isr.includes(brokerId)) return "in the ISR";
@@ -131,7 +135,7 @@ function electableRole({ leader, isr, elr }: PartitionState, brokerId: number): 
 }
 
 /**
- * A replica has no message of an epoch that it does not know, however long its log is (KIP-101).
+ * Where a replica stops matching `best`. However long its log, it lacks all later epochs (KIP-101).
  */
 function sharedEndOffset({ epochs, endOffset }: StoredReplica, best: StoredReplica): number {
   const last = epochs.at(-1);
@@ -139,7 +143,9 @@ function sharedEndOffset({ epochs, endOffset }: StoredReplica, best: StoredRepli
   return Math.min(endOffset, unknown?.startOffset ?? endOffset);
 }
 
-/** The risk `unverified` names the brokers of which no directory was passed. */
+/**
+ * Notes the brokers that were only partly compared. `unverified` covers those not compared at all.
+ */
 function unreadLines(
   view: MetadataView,
   directories: readonly LogDirectory[],

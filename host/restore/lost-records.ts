@@ -1,4 +1,6 @@
-// What a recovery keeps and loses, record by record as far as the copies show it.
+// Tells the operator which metadata records a recovery keeps and loses. We find where each copy of
+// the log stops matching the selected copy. Its records after that point are dropped, which is a
+// risk if they were committed.
 
 import { listed } from "../../src/base/name-list.ts";
 import { sourceEndBefore } from "../../src/protocol/log-gap.ts";
@@ -9,7 +11,7 @@ import { coverageOf, type Risk } from "./checks.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
 
-/** A copy beside the selected one. */
+/** How one copy compares with the selected copy. */
 interface Comparison {
   readonly copy: MetadataCopy;
   readonly name: string;
@@ -71,8 +73,9 @@ function compare(copy: MetadataCopy, selected: MetadataCopy, replayed: ReplayedC
 }
 
 /**
- * Two logs are equal up to a record with the same offset and epoch. Records below the selected
- * snapshot count as shared, unless an earlier restore has left them out.
+ * Returns the end offset up to which `copy` matches `selected`. In Raft, two logs match up to any
+ * record with the same offset and epoch. Records before the selected snapshot are assumed to match,
+ * unless an earlier restore left them out.
  */
 function sharedEndOffset(
   copy: MetadataCopy,

@@ -1,5 +1,5 @@
-// A new folder with one metadata directory for each controller. It appears as a whole or not at
-// all.
+// The `--output` target: a new folder with a metadata directory for each controller. We write it
+// under a temporary name and then rename it, so that it is never seen half written.
 
 import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -23,8 +23,8 @@ export function directoryOf(output: string, controllerId: number | string): stri
 }
 
 /**
- * Throws if the output exists. By default the controllers get the addresses of the former ones, and
- * their ids if no broker has one. `server` names the program that runs them.
+ * Throws if the output folder exists. By default, the new controllers keep the old addresses, and
+ * also the old IDs unless brokers use them. `server` is the name of the program that will run them.
  */
 export function outputTarget(
   source: Source,

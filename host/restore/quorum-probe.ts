@@ -20,7 +20,9 @@ const PLAINTEXT = {
 };
 const CONNECT_TIMEOUT_MS = 1000;
 const POLL_MS = 500;
-/** Longer than an election after a start, and than a leader stays without a majority. */
+/**
+ * Longer than an election takes after a start, and than a leader keeps leading without a majority.
+ */
 const PROBE_MS = 10_000;
 
 /** Connects with the TLS and SASL of a controller's properties, or else with PLAINTEXT. */
@@ -64,8 +66,8 @@ export async function requireLostMajority(
 }
 
 /**
- * Polls until no leader responds; with `mayElect`, also for the time of an election. Throws if one
- * remains.
+ * Resolves when no leader responds, and throws if a leader has a majority or does not resign. With
+ * `mayElect`, it keeps polling for `PROBE_MS` in case a leader is still being elected.
  */
 export async function requireNoLeader(
   describe: () => Promise<Quorum | null>,
@@ -75,7 +77,7 @@ export async function requireNoLeader(
   const first = new Map<number, Quorum>();
   const endMs = performance.now() + PROBE_MS;
   for (;;) {
-    // A poll can take seconds, as at a bridge, and shows only the leaders from before its start.
+    // Check the time first. A poll can take seconds, and misses a leader that is elected meanwhile.
     const isLast = performance.now() >= endMs;
     const quorum = await describe();
     if (quorum === null && (!mayElect || isLast)) return;
@@ -93,7 +95,10 @@ export async function requireNoLeader(
   }
 }
 
-/** A leader that has just lost its majority still responds for some seconds. */
+/**
+ * Whether a majority fetched between two polls. A leader without it still responds for a few
+ * seconds.
+ */
 function hasMajority(first: Quorum | undefined, second: Quorum): boolean {
   return (
     first !== undefined && 2 * caughtUpBetween(first, second).length > second.currentVoters.length

@@ -1,5 +1,8 @@
-// The source of `quorate recover`: all that is left of a quorum, also its running controllers, and
-// what the selection loses.
+// Gathers the surviving copies of the metadata for `quorate recover`, after a quorum has lost its
+// majority. They can be in directories, in backups or on controllers that are still running.
+//
+// `selectSource` then picks the newest copy, as it does for a restore. A recovery adds two steps in
+// `assess`: it refuses to replace a quorum that still works, and it lists what will be lost.
 
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
@@ -23,7 +26,7 @@ import { confirmedLeader, isUrl, readRunningControllers } from "./sources/runnin
 import type { Workspace } from "./sources/workspace.ts";
 
 export interface RecoveryOptions {
-  /** The client of the gateway at a URL among the sources. */
+  /** Returns a client for a source that was given as a URL. */
   clientOf(url: string, clusterId?: string): QuorateClient;
   /** The source to select in place of the most recent one. */
   readonly use?: string | undefined;
@@ -41,7 +44,9 @@ interface Found {
   readonly errors: readonly string[];
 }
 
-/** Throws if the quorum works, and if nothing is left of it. */
+/**
+ * Reads all surviving copies, and selects one. Throws if the quorum still works, or none is usable.
+ */
 export async function readRemains(remains: Remains, workspace: Workspace): Promise<Source> {
   const { replaced, file, use } = remains;
   const found = replaced === null ? [] : [readReplaced(replaced, workspace)];
@@ -74,13 +79,13 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
     notes: errors,
     runningIds: [...runningIds, isOwnRunning && file.node.nodeId].filter((id) => id !== false),
     async assess(selected, replayed, copies) {
-      // The probe has the security protocol of this listener.
+      // The probe uses this listener's security protocol, so prefer the voters' addresses for it.
       const listenerName = file?.node.listeners[0].name ?? LISTENER_NAME;
       const voters = formerControllers(replayed).flatMap(
         (voter) => endpointOn(listenerName, voter) ?? voter.endpoints.slice(0, 1),
       );
       await requireLostMajority(voters, file, selected.clusterId);
-      // First, because the comparison of the records needs the gaps.
+      // Do this first, because it restores the log gaps that `lostRecords` needs.
       const extensions = keepGapsAndNameLosses({ used: selected, replayed }, copies, workspace);
       const losses = [lostRecords(selected, replayed, copies), extensions];
       return {
@@ -106,7 +111,8 @@ async function readGateway(
   workspace: Workspace,
 ): Promise<Found> {
   const fail = (cause: unknown): never => {
-    // The usual advice is --url, which is the target here.
+    // Avoid `explain` for an unreachable source. It advises changing --url, which is the target
+    // here.
     if (
       cause instanceof QuorateError &&
       cause.status === null &&
@@ -122,7 +128,7 @@ async function readGateway(
   return await readRunningControllers(url, client, workspace).catch(fail);
 }
 
-/** Several gateways reach the same controller. */
+/** Drops duplicate copies of a running controller, which several of the given URLs can reach. */
 function withoutRepeats(copies: readonly MetadataCopy[]): MetadataCopy[] {
   const keys = copies.map(
     ({ node, end, isRunning }) => isRunning && JSON.stringify([node?.id, node?.directoryId, end]),

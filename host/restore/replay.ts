@@ -1,5 +1,5 @@
-// Replays a copy of the metadata into a temporary database with the state machine of the
-// controllers. A record that they could not apply therefore fails here, before anything is changed.
+// Replays a copy of the metadata into a temporary database, with the same code that controllers
+// use. A record that they could not apply therefore fails here, before anything is changed.
 
 import { MalformedError, NewerFormatError } from "../../src/base/malformed-error.ts";
 import { complete } from "../../src/base/steps.ts";
@@ -101,8 +101,8 @@ class Replay {
       this.#epochEnds.set(batch.leaderEpoch, this.offset);
     }
     if (this.offset !== end.endOffset) throw new Error("the log does not continue here.");
-    // One more offset stands for the abort of an open transaction. Brokers then load the snapshot,
-    // which ends theirs.
+    // Abort an open transaction by advancing one offset. Brokers then load the snapshot, which ends
+    // the transaction for them too.
     const endOffset = end.endOffset + (this.#transaction === null ? 0 : 1);
     return {
       store,
@@ -151,8 +151,8 @@ class Replay {
   }
 
   /**
-   * Kafka leaves extension records out of its snapshots, so its log can remove what the snapshot
-   * does not have.
+   * Whether to apply a record. Kafka's snapshots omit extension records, so a broker's log can
+   * refer to entries that the replayed state does not have.
    */
   #isApplicable(record: MetadataRecord): boolean {
     switch (record.type) {

@@ -1,4 +1,7 @@
-// Reads all copies of the metadata, selects the most recent one, and checks it.
+// Chooses the metadata from which a restore, recovery, import or export creates new controllers.
+// Each backup, directory or URL that the operator names yields copies of the log. We replay the
+// newest intact copy, compare it with the others to find risks, and write it to a temporary
+// snapshot. The result is the `Source`, which `transfer.ts` hands to a `Target`.
 
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -38,11 +41,11 @@ export interface Source {
   readonly snapshot: FirstSnapshot;
   /** The highest epoch in any copy, and in the folder of any partition. */
   readonly highestEpoch: number;
-  /** The former controllers, by id. */
+  /** The old controllers, sorted by ID. */
   readonly controllers: readonly ControllerEndpoint[];
   /** See `MetadataCopy`. Empty if no copy has them. */
   readonly bootstrapServers: readonly Address[];
-  /** The listener of their addresses. */
+  /** The name of the listener to which the old controllers' addresses belong. */
   readonly listenerName: string;
   readonly brokerIds: readonly number[];
   readonly hasAcls: boolean;
@@ -50,8 +53,8 @@ export interface Source {
   /** See `RestoreOrigin`. */
   readonly isComplete: boolean;
   /**
-   * Whether the new controllers skip all numbers that the former ones may have used since the
-   * snapshot (`renumbering.ts`).
+   * Whether the new controllers skip all epochs, offsets and producer IDs that the old controllers
+   * may have used since the snapshot (see `renumbering.ts`).
    */
   readonly isRenumbered: boolean;
   readonly risks: readonly Risk[];
@@ -127,7 +130,8 @@ export async function readSource(
       copies,
       errors: [error],
     } = unlessDamaged(path, () => read(path));
-    // It was named for the checks that protect its messages, and they would be missing.
+    // Do not skip a damaged broker silently. It was passed for the checks that protect its
+    // messages.
     if (error !== undefined)
       throw new Error(`${error} To continue without comparing it, leave it out.`);
     return copies;
@@ -137,7 +141,9 @@ export async function readSource(
   return await selectSource(candidates, all, workspace, { ...options, directories });
 }
 
-/** The result of `read`, or the reason why the copy at `path` is not used. */
+/**
+ * Calls `read`. If it finds a damaged file, the error is returned as a message instead of thrown.
+ */
 export function unlessDamaged(path: string, read: () => MetadataCopy[]) {
   try {
     return { copies: read(), errors: [] };
@@ -214,7 +220,7 @@ export async function selectSource(
       ...lines,
     ],
   };
-  // Last, because it changes the replayed state.
+  // Write the snapshot last, because that modifies the replayed state.
   const added = bridgeTokenFile ? [await bridgeTokenRecord(bridgeTokenFile, replayed)] : [];
   if (!facts.isRenumbered) added.push(skippedProducerIds(replayed.view));
   const snapshot = writeFirstSnapshot(replayed, workspace.newPath(), added);
@@ -222,7 +228,9 @@ export async function selectSource(
   return { ...facts, snapshot };
 }
 
-/** Throws if no higher epoch is left. */
+/**
+ * The highest epoch in any copy or partition folder. Throws if it leaves no room for new epochs.
+ */
 function highestEpochOf(
   copies: readonly MetadataCopy[],
   directories: readonly LogDirectory[],
@@ -240,18 +248,18 @@ function needsRenumbering(
   risks: readonly Risk[],
   { recovery, isExport }: SelectionOptions,
 ): boolean {
-  // Apache's controllers would send the new snapshot to brokers that are ahead, which would then
-  // delete their newer topics.
+  // Never renumber an export. Apache's controllers would send the new snapshot to brokers that are
+  // ahead, which would then delete their newer topics.
   if (isExport) return false;
-  // An old copy of a data folder has a majority of the voters, and so looks verified.
+  // Only a migration can skip renumbering. An outdated copy of a data folder contains a majority of
+  // the voters, and so would look verified.
   const isMigration = recovery === undefined && (kind === "kafka" || isFromReadReplica === true);
   if (!isMigration) return true;
   return risks.some(({ name }) => name === "unverified" || name === "brokers-ahead");
 }
 
 /**
- * Replays the most recent copy, or the next one if that is damaged. `damaged` has a line for each
- * of those.
+ * Replays the newest copy that is intact. `damaged` maps each skipped copy to a note for the plan.
  */
 function replayIntact(
   candidates: readonly MetadataCopy[],
@@ -280,15 +288,17 @@ function mostRecent(copies: readonly MetadataCopy[]): MetadataCopy {
   return copies.reduce((best, copy) => (isBetter(copy, best) ? copy : best));
 }
 
-/** Of two equally recent copies Quorate's is better, because it has all access tokens. */
+/**
+ * Prefers the newer copy. On a tie, Quorate's copy beats Kafka's, because it has all access tokens.
+ */
 function isBetter(copy: MetadataCopy, other: MetadataCopy): boolean {
   const order = compareEnds(copy.end, other.end);
   return order > 0 || (order === 0 && other.kind === "kafka" && copy.kind !== "kafka");
 }
 
 /**
- * The copies in a directory of Kafka, a folder of Quorate or a backup; none in a log directory
- * without a metadata log. Throws for any other path.
+ * Reads a Kafka directory, a Quorate folder or a backup, and throws for any other path. A Kafka log
+ * directory without a metadata log yields no copies.
  */
 export function readCopies(path: string, workspace: Workspace): MetadataCopy[] {
   const stats = statSync(path, { throwIfNoEntry: false });

@@ -1,4 +1,5 @@
-// The new controllers of a restore, an import or an export.
+// A "target" is where a restore, recovery, import or export creates its new controllers, such as a
+// deployment or a folder. This file has the interface, and chooses default IDs and ports.
 
 import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 import { FIRST_CONTROLLER_ID } from "../../workers/bindings/placement.ts";
@@ -30,7 +31,10 @@ export interface TargetOptions {
   readonly adminPrincipal?: string | undefined;
 }
 
-/** `preferred`, or if a broker has one of them, as many ids that no broker has. Ascending. */
+/**
+ * Returns `preferred`. If a broker uses any of these IDs, returns the same number of unused IDs
+ * instead.
+ */
 export function freeIds(
   preferred: readonly number[],
   { brokerIds }: Pick<Source, "brokerIds">,
@@ -43,10 +47,7 @@ export function freeIds(
   return ids;
 }
 
-/**
- * The port of the first new controller: by default the lowest one at which brokers look for the
- * former ones.
- */
+/** The first new controller's port. By default, the lowest port that brokers already connect to. */
 export function firstPort(source: Source, { kafkaPort, controllers }: TargetOptions): number {
   const former = source.bootstrapServers.length > 0 ? source.bootstrapServers : source.controllers;
   const [lowest = DEFAULT_KAFKA_PORT] = former.map(({ port }) => port).sort((a, b) => a - b);

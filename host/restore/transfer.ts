@@ -121,7 +121,10 @@ function isExport(options: TransferOptions): boolean {
   return "output" in options && options.server !== "quorate";
 }
 
-/** The option has a default, which the other targets replace. */
+/**
+ * The target's data folder, or null for another target. `--data` has a default, so it is set
+ * anyway.
+ */
 function dataFolderOf(options: TransferOptions): string | null {
   return "data" in options && !("client" in options || "output" in options) ? options.data : null;
 }
@@ -138,7 +141,9 @@ function openTarget(
   return folderTarget(source, options, workspace);
 }
 
-/** A broker exits when a controller with its node id becomes the leader. */
+/**
+ * Throws if a new controller has a broker's ID. That broker would exit when the controller leads.
+ */
 function requireOwnIds(source: Source, { controllers }: Target, isDeployment: boolean): void {
   const ids = controllers.map(({ id }) => id);
   const shared = ids.filter((id) => source.brokerIds.includes(id));

@@ -29,8 +29,8 @@ const STOP_APACHE = "Stop the Apache controller, and disable its service.";
 const RUN_APACHE = "Start the Apache controller, wait until it has no lag, and stop it again.";
 
 /**
- * Returns the fields of the log line. Throws before any change if Apache runs, if Quorate cannot
- * continue the directory, or if `check` rejects.
+ * Converts the directory, and returns the fields of the `directory-adopted` log event. Throws
+ * without changing anything if Apache is running, the directory is unusable, or `check` rejects.
  */
 export async function adoptDirectory(
   file: ControllerFile,
@@ -101,14 +101,14 @@ function electionOf({ election, end, path }: MetadataCopy): ElectionState {
       `${join(path, METADATA_FOLDER, QUORUM_STATE)} is missing or damaged, so the vote of this controller is unknown. ${RUN_APACHE}`,
     );
   }
-  // As Kafka's QuorumState does at its start.
+  // If the log has a newer epoch than the stored vote, use the log's, as Kafka's QuorumState does.
   return election.leaderEpoch < end.epoch ? { ...NO_ELECTION, leaderEpoch: end.epoch } : election;
 }
 
 /**
- * Replays the whole log, as the controller will. Apache reads only the part after its newest
- * snapshot, so it runs with older records that are damaged or come from an unsupported release.
- * Those are committed, and are then left out; `omission` is the reason.
+ * Replays the whole log, as our controller will. Apache reads only from its newest snapshot on, so
+ * older records may be damaged or unsupported without anyone noticing. In that case we drop them,
+ * since the snapshot covers them, and return the reason as `omission`.
  */
 function replayLongest(copy: MetadataCopy, workspace: Workspace) {
   const whole = copy.whole?.() ?? copy;
@@ -121,8 +121,8 @@ function replayLongest(copy: MetadataCopy, workspace: Workspace) {
 }
 
 /**
- * The voters of the document only count while the log has none: after the loss of the database, or
- * if nothing was committed.
+ * Builds the format document. Its voters matter only while the log names none, which happens if the
+ * database is lost or nothing was committed.
  */
 function documentOf(
   { node }: ControllerFile,
@@ -130,7 +130,7 @@ function documentOf(
   { view, voters }: ReplayedCopy,
 ): FormatDocument {
   const listenerName = node.listeners[0].name;
-  // The upgrade of a static quorum to kraft.version 1 may still be truncated.
+  // Keep a static quorum static, because its upgrade to kraft.version 1 may still be truncated.
   const controllers = (node.voters.length > 0 ? [] : voters).flatMap((voter) => {
     const { id, directoryId } = voter;
     const endpoint = endpointOn(listenerName, voter);

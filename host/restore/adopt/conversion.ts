@@ -1,5 +1,5 @@
-// Exchanges the files of one kind of controller for those of the other kind.
-// docs/internals/hosts.md describes the steps.
+// Swaps an Apache controller's files for Quorate's, or the reverse, for `--adopt` and `quorate
+// migrate revert`. docs/internals/hosts.md describes the steps.
 
 import { statSync } from "node:fs";
 import { join } from "node:path";
@@ -15,10 +15,9 @@ import { completeReplacement, decideReplacement } from "../../storage/data/repla
 const ENTRIES = METADATA_ENTRIES.filter((entry) => entry !== META_PROPERTIES);
 
 /**
- * Replaces the controller of a directory by what `write` puts into a new folder, and returns the
- * folder with the former files. No controller starts from before the decision until the last file
- * is in place, so neither side can become outdated. `completeWhileStopped` ends an interrupted
- * call.
+ * Replaces a directory's controller files with the files that `write` creates, and returns the
+ * folder with the old files. The directory is fenced during the swap, so no controller can start
+ * and make either set outdated. After a crash, `completeWhileStopped` cleans up.
  */
 export function convert(directory: string, write: (staging: string) => void): string {
   const aside = decideReplacement(directory, ENTRIES, (staging) => {
@@ -30,7 +29,9 @@ export function convert(directory: string, write: (staging: string) => void): st
   return present(aside, "the directory had a controller");
 }
 
-/** The new files are private, so the controller of another user could not read them. */
+/**
+ * Throws if another user owns the directory, because their controller could not read our new files.
+ */
 export function requireOwnFiles(directory: string): void {
   const path = join(directory, META_PROPERTIES);
   const { uid } = statSync(path);

@@ -22,7 +22,7 @@ import { Workspace } from "../sources/workspace.ts";
 import { convert, requireOwnFiles } from "./conversion.ts";
 
 export interface RevertOptions {
-  /** Without it nothing is changed, and the controller may run. */
+  /** Makes the change. Otherwise this is a dry run, during which the controller may be running. */
   readonly execute?: boolean;
   /** Allows feature levels that the Apache release before the adoption did not support. */
   readonly apacheUpgraded?: boolean;
@@ -80,8 +80,8 @@ export async function revertDirectory(
 }
 
 /**
- * Apache cannot know that a voter has lost records, and would let it vote for a leader that lacks
- * them.
+ * Reads the controller's log, and throws if it is incomplete. Apache would not know that records
+ * were lost, and could vote for a leader that lacks them.
  */
 function readIntactCopy({ metadataDirectory }: ControllerFile, workspace: Workspace): MetadataCopy {
   const { copies, errors } = readDataFolder(metadataDirectory, workspace);
@@ -97,7 +97,7 @@ function readIntactCopy({ metadataDirectory }: ControllerFile, workspace: Worksp
   return copy;
 }
 
-/** The finalized levels, also those of uncommitted records. */
+/** The finalized feature levels, including those set by uncommitted records. */
 function levelsOf({ view, voters }: ReplayedCopy): [name: string, level: number][] {
   const levels = new Map(view.features()).set(KRAFT_FEATURE, voters.length > 0 ? 1 : 0);
   return [...levels].filter(([, level]) => level > 0).sort(([a], [b]) => a.localeCompare(b));
@@ -107,7 +107,9 @@ function levelText([name, level]: readonly [string, number]): string {
   return `${name}=${name === METADATA_FEATURE ? levelName(level) : level}`;
 }
 
-/** An Apache controller exits when it replays a level that it does not support. */
+/**
+ * Throws for a feature level that the previous Apache release lacks, and at which it would exit.
+ */
 function requireFormerLevels({ apacheLevels }: FormatDocument, replayed: ReplayedCopy): void {
   if (apacheLevels === undefined) return;
   const raised = levelsOf(replayed).filter(([name, level]) => level > (apacheLevels[name] ?? 0));

@@ -1,4 +1,5 @@
-// The last step of `--adopt` before it changes the directory: everything else that the start needs.
+// Rehearses the controller's start before `--adopt` changes the directory. It tries the ports,
+// workerd, and the connections to the other nodes.
 
 import { HTTP_LISTENER_PROPERTY } from "../../../src/controller/config/properties/node-config.ts";
 import type { ControllerFile } from "../../controller/controller-file.ts";

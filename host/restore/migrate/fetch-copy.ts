@@ -29,13 +29,16 @@ interface Cluster {
 
 export interface DescribedQuorum {
   readonly leaderId: number;
-  /** The log of a static quorum does not have them, and a controller can fail to register. */
+  /**
+   * The voters according to the leader. A static quorum's log lacks them, and registrations can be
+   * missing.
+   */
   readonly voters: readonly { readonly id: number; readonly endpoints: readonly Endpoint[] }[];
   /** The voters that have not had the whole log within `MAX_LAG_MS`. */
   readonly laggingIds: readonly number[];
 }
 
-/** A connection to a controller, and the epoch that it has named. */
+/** A connection to a controller, and the leader epoch to send in requests. */
 interface Session {
   readonly socket: Socket;
   readonly clusterId: string;
@@ -46,13 +49,13 @@ const TIMEOUT_MS = 600_000;
 const MAX_LAG_MS = 10_000n;
 const CHUNK_BYTES = 8 * 1024 * 1024;
 const FETCH_SNAPSHOT_VERSION = 1;
-/** The first one with the endpoints of the voters. */
+/** The first version that includes the voters' endpoints. */
 const DESCRIBE_QUORUM_VERSION = 2;
 const EMPTY: EpochEnd = { endOffset: 0, epoch: 0 };
 
 /**
- * Returns the path from `newPath` that has the copy, and the quorum that has sent it. Rejects if no
- * active controller serves it to its end.
+ * Finds the leader, and copies its log into a folder from `newPath`. Returns that folder and the
+ * leader's description of the quorum. Rejects if no leader sends the whole log.
  */
 export async function fetchCopy(
   { dialerPath, clusterId, addresses }: Cluster,
@@ -76,7 +79,7 @@ export async function fetchCopy(
       await copyLog({ socket, clusterId, leaderEpoch }, join(root, METADATA_FOLDER));
       return { path: root, ...(await describeQuorum(socket)) };
     });
-  // The loop also visits the leaders that it adds.
+  // `copyFrom` adds each leader that it hears of to `candidates`, so the loop visits it too.
   for (const [name, address] of candidates) {
     try {
       return await inTurns(address, copyFrom, () => isLeaderKnown);
@@ -103,7 +106,7 @@ async function describeQuorum(socket: Socket): Promise<DescribedQuorum> {
     throw new Error(errorName(partition?.errorCode ?? response.errorCode));
   const voters = response.nodes.map(({ nodeId: id, listeners: endpoints }) => ({ id, endpoints }));
   const { leaderId, currentVoters } = partition;
-  // The leader reports its own time for itself.
+  // The leader's own entry shows the current time on its clock.
   const nowMs =
     currentVoters.find(({ replicaId }) => replicaId === leaderId)?.lastCaughtUpTimestamp ?? 0n;
   const lagging = currentVoters.filter((one) => nowMs - one.lastCaughtUpTimestamp > MAX_LAG_MS);

@@ -1,5 +1,6 @@
-// Runs the steps of a controller's start for the properties files of `quorate migrate check`, while
-// Apache still runs.
+// Checks for `quorate migrate check` whether Quorate could start with a controller's properties
+// file. On that controller's machine, it also tries the key stores and workerd, while Apache keeps
+// running.
 
 import type { Properties } from "../../../src/controller/config/properties/listeners.ts";
 import { HTTP_LISTENER_PROPERTY } from "../../../src/controller/config/properties/node-config.ts";
@@ -26,8 +27,8 @@ export async function fileFindings(given: Properties, peers: Peers | null): Prom
   const { nodeId } = file.node;
   const ownerId = ownerOf(file.metadataDirectory);
   const isLocal = ownerId === nodeId;
-  // Machines often have the same paths, so the stores beside the directory of another node belong
-  // to that node.
+  // Machines often use the same paths. If the directory here is another node's, so are the TLS
+  // stores.
   if (isLocal || ownerId === null) findings.push(...(await securityFindings(file, peers, isLocal)));
   if (isLocal) return [...findings, ...(await machineFindings(file))];
   return [
@@ -38,7 +39,7 @@ export async function fileFindings(given: Properties, peers: Peers | null): Prom
   ];
 }
 
-/** Null if this user can read no formatted directory at the path. */
+/** The node ID in the directory's meta.properties, or null if we cannot read it. */
 function ownerOf(directory: string): number | null {
   try {
     return readMetaProperties(directory)?.nodeId ?? null;
@@ -74,11 +75,12 @@ async function machineFindings(file: ControllerFile): Promise<Finding[]> {
   const findings = await tryStart(file);
   try {
     readFormattedDirectories(directories, node);
-    // Apache has the other listeners open.
+    // Try only the HTTP port, because Apache is still listening on the others.
     await checkAddresses([{ ...node.httpListener, listener: HTTP_LISTENER_PROPERTY }]);
   } catch (error) {
     const { message, cause } = error as Error;
-    // The port may belong to `quorate follow`, or to an agent in Apache's process.
+    // Only a note: the port may be held by `quorate follow`, or by a Java agent in Apache's
+    // process.
     findings.push(
       cause === "EADDRINUSE"
         ? note(`${message} Free it before the start, or set another address.`)

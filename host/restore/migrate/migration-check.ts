@@ -1,5 +1,6 @@
-// `quorate migrate check`: what keeps a running cluster from moving to Quorate, and the steps of
-// its move. It changes nothing.
+// `quorate migrate check`. It copies a running Apache cluster's metadata, checks it together with
+// the controllers' properties files, and prints anything that blocks a move to Quorate, followed by
+// the steps of the move (`routes.ts`). It changes nothing.
 
 import { join } from "node:path";
 import { listed } from "../../../src/base/name-list.ts";
@@ -43,7 +44,7 @@ import {
 
 export interface CheckOptions extends ClusterOptions {
   readonly to: "machines" | "cloudflare";
-  /** The new controllers of a route that adds some. */
+  /** The new controllers, if the migration needs to add any. */
   readonly controllers?: readonly ControllerEndpoint[];
 }
 
@@ -57,12 +58,12 @@ export interface RunningCluster extends DescribedQuorum {
   readonly replayed: ReplayedCopy;
 }
 
-/** 4.1-IV0. Its release was the first that upgrades kraft.version. */
+/** 4.1-IV0. Kafka 4.1 is the first release that can upgrade kraft.version. */
 const QUORUM_UPGRADE_LEVEL = 26;
 
 /**
- * `paths` are the properties of the controllers. Rejects if a file cannot be read, or the cluster
- * while no blocker is known.
+ * Checks the cluster and the controllers' properties files at `paths`. Rejects if a file is
+ * unreadable, or if the cluster cannot be read and no blocker was found.
  */
 export async function checkMigration(
   paths: readonly string[],
@@ -81,8 +82,8 @@ export async function checkMigration(
 }
 
 /**
- * The certificates that a controller would refuse can also keep this command from reading the
- * cluster.
+ * Looks for blockers when the cluster cannot be read. A certificate that we refuse may be the
+ * cause.
  */
 async function reportWithoutCluster(
   error: Error,
@@ -105,7 +106,7 @@ async function refusedControllers({
   commandConfig,
   bootstrapController,
 }: ClusterOptions): Promise<Finding[]> {
-  // The report already has the errors of the file and of the connections.
+  // Ignore errors from the file and the connections, because the caller already reports them.
   const tls = (await readSecurity(commandConfig, () => undefined).catch(() => null))?.tls;
   if (!tls) return [];
   tls.close();
@@ -205,7 +206,10 @@ function setsIdleInterval(files: Files): boolean {
   return files.size > 0 && [...files.values()].every((file) => file.has(IDLE_INTERVAL));
 }
 
-/** KAFKA-20247: a controller whose registration has timed out does not send it again. */
+/**
+ * Notes unregistered controllers. Apache does not retry a registration that timed out
+ * (KAFKA-20247).
+ */
 function unregistered({ controllers }: Layout, view: MetadataView): string[] {
   const registeredIds = view.controllers().map(({ controllerId }) => controllerId);
   const ids = controllers.map(({ id }) => id).filter((id) => !registeredIds.includes(id));
@@ -262,7 +266,7 @@ function layoutOf(
   };
 }
 
-/** The newest metadata.version of a node, which stands for its release. */
+/** The highest metadata.version that a node supports, which tells us its Kafka release. */
 function maxLevelOf({ features }: Pick<BrokerState, "features">): number {
   return features.find(({ name }) => name === METADATA_FEATURE)?.maxVersion ?? 0;
 }

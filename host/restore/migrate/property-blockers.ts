@@ -16,19 +16,21 @@ import { type ControllerFile, controllerFileOf } from "../../controller/controll
 
 const AUTHORIZER = "authorizer.class.name";
 
-// These two refusals do not say what to do on a running cluster.
+// Advice that we add to two errors whose own messages do not say what to do on a running cluster.
 const MECHANISM_REMEDY =
   "Other listeners of the brokers can keep it. If the nodes use it towards the controllers, first move them to a supported mechanism or to client certificates.";
 const AUTHORIZER_REMEDY = "Create the ACLs and change the class on Apache's controllers first.";
 
 interface CheckedProperties {
-  /** One line for each, with its remedy. */
+  /** One message for each problem, with its remedy. */
   readonly blockers: readonly string[];
-  /** Without the refused properties; null if a blocker prevents further checks. */
+  /** The parsed file without the refused properties, or null if it is still invalid. */
   readonly file: ControllerFile | null;
 }
 
-/** A combined node counts with its controller listeners only. Opens no key store. */
+/**
+ * Checks the properties without opening key stores. A combined node's broker listeners are ignored.
+ */
 export function checkProperties(given: Properties): CheckedProperties {
   const blockers = new Set<string>();
   const attempt = <T>(check: () => T, ownRemedy?: string): T | null => {

@@ -1,5 +1,5 @@
-// The routes from Apache's controllers to Quorate: which one applies to a cluster, and its steps.
-// docs/operating/migration.md and import.md explain them.
+// Chooses how a cluster should move from Apache's controllers to Quorate (its "route"), and lists
+// the steps for `quorate migrate check`. migration.md and import.md in docs/operating explain them.
 
 import { listed } from "../../../src/base/name-list.ts";
 import type { ControllerEndpoint } from "../../../src/controller/call-data/controller-facts.ts";
@@ -19,7 +19,7 @@ export interface FormerController extends ControllerEndpoint {
 
 export interface Layout {
   readonly clusterId: string;
-  /** By id. */
+  /** Sorted by ID. */
   readonly controllers: readonly FormerController[];
   readonly leaderId: number;
   /** The controllers that already run Quorate. */
@@ -47,7 +47,7 @@ export interface Route {
   /** What to know before the first step. */
   readonly notes?: readonly string[];
   readonly steps: readonly Step[];
-  /** Whether one record replaces all voters. */
+  /** Whether the route uses an import, which replaces all voters at once. */
   readonly isImport?: true;
 }
 
@@ -113,8 +113,8 @@ function newVoters(layout: Layout): Route {
   const added = layout.chosen ?? besideFormer(layout);
   const bootstrap = `${BOOTSTRAP_SERVERS}=${addressesOf(added)}`;
   const combinedIds = combinedIdsOf(layout);
-  // A node that has lost the leader asks only its bootstrap servers, and one of the former ones
-  // must know it until the end.
+  // These nodes get the new bootstrap servers first. A node that loses the leader asks only its
+  // bootstrap servers, so the last old controller must be able to find the leader until the end.
   const prepared = [
     ...brokerIds.filter((id) => !combinedIds.includes(id)),
     controllers.at(-1)?.id ?? "",
@@ -190,7 +190,10 @@ function stopAndImport(layout: Layout): Route {
   };
 }
 
-/** For dedicated controllers whose listener is that of a bridge. */
+/**
+ * The route to Cloudflare. It requires dedicated controllers with the listener
+ * CONTROLLER:PLAINTEXT.
+ */
 export function routeToCloudflare(layout: Layout): Route {
   const { controllers, leaderId, clientOptions } = layout;
   const ids = freeIds(defaultControllerIds(), layout);
@@ -240,7 +243,9 @@ export function routeToCloudflare(layout: Layout): Route {
   };
 }
 
-/** On the machines of the former controllers, in turn. */
+/**
+ * Proposes new controllers with unused IDs and ports, spread over the old controllers' machines.
+ */
 function besideFormer(layout: Layout): ControllerEndpoint[] {
   const { controllers, brokerIds } = layout;
   const takenIds = [...brokerIds, ...controllers.map(({ id }) => id)];

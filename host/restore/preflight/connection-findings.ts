@@ -1,4 +1,5 @@
-// Finds the nodes that a controller with given properties would refuse, or that would refuse it.
+// Tries TLS and SASL before Quorate replaces an Apache controller, to find the nodes that it would
+// refuse or that would refuse it. OpenSSL rejects some certificates that Java accepts.
 
 import { SECURITY_PROTOCOLS } from "../../../src/controller/config/properties/listeners.ts";
 import { voterLogin } from "../../../src/controller/config/properties/sasl-config.ts";
@@ -53,15 +54,17 @@ export async function connectionFindings(
 interface OwnListener {
   readonly listener: string;
   readonly host: string;
-  /** A controller uses the certificate of any further listener only as a server. */
+  /**
+   * Whether this is the first listener. Only its certificate is also used as a client certificate.
+   */
   readonly isFirst: boolean;
   readonly connectsToVoters: boolean;
 }
 
 /**
- * The controller's certificate stands for those of the nodes that cannot be asked. A refusal that
- * Java shares is only a note: in a cluster that works with Apache, the other nodes then have other
- * certificates or trust stores.
+ * Connects a listener to itself, using our certificate as a stand-in for nodes that we cannot ask.
+ * If Java would refuse it too, this is only a note. The cluster works with Apache, so the other
+ * nodes must have different certificates or trust stores.
  */
 async function ownFindings(
   tls: ListenerTls,
@@ -97,7 +100,8 @@ async function voterFindings(
     return reason === null ? [] : [blocker(`${voter} would be refused: ${reason}.`)];
   } catch (error) {
     const reason = reasonOf(error as Error);
-    // A voter that is starting can close the connection, or lack the credentials of SCRAM.
+    // Only a note: a voter that is starting may close the connection, or lack its SCRAM
+    // credentials.
     if (error instanceof PeerFailure || tlsFailure(error as Error) === null)
       return [note(`${voter} could not be checked: ${reason}.`)];
     return [
@@ -107,8 +111,8 @@ async function voterFindings(
 }
 
 /**
- * A broker shows only the certificates of its own listeners. Most brokers use the same one towards
- * the controllers.
+ * Checks a broker's server certificates. We cannot see its client certificate, but most brokers use
+ * the same certificate for both.
  */
 async function brokerFindings(
   tls: ListenerTls,

@@ -1,5 +1,5 @@
-// Handshakes with the TLS settings of a real start. They continue where a controller would close
-// the connection, so that they can report the certificates together with OpenSSL's verdict.
+// Trial handshakes with a controller's real TLS settings. Unlike a controller, they keep the
+// connection open when a certificate is refused, so that we can read it and explain the refusal.
 
 import type { X509Certificate } from "node:crypto";
 import { once } from "node:events";
@@ -27,9 +27,7 @@ export interface ServerTrial {
   readonly refusal: CertificateRefusal | null;
 }
 
-/**
- * During an adoption the quorum lacks this voter, so a peer that hangs must not delay it for long.
- */
+/** Kept short, because the quorum is one voter down while an adoption waits for a peer. */
 const TIMEOUT_MS = 5000;
 
 /**
@@ -101,8 +99,8 @@ function beginTrial(
 }
 
 /**
- * Reads the result within the event, because OpenSSL can close the connection right after a wrong
- * signature.
+ * Waits for the handshake's result. We read the certificates inside the event handler, because
+ * OpenSSL can close the connection right after a bad signature.
  */
 function verdictOf(socket: TLSSocket, tls: ListenerTls): Promise<ServerTrial> {
   const presented = new Promise<X509Certificate[]>((resolve, reject) => {
@@ -110,7 +108,7 @@ function verdictOf(socket: TLSSocket, tls: ListenerTls): Promise<ServerTrial> {
   });
   return presented.then((chain) => {
     if (socket.authorized) return { chain, refusal: null };
-    // For a wrong host or principal, Node has the message of that check in place of a code.
+    // For a wrong host or principal, `authorizationError` holds our own message instead of a code.
     const code = String(socket.authorizationError);
     const reason = code.includes(" ")
       ? code.replace(/\.$/, "")

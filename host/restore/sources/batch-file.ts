@@ -49,8 +49,8 @@ export function firstLine(path: string): { readonly text: string; readonly sizeB
 }
 
 /**
- * The batches of a file. Ignores what an interrupted write leaves at its end: an incomplete or
- * invalid last batch, and zeros. Throws for an invalid batch that other data follows.
+ * Yields a file's batches. An interrupted write can leave an incomplete or invalid last batch and
+ * zeros, which we ignore. Throws if an invalid batch is followed by other data.
  */
 export function* fileBatches(path: string, start = 0): Generator<Batch> {
   let rest = Buffer.alloc(0);

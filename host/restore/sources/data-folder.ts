@@ -27,9 +27,11 @@ import type { Workspace } from "./workspace.ts";
 const READ_BYTES = 1024 * 1024;
 
 /**
- * The copies of the formatted controllers, and an error for each database that is damaged or cannot
- * be opened. A controller that has not recovered also has copies in quarantine. Throws for a
- * database with another storage version: it is intact, and may have the newest records.
+ * Returns a copy for each formatted controller, and an error message for each damaged or unreadable
+ * database. If a controller is still recovering, its quarantined databases are read too.
+ *
+ * Throws for an unsupported storage version. Such a database is intact and may have the newest
+ * records, so it must not be skipped.
  */
 export function readDataFolder(
   data: string,
@@ -61,8 +63,7 @@ export function readDataFolder(
       }
       errors.push(`Controller ${id} in ${data} is damaged, and may lack changes: ${reason}.`);
       for (const path of damagedDatabases(data, id)) {
-        // Without a node, the copy does not count towards the majority that has every committed
-        // record.
+        // Clear `node`, so that a damaged copy does not count towards the majority of voters read.
         const marked = (copy: MetadataCopy) => ({ ...copy, node: null, path: dirname(path) });
         read(id, () => damaged.push(...open(id, path).map(marked)));
       }
@@ -72,8 +73,7 @@ export function readDataFolder(
 }
 
 /**
- * The copy in one folder of a quarantine; null for another folder. It does not count as a voter
- * that was read.
+ * Reads a quarantined database, or returns null if `folder` has none. It does not count as a voter.
  */
 export function readQuarantined(folder: string, workspace: Workspace): MetadataCopy | null {
   const database = databaseIn(folder);
@@ -104,7 +104,7 @@ function copyOf(sql: Sql, path: string, id: number | null): MetadataCopy | null 
     kind: "quorate",
     path,
     clusterId: document.clusterId,
-    // A voter that is fetching its log again lacks records that it has acknowledged.
+    // A voter that is refetching its log lacks records that it acknowledged, so it does not count.
     node: election?.floor ? null : node,
     end: { endOffset: log.endOffset, epoch: log.lastEpoch },
     committedEndOffset: log.committedEndOffset,

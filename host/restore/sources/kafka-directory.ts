@@ -55,8 +55,8 @@ export function readKafkaDirectory(path: string): MetadataCopy | null {
 }
 
 /**
- * Kafka deletes whole segments, so the first one can begin before the oldest snapshot. Such records
- * cannot be replayed.
+ * The longest part of the log that can be replayed. Kafka deletes whole segments, so the first
+ * segment can begin with records that no remaining snapshot leads up to.
  */
 function wholeLog(
   segments: readonly string[],
@@ -111,7 +111,10 @@ interface LogTraces {
   readonly endOffset: number;
 }
 
-/** What shows that records are missing at the end of the log; null if nothing does. */
+/**
+ * Looks for signs that the end of the log is missing. Returns a description, or null if there are
+ * none.
+ */
 function missingPart({ names, epochs, storedEndOffset, endOffset }: LogTraces): string | null {
   if (storedEndOffset < 0)
     return names.some((name) => !/^0+-0+\./.test(name)) ? "it has no .log file" : null;
@@ -121,8 +124,7 @@ function missingPart({ names, epochs, storedEndOffset, endOffset }: LogTraces): 
     return `leader-epoch-checkpoint names offset ${later.startOffset}, beyond its end`;
   const trace = names.find((name) => {
     const [, digits = "-1", kind] = /^(\d{20})\.(log|index|timeindex|snapshot)$/.exec(name) ?? [];
-    // Kafka writes the state of the producers at the end of the log, and indexes at the start of
-    // each segment.
+    // A producer snapshot may be named after the log's end, but an index there needs its segment.
     const lacksSegment = kind !== "snapshot" && !names.includes(`${digits}.log`);
     return Number(digits) > endOffset || (Number(digits) === endOffset && lacksSegment);
   });
@@ -153,7 +155,10 @@ function* batchesBetween(
   }
 }
 
-/** A batch with the same end and epoch proves that both logs are equal up to there. */
+/**
+ * Yields the batches after `other`, the end of another log. Throws unless a batch ends at the same
+ * offset and epoch, which proves that the two logs match up to there.
+ */
 function* batchesAfter(
   segments: readonly string[],
   other: EpochEnd,
@@ -169,7 +174,8 @@ function* batchesAfter(
 }
 
 /**
- * 0 for a missing or damaged file. The first epoch of the new controllers has a margin for that.
+ * The epoch in quorum-state, or 0 if it is unreadable. The new first epoch has a margin for that
+ * case.
  */
 function storedEpoch(path: string, notes: string[]): number {
   if (!existsSync(path)) return 0;

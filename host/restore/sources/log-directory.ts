@@ -1,5 +1,5 @@
-// Reads which partitions one of the log.dirs of a broker stores, and how far. It opens no segment,
-// so a copy without the messages is enough. Changes nothing in the directory.
+// Reads which partitions a broker's log directory holds, and where their logs end. It changes
+// nothing and opens no segments, so a copy of the directory without the messages is enough.
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
@@ -106,8 +106,8 @@ function readOffsets(path: string): Map<string, number> {
 }
 
 /**
- * Kafka names segments and the snapshots of producers after the end that the log had then. Unlike
- * checkpoints, they move with the folder.
+ * A lower bound for the log's end, from the names of its segments and producer snapshots. Unlike
+ * the checkpoint files, these move with the partition's folder.
  */
 function highestNamedOffset(folder: string): number {
   const names = readdirSync(folder).filter((name) => /^\d{20}\.(log|snapshot)$/.test(name));

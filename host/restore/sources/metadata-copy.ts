@@ -16,7 +16,10 @@ export interface MetadataCopy {
   readonly kind: "backup" | "kafka" | "quorate";
   readonly path: string;
   readonly clusterId: string;
-  /** The controller or broker that owns the copy; null for a backup. */
+  /**
+   * The controller or broker that owns the copy. Null if the copy cannot vouch for a node, as with
+   * a backup or a damaged database.
+   */
   readonly node: ReplicaKey | null;
   /** The end offset of the log and the epoch of its last record. */
   readonly end: EpochEnd;
@@ -48,8 +51,7 @@ export interface MetadataCopy {
    */
   readonly excludesFormerVoters?: boolean;
   /**
-   * The addresses in the properties of the brokers of a hosted quorum. Its voters can have other
-   * ones by now.
+   * The bootstrap servers that a hosted quorum's brokers use. The voters may have changed since.
    */
   readonly bootstrapServers?: readonly Address[];
   /**
@@ -57,7 +59,9 @@ export interface MetadataCopy {
    * committed.
    */
   readonly isIncomplete?: boolean;
-  /** True for the copy of `quorate follow`, which no quorum has waited for. */
+  /**
+   * True if the copy comes from `quorate follow`. Commits do not wait for it, so it may be behind.
+   */
   readonly isFromReadReplica?: boolean;
   /** Whether the controller ran while it was read. */
   readonly isRunning?: boolean;

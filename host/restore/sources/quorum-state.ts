@@ -34,7 +34,7 @@ function textIn(folder: string): string {
 }
 
 /**
- * `folder` is that of the log. Null if the file is missing or damaged, or has an unknown version.
+ * Reads the file in the log's `folder`. Null if it is missing, damaged or of an unknown version.
  */
 export function readQuorumState(folder: string): ElectionState | null {
   const parsed = v.safeParse(CONTENT, textIn(folder));

@@ -1,5 +1,5 @@
-// Downloads the logs of the controllers that a gateway reaches, or that of a follower. That needs
-// no leader, and is the only way on Cloudflare.
+// Downloads the logs of running controllers, or of `quorate follow`, through their gateway. This
+// works without a leader. On Cloudflare, it is the only way to get a controller's log.
 
 import { createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
@@ -37,7 +37,10 @@ export async function confirmedLeader(client: QuorateClient) {
   }
 }
 
-/** The copies of the controllers that respond with a log, and an error for each other one. */
+/**
+ * Returns a copy for each controller that sends its log, and an error message for each that does
+ * not.
+ */
 export async function readRunningControllers(
   url: string,
   client: QuorateClient,

@@ -15,7 +15,10 @@ export class Workspace {
     return join(this.#folder, String(++this.#files));
   }
 
-  /** An empty database, or a copy of `original`: to open the original would write to it. */
+  /**
+   * Opens an empty database, or a copy of `original`. SQLite would write to the original if we
+   * opened it.
+   */
   openDatabase(original?: string, { isInUse = false } = {}): NodeSql {
     const path = this.newPath();
     if (original !== undefined && isInUse) copyOpenDatabase(original, path);

@@ -107,8 +107,8 @@ export class StoppedController {
   }
 
   /**
-   * The result of a check; null if it or an earlier one has failed. Errors of this machine are
-   * thrown.
+   * Runs a check in time slices. Returns null if it or an earlier check fails. Local problems, such
+   * as a full disk, are thrown instead of being reported as damage.
    */
   async #run<T>(activity: string, steps: Steps<T>): Promise<T | null> {
     if (this.#hasFailed) return null;
@@ -160,8 +160,8 @@ function* applying(stored: StoredLog, state: VersionedStore, snapshots: Snapshot
 }
 
 /**
- * The replay begins with the snapshot at the start of the log. Only the other controllers can
- * contradict that one.
+ * Compares the snapshots with the replay. The replay starts from the snapshot at the log's start,
+ * so that snapshot can only be checked against the other controllers.
  */
 function* comparingSnapshots(
   log: StoredLog,

@@ -1,5 +1,6 @@
-// Verifies the data folder of a stopped quorum. It works on copies of the databases, because SQLite
-// writes to one that it opens.
+// Verifies a stopped quorum's data folder. It checks each controller, and then compares their
+// states at a common offset. We work on copies, because SQLite writes to any database that it
+// opens.
 
 import { existsSync } from "node:fs";
 import {
@@ -31,7 +32,7 @@ export async function verifyFolder(
     workspace.remove();
     process.exit(1);
   };
-  // With `once`, the copy of a signal that npm forwards would end the process during the removal.
+  // Use `on`, not `once`. npm forwards a duplicate signal, which would kill us during the cleanup.
   for (const signal of SIGNALS) process.on(signal, removeAndExit);
   try {
     return await verifyCopies(data, workspace, onProgress);
@@ -68,10 +69,7 @@ async function verifyCopies(
   return { isRunning: false, endOffset: common?.endOffset ?? null, controllers: results };
 }
 
-/**
- * The last point that as many logs as possible have in common. Their ends can differ, also in
- * uncommitted records.
- */
+/** The latest point that the most logs share. Their ends can differ, and may be uncommitted. */
 function commonEnd(logs: readonly StoredLog[]): EpochEnd | null {
   const ends = logs.flatMap((log) => logs.map(({ lastEpoch }) => log.endOffsetForEpoch(lastEpoch)));
   const countOf = (end: EpochEnd): number => logs.filter((log) => contains(log, end)).length;
