@@ -57,7 +57,7 @@ export function addInspectionCommands(program: Command): void {
   addClientCommand(program, "watch", "print the metadata and then each change, one item per line")
     .option(
       "--broker <id>",
-      "of the topics, only the partitions with a replica on this broker",
+      "leave out the partitions that have no replica on this broker",
       integerOf,
     )
     .option("--topics <names>", "only these topics, separated by commas", listOf)
@@ -79,7 +79,7 @@ function addHistoryCommands(program: Command): void {
     .action(run(why));
   addClientCommand(program, "diff", "show how the metadata has changed between two points in time")
     .argument("<from>", MOMENT_FORMS, momentOf)
-    .argument("[to]", "the same (default: now)", momentOf)
+    .argument("[to]", "the point to compare with, in the same format (default: now)", momentOf)
     .option("--type <types>", "only items of these types, such as topic,config", listOf)
     .action(run(printDiff));
 }

@@ -35,23 +35,31 @@ const CHECK_TIMEOUT_MS = 300_000;
 
 export function addPolicyCommands(program: Command): void {
   const policy = program.command("policy").description("protect topics, and limit their settings");
-  addClientCommand(policy, "set <name>", "add a policy, or replace all rules of one")
+  addClientCommand(
+    policy,
+    "set <name>",
+    "add a topic policy, or replace all rules of an existing policy",
+  )
     .addOption(new Option("--topic <name>", "select this topic").conflicts(["prefix", "allTopics"]))
     .addOption(
       new Option("--prefix <text>", "select the topics with this prefix").conflicts("allTopics"),
     )
     .option("--all-topics", "select all topics")
     .option("--deletion-protection", "refuse deletion, and configs that discard messages")
-    .option("--partitions <range>", "partitions of a topic, such as 3..50, 3.. or ..50", countsOf)
-    .option("--replication-factor <range>", "replicas of a partition, such as 3 or 2..", countsOf)
     .option(
-      "--config <name=value>",
-      "a range of a config, or one of its allowed values; repeatable",
-      addBound,
+      "--partitions <range>",
+      "allowed number of partitions per topic, such as 3..50, 3.. or ..50",
+      countsOf,
     )
+    .option(
+      "--replication-factor <range>",
+      "allowed replication factor, such as 3 or 2..",
+      countsOf,
+    )
+    .option("--config <name=value>", "an allowed range or value for a config; repeatable", addBound)
     .option("--max-topics <count>", "limit on the number of selected topics", integerOf)
     .option("--max-partitions <count>", "limit on the partitions of all selected topics", integerOf)
-    .option("--name-prefix <text>", "an allowed beginning of new names; repeatable", addValue)
+    .option("--name-prefix <text>", "an allowed prefix for new topic names; repeatable", addValue)
     .addOption(
       new Option("--action <action>", "refuse violations, or only log and count them")
         .choices(POLICY_ACTIONS)
@@ -65,9 +73,11 @@ export function addPolicyCommands(program: Command): void {
   addClientCommand(policy, "delete <name>", "delete a policy")
     .addOption(yesOption())
     .action(run(deletePolicy));
-  addClientCommand(policy, "check [name]", "list existing violations of one policy or all").action(
-    run(checkPolicies),
-  );
+  addClientCommand(
+    policy,
+    "check [name]",
+    "list the existing violations of all policies, or of the named policy",
+  ).action(run(checkPolicies));
 }
 
 function countsOf(text: string): Range {

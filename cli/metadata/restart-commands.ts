@@ -57,7 +57,8 @@ export function addRestartCommands(broker: Command): void {
   addClientCommand(
     broker,
     "ok-to-stop",
-    "check that stopping brokers takes no partition offline or below min.insync.replicas",
+    "check whether brokers can stop without taking a partition offline or below " +
+      "min.insync.replicas",
   )
     .argument(
       "[id...]",
@@ -81,7 +82,7 @@ export function addRestartCommands(broker: Command): void {
       "a unique name for your reservation, so that a retry recognizes it (default: random)",
     )
     .option(...unavoidable)
-    .option("--force", "skip the check, for example to take the leaderships from a failing broker")
+    .option("--force", "skip the check, for example to move partition leaders off a failing broker")
     .option("--wait", "wait until the broker is reserved and safe to stop")
     .option(...timeout)
     .action(run(enableMaintenance));
@@ -92,7 +93,7 @@ export function addRestartCommands(broker: Command): void {
   )
     .argument("<id>", "node id of the broker", integerOf)
     .option("--holder <name>", "only end the maintenance if it was enabled with this --holder")
-    .option("--force", "end the maintenance although the broker is not in sync")
+    .option("--force", "end the maintenance even if the broker is not in sync")
     .option("--wait", "wait until the maintenance has ended")
     .option(...timeout)
     .action(run(disableMaintenance));

@@ -91,7 +91,7 @@ export function addTopicCommands(program: Command): void {
   addClientCommand(
     topic,
     "protect <topic>",
-    "refuse the deletion of a topic, and configs that discard its messages",
+    "protect a topic from deletion, and from config changes that would discard its messages",
   ).action(run(protectTopic));
   addClientCommand(
     topic,

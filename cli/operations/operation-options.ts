@@ -46,7 +46,7 @@ const UNIT_BYTES = new Map([
   ["tib", 2 ** 40],
 ]);
 
-export const RATE_HELP = "replication throttle per broker and second, such as 100MiB, or unlimited";
+export const RATE_HELP = "how much each broker may copy per second, such as 100MiB, or unlimited";
 
 /**
  * Parses a rate into bytes per second, or 0 for "unlimited". We require a unit, because a bare "50"
@@ -81,19 +81,24 @@ function addNames(text: string, before: readonly string[] = []): string[] {
 export function withCommandConfig(command: Command): Command {
   return command.option(
     "--command-config <file>",
-    "client properties for TLS and SASL, with which the command asks the brokers for sizes",
+    "client properties for brokers that require TLS or SASL",
   );
 }
 
 export function withExecuteOptions(command: Command): Command {
   return withCommandConfig(command)
-    .option("--sizes <file>", "read the sizes from the output of kafka-log-dirs.sh instead")
-    .option("--disk-size <size>", "size of each log directory, which that output lacks", (text) =>
-      bytesOf(text, "500GiB or 4TB"),
+    .option(
+      "--sizes <file>",
+      "read replica sizes from this output of kafka-log-dirs.sh instead of asking the brokers",
+    )
+    .option(
+      "--disk-size <size>",
+      "with --sizes: the capacity of each log directory, such as 2TB",
+      (text) => bytesOf(text, "500GiB or 4TB"),
     )
     .option(
       "--max-disk-percent <percent>",
-      `refuse a plan that fills a disk further (default: ${DEFAULT_DISK_PERCENT})`,
+      `refuse a plan that fills a disk beyond this percentage (default: ${DEFAULT_DISK_PERCENT})`,
       countUpTo(100),
     )
     .option("--execute", "start the moves; without it the command only prints the plan")

@@ -105,7 +105,7 @@ export function addReassignmentCommands(program: Command): void {
     .argument("[partition]", "index of the partition", integerOf)
     .requiredOption(
       "--replicas <id,...>",
-      "all brokers of the partition; the first is the preferred leader",
+      "the complete new list of replicas; the first is the preferred leader",
       (text) => text.split(",").map(integerOf),
     )
     .addOption(yesOption())

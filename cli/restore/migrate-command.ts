@@ -14,10 +14,11 @@ export function addRevertCommand(migrate: Command): void {
   migrate
     .command("revert")
     .description(
-      "convert the directory of a stopped controller for Apache Kafka; a dry run without --execute",
+      "convert a stopped controller's directory to Apache Kafka's format; a dry run without " +
+        "--execute",
     )
     .argument("<file>", "properties file of the controller")
-    .option("--override <name=value>", "replace a property of the file; repeatable", addValue)
+    .option("--override <name=value>", "override a property from the file; repeatable", addValue)
     .option(
       "--apache-upgraded",
       "confirm that the installed Apache release supports the feature levels raised since --adopt",

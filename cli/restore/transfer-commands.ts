@@ -54,7 +54,8 @@ export function addImportAndExportCommands(migrate: Command): void {
     .option("--command-config <file>", "client properties for the TLS listeners of the brokers")
     .option(
       "--bridge-token-file <path>",
-      "file with an access token that bridges can use in the new cluster; created if missing, also in a dry run",
+      "file with an access token that bridges can use in the new cluster; created if " +
+        "missing, even in a dry run",
     );
   withBrokers(withPlan(migrate.command("export")))
     .description(

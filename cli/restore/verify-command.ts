@@ -26,12 +26,12 @@ export function addVerifyCommand(program: Command): void {
   addClientCommand(
     program,
     "verify",
-    "check the storage of all controllers for damage, and that they have the same metadata",
+    "check that all controllers have undamaged storage and the same metadata",
   )
     .addOption(
       new Option(
         "--data <folder>",
-        "check this data folder of a stopped quorum instead; changes nothing",
+        "check a stopped quorum's data folder instead, without changing it",
       ),
     )
     .action(async (options: VerifyOptions) => {

@@ -24,7 +24,8 @@ export function addFollowCommand(program: Command): void {
     .option("--http-port <port>", "port of the console and the HTTP API", portOf, DEFAULT_HTTP_PORT)
     .option(
       "--property <name=value>",
-      "set a property, such as the retention of the copy or a config default of the cluster; repeatable",
+      "set a property, such as how long to keep history, or a config default that the " +
+        "cluster uses; repeatable",
       addProperty,
       {},
     )

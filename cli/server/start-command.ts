@@ -28,9 +28,7 @@ export function addStartCommand(program: Command): void {
     .description("run all controllers of a cluster as one service, without Wrangler")
     .option("--data <folder>", `data folder (default: .quorate, or ${DEMO_DATA} with --demo)`)
     .addOption(
-      new Option("--temporary", "use a new data folder, and delete it at the end").conflicts(
-        "data",
-      ),
+      new Option("--temporary", "use a new data folder, and delete it on exit").conflicts("data"),
     )
     .option("--demo", "add three simulated brokers and some topics; needs no Java")
     .option("--http-port <port>", "port of the HTTP API, or 0 for a free one", portOrZeroOf, 8080)
@@ -42,7 +40,8 @@ export function addStartCommand(program: Command): void {
     .option("--cluster-id <id>", "id of a new cluster, any text (default: a random UUID)")
     .option(
       "--controller-ids <id,...>",
-      "node ids of the controllers of a new cluster, such as 3000 for only one (default: 3000,3001,3002)",
+      "controller IDs for a new cluster; pass a single ID to run one controller (default: " +
+        "3000,3001,3002)",
       controllerIdListOf,
     )
     .option(

@@ -26,7 +26,7 @@ export interface ListMetadata {
   readonly next: string | null;
 }
 
-/** A link to the resource of this name. */
+/** A link to a related resource. */
 export interface Relationship {
   /** The URL of the resource. */
   readonly related: string;
@@ -48,9 +48,9 @@ export interface KafkaCluster {
   readonly partition_reassignments: Relationship;
   readonly quorum: Relationship;
   readonly log: Relationship;
-  /** Absent in lists. */
+  /** The active controller's node ID. Absent in lists. */
   readonly controller_id?: number | undefined;
-  /** Absent in lists. */
+  /** The active controller's node ID. Absent in lists. */
   readonly features?: { readonly [name: string]: number } | undefined;
   /**
    * The operations for which the caller is authorized (KIP-430). Only with
@@ -75,7 +75,7 @@ export interface KafkaClusterCreated {
   readonly metadata: ResourceMetadata;
   /** The id of the cluster. */
   readonly cluster_id: string;
-  /** Only in a deployment with a registry. */
+  /** The cluster's name. Absent when self-hosted. */
   readonly name?: string | undefined;
   /** The base URL of the cluster's API. */
   readonly url?: string | undefined;
@@ -113,9 +113,9 @@ export interface RestoreProgress {
   readonly has_authorizer: boolean;
   /** Whether requests need an access token. */
   readonly is_authentication_required: boolean;
-  /** Those that are not restored yet. */
+  /** The controllers that have not been restored yet. */
   readonly empty_controller_ids: readonly number[];
-  /** The first epoch of the other controllers; null if all are empty. */
+  /** The first epoch of the controllers that are already restored; null if all are empty. */
   readonly first_epoch: number | null;
 }
 
@@ -175,14 +175,17 @@ export interface KafkaBroker {
   /** Whether the broker is fenced. A fenced broker leads no partition and cannot join an ISR. */
   readonly is_fenced: boolean;
   /**
-   * Whether the broker hands over its partitions in order to stop. It stays true until the
-   * next registration.
+   * Whether the broker is handing over its partitions in order to stop. It stays true until
+   * the next registration.
    */
   readonly is_in_controlled_shutdown: boolean;
-  /** Absent without a maintenance. The broker can be stopped in the state drained. */
+  /**
+   * Present while the broker is in maintenance. You can stop the broker once the state is
+   * drained.
+   */
   readonly maintenance?:
     | {
-        /** How far the maintenance is. */
+        /** The current stage of the maintenance. */
         readonly state: "draining" | "drained" | "recovering" | "returning";
         /** The name under which a client has reserved the broker. */
         readonly holder: string;
@@ -219,9 +222,9 @@ export interface KafkaBroker {
    */
   readonly is_silent?: boolean | undefined;
   /**
-   * Only with include_heartbeat_age. Whether the active controller could prove a crash of the
-   * broker at its listeners. Null for a fenced broker, for one without a Kafka connection, and
-   * if early fencing is off.
+   * Only with include_heartbeat_age. Whether the active controller can detect a crash early by
+   * checking the broker's listeners. Null if the broker is fenced or has no Kafka connection,
+   * or if early fencing is off.
    */
   readonly can_check_listeners?: boolean | null | undefined;
   /**
@@ -345,13 +348,13 @@ export interface QuorumReplica {
   readonly directory_id: string;
   /** Whether this replica is the leader. */
   readonly is_leader: boolean;
-  /** -1 when unknown to the leader. */
+  /** The end of the replica's log, exclusive; -1 if the leader does not know it. */
   readonly log_end_offset: number;
   /** The number of records behind the leader. */
   readonly lag: number;
-  /** -1 when the replica never fetched. */
+  /** When the replica last fetched, in milliseconds since 1970; -1 if it never has. */
   readonly last_fetch_timestamp_ms: number;
-  /** -1 when it never caught up. */
+  /** When the replica was last caught up, in milliseconds since 1970; -1 if it never was. */
   readonly last_caught_up_timestamp_ms: number;
 }
 
@@ -404,7 +407,7 @@ export interface KafkaQuorum {
   readonly high_watermark: number;
   /** The number of elections in the log. */
   readonly election_count: number;
-  /** The last ten, newest first. */
+  /** The last ten elections, newest first. */
   readonly elections: readonly {
     /** The node id of the leader, which is the active controller. */
     readonly leader_id: number;
@@ -446,8 +449,9 @@ export interface KafkaQuorum {
     readonly port: number;
   }[];
   /**
-   * On Cloudflare and under `quorate start`: the first voters. Their addresses lead to the
-   * quorum also after their removal. Empty with `quorate controller`.
+   * The original voters' addresses, which still reach the quorum after those voters are
+   * removed. Set on Cloudflare and under `quorate start`, and empty under `quorate
+   * controller`.
    */
   readonly bootstrap_endpoints: readonly {
     /** The node id of the controller. */
@@ -489,7 +493,10 @@ export interface KafkaQuorumVoterSetList {
   readonly metadata: ListMetadata;
   /** The items. */
   readonly data: readonly {
-    /** Below log_start_offset for the voters of the snapshot at which the log starts. */
+    /**
+     * The offset of this voter set. It is below log_start_offset if the voters come from the
+     * snapshot at the start of the log.
+     */
     readonly offset: number;
     /** The time at which it happened, in milliseconds since 1970. */
     readonly timestamp_ms: number;
@@ -518,21 +525,21 @@ export interface KafkaQuorumMemberList {
        * apache stands for a running Apache controller, whose other fields are unknown.
        */
       readonly role: string;
-      /** -1 when the controller knows no leader. */
+      /** The leader's node ID; -1 if the controller does not know a leader. */
       readonly leader_id: number;
       /** The epoch of the quorum, which increases with each election. */
       readonly leader_epoch: number;
-      /** -1 when it has not voted in this epoch. */
+      /** The candidate that the controller voted for in this epoch; -1 if it has not voted. */
       readonly voted_id: number;
-      /** -1 when unknown. */
+      /** The end of the committed log, exclusive; -1 if unknown. */
       readonly high_watermark: number;
       /** The end of the controller's log, exclusive. */
       readonly log_end_offset: number;
       /** The leader epoch of the last record in the controller's log. */
       readonly log_end_epoch: number;
       /**
-       * Why the voter withholds its candidacy or its vote, for example start-wait. Absent when it
-       * does not.
+       * Why the voter is not standing for election or not voting, for example start-wait. Normally
+       * absent.
        */
       readonly withhold_reason?: string | undefined;
     } | null;
@@ -544,9 +551,9 @@ export interface KafkaQuorumMemberList {
   /** Only from `quorate follow`, which lists itself as the only member. */
   readonly follower?:
     | {
-        /** The copy has every record that was committed this long ago. Null until there is a copy. */
+        /** How far the copy may lag behind the cluster, in milliseconds. Null until there is a copy. */
         readonly staleness_ms: number | null;
-        /** False after 10 s. */
+        /** False if the copy may be more than 10 s behind. */
         readonly is_current: boolean;
       }
     | undefined;
@@ -564,25 +571,25 @@ export interface KafkaClusterCounts {
   /** The number of partitions. */
   readonly partitions: number;
   /**
-   * True if topics and partitions are lower bounds, which needs allow_partial. The other
-   * counts are always exact.
+   * True if the topic and partition counts are only lower bounds. This happens only with
+   * allow_partial. The other counts are always exact.
    */
   readonly is_partial: boolean;
   /** The number of partitions without a leader. */
   readonly offline_partitions: number;
-  /** Without offline partitions. */
+  /** Offline partitions are not counted. */
   readonly under_replicated_partitions: number;
   /**
-   * Without offline partitions. Null only with allow_partial, if more than 1,000 partitions
-   * are under-replicated or reassigning.
+   * Offline partitions are not counted. Null only with allow_partial, if more than 1,000
+   * partitions are under-replicated or reassigning.
    */
   readonly at_min_isr_partitions: number | null;
   /**
-   * Without offline partitions. Null only with allow_partial, if more than 1,000 partitions
-   * are under-replicated or reassigning.
+   * Offline partitions are not counted. Null only with allow_partial, if more than 1,000
+   * partitions are under-replicated or reassigning.
    */
   readonly under_min_isr_partitions: number | null;
-  /** Without offline partitions. */
+  /** Offline partitions are not counted. */
   readonly non_preferred_leader_partitions: number;
   /** The number of partitions with a reassignment in progress. */
   readonly reassigning_partitions: number;
@@ -635,16 +642,16 @@ export interface KafkaBrokerRegistration {
 
 export interface HeartbeatWait {
   /**
-   * metadata: the brokers in broker_ids have to report the offset. partitions: the controller
-   * is still removing the broker from its partitions. heartbeat: a further heartbeat, without
-   * want_fence.
+   * What the controller is waiting for. metadata: the brokers in broker_ids must report that
+   * they have reached offset. partitions: the broker is still being removed from its
+   * partitions. heartbeat: the broker must send another heartbeat, without want_fence.
    */
   readonly reason: "metadata" | "partitions" | "heartbeat";
   /** The metadata offset to report; null for other reasons. */
   readonly offset: number | null;
   /** The brokers that have not reported the offset. */
   readonly broker_ids: readonly number[];
-  /** The same as a sentence. */
+  /** The reason as a sentence, for logs. */
   readonly message: string;
 }
 
@@ -674,7 +681,7 @@ export interface KafkaBrokerHeartbeat {
     | {
         /** The position for the next read. It needs no escaping in a URL. */
         readonly position: string;
-        /** False if the copy is current with these events. */
+        /** False if these events bring your copy up to date. */
         readonly has_more: boolean;
         /** The next events, in order. */
         readonly events: readonly WatchEvent[];
@@ -744,15 +751,18 @@ export interface KafkaStopCheck {
   readonly broker_ids: readonly number[];
   /** Whether the brokers can stop together now. */
   readonly is_ok: boolean;
-  /** Those that would lose their leader. */
+  /** The number of partitions that would lose their leader. */
   readonly offline_partitions: number;
-  /** Those that would keep a leader, but refuse acks=all. */
+  /** The number of partitions that would keep a leader, but refuse acks=all. */
   readonly under_min_isr_partitions: number;
-  /** Those of both kinds that have too few other replicas, so that waiting does not help. */
+  /**
+   * How many of the affected partitions have too few other replicas, so that waiting does not
+   * help.
+   */
   readonly unavoidable_partitions: number;
   /**
-   * Of topics that the caller may describe: at most 500 avoidable ones, then as many
-   * unavoidable ones.
+   * The affected partitions in topics that you may describe. Up to 500 avoidable cases come
+   * first, followed by up to 500 unavoidable cases.
    */
   readonly partitions: readonly {
     /** The name of the topic. */
@@ -767,14 +777,14 @@ export interface KafkaStopCheck {
     readonly replica_ids: readonly number[];
     /** The brokers whose replicas are in sync with the leader, including the leader. */
     readonly isr: readonly number[];
-    /** The ISR without the checked and the absent brokers. */
+    /** The ISR that would remain without the brokers in broker_ids and absent_brokers. */
     readonly remaining_isr: readonly number[];
-    /** Null without DESCRIBE_CONFIGS on the topic. */
+    /** The topic's min.insync.replicas; null unless you have DESCRIBE_CONFIGS on the topic. */
     readonly min_isr: number | null;
   }[];
   /**
-   * Why the other replicas of the avoidable partitions do not count, such as a fenced broker
-   * or a failed log directory, with the remedies. At most 20.
+   * Up to 20 reasons why other replicas cannot take over yet, such as a fenced broker or a
+   * failed log directory, each with its remedy.
    */
   readonly reasons: readonly string[];
   /** The other brokers that count as stopped. */
@@ -783,18 +793,19 @@ export interface KafkaStopCheck {
     readonly broker_id: number;
     /** Why the broker counts as stopped. */
     readonly reason: "maintenance" | "fenced" | "stopping" | "silent" | "ahead" | "stuck";
-    /** Of its maintenance. */
+    /** The name under which the broker is reserved for maintenance. */
     readonly holder: string | null;
   }[];
   /**
-   * The age of the oldest heartbeat of the brokers that count as running, or of the copy of
-   * `quorate follow`. A more recent failure may be unknown. 0 if the leader of a mixed quorum
-   * is an Apache controller.
+   * How old the information behind this check may be, in milliseconds. A more recent failure
+   * may have gone unnoticed. This is the age of the oldest heartbeat among the running
+   * brokers, or of the copy under `quorate follow`. It is 0 while an Apache controller leads a
+   * mixed quorum.
    */
   readonly age_ms: number;
   /**
-   * False if the controller knows no min.insync.replicas for all topics, and assumes 1. It
-   * cannot read the files of brokers.
+   * False if the controller does not know a default for min.insync.replicas, and assumes 1. It
+   * cannot read the brokers' properties files.
    */
   readonly has_min_isr_default: boolean;
 }
@@ -820,12 +831,9 @@ export interface KafkaReplicaCounts {
     readonly preferred_leaders: number;
     /** The number of the broker's replicas that are not in their ISR. */
     readonly out_of_sync_replicas: number;
-    /** Those of out_of_sync_replicas that a reassignment is adding. */
+    /** How many of the out_of_sync_replicas are being added by a reassignment. */
     readonly copying_replicas: number;
-    /**
-     * The numbers of replicas with each of the disk_problems of a partition. Absent if there are
-     * none.
-     */
+    /** The number of replicas with each kind of disk problem. Absent if there are none. */
     readonly disk_problems?:
       | {
           /** The replicas in a directory that the broker has reported as offline. */
@@ -891,7 +899,7 @@ export interface KafkaPolicy {
   readonly max_topics?: number | undefined;
   /** The limit on the partitions of all selected topics together. */
   readonly max_partitions?: number | undefined;
-  /** The name of a new topic must begin with one of these, if there are any. */
+  /** If this list is not empty, a new topic's name must begin with one of its prefixes. */
   readonly name_prefixes: readonly string[];
 }
 
@@ -913,13 +921,16 @@ export interface KafkaPolicyCheck {
   readonly cluster_id: string;
   /** The number of all violations. */
   readonly violation_count: number;
-  /** The first 1000: those of totals, then by topic. */
+  /**
+   * The first 1000: violations of max_topics and max_partitions come first, and the rest are
+   * sorted by topic.
+   */
   readonly violations: readonly {
     /** The name of the policy. */
     readonly policy_name: string;
     /** block refuses a violation. warn accepts it. Both log and count it. */
     readonly action: "block" | "warn";
-    /** Null for a total. */
+    /** The topic; null for a violation of max_topics or max_partitions. */
     readonly topic_name: string | null;
     /** Names the value and the bound. */
     readonly problem: string;
@@ -929,7 +940,7 @@ export interface KafkaPolicyCheck {
    * brokers.
    */
   readonly inheriting_topic_count: number;
-  /** The first 1000 of them. They are no violations. */
+  /** The first 1000 of those topics. They do not count as violations. */
   readonly inheriting_topics: readonly {
     /** The name of the topic. */
     readonly topic_name: string;
@@ -985,7 +996,10 @@ export interface KafkaTopicProtection {
    * Protection cannot guarantee them.
    */
   readonly inherited_configs: readonly string[];
-  /** Only from protectTopic: the defaults that it has written on the topic. */
+  /**
+   * The defaults that were copied into the topic's configs. Only protectTopic returns this
+   * field.
+   */
   readonly written_configs?:
     | readonly {
         /** The name of the config. */
@@ -1076,9 +1090,10 @@ export interface KafkaPartition {
   /** The brokers that the reassignment in progress removes from the replicas. */
   readonly removing_replicas: readonly number[];
   /**
-   * Absent if no replica has one. failed: the broker has reported the directory of the replica
-   * as offline. missing: the broker has registered without it. emptied: the broker has then
-   * created the replica in another directory, and it has not been in sync since.
+   * The replicas with a disk problem; absent if there are none. failed: the broker reported
+   * the replica's directory as offline. missing: the broker registered without that directory.
+   * emptied: the broker recreated the replica in another directory, and it has not caught up
+   * yet.
    */
   readonly disk_problems?:
     | readonly {
@@ -1088,7 +1103,10 @@ export interface KafkaPartition {
         readonly problem: "failed" | "missing" | "emptied";
       }[]
     | undefined;
-  /** Only without a leader: the replicas, the probably most complete one first. */
+  /**
+   * The replicas of an offline partition, beginning with the replica that probably has the
+   * most messages. Absent if the partition has a leader.
+   */
   readonly candidates?:
     | readonly {
         /** The id of the broker. */
@@ -1103,9 +1121,9 @@ export interface KafkaPartition {
          */
         readonly left_isr_epoch: number | null;
         /**
-         * Whether a restore or a recovery has brought the replica back as in sync, and the ISR has
-         * only shrunk since. Then the ISR, the ELR and the order of these candidates do not show
-         * which one has the most records.
+         * True if the replica counts as in sync only according to restored or recovered metadata,
+         * and the ISR has only shrunk since. In that case, you cannot tell from the ISR, the ELR or
+         * the order of the candidates which replica has the most messages.
          */
         readonly is_restored: boolean;
       }[]
@@ -1428,9 +1446,12 @@ export interface KafkaOperation {
   readonly is_limited_to_topics: boolean;
   /** The only brokers that may get new replicas; empty without this limit. */
   readonly to_broker_ids: readonly number[];
-  /** The risks that the start has accepted. A move with another risk is blocked. */
+  /**
+   * The risks that were accepted when the operation started. A move with any other risk is
+   * blocked.
+   */
   readonly accepted_risks: readonly string[];
-  /** Null without a topic that the caller may describe. */
+  /** The operation's topic; null if it has none, or you may not describe it. */
   readonly topic_name: string | null;
   /** For the goal replication-factor: the new number of replicas of each partition. */
   readonly replication_factor: number | null;
@@ -1446,17 +1467,20 @@ export interface KafkaOperation {
   readonly started_timestamp_ms: number;
   /** The end of the operation, in milliseconds since 1970; null before that. */
   readonly ended_timestamp_ms: number | null;
-  /** For each broker; 0 without a throttle. */
+  /** The replication throttle for each broker; 0 without a throttle. */
   readonly rate_bytes_per_second: number;
   /** The limit of concurrent moves from and to each broker. */
   readonly max_moves_per_broker: number;
   /** The number of partitions that have reached their new replicas. */
   readonly finished_moves: number;
-  /** Includes those in progress. Null until the controller has a plan. */
+  /**
+   * The number of unfinished moves, including those in progress. Null until the controller has
+   * a plan.
+   */
   readonly remaining_moves: number | null;
   /** The moves in progress. */
   readonly moves: readonly {
-    /** Null without a topic that the caller may describe. */
+    /** The operation's topic; null if it has none, or you may not describe it. */
     readonly topic_name: string | null;
     /** The index of the partition in its topic. */
     readonly partition_id: number | null;
@@ -1466,7 +1490,7 @@ export interface KafkaOperation {
     readonly to_replicas: readonly number[];
     /** The time since the move began. */
     readonly age_ms: number;
-    /** The known obstacle of the move, with its remedy; null without one. */
+    /** What is holding up the move, and how to fix it; null if no obstacle is known. */
     readonly stall_reason: string | null;
     /**
      * Advice for a move that is older than 10 minutes and has no stall_reason; null for any
@@ -1478,7 +1502,7 @@ export interface KafkaOperation {
   readonly blocked_count: number;
   /** The first of the partitions that cannot move now. */
   readonly blockers: readonly {
-    /** Null without a topic that the caller may describe. */
+    /** The operation's topic; null if it has none, or you may not describe it. */
     readonly topic_name: string | null;
     /** The index of the partition in its topic. */
     readonly partition_id: number | null;
@@ -1514,11 +1538,17 @@ export interface KafkaReassignmentPlan {
     /** The brokers with a replica after the move. */
     readonly to_replicas: readonly number[];
   }[];
-  /** The partitions that change, also in topics that the caller may not describe. */
+  /**
+   * The number of partitions that would change, including those in topics that you may not
+   * describe.
+   */
   readonly move_count: number;
   /** The replicas that brokers have to copy. */
   readonly copies: number;
-  /** No plan with equally even counts has fewer copies. The optimum can be higher. */
+  /**
+   * A lower bound on the copies that any equally balanced plan needs. The best possible plan
+   * may need more.
+   */
   readonly copies_lower_bound: number;
   /** The number of partitions that could be spread more evenly over the racks now. */
   readonly rack_violations_before: number;
@@ -1545,7 +1575,7 @@ export interface KafkaReassignmentPlan {
   readonly blocked_count: number;
   /** The first of the partitions that cannot move now. */
   readonly blockers: readonly {
-    /** Null without a topic that the caller may describe. */
+    /** The operation's topic; null if it has none, or you may not describe it. */
     readonly topic_name: string | null;
     /** The index of the partition in its topic. */
     readonly partition_id: number | null;
@@ -1559,14 +1589,14 @@ export interface KafkaReassignmentPlan {
   readonly skipped_count: number;
   /** The first 1,000 of these partitions. */
   readonly skipped_partitions: readonly {
-    /** Null without a topic that the caller may describe. */
+    /** The operation's topic; null if it has none, or you may not describe it. */
     readonly topic_name: string | null;
     /** The index of the partition in its topic. */
     readonly partition_id: number | null;
   }[];
   /** The harm that the moves would do. The operation starts only if all risks are accepted. */
   readonly risks: readonly {
-    /** The name with which a start accepts the risk. */
+    /** The risk's name. To accept the risk, list it in accept when you start the operation. */
     readonly risk: "outage" | "rack-spread" | "mixed-racks";
     /** The harm, and how to avoid it. */
     readonly message: string;
@@ -1574,7 +1604,7 @@ export interface KafkaReassignmentPlan {
     readonly partition_count: number;
     /** The first 1,000 of these partitions. */
     readonly partitions: readonly {
-      /** Null without a topic that the caller may describe. */
+      /** The operation's topic; null if it has none, or you may not describe it. */
       readonly topic_name: string | null;
       /** The index of the partition in its topic. */
       readonly partition_id: number | null;
@@ -1930,7 +1960,7 @@ export interface VoterSetChange {
   readonly added_ids: readonly number[];
   /** The ids of the former voters. */
   readonly removed_ids: readonly number[];
-  /** The voters with other endpoints. */
+  /** The voters whose endpoints have changed. */
   readonly moved_ids: readonly number[];
 }
 
@@ -2027,7 +2057,7 @@ export type WatchEvent =
 export interface MetadataUpdates {
   /** The position for the next read. It needs no escaping in a URL. */
   readonly position: string;
-  /** False if the copy is current with these events. */
+  /** False if these events bring your copy up to date. */
   readonly has_more: boolean;
   /** The next events, in order. */
   readonly events: readonly WatchEvent[];
@@ -2086,8 +2116,8 @@ export interface MetadataChange {
   /** What has happened to the item. */
   readonly change: "ADDED" | "REMOVED" | "CHANGED";
   /**
-   * The last offset of the batch that changed the item. In a diff, a partition can have that
-   * of a later change of its topic.
+   * The last offset of the batch that changed the item. In a diff, a partition may show the
+   * offset of a later change to its topic.
    */
   readonly offset: number;
   /** The item before the change; null if it was added. */
@@ -2220,8 +2250,8 @@ export interface KafkaQuorumVerification {
     /** The node id of the controller. */
     readonly controller_id: number;
     /**
-     * In the end equal or differs (from the digest of the majority), undecided (no digest has a
-     * majority), damaged, or unavailable.
+     * The voter's progress or result. The final states are equal (its digest matches the
+     * majority's), differs, undecided (no digest has a majority), damaged and unavailable.
      */
     readonly state:
       | "waiting"
@@ -2233,11 +2263,11 @@ export interface KafkaQuorumVerification {
       | "undecided"
       | "damaged"
       | "unavailable";
-    /** How far the voter is, or why it has no digest. */
+    /** The voter's progress, or why it has no digest. */
     readonly detail: string | null;
     /** The checksum of the voter's metadata; null while it has none. */
     readonly digest: string | null;
-    /** The fault for whose repair the controller has last restarted, and how long ago. */
+    /** The last fault that the controller restarted to repair, and how long ago that was. */
     readonly last_repair: {
       /** The name of the fault. */
       readonly fault: string;
@@ -2255,15 +2285,15 @@ export interface KafkaQuorumDiagnostics {
   /** The id of the cluster. */
   readonly cluster_id: string;
   /**
-   * emulator is a deployment at a loopback address, start is `quorate start`, machines is
-   * `quorate controller`.
+   * How the cluster is run. The value emulator means a deployment at a loopback address, start
+   * means `quorate start`, and machines means `quorate controller`.
    */
   readonly host: "cloudflare" | "emulator" | "start" | "machines";
   /** The controller to which this gateway belongs, if any. */
   readonly gateway_controller_id: number | null;
-  /** The clock of the gateway before the measurements. */
+  /** The gateway's clock before the measurements, in milliseconds since 1970. */
   readonly received_timestamp_ms: number;
-  /** The same afterwards. */
+  /** The gateway's clock after the measurements, in milliseconds since 1970. */
   readonly replied_timestamp_ms: number;
   /** Whether requests need an access token. */
   readonly is_authentication_required: boolean;
@@ -2279,8 +2309,8 @@ export interface KafkaQuorumDiagnostics {
     /** Null without a backup, and with an error. */
     readonly newest_timestamp_ms: number | null;
     /**
-     * The last scheduled run that was skipped, because the newest backup had the whole log. Null
-     * without one.
+     * When a scheduled backup was last skipped because nothing had changed; null if none was
+     * skipped.
      */
     readonly unchanged_timestamp_ms: number | null;
     /** Why the bucket cannot be listed. */
@@ -2292,7 +2322,7 @@ export interface KafkaQuorumDiagnostics {
     readonly controller_id: number;
     /** The measurements; null if they have failed. */
     readonly probe: {
-      /** Equal for the controllers in one isolate. */
+      /** Controllers that share an isolate have the same value. */
       readonly isolate_id: string;
       /** The airport code of Cloudflare's data centre. Null on other hosts, and if it is unknown. */
       readonly location: string | null;
@@ -2305,14 +2335,17 @@ export interface KafkaQuorumDiagnostics {
       }[];
       /** The median time of up to 5 writes until they are durable. */
       readonly flush_ms: number;
-      /** How far its clock is ahead of that of the gateway. */
+      /** How far the controller's clock is ahead of the gateway's. */
       readonly clock_offset: {
         /** The lower bound of the difference. */
         readonly min_ms: number;
         /** The upper bound of the difference. */
         readonly max_ms: number;
       };
-      /** How the listeners of `quorate controller` are open to the network. Null on other hosts. */
+      /**
+       * Warnings about listeners that are open to the network. Null except under `quorate
+       * controller`.
+       */
       readonly network_warnings: readonly string[] | null;
     } | null;
     /** Why probe is null. */
@@ -2331,7 +2364,7 @@ export interface RegisteredCluster {
   readonly state: "active" | "deleted" | "purged";
   /** The voters, as last reported to the registry. */
   readonly controller_ids: readonly number[];
-  /** The regions of the first voters. */
+  /** The regions of the original voters. */
   readonly regions: readonly string[];
   /** The area in which Cloudflare runs and stores the controllers, if it is restricted. */
   readonly jurisdiction: string | null;
@@ -2421,14 +2454,17 @@ export interface MetadataItemBroker {
   /** Whether the broker is fenced. A fenced broker leads no partition and cannot join an ISR. */
   readonly is_fenced: boolean;
   /**
-   * Whether the broker hands over its partitions in order to stop. It stays true until the
-   * next registration.
+   * Whether the broker is handing over its partitions in order to stop. It stays true until
+   * the next registration.
    */
   readonly is_in_controlled_shutdown: boolean;
-  /** Absent without a maintenance. The broker can be stopped in the state drained. */
+  /**
+   * Present while the broker is in maintenance. You can stop the broker once the state is
+   * drained.
+   */
   readonly maintenance?:
     | {
-        /** How far the maintenance is. */
+        /** The current stage of the maintenance. */
         readonly state: "draining" | "drained" | "recovering" | "returning";
         /** The name under which a client has reserved the broker. */
         readonly holder: string;
@@ -2590,7 +2626,7 @@ export interface MetadataItemAcl {
 export interface MetadataItemProducerIds {
   /** The type of this object, which determines its other fields. */
   readonly type: "PRODUCER_IDS";
-  /** The first producer id that no broker has got, as a decimal number. */
+  /** The first producer ID that has not been allocated, as a decimal number. */
   readonly next_producer_id: string;
 }
 
@@ -2656,13 +2692,13 @@ export type NullableMetadataItem =
   | null;
 
 /**
- * The request body of createCluster ("Create a cluster"). Takes the bootstrap token. The
- * response has the base URL of the cluster and its first access token. Repeat an interrupted
- * request to finish it. If the response was lost, the same request returns the same token,
- * as long as that is valid.
+ * The request body of createCluster ("Create a cluster"). Requires the bootstrap token. The
+ * response contains the cluster's base URL and its first access token. If the request is
+ * interrupted or its response is lost, send the same request again. You get the same token,
+ * provided that it is still valid.
  */
 export interface CreateClusterRequest {
-  /** Default: that in the URL, or `default`. */
+  /** The cluster's name. Default: the name in the URL, or `default`. */
   readonly name?: string | undefined;
   /** The number of controllers. */
   readonly size?: 1 | 3 | 5 | undefined;
@@ -2695,15 +2731,18 @@ export interface CreateClusterRequest {
   readonly cluster_id?: string | undefined;
   /** The Kafka release whose feature levels the cluster starts with. Default: 4.0. */
   readonly release?: string | undefined;
-  /** The level of metadata.version, as a number or a name such as 4.0-IV3. Not with release. */
+  /**
+   * The level of metadata.version, as a number or a name such as 4.0-IV3. Cannot be combined
+   * with release.
+   */
   readonly metadata_version?: number | string | undefined;
   /** The principal of the first access token. Default: User:admin. */
   readonly admin_principal?: string | undefined;
   /** The level of each feature, by its name. */
   readonly features?: { readonly [name: string]: number } | undefined;
   /**
-   * In place of controllers: all controllers of the deployment, on 127.0.0.1 at this port and
-   * the next ones.
+   * A shorthand for the controllers field: brokers reach the controllers on 127.0.0.1, at
+   * consecutive ports starting with this port.
    */
   readonly first_port?: number | undefined;
   /** Each controller with the address at which brokers reach it. */
@@ -2722,13 +2761,14 @@ export interface CreateClusterRequest {
 
 /**
  * The request body of addVoter ("Add a voter"). On Cloudflare, the first request creates the
- * controller. With `quorate controller` it must run as an observer, and kraft.version must
- * be 1. Until it has caught up, the error code is 40905: repeat the request.
+ * controller. A self-hosted controller must already be running as an observer, and
+ * kraft.version must be 1. The request fails with 40905 until the controller has caught up,
+ * so keep retrying.
  */
 export interface AddVoterRequest {
   /** The node id of the controller. */
   readonly controller_id: number;
-  /** Default: the directory id with which the controller has fetched last. */
+  /** Default: the directory ID from the controller's latest fetch. */
   readonly directory_id?: string | undefined;
   /** Default: the listeners that the controller has registered. */
   readonly listeners?:
@@ -2757,38 +2797,38 @@ export interface AddVoterRequest {
     | "me"
     | undefined;
   /**
-   * On Cloudflare: the port for brokers at each bridge, one of the nine from the first port of
-   * the cluster. Default: the lowest free one.
+   * On Cloudflare: the port at which bridges offer this controller to brokers. It must be one
+   * of the nine ports starting at the cluster's first port. Default: the lowest free port.
    */
   readonly port?: number | undefined;
 }
 
 /**
- * The request body of transferLeadership ("Transfer the leadership to a voter"). Changes
- * wait until the voter has the whole log and is elected. If it does not have the log within
- * 1 s, the leader stays and the error code is 40905.
+ * The request body of transferLeadership ("Transfer the leadership to a voter"). The leader
+ * pauses changes until the voter has caught up and is elected. If the voter does not catch
+ * up within 1 s, the leader stays in place and the request fails with 40905.
  */
 export interface TransferLeadershipRequest {
   /** The node id of the controller. */
   readonly controller_id: number;
 }
 
-/** The request body of setClusterConfig ("Set a config of all brokers"). */
+/** The request body of setClusterConfig ("Set a config of the cluster (broker defaults)"). */
 export interface SetClusterConfigRequest {
-  /** The value of the config. A number or a boolean is accepted too, as written. */
+  /** The config's value. A number or a boolean is accepted too, and stored as you wrote it. */
   readonly value: string;
 }
 
 /**
- * The request body of alterClusterConfigs ("Alter configs of all brokers"). The changes are
- * atomic.
+ * The request body of alterClusterConfigs ("Alter configs of the cluster (broker
+ * defaults)"). The changes are atomic.
  */
 export interface AlterClusterConfigsRequest {
   /** The changes. */
   readonly data: readonly {
     /** The name of a config. */
     readonly name: string;
-    /** The value of the config. A number or a boolean is accepted too, as written. */
+    /** The config's value. A number or a boolean is accepted too, and stored as you wrote it. */
     readonly value?: string | null | undefined;
     /**
      * SET and DELETE apply to the whole value, APPEND and SUBTRACT to the items of a list.
@@ -2810,14 +2850,14 @@ export type SetBrokerConfigRequest = SetClusterConfigRequest;
 export type AlterBrokerConfigsRequest = AlterClusterConfigsRequest;
 
 /**
- * The request body of registerBroker ("Register a broker"). The broker is fenced until its
- * heartbeats report that it has read the log up to its registration. Registering the same
- * incarnation again returns the same broker epoch. It must name the same log directories,
- * and changes nothing once one of them has failed. After a crash, the registration is
- * refused with 40904 until the session of the previous process has expired.
+ * The request body of registerBroker ("Register a broker"). Registers a broker process and
+ * returns its broker epoch. The broker stays fenced until a heartbeat reports that it has
+ * read the log up to its registration. It is safe to retry with the same incarnation_id and
+ * log_dirs: you get the same epoch, and a failed directory stays failed. After a broker
+ * crash, the request fails with 40904 until the previous process's session has expired.
  */
 export interface RegisterBrokerRequest {
-  /** The node id of the broker. No controller may have it. */
+  /** The broker's node ID. It must differ from all controller IDs. */
   readonly broker_id: number;
   /**
    * A UUID that is new for each start of the process, in the usual form or in Kafka's
@@ -2844,19 +2884,19 @@ export interface RegisterBrokerRequest {
    */
   readonly log_dirs?: readonly string[] | null | undefined;
   /**
-   * Reports a clean shutdown (KIP-966): the epoch of the previous process, only if that
-   * process has flushed all its data.
+   * The previous process's broker epoch, which reports a clean shutdown (KIP-966). Send it
+   * only if that process flushed all its data.
    */
   readonly previous_broker_epoch?: number | null | undefined;
   /**
-   * The header Quorate-Offset of a read that this process has just made. The request replaces
-   * no newer registration, so it is harmless if it arrives after the end of its process.
-   * Default: the offset at which the gateway gets the request.
+   * Stops a delayed request from a crashed process from evicting its successor. Pass the
+   * Quorate-Offset header of a read that this process has just made. A registration after that
+   * offset is never replaced. Default: the offset when the gateway receives the request.
    */
   readonly observed_offset?: number | null | undefined;
   /**
-   * The supported features, which limit upgrades. The name `*` stands for all that are not
-   * listed. Default: every level of every feature.
+   * The feature levels that the broker supports. The cluster cannot be upgraded beyond them.
+   * The name `*` covers all unlisted features. Default: every level of every feature.
    */
   readonly features?:
     | readonly {
@@ -2872,17 +2912,18 @@ export interface RegisterBrokerRequest {
 }
 
 /**
- * The request body of sendHeartbeat ("Send a broker heartbeat"). Send one every two seconds.
- * A broker without a heartbeat for broker.session.timeout.ms (default: 9000) is fenced. With
- * updates, the response waits for the next changes, so send the next heartbeat at once. The
- * heartbeat counts even if that read is refused.
+ * The request body of sendHeartbeat ("Send a broker heartbeat"). Keeps the broker's session
+ * alive. Send a heartbeat every two seconds, because a broker is fenced after
+ * broker.session.timeout.ms (default: 9000) of silence. If you set updates, the response
+ * waits for metadata changes, so send the next heartbeat as soon as it arrives. The
+ * heartbeat counts even if the request for updates is refused.
  */
 export interface SendHeartbeatRequest {
   /** The broker_epoch from the registration of this process. */
   readonly broker_epoch: number;
   /**
-   * The last offset of the metadata that the broker has applied. Its own unfencing and the
-   * controlled shutdowns of other brokers wait for it.
+   * The last metadata offset that the broker has applied. The controller uses it to decide
+   * when to unfence this broker, and when other brokers may finish a controlled shutdown.
    */
   readonly current_metadata_offset: number;
   /**
@@ -2900,11 +2941,14 @@ export interface SendHeartbeatRequest {
   readonly updates?:
     | {
         /**
-         * The position of the previous response with the same filter, or the offset of a copy.
-         * Without one, the events begin with an image.
+         * Where to continue: the position from your previous response with the same filter, or the
+         * offset of your copy of the metadata. Omit it to begin with an image.
          */
         readonly position: string | null;
-        /** The ms to wait for a change. Use the interval of the heartbeats. Default: 2000. */
+        /**
+         * How long to wait for a change, in milliseconds. Use your heartbeat interval. Default:
+         * 2000.
+         */
         readonly wait_ms?: number | undefined;
       }
     | undefined;
@@ -2912,10 +2956,10 @@ export interface SendHeartbeatRequest {
 
 /**
  * The request body of changeIsrs ("Change the ISRs of partitions that the broker leads"). A
- * change is made only if both epochs are current. The errors of a partition are
- * UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_CONTROLLER, FENCED_LEADER_EPOCH,
- * INVALID_UPDATE_VERSION, INVALID_REQUEST, INELIGIBLE_REPLICA, NEW_LEADER_ELECTED. All but
- * the last leave the ISR unchanged.
+ * partition's ISR changes only if its leader_epoch and partition_epoch are current. The
+ * possible errors for a partition are UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION,
+ * NOT_CONTROLLER, FENCED_LEADER_EPOCH, INVALID_UPDATE_VERSION, INVALID_REQUEST,
+ * INELIGIBLE_REPLICA, NEW_LEADER_ELECTED. All but the last leave the ISR unchanged.
  */
 export interface ChangeIsrsRequest {
   /** The broker_epoch from the registration of this process. */
@@ -2935,8 +2979,8 @@ export interface ChangeIsrsRequest {
       /** The id of the member. */
       readonly broker_id: number;
       /**
-       * The epoch that the follower has sent with its fetch. Give it for each new member: it is
-       * refused if it has restarted since, and may have lost data.
+       * The broker epoch from the follower's fetch request. Send it for each new ISR member, so
+       * that the controller can refuse a follower that has since restarted and may have lost data.
        */
       readonly broker_epoch?: number | undefined;
     }[];
@@ -2947,10 +2991,10 @@ export interface ChangeIsrsRequest {
 
 /**
  * The request body of assignDirectories ("Report the log directories of the broker's
- * replicas"). Send it for each replica whose entry in directory_ids is not the directory
- * that holds it, for example after a disk was replaced. A replica on a directory that is not
- * registered cannot lead. The errors of a partition are UNKNOWN_TOPIC_ID,
- * UNKNOWN_TOPIC_OR_PARTITION and NOT_LEADER_OR_FOLLOWER.
+ * replicas"). Tells the controller which directory holds each replica. Send it whenever a
+ * partition's directory_ids is out of date, for example after a disk was replaced. A replica
+ * on a directory that is not registered cannot lead. The possible errors for a partition are
+ * UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION and NOT_LEADER_OR_FOLLOWER.
  */
 export interface AssignDirectoriesRequest {
   /** The broker_epoch from the registration of this process. */
@@ -2970,8 +3014,8 @@ export interface AssignDirectoriesRequest {
 }
 
 /**
- * The request body of allocateProducerIds ("Allocate a block of producer ids"). No id is
- * allocated twice, also across brokers and failovers.
+ * The request body of allocateProducerIds ("Allocate a block of producer ids"). An ID is
+ * never allocated twice, even to different brokers or after a failover.
  */
 export interface AllocateProducerIdsRequest {
   /** The broker_epoch from the registration of this process. */
@@ -2979,13 +3023,13 @@ export interface AllocateProducerIdsRequest {
 }
 
 /**
- * The request body of enableMaintenance ("Reserve a broker for a restart, and move its
- * leaderships away"). The stop check and the reservation are one decision. The error code is
- * 40905 while partitions need the broker, or another holder has it. The broker can be
- * stopped when maintenance.state is drained.
+ * The request body of enableMaintenance ("Reserve a broker for a restart, which moves its
+ * leaderships away"). Checks that the broker can stop safely and reserves it, in one atomic
+ * step. Stop the broker once its maintenance.state is drained. The request fails with 40905
+ * while partitions need the broker, or another client has reserved it.
  */
 export interface EnableMaintenanceRequest {
-  /** A name that no other client uses. */
+  /** A name for your reservation, which no other client may use. */
   readonly holder: string;
   /**
    * Accept the effect on partitions that have too few other replicas, such as those with one
@@ -3009,7 +3053,7 @@ export interface AlterConfigsOfTopicsRequest {
     readonly configs: readonly {
       /** The name of a config. */
       readonly name: string;
-      /** The value of the config. A number or a boolean is accepted too, as written. */
+      /** The config's value. A number or a boolean is accepted too, and stored as you wrote it. */
       readonly value?: string | null | undefined;
       /**
        * SET and DELETE apply to the whole value, APPEND and SUBTRACT to the items of a list.
@@ -3077,10 +3121,10 @@ export interface StartReassignmentRequest {
 }
 
 /**
- * The request body of createTopic ("Create a topic"). Takes partitions_count and
- * replication_factor, or replicas_assignments. A request that has both must not contradict
- * itself. Absent values are the defaults of the cluster. The response shows such a default
- * as -1 unless you have DESCRIBE_CONFIGS on the topic.
+ * The request body of createTopic ("Create a topic"). Send partitions_count and
+ * replication_factor to let the controller place the replicas, or replicas_assignments to
+ * place them yourself. If you send both, they must agree. Omitted fields use the cluster's
+ * defaults, which the response shows as -1 unless you have DESCRIBE_CONFIGS on the topic.
  */
 export interface CreateTopicRequest {
   /** The name of the topic. */
@@ -3096,7 +3140,7 @@ export interface CreateTopicRequest {
     | readonly {
         /** The name of the config. */
         readonly name: string;
-        /** The value of the config. A number or a boolean is accepted too, as written. */
+        /** The config's value. A number or a boolean is accepted too, and stored as you wrote it. */
         readonly value: string;
       }[]
     | undefined;
@@ -3113,9 +3157,10 @@ export interface UpdateTopicPartitionsRequest {
 }
 
 /**
- * The request body of setPolicy ("Add or replace a topic policy"). Policies bind all
- * clients, including superusers. The most specific one decides each bound of a topic, but
- * lifts no deletion protection and no total. Existing topics stay as they are.
+ * The request body of setPolicy ("Add or replace a topic policy"). A policy limits what any
+ * client, even a super user, may do with the selected topics. If several policies set the
+ * same limit, the most specific policy wins. Deletion protection, max_topics and
+ * max_partitions always apply, whichever policy sets them. Existing topics are not changed.
  */
 export interface SetPolicyRequest {
   /** How pattern selects topics, as in an ACL. */
@@ -3161,16 +3206,17 @@ export interface SetPolicyRequest {
   readonly max_topics?: number | undefined;
   /** The limit on the partitions of all selected topics together. */
   readonly max_partitions?: number | undefined;
-  /** The name of a new topic must begin with one of these, if there are any. */
+  /** If this list is not empty, a new topic's name must begin with one of its prefixes. */
   readonly name_prefixes?: readonly string[] | undefined;
 }
 
 /**
- * The request body of electLeaders ("Elect leaders"). PREFERRED elects the preferred leader.
- * UNCLEAN elects an active replica of a partition without a leader, as Kafka's ElectLeaders
- * does, and may lose records. With leader_id it elects that broker, and refuses if another
- * replica may have more records. Without partitions, the election covers every partition
- * that needs one.
+ * The request body of electLeaders ("Elect leaders"). A PREFERRED election moves leadership
+ * back to a partition's first replica. An UNCLEAN election gives an offline partition a
+ * leader from its active replicas, as Kafka's ElectLeaders does, and can lose acknowledged
+ * messages. If you choose the broker with leader_id, and another replica may have more
+ * messages, you must also set accept_data_loss. Omit partitions to cover every partition
+ * that needs an election.
  */
 export interface ElectLeadersRequest {
   /** PREFERRED elects the first replica if it is in sync. UNCLEAN can lose messages. */
@@ -3183,10 +3229,10 @@ export interface ElectLeadersRequest {
         /** The index of the partition in its topic. */
         readonly partition_id: number;
         /**
-         * For leader_id: the current log end offsets of the replicas. Kafka brokers report them to
-         * ListOffsets with the replica id -2. They can show that an emptied replica has kept its
-         * data. Without them the controller compares the replicas by the order in which they left
-         * the ISR.
+         * The replicas' current log end offsets, which help the controller to check leader_id. For
+         * example, they can show that a replica marked as emptied still has its data. Kafka brokers
+         * report them in ListOffsets with the replica ID -2. If you omit them, the controller ranks
+         * the replicas by when they left the ISR.
          */
         readonly log_end_offsets?:
           | readonly {
@@ -3203,21 +3249,22 @@ export interface ElectLeadersRequest {
   /** The broker to elect. Needs UNCLEAN and partitions. */
   readonly leader_id?: number | undefined;
   /**
-   * Allows a leader_id that may have fewer records than a replica on another registered
-   * broker, or that has no replica if no other one is available. The other replicas discard
-   * the records that the leader lacks. A protected topic needs an exemption too. Default:
-   * false.
+   * Elect leader_id even if a replica on another registered broker may have more messages. The
+   * other replicas then discard the messages that the leader lacks. If no replica is
+   * available, this also allows a broker without a replica. A protected topic must be exempted
+   * first. Default: false.
    */
   readonly accept_data_loss?: boolean | undefined;
 }
 
 /**
- * The request body of startOperation ("Start an operation"). The goal decommission takes
- * broker_ids, replication-factor takes topic_name and replication_factor, and assignments
- * takes assignments. The goal repair replaces the replicas on failed disks. A decommission
- * during another one extends that operation, which keeps its id, its brokers and the options
- * that the request omits. Otherwise refused during another operation, with a risk that is
- * not accepted, and in a quorum with Apache controllers.
+ * The request body of startOperation ("Start an operation"). Starts moving replicas towards
+ * a goal. For decommission, send broker_ids. For replication-factor, send topic_name and
+ * replication_factor. For assignments, send your own assignments. The goal repair replaces
+ * the replicas on failed disks. You must accept each of the plan's risks. Only one operation
+ * can run at a time, but a second decommission adds its brokers to the running decommission,
+ * which keeps its ID and any options that you omit. Operations cannot start while the quorum
+ * has Apache voters.
  */
 export interface StartOperationRequest {
   /** What the moves achieve. */
@@ -3230,16 +3277,16 @@ export interface StartOperationRequest {
   readonly exclude_topics?: readonly string[] | null | undefined;
   /** The only brokers that may get new replicas. */
   readonly to_broker_ids?: readonly number[] | null | undefined;
-  /** The risks of the plan that do not stop the start. */
+  /** The plan's risks that you accept. */
   readonly accept?: readonly ("outage" | "rack-spread" | "mixed-racks")[] | null | undefined;
   /** The name of the topic. */
   readonly topic_name?: string | undefined;
   /** For the goal replication-factor: the new number of replicas of each partition. */
   readonly replication_factor?: number | undefined;
   /**
-   * The new replicas of partitions. With another goal than assignments, the operation makes
-   * these moves instead of planning, and reports any further copy that the goal needs as
-   * blocked.
+   * The new replicas for each partition. If you send them with a goal other than assignments,
+   * they replace the controller's plan. Any additional move that the goal needs is then
+   * reported as blocked.
    */
   readonly assignments?:
     | readonly {
@@ -3253,8 +3300,8 @@ export interface StartOperationRequest {
     | null
     | undefined;
   /**
-   * Whether a further request with the same operation_id continues the assignments, up to
-   * 200,000 in all. No move starts before the last request.
+   * Set this if you will send more assignments in another request with the same operation_id,
+   * up to 200,000 in total. The moves start after the last request.
    */
   readonly has_more_assignments?: boolean | undefined;
   /**
@@ -3281,7 +3328,7 @@ export interface ThrottleOperationRequest {
 
 /**
  * The request body of recommissionBrokers ("Let decommissioned brokers get replicas again").
- * Moves nothing. A rebalance fills them.
+ * This does not move any replicas. Start a rebalance to fill the brokers.
  */
 export interface RecommissionBrokersRequest {
   /** The brokers that may get replicas again. */
@@ -3308,8 +3355,8 @@ export interface CreateAccessTokenRequest {
  */
 export interface RotateAccessTokenRequest {
   /**
-   * The seconds for which the previous secret stays valid, except for changes of tokens. Its
-   * later use revokes the token, unless that is a broker's. Default: 0.
+   * How long the old secret stays valid, in seconds. It cannot be used to change tokens. Using
+   * it after this time revokes the token, unless the token belongs to a broker. Default: 0.
    */
   readonly overlap_seconds?: number | undefined;
 }
@@ -3399,7 +3446,7 @@ export interface CreateAclsRequest {
  * salted (PBKDF2).
  */
 export interface SetScramCredentialRequest {
-  /** The password. Not with salted_password. */
+  /** The password. Cannot be combined with salted_password. */
   readonly password?: string | undefined;
   /** The result of PBKDF2, in base64. Requires salt. */
   readonly salted_password?: string | undefined;
@@ -3453,12 +3500,12 @@ export interface UpdateFeaturesRequest {
 }
 
 /**
- * The request body of finishRestore ("Create the cluster from the uploaded snapshot"). Takes
- * the bootstrap token. Formats all controllers, with new directory ids and a higher epoch.
- * It takes the snapshot as it is. Restore a backup with `quorate recover`, which also checks
- * the records, compares them with the brokers, and raises the offsets and the epochs of the
- * partitions. A repeated request returns the same response, but no access token that was
- * revoked.
+ * The request body of finishRestore ("Create the cluster from the uploaded snapshot").
+ * Formats all controllers from the uploaded snapshot, with new directory IDs and a higher
+ * epoch. To restore a backup, use `quorate recover` instead: unlike this request, it checks
+ * the records, compares them with the brokers, and raises the offsets and partition epochs.
+ * Requires the bootstrap token. A retry gets the same response, except that a revoked access
+ * token is left out.
  */
 export interface FinishRestoreRequest {
   /** The id of the cluster. */
@@ -3475,8 +3522,8 @@ export interface FinishRestoreRequest {
    */
   readonly first_epoch?: number | undefined;
   /**
-   * Whether each broker is known to have applied no record beyond end_offset. A broker with a
-   * few more records is then told to truncate them. Default: false.
+   * Set this only if you know that no broker has applied a record beyond end_offset. A broker
+   * that has fetched a few more records is then told to truncate them. Default: false.
    */
   readonly is_complete?: boolean | undefined;
   /** Each controller with the address at which brokers reach it. */
@@ -3493,9 +3540,9 @@ export interface FinishRestoreRequest {
 }
 
 /**
- * The request body of uploadRestorePart ("Upload a part of the snapshot to restore"). Takes
- * the bootstrap token. Send the checkpoint file in order, in parts of at most 750 KiB. A
- * controller that restarts loses its parts: begin again at position 0.
+ * The request body of uploadRestorePart ("Upload a part of the snapshot to restore").
+ * Requires the bootstrap token. Send the checkpoint file in order, in parts of at most 750
+ * KiB. A controller that restarts loses its parts: begin again at position 0.
  */
 export interface UploadRestorePartRequest {
   /** The first offset that the snapshot does not contain. */

@@ -1,6 +1,6 @@
 // Recognizes the lines of the Worker in the output of a workerd process.
 
-/** A line of the log. docs/reference/configuration.md lists the fields of each event. */
+/** A line of the log. docs/reference/logs.md lists the fields of each event. */
 export type LogEvent = { readonly event: string } & Readonly<Record<string, unknown>>;
 
 /** Whether a line comes from the Worker. Others are messages of workerd or of `quorate start`. */

@@ -202,8 +202,8 @@ export const WORK = {
   requestUnits: 1_250_000,
   /**
    * Watches, feeds and long polls waiting at one controller. One principal can have three quarters
-   * of them, or the roughly 1,000 that fit in `waitingReadBytes`. Beyond it, a request gets 429,
-   * and a stream reconnects after 10 s.
+   * of them, or the roughly 1,000 that fit in the memory for waiting reads. Beyond it, a request
+   * gets 429, and a stream reconnects after 10 s.
    */
   waitingLogReads: 1536,
   /**

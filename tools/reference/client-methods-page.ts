@@ -4,6 +4,7 @@
  */
 
 import { readdirSync, readFileSync } from "node:fs";
+import { asDocstring } from "../client-methods.ts";
 import { apiDocument, endpointsOf } from "../openapi-types.ts";
 import { GENERATED, prose, table } from "./markdown.ts";
 
@@ -35,7 +36,7 @@ export function clientMethods(): ClientMethod[] {
       const endpoint = endpoints.find(({ operationId }) => body.includes(`"${operationId}"`));
       const [sentence] =
         /^.*?\.(?= |$)/.exec(docstring.replaceAll(/\s*\n *\*? */g, " ").trim()) ?? [];
-      const summary = sentence ?? (endpoint === undefined ? "" : `${endpoint.summary}.`);
+      const summary = sentence ?? (endpoint === undefined ? "" : asDocstring(endpoint.summary));
       const name = area + method;
       methods.set(name, {
         name,
@@ -61,19 +62,27 @@ function parameterNames(signature: string): string[] {
   });
 }
 
-export function clientMethodsPage(): string {
-  const rows = clientMethods().map(({ name, parameters, summary, operationId }) => [
+function methodTable(methods: readonly ClientMethod[]): string {
+  const rows = methods.map(({ name, parameters, summary, operationId }) => [
     `\`${name}(${parameters.join(", ")})\``,
     prose(summary),
     operationId === undefined ? "" : `\`${operationId}\``,
   ]);
-  return `# Methods of the client
+  return table(["method", "purpose", "operation"], rows);
+}
+
+export function clientMethodsPage(): string {
+  const byArea = Map.groupBy(clientMethods(), ({ name }) => `client.${name}`.replace(/\.\w+$/, ""));
+  const sections = [...byArea]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([area, methods]) => `## \`${area}\`\n\n${methodTable(methods)}`);
+  return `# Client methods
 
 ${GENERATED}
 
-This page lists each method of \`QuorateClient\`. [Client library](client.md) explains their arguments, results and retries.
+This page lists the methods of \`QuorateClient\`, grouped by resource. [Client library](client.md) explains their arguments, results and retries.
 Open \`/docs\` on your gateway for each operation's fields, errors and example.
 
-${table(["method", "purpose", "operation"], rows)}
+${sections.join("\n\n")}
 `;
 }

@@ -15,14 +15,15 @@ export const COMMON_ERRORS: RouteErrors = {
   415: "The content type is not application/json.",
   40101: "The token is missing or invalid.",
   40301: "The caller lacks the required permission.",
-  40302: "The gateway requires no tokens, and the client is not on its machine.",
+  40302: "The gateway runs without authentication, so it accepts only local clients.",
   41001: "The position is from a lost history: the cluster was restored or created again.",
-  41201: "The resource does not have an ETag of If-Match. The header ETag has the current one.",
+  41201: "If-Match does not match the resource. The ETag header contains the current value.",
   42201: "The Idempotency-Key was already used for another request.",
-  42202: "The quorum has Apache voters, and accepts no Idempotency-Key.",
+  42202: "The quorum has Apache voters, and does not accept an Idempotency-Key.",
   42901: "A quota or a limit of the controller is exceeded. Wait for Retry-After seconds.",
   42902:
-    "The principal sends too many requests, too many have invalid tokens, or the gateway has no free memory.",
+    "There are too many requests from this principal or with invalid tokens, or the " +
+    "gateway is short of memory.",
   42903: "Too many authentications from this address have failed.",
   50002: "Internal error. The gateway's log has the reason under the request id.",
   50003: "No controller is active, or the outcome is unknown. The message says which.",
@@ -55,7 +56,7 @@ export function errorsOf(route: Route): RouteErrors {
   ];
   const errors: Record<number, string> = { ...route.errors };
   if ("page_token" in route.query)
-    errors[40002] = `${errors[40002] ?? ""} The page_token is not one of this list.`.trim();
+    errors[40002] = `${errors[40002] ?? ""} The page_token does not belong to this list.`.trim();
   for (const code of common) errors[code] = `${errors[code] ?? ""} ${COMMON_ERRORS[code]}`.trim();
   return errors;
 }

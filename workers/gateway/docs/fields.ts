@@ -153,7 +153,8 @@ const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, str
   is_fenced:
     "Whether the broker is fenced. A fenced broker leads no partition and cannot join an ISR.",
   is_in_controlled_shutdown:
-    "Whether the broker hands over its partitions in order to stop. It stays true until the next registration.",
+    "Whether the broker is handing over its partitions in order to stop. It stays true " +
+    "until the next registration.",
   is_in_sync: "Whether the replica is in the ISR.",
   is_internal: "Whether Kafka itself uses the topic, as it does __consumer_offsets.",
   is_leader: "Whether this replica is the leader.",
@@ -201,7 +202,8 @@ const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, str
   message: "The reason for the error, if there is one.",
   metadata: "The links of this object.",
   metadata_version:
-    "The level of metadata.version, as a number or a name such as 4.0-IV3. Not with release.",
+    "The level of metadata.version, as a number or a name such as 4.0-IV3. Cannot be " +
+    "combined with release.",
   min_ms: "The lower bound of the difference.",
   min_supported_level:
     "The lowest level that the controller supports; null for a feature that it does not know.",
@@ -215,7 +217,7 @@ const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, str
     RegisteredCluster: "The name of the cluster in its deployment.",
   },
   next: "The URL of the next page; null at the end of the list.",
-  next_producer_id: "The first producer id that no broker has got, as a decimal number.",
+  next_producer_id: "The first producer ID that has not been allocated, as a decimal number.",
   observers: "The brokers and other controllers that fetch the log without voting.",
   offline_partitions: "The number of partitions without a leader.",
   offset: {
@@ -241,7 +243,7 @@ const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, str
     createTopic: "The number of partitions; -1 for the default of the cluster.",
     "*": "The number of partitions.",
   },
-  password: "The password. Not with salted_password.",
+  password: "The password. Cannot be combined with salted_password.",
   path: {
     MetadataId: "Always empty.",
   },
@@ -312,10 +314,10 @@ const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, str
   size: "The number of controllers.",
   size_bytes: "The size of the checkpoint file.",
   source: "Where the value comes from.",
-  stall_reason: "The known obstacle of the move, with its remedy; null without one.",
+  stall_reason: "What is holding up the move, and how to fix it; null if no obstacle is known.",
   started_timestamp_ms: "The start of the operation, in milliseconds since 1970.",
   state: {
-    maintenance: "How far the maintenance is.",
+    maintenance: "The current stage of the maintenance.",
     Operation: "The state of the operation.",
     RegisteredCluster: "A deleted cluster can be brought back until it is purged.",
     listPartitionsByState: "The state of the partitions to list.",

@@ -169,7 +169,12 @@ export function openApiDocument(routes: readonly Route[]): JsonObject {
       title: "Quorate HTTP metadata API",
       version: "3.0.0",
       description:
-        "Paths and schemas follow Confluent's REST API v3 where it defines them. Every error has the body {error_code, message}.",
+        "Read, change and watch a Kafka cluster's metadata. Send your access token in the " +
+        "header `Authorization: Bearer <token>`. Begin with GET /kafka/v3/clusters, which " +
+        "returns the cluster ID that most other paths need. You can then register a broker " +
+        "(POST brokers), create a topic (POST topics), fetch all metadata (GET image) and " +
+        "follow its changes (GET updates). Paths and schemas follow Confluent's REST API v3 " +
+        "wherever it has the same resource. Every error has the body {error_code, message}.",
     },
     // Relative to the document, which is also served under each cluster's URL.
     servers: [{ url: "." }],
@@ -187,7 +192,8 @@ export function openApiDocument(routes: readonly Route[]): JsonObject {
           scheme: "bearer",
           bearerFormat: "kr_<id>_<secret>",
           description:
-            "An access token. POST access-tokens creates one; the response to creating the cluster has the first.",
+            "An access token. You get the first token when you create the cluster, and can create " +
+            "more with POST access-tokens.",
         },
       },
     },

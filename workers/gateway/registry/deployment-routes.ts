@@ -32,7 +32,12 @@ import {
 const DEFAULT_PORT = 9093;
 
 const creation = fields({
-  name: v.optional(v.pipe(clusterName, v.description("Default: that in the URL, or `default`."))),
+  name: v.optional(
+    v.pipe(
+      clusterName,
+      v.description("The cluster's name. Default: the name in the URL, or `default`."),
+    ),
+  ),
   ...SETTINGS,
   ...CREATION_FIELDS,
 });
@@ -48,7 +53,9 @@ function creatingAnyCluster(single: Route): Route {
     ...single,
     summary: "Create a cluster",
     description:
-      "Takes the bootstrap token. The response has the base URL of the cluster and its first access token. Repeat an interrupted request to finish it. If the response was lost, the same request returns the same token, as long as that is valid.",
+      "Requires the bootstrap token. The response contains the cluster's base URL and its " +
+      "first access token. If the request is interrupted or its response is lost, send the " +
+      "same request again. You get the same token, provided that it is still valid.",
     body: creation,
     async handle(call) {
       const { context, quorumClient } = call;

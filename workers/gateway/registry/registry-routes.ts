@@ -177,7 +177,10 @@ const list = route({
     page_token: v.optional(clusterName),
   },
   responses: {
-    200: { description: "A page, by name.", schema: REGISTRY_SCHEMAS.RegisteredClusterList },
+    200: {
+      description: "A page of clusters, sorted by name.",
+      schema: REGISTRY_SCHEMAS.RegisteredClusterList,
+    },
   },
   async handle(call) {
     const { context, query } = call;
@@ -252,11 +255,12 @@ const remove = route({
       integerText(
         0,
         Number.MAX_SAFE_INTEGER,
-        "Delete the cluster only if it has this created_timestamp_ms. A late or repeated request then spares a newer cluster of the same name.",
+        "Delete the cluster only if it was created at this time. This stops a delayed request " +
+          "from deleting a newer cluster with the same name.",
       ),
     ),
   },
-  errors: { ...UNKNOWN_CLUSTER, 409: "The cluster has another created_timestamp_ms." },
+  errors: { ...UNKNOWN_CLUSTER, 409: "The cluster's created_timestamp_ms does not match." },
   handle: ({ context, params, query }) =>
     respond(context, params.cluster_name, {
       kind: "delete",

@@ -64,9 +64,13 @@ const downloadCopy = route({
   operationId: "downloadControllerCopy",
   client: null,
   tag: "Backup",
-  summary: "Download the log of one voter of a quorum without a leader",
+  summary: "Download one voter's log when the quorum has no leader",
   description:
-    "For `quorate recover`, and for an import from `quorate follow`. It includes uncommitted records and secrets: one line of JSON, the latest snapshot of snapshot.size_bytes bytes, then the batches up to end_offset. The response breaks off if the log is truncated or gets a new snapshot or epoch.",
+    "`quorate recover` uses this copy, as does an import from `quorate follow`. It " +
+    "contains secrets and uncommitted records. The response consists of one line of JSON, " +
+    "the latest snapshot (snapshot.size_bytes bytes), and the batches up to end_offset. It " +
+    "is cut off if the log is truncated, or gets a new snapshot or epoch, during the " +
+    "download.",
   worksWithoutLeader: true,
   params: { controller_id: integerText(0, 2 ** 31 - 1, "The id of a voter.") },
   responses: {
@@ -109,7 +113,7 @@ const describe = route({
   operationId: "getRestore",
   client: "backups.getRestore",
   summary: "Check whether a restore can begin or continue",
-  description: "Takes the bootstrap token. Returns 409 if the deployment has another cluster.",
+  description: "Requires the bootstrap token. Returns 409 if the deployment has another cluster.",
   params,
   responses: { 200: { description: "The controllers.", schema: CLUSTER_SCHEMAS.RestoreProgress } },
   async handle(call) {
@@ -133,7 +137,8 @@ const upload = route({
   client: "backups.uploadPart",
   summary: "Upload a part of the snapshot to restore",
   description:
-    "Takes the bootstrap token. Send the checkpoint file in order, in parts of at most 750 KiB. A controller that restarts loses its parts: begin again at position 0.",
+    "Requires the bootstrap token. Send the checkpoint file in order, in parts of at most " +
+    "750 KiB. A controller that restarts loses its parts: begin again at position 0.",
   noIdempotencyReason,
   params: {
     ...params,
@@ -174,7 +179,11 @@ const finish = route({
   client: "backups.finishRestore",
   summary: "Create the cluster from the uploaded snapshot",
   description:
-    "Takes the bootstrap token. Formats all controllers, with new directory ids and a higher epoch. It takes the snapshot as it is. Restore a backup with `quorate recover`, which also checks the records, compares them with the brokers, and raises the offsets and the epochs of the partitions. A repeated request returns the same response, but no access token that was revoked.",
+    "Formats all controllers from the uploaded snapshot, with new directory IDs and a " +
+    "higher epoch. To restore a backup, use `quorate recover` instead: unlike this " +
+    "request, it checks the records, compares them with the brokers, and raises the " +
+    "offsets and partition epochs. Requires the bootstrap token. A retry gets the same " +
+    "response, except that a revoked access token is left out.",
   noIdempotencyReason,
   params,
   body: fields({
@@ -193,7 +202,8 @@ const finish = route({
       v.pipe(
         v.boolean("must be true or false"),
         v.description(
-          "Whether each broker is known to have applied no record beyond end_offset. A broker with a few more records is then told to truncate them.",
+          "Set this only if you know that no broker has applied a record beyond end_offset. A " +
+            "broker that has fetched a few more records is then told to truncate them.",
         ),
       ),
       false,
@@ -201,7 +211,13 @@ const finish = route({
     controllers: controllerList,
     admin_principal: v.optional(principal, DEFAULT_ADMIN_PRINCIPAL),
   }),
-  responses: { 200: { description: "Restored.", schema: CLUSTER_SCHEMAS.RestoredCluster } },
+  responses: {
+    200: {
+      description:
+        "The result of the restore, with a new administrator token if tokens are required.",
+      schema: CLUSTER_SCHEMAS.RestoredCluster,
+    },
+  },
   async handle(call) {
     const { quorumClient, body } = call;
     await authorizeCreation(quorumClient);

@@ -18,7 +18,7 @@ const NEEDS_BROKER = "A config that only a broker can validate needs kafka-confi
 
 const ofAllBrokers: ConfigRouteOptions = {
   operationNoun: "Cluster",
-  resourceLabel: "all brokers",
+  resourceLabel: "the cluster (broker defaults)",
   description: DYNAMIC_ONLY,
   refusal: NEEDS_BROKER,
   path: `${CLUSTER}/broker-configs`,
@@ -55,7 +55,7 @@ const listOfAll = route({
   operationId: "listAllBrokerConfigs",
   client: "brokerConfigs.listAll",
   tag: "Configs",
-  summary: "List the dynamic configs of all brokers",
+  summary: "List each broker's dynamic configs",
   query: { ...pageQuery(100), ...consistencyQuery },
   responses: {
     200: {

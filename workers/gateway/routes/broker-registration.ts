@@ -50,7 +50,8 @@ export const STALE_EPOCH = {
   40903:
     "The broker is not registered with this broker_epoch: another process has taken its id, or it was unregistered. The process must stop leading, and exit.",
   41001:
-    "The cluster was restored to a time before this registration. The process keeps serving, and repeats the request.",
+    "The cluster was restored to a time before this registration. The broker should keep " +
+    "serving, and retry.",
 };
 
 /** Returns a broker's registration, or null. Throws 403 unless the caller has CLUSTER_ACTION. */
@@ -88,7 +89,10 @@ export async function requireAccepted(
 }
 
 const registration = fields({
-  broker_id: v.pipe(int32, v.description("The node id of the broker. No controller may have it.")),
+  broker_id: v.pipe(
+    int32,
+    v.description("The broker's node ID. It must differ from all controller IDs."),
+  ),
   incarnation_id: v.optional(
     v.pipe(
       uuid,
@@ -130,7 +134,8 @@ const registration = fields({
     v.pipe(
       v.nullable(offset),
       v.description(
-        "Reports a clean shutdown (KIP-966): the epoch of the previous process, only if that process has flushed all its data.",
+        "The previous process's broker epoch, which reports a clean shutdown (KIP-966). Send " +
+          "it only if that process flushed all its data.",
       ),
     ),
     null,
@@ -139,7 +144,10 @@ const registration = fields({
     v.pipe(
       v.nullable(offset),
       v.description(
-        "The header Quorate-Offset of a read that this process has just made. The request replaces no newer registration, so it is harmless if it arrives after the end of its process. Default: the offset at which the gateway gets the request.",
+        "Stops a delayed request from a crashed process from evicting its successor. Pass the " +
+          "Quorate-Offset header of a read that this process has just made. A registration after " +
+          "that offset is never replaced. Default: the offset when the gateway receives the " +
+          "request.",
       ),
     ),
     null,
@@ -153,7 +161,9 @@ const registration = fields({
         "must not have duplicate feature names",
       ),
       v.description(
-        "The supported features, which limit upgrades. The name `*` stands for all that are not listed. Default: every level of every feature.",
+        "The feature levels that the broker supports. The cluster cannot be upgraded beyond " +
+          "them. The name `*` covers all unlisted features. Default: every level of every " +
+          "feature.",
       ),
     ),
   ),
@@ -213,11 +223,15 @@ const register = route({
   tag: "Brokers",
   summary: "Register a broker",
   description:
-    "The broker is fenced until its heartbeats report that it has read the log up to its registration. Registering the same incarnation again returns the same broker epoch. It must name the same log directories, and changes nothing once one of them has failed. After a crash, the registration is refused with 40904 until the session of the previous process has expired.",
+    "Registers a broker process and returns its broker epoch. The broker stays fenced " +
+    "until a heartbeat reports that it has read the log up to its registration. It is safe " +
+    "to retry with the same incarnation_id and log_dirs: you get the same epoch, and a " +
+    "failed directory stays failed. After a broker crash, the request fails with 40904 " +
+    "until the previous process's session has expired.",
   body: registration,
   responses: {
     201: {
-      description: "Registered.",
+      description: "The registration, with the broker epoch.",
       schema: BROKER_SCHEMAS.KafkaBrokerRegistration,
       headers: { Location: "The broker." },
     },
@@ -227,7 +241,7 @@ const register = route({
     40002:
       "The broker does not support a finalized feature level, a log directory is invalid, or this incarnation is registered with other log_dirs.",
     40904:
-      "Another process with this broker id has a session, or has registered after observed_offset. Repeat the request, with a newer offset.",
+      "Another process with this broker id has a session, or has registered after observed_offset. Retry with a newer offset.",
   },
   permission: CLUSTER_ACTION,
   async handle(call) {

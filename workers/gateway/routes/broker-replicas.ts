@@ -88,7 +88,9 @@ const isrChange = fields({
           v.pipe(
             offset,
             v.description(
-              "The epoch that the follower has sent with its fetch. Give it for each new member: it is refused if it has restarted since, and may have lost data.",
+              "The broker epoch from the follower's fetch request. Send it for each new ISR member, " +
+                "so that the controller can refuse a follower that has since restarted and may have " +
+                "lost data.",
             ),
           ),
         ),
@@ -113,7 +115,7 @@ const changeIsrs = route({
   operationId: "changeIsrs",
   client: "brokers.changeIsrs",
   summary: "Change the ISRs of partitions that the broker leads",
-  description: `A change is made only if both epochs are current. The errors of a partition are ${Object.keys(
+  description: `A partition's ISR changes only if its leader_epoch and partition_epoch are current. The possible errors for a partition are ${Object.keys(
     REASONS,
   )
     .filter((name) => name !== "NOT_LEADER_OR_FOLLOWER")
@@ -180,7 +182,10 @@ const assignDirectories = route({
   client: "brokers.assignDirectories",
   summary: "Report the log directories of the broker's replicas",
   description:
-    "Send it for each replica whose entry in directory_ids is not the directory that holds it, for example after a disk was replaced. A replica on a directory that is not registered cannot lead. The errors of a partition are UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION and NOT_LEADER_OR_FOLLOWER.",
+    "Tells the controller which directory holds each replica. Send it whenever a " +
+    "partition's directory_ids is out of date, for example after a disk was replaced. A " +
+    "replica on a directory that is not registered cannot lead. The possible errors for a " +
+    "partition are UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION and NOT_LEADER_OR_FOLLOWER.",
   body: fields({ broker_epoch: brokerEpoch, partitions: partitionsOf(assignment) }),
   responses: {
     200: {
@@ -229,7 +234,7 @@ const allocateProducerIds = route({
   operationId: "allocateProducerIds",
   client: "brokers.allocateProducerIds",
   summary: "Allocate a block of producer ids",
-  description: "No id is allocated twice, also across brokers and failovers.",
+  description: "An ID is never allocated twice, even to different brokers or after a failover.",
   body: fields({ broker_epoch: brokerEpoch }),
   responses: { 200: { description: "The block.", schema: BROKER_SCHEMAS.KafkaProducerIdBlock } },
   noIdempotencyReason: "a repeated request only leaves a block unused.",

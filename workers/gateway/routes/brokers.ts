@@ -26,7 +26,8 @@ const brokerQuery = {
   ...consistencyQuery,
   include_heartbeat_age: v.optional(
     booleanText(
-      "Include heartbeat_age_ms, is_silent, metadata_offset and can_check_listeners. Not with at_offset.",
+      "Include heartbeat_age_ms, is_silent, metadata_offset and can_check_listeners. Cannot " +
+        "be combined with at_offset.",
     ),
     "false",
   ),
@@ -180,10 +181,15 @@ const unregister = route({
   client: "brokers.unregister",
   tag: "Brokers",
   summary: "Unregister a broker",
-  description: "Moves no replicas. To retire a broker, decommission and stop it first.",
+  description:
+    "Removes the broker's registration, but does not move its replicas. To retire a " +
+    "broker, decommission and stop it first.",
   params: { broker_id: brokerId },
   responses: {
-    202: { description: "Unregistered.", schema: CLUSTER_SCHEMAS.KafkaBrokerUnregistration },
+    202: {
+      description: "The ID of the broker that was unregistered.",
+      schema: CLUSTER_SCHEMAS.KafkaBrokerUnregistration,
+    },
   },
   errors: UNKNOWN_BROKER,
   permission: ALTER_CLUSTER,

@@ -27,7 +27,8 @@ const getCounts = route({
     ...consistencyQuery,
     allow_partial: v.optional(
       booleanText(
-        "Do not wait if the controller has to read more than 250 topics. See is_partial.",
+        "Accept lower bounds instead of waiting, if the controller would have to read more " +
+          "than 250 topics. See is_partial.",
       ),
       "false",
     ),
@@ -97,7 +98,7 @@ const getReplicaCounts = route({
   client: "brokers.countReplicas",
   tag: "Brokers",
   summary: "Count the replicas and leaderships of brokers",
-  description: "Reads every partition, or with broker_id those of one broker.",
+  description: "This reads every partition. Pass broker_id to read only one broker's partitions.",
   query: { broker_id: v.optional(brokerId), ...consistencyQuery },
   responses: { 200: { description: "The counts.", schema: RESTART_SCHEMAS.KafkaReplicaCounts } },
   errors: UNKNOWN_BROKER,
@@ -157,9 +158,12 @@ const listByState = route({
   operationId: "listPartitionsByState",
   client: "partitions.listByState",
   tag: "Topics",
-  summary: "List the partitions of all topics that are in a state",
+  summary: "List partitions by state, across all topics",
   description:
-    "under_min_isr, at_min_isr, under_replicated and non_preferred_leader exclude offline partitions. at_min_isr selects only under-replicated ones. elr selects those with an ELR or a last known ELR.",
+    "Finds partitions that need attention. The states under_min_isr, at_min_isr, " +
+    "under_replicated and non_preferred_leader exclude offline partitions, and at_min_isr " +
+    "also excludes fully replicated partitions. The state elr selects partitions with " +
+    "eligible leader replicas (ELR) or a last known ELR.",
   query: {
     state: oneOf(Object.keys(MARKS) as (keyof typeof MARKS)[]),
     ...pageQuery(1000),

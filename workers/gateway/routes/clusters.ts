@@ -91,7 +91,8 @@ export const CREATION_FIELDS = {
     v.pipe(
       integer(1, 65_526),
       v.description(
-        "In place of controllers: all controllers of the deployment, on 127.0.0.1 at this port and the next ones.",
+        "A shorthand for the controllers field: brokers reach the controllers on 127.0.0.1, at " +
+          "consecutive ports starting with this port.",
       ),
     ),
   ),
@@ -140,7 +141,7 @@ const create = route({
   body: fields(CREATION_FIELDS),
   responses: {
     201: {
-      description: "Created.",
+      description: "The new cluster, with its first access token.",
       schema: CLUSTER_SCHEMAS.KafkaClusterCreated,
       headers: { Location: "The cluster." },
     },

@@ -31,7 +31,9 @@ export const configName = v.pipe(
 /** A route with this field sets `hasConfigValues`. */
 export const configValue = v.pipe(
   freeText(32_767),
-  v.description("The value of the config. A number or a boolean is accepted too, as written."),
+  v.description(
+    "The config's value. A number or a boolean is accepted too, and stored as you wrote it.",
+  ),
 );
 
 export const setBody = fields({ value: configValue });

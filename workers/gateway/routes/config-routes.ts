@@ -65,7 +65,9 @@ export interface ConfigRouteOptions<One extends v.GenericSchema<object> = v.Gene
 }
 
 export const BROKERS_MAY_DIFFER =
-  "A value whose source is DEFAULT_CONFIG or STATIC_BROKER_CONFIG is not in the metadata log. It comes from Kafka's defaults or the controller's properties, and the brokers' properties files may set another one.";
+  "A value whose source is DEFAULT_CONFIG or STATIC_BROKER_CONFIG is not in the metadata " +
+  "log. It comes from Kafka's defaults or the controller's properties, and the brokers' " +
+  "properties files may set a different value.";
 
 export const READ = "DESCRIBE_CONFIGS";
 export const CHANGE = "ALTER_CONFIGS";

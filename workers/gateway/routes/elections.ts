@@ -28,7 +28,10 @@ const PARTITION = fields({
     v.pipe(
       listOf(LOG_END, MAX_LOG_ENDS),
       v.description(
-        "For leader_id: the current log end offsets of the replicas. Kafka brokers report them to ListOffsets with the replica id -2. They can show that an emptied replica has kept its data. Without them the controller compares the replicas by the order in which they left the ISR.",
+        "The replicas' current log end offsets, which help the controller to check leader_id. " +
+          "For example, they can show that a replica marked as emptied still has its data. Kafka " +
+          "brokers report them in ListOffsets with the replica ID -2. If you omit them, the " +
+          "controller ranks the replicas by when they left the ISR.",
       ),
     ),
   ),
@@ -42,7 +45,11 @@ const elect = route({
   tag: "Partitions",
   summary: "Elect leaders",
   description:
-    "PREFERRED elects the preferred leader. UNCLEAN elects an active replica of a partition without a leader, as Kafka's ElectLeaders does, and may lose records. With leader_id it elects that broker, and refuses if another replica may have more records. Without partitions, the election covers every partition that needs one.",
+    "A PREFERRED election moves leadership back to a partition's first replica. An UNCLEAN " +
+    "election gives an offline partition a leader from its active replicas, as Kafka's " +
+    "ElectLeaders does, and can lose acknowledged messages. If you choose the broker with " +
+    "leader_id, and another replica may have more messages, you must also set " +
+    "accept_data_loss. Omit partitions to cover every partition that needs an election.",
   body: fields({
     election_type: oneOf(ELECTION_TYPES),
     partitions: v.optional(
@@ -56,7 +63,10 @@ const elect = route({
       v.pipe(
         boolean,
         v.description(
-          "Allows a leader_id that may have fewer records than a replica on another registered broker, or that has no replica if no other one is available. The other replicas discard the records that the leader lacks. A protected topic needs an exemption too.",
+          "Elect leader_id even if a replica on another registered broker may have more " +
+            "messages. The other replicas then discard the messages that the leader lacks. If no " +
+            "replica is available, this also allows a broker without a replica. A protected topic " +
+            "must be exempted first.",
         ),
       ),
       false,

@@ -100,7 +100,7 @@ const update = route({
   }),
   responses: {
     200: {
-      description: "Updated, or valid with validate_only.",
+      description: "The result of the update. With validate_only, nothing was changed.",
       schema: CLUSTER_SCHEMAS.FeatureUpdateResult,
     },
   },

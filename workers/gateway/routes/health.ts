@@ -13,7 +13,8 @@ const live = route({
   client: "gateway.isAlive",
   tag: "Cluster",
   summary: "Check liveness",
-  responses: { 200: { description: "OK.", schema: CLUSTER_SCHEMAS.Health } },
+  description: "Succeeds whenever the gateway is running. It does not contact the controllers.",
+  responses: { 200: { description: "The status `ok`.", schema: CLUSTER_SCHEMAS.Health } },
   permission: null,
   async handle(call) {
     return call.ok({ status: "ok" });
@@ -28,8 +29,14 @@ const ready = route({
   tag: "Cluster",
   summary: "Check readiness",
   description:
-    "Fails unless a majority confirms an active controller whose changes make progress, and whose timers run. Writes nothing.",
-  responses: { 200: { description: "OK.", schema: CLUSTER_SCHEMAS.Health } },
+    "Succeeds if there is an active controller that a majority confirms, whose changes are " +
+    "being committed, and whose timers are running. The check does not write anything.",
+  responses: {
+    200: {
+      description: "The status `ok`, and the active controller's ID.",
+      schema: CLUSTER_SCHEMAS.Health,
+    },
+  },
   errors: {
     50003:
       "No cluster exists, no majority confirms an active controller, changes cannot be committed, or timers have stopped.",

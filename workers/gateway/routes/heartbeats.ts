@@ -32,7 +32,9 @@ const heartbeatBody = fields({
   current_metadata_offset: v.pipe(
     integer(-1, Number.MAX_SAFE_INTEGER),
     v.description(
-      "The last offset of the metadata that the broker has applied. Its own unfencing and the controlled shutdowns of other brokers wait for it.",
+      "The last metadata offset that the broker has applied. The controller uses it to " +
+        "decide when to unfence this broker, and when other brokers may finish a controlled " +
+        "shutdown.",
     ),
   ),
   want_fence: v.optional(
@@ -64,7 +66,9 @@ const heartbeatBody = fields({
         wait_ms: v.optional(
           v.pipe(
             integer(0, MAX_WAIT_MS),
-            v.description("The ms to wait for a change. Use the interval of the heartbeats."),
+            v.description(
+              "How long to wait for a change, in milliseconds. Use your heartbeat interval.",
+            ),
           ),
           2000,
         ),
@@ -141,7 +145,10 @@ const heartbeat = route({
   tag: "Brokers",
   summary: "Send a broker heartbeat",
   description:
-    "Send one every two seconds. A broker without a heartbeat for broker.session.timeout.ms (default: 9000) is fenced. With updates, the response waits for the next changes, so send the next heartbeat at once. The heartbeat counts even if that read is refused.",
+    "Keeps the broker's session alive. Send a heartbeat every two seconds, because a " +
+    "broker is fenced after broker.session.timeout.ms (default: 9000) of silence. If you " +
+    "set updates, the response waits for metadata changes, so send the next heartbeat as " +
+    "soon as it arrives. The heartbeat counts even if the request for updates is refused.",
   params: { broker_id: brokerId },
   body: heartbeatBody,
   responses: {
@@ -150,8 +157,9 @@ const heartbeat = route({
   errors: {
     ...STALE_EPOCH,
     41001:
-      "The cluster was restored to a time before this registration or position. The process keeps serving, and repeats the request.",
-    42901: "Too many brokers wait for updates. Retry later, or with a wait_ms of 0.",
+      "The cluster was restored to a time before this registration or position. The broker " +
+      "should keep serving, and retry.",
+    42901: "Too many brokers are waiting for updates. Retry later, or with a wait_ms of 0.",
   },
   permission: CLUSTER_ACTION,
   noIdempotencyReason: "a heartbeat is safe to repeat.",

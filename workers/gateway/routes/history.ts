@@ -34,14 +34,15 @@ const findBatch = route({
   tag: "Log",
   summary: "Find a batch by offset or time",
   description:
-    "Converts any offset or time to a value for at_offset. Outside the log the result is the nearest batch; without parameters, the newest.",
+    "Converts any offset or time to a valid value for at_offset. If it lies outside the " +
+    "log, you get the nearest batch. Without parameters, you get the newest batch.",
   query: {
     offset: v.optional(offsetParameter("Find the batch that contains this offset.")),
     timestamp_ms: v.optional(
       integerText(
         0,
         Number.MAX_SAFE_INTEGER,
-        "Find the last batch up to this time. Not with offset.",
+        "Find the last batch up to this time. Cannot be combined with offset.",
       ),
     ),
   },
@@ -140,14 +141,17 @@ const history = route({
   tag: "Log",
   summary: "List the changes of a resource",
   description:
-    "The changes of a resource and its configs, of one partition, or of one config, also after a deletion. A resource that never existed has none.",
+    "Lists the changes to a resource and its configs, even if the resource has since been " +
+    "deleted. You can narrow the list to one partition or config. It is empty if the " +
+    "resource never existed.",
   query: {
     resource_type: oneOf(["TOPIC", "BROKER", "GROUP", "CLIENT_METRICS"]),
     resource_name: v.optional(
       v.pipe(
         text(1000),
         v.description(
-          "The name, or the id of a broker. Without it: all brokers and their default configs.",
+          "The resource's name, or a broker ID. Omit it to select all brokers and their default " +
+            "configs.",
         ),
       ),
     ),
@@ -213,10 +217,17 @@ const diff = route({
   tag: "Log",
   summary: "Compare the metadata at two offsets",
   description:
-    "Each item of the image that differs, once. Both offsets must be allowed for at_offset, and the records between them must be in the log. Partitions can exceed page_size by up to 127.",
+    "Lists what was added, changed or removed between two offsets. Both must be valid " +
+    "values for at_offset, and the records between them must still be in the log. A page " +
+    "with partitions can exceed page_size by up to 127 items.",
   query: {
-    from: offsetParameter("The offset of the state in before."),
-    to: offsetParameter("The offset of the state in after. It can be lower than from."),
+    from: offsetParameter(
+      "The offset to compare from. Each change shows this state in its before field.",
+    ),
+    to: offsetParameter(
+      "The offset to compare to. Each change shows this state in its after field. It may be " +
+        "the lower of the two offsets.",
+    ),
     type: v.optional(
       v.pipe(
         text(1000),

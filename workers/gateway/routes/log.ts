@@ -31,7 +31,7 @@ const fromOffset = v.optional(
 /** Stands for the start of the log in a request to a controller. */
 const LOG_START = -1;
 const wait = v.optional(
-  integerText(0, 30_000, "The ms to wait for new records when there are none."),
+  integerText(0, 30_000, "How long to wait if there are no new records, in milliseconds."),
   "0",
 );
 
@@ -105,7 +105,9 @@ const read = route({
     offset: fromOffset,
     before: v.optional(
       offsetParameter(
-        "Read the records below this offset, newest first; continue with before=next_offset. An offset beyond the log stands for its end. Not with offset or wait_ms.",
+        "Read backwards: return the records before this offset, newest first. Continue with " +
+          "before=next_offset. To begin at the end of the log, pass any offset beyond it. Cannot " +
+          "be combined with offset or wait_ms.",
       ),
     ),
     max_records: v.optional(
@@ -158,7 +160,8 @@ const readRaw = route({
   tag: "Log",
   summary: "Read committed record batches in binary",
   description:
-    "The concatenated responses, from the start of the log to an empty response, are a log segment that Kafka's tools can read.",
+    "To get a log segment that Kafka's tools can read, begin at the start of the log and " +
+    "concatenate the responses until one is empty.",
   query: { offset: fromOffset, wait_ms: wait },
   responses: {
     200: {
@@ -219,7 +222,10 @@ const feed = route({
         "The data of each event is one record. Lines that begin with a colon keep the connection open.",
       schema: LOG_SCHEMAS.LogRecord,
       mediaType: "text/event-stream",
-      headers: { "X-Accel-Buffering": "no, for nginx.", "Content-Encoding": "identity." },
+      headers: {
+        "X-Accel-Buffering": "Always `no`, so that nginx does not buffer the stream.",
+        "Content-Encoding": "Always `identity`: the stream is not compressed.",
+      },
     },
   },
   errors: { 400: "The offset is beyond the end of the log, or no longer in it." },
@@ -261,7 +267,10 @@ const image = route({
   tag: "Metadata",
   summary: "Fetch all metadata (the image)",
   description:
-    "The complete metadata at one offset as lines of JSON: IMAGE with the offset, one line for each resource, END. A response without END is incomplete. Secrets are left out.",
+    "Returns all metadata at one offset, without secrets, as one JSON object per line. The " +
+    "first line has the type IMAGE and gives the offset, and each following line describes " +
+    "a resource. The last line has the type END. If it is missing, the response was cut " +
+    "off.",
   query: consistencyQuery,
   responses: {
     200: {

@@ -87,11 +87,20 @@ const updates = route({
   tag: "Metadata",
   summary: "Fetch metadata updates (long poll)",
   description:
-    "Returns the current metadata first, and then each change. Send the position of each response with the next request. IMAGE begins a new copy, an item is added or replaces the one with its key, and DELETED removes one. Apply the events together at the next COMMIT, which can be in a later response. With topics, it suffices to have DESCRIBE on the cluster, and DESCRIBE and DESCRIBE_CONFIGS on these topics.",
+    "Returns the current metadata first, and then each change. Send the position from each " +
+    "response with your next request. An IMAGE event starts a new copy of the metadata, an " +
+    "event such as TOPIC adds or replaces an item, and DELETED removes an item. Collect " +
+    "the events and apply them at the next COMMIT, which may arrive in a later response. " +
+    "If you filter by topics, you only need DESCRIBE on the cluster, plus DESCRIBE and " +
+    "DESCRIBE_CONFIGS on those topics.",
   query: {
     position: v.optional(watchPosition),
     wait_ms: v.optional(
-      integerText(0, MAX_WATCH_WAIT_MS, "The ms to wait for a selected change when there is none."),
+      integerText(
+        0,
+        MAX_WATCH_WAIT_MS,
+        "How long to wait for a change that matches the filter, in milliseconds.",
+      ),
       "0",
     ),
     ...filterQuery,
@@ -100,7 +109,7 @@ const updates = route({
   errors: {
     ...INVALID_TOPICS,
     41001: "The position is from a lost history: the cluster was restored or created again.",
-    42901: "Too many reads wait. Retry later, or read without waiting.",
+    42901: "Too many reads are waiting. Retry later, or read without waiting.",
   },
   permission: READ_CLUSTER,
   async handle(call) {
@@ -125,14 +134,18 @@ const watch = route({
   query: filterQuery,
   headers: {
     "Last-Event-ID":
-      "The last id that the client has received, or the offset of its copy. The stream continues there, or begins with an image if the log was cleaned up to a later offset.",
+      "The last event ID that you received, or the offset of your copy. The stream continues " +
+      "from there. If the log no longer goes back that far, it begins with an image.",
   },
   responses: {
     200: {
-      description: "Events. The schema is that of their data.",
+      description: "A stream of events. The schema describes each event's data.",
       schema: LOG_SCHEMAS.WatchEvent,
       mediaType: "text/event-stream",
-      headers: { "X-Accel-Buffering": "no, for nginx.", "Content-Encoding": "identity." },
+      headers: {
+        "X-Accel-Buffering": "Always `no`, so that nginx does not buffer the stream.",
+        "Content-Encoding": "Always `identity`: the stream is not compressed.",
+      },
     },
   },
   errors: INVALID_TOPICS,

@@ -23,7 +23,10 @@ const metrics = route({
   tag: "Cluster",
   summary: "Get the metrics of the controllers",
   description:
-    "In Prometheus format. Metrics that Apache Kafka's KRaft controllers have, have the same names. A controller that does not respond within 2 s has quorate_controller_up 0. A self-hosted controller returns its own values, and of the others only whether they are up, their uptime and their faults.",
+    "Returns the metrics in Prometheus format, under Apache Kafka's names where they " +
+    "exist. A controller that does not respond within 2 s has quorate_controller_up 0. A " +
+    "self-hosted controller returns its own metrics. For the other controllers, it reports " +
+    "only whether they are up, their uptime and their faults.",
   responses: {
     200: {
       description: "The metrics, in the text exposition format 0.0.4.",

@@ -67,7 +67,7 @@ const list = route({
   query: consistencyQuery,
   responses: {
     200: {
-      description: "One operation; none before the first.",
+      description: "A list with one operation, or an empty list if none has ever been started.",
       schema: OPERATION_SCHEMAS.KafkaOperationList,
     },
   },
@@ -87,7 +87,12 @@ const start = route({
   client: null,
   summary: "Start an operation",
   description:
-    "The goal decommission takes broker_ids, replication-factor takes topic_name and replication_factor, and assignments takes assignments. The goal repair replaces the replicas on failed disks. A decommission during another one extends that operation, which keeps its id, its brokers and the options that the request omits. Otherwise refused during another operation, with a risk that is not accepted, and in a quorum with Apache controllers.",
+    "Starts moving replicas towards a goal. For decommission, send broker_ids. For " +
+    "replication-factor, send topic_name and replication_factor. For assignments, send " +
+    "your own assignments. The goal repair replaces the replicas on failed disks. You must " +
+    "accept each of the plan's risks. Only one operation can run at a time, but a second " +
+    "decommission adds its brokers to the running decommission, which keeps its ID and any " +
+    "options that you omit. Operations cannot start while the quorum has Apache voters.",
   body: fields({
     goal: oneOf(GOALS),
     broker_ids: v.optional(brokerIds),
@@ -101,7 +106,7 @@ const start = route({
     accept: v.optional(
       v.pipe(
         listOf(oneOf(RISKS), RISKS.length),
-        v.description("The risks of the plan that do not stop the start."),
+        v.description("The plan's risks that you accept."),
       ),
     ),
     topic_name: v.optional(text(249)),
@@ -114,7 +119,9 @@ const start = route({
         ),
         withoutDuplicatePartitions(),
         v.description(
-          "The new replicas of partitions. With another goal than assignments, the operation makes these moves instead of planning, and reports any further copy that the goal needs as blocked.",
+          "The new replicas for each partition. If you send them with a goal other than " +
+            "assignments, they replace the controller's plan. Any additional move that the goal " +
+            "needs is then reported as blocked.",
         ),
       ),
     ),
@@ -122,7 +129,8 @@ const start = route({
       v.pipe(
         boolean,
         v.description(
-          "Whether a further request with the same operation_id continues the assignments, up to 200,000 in all. No move starts before the last request.",
+          "Set this if you will send more assignments in another request with the same " +
+            "operation_id, up to 200,000 in total. The moves start after the last request.",
         ),
       ),
     ),
@@ -145,10 +153,10 @@ const start = route({
   }),
   responses: {
     200: {
-      description: "The request is valid. Nothing was started.",
+      description: "With validate_only, the operation that would be started.",
       schema: OPERATION_SCHEMAS.KafkaOperation,
     },
-    202: { description: "Started.", schema: OPERATION_SCHEMAS.KafkaOperation },
+    202: { description: "The new operation.", schema: OPERATION_SCHEMAS.KafkaOperation },
   },
   errors: {
     ...UNKNOWN_PARTITION,
@@ -228,7 +236,7 @@ const recommission = route({
   operationId: "recommissionBrokers",
   client: "brokers.recommission",
   summary: "Let decommissioned brokers get replicas again",
-  description: "Moves nothing. A rebalance fills them.",
+  description: "This does not move any replicas. Start a rebalance to fill the brokers.",
   body: fields({ broker_ids: brokerIds }),
   responses: { 204: { description: "Recommissioned.", schema: null } },
   errors: {
@@ -247,9 +255,13 @@ export const operationRoutes: readonly Route[] = [
   controlRoute(
     "pause",
     "Pause the operation",
-    "The moves in progress finish. No further one starts.",
+    "Moves in progress still finish, but no new moves start.",
   ),
-  controlRoute("resume", "Resume the operation", "Also after the controller has paused it."),
+  controlRoute(
+    "resume",
+    "Resume the operation",
+    "This also works if the controller paused the operation itself.",
+  ),
   controlRoute(
     "cancel",
     "Cancel the operation",

@@ -55,9 +55,11 @@ const get = route({
   operationId: "getReassignmentPlan",
   client: null,
   tag: "Operations",
-  summary: "Plan a decommission, a rebalance, a repair or another replication factor",
+  summary: "Plan a decommission, a rebalance, a repair or a new replication factor",
   description:
-    "Changes nothing. All pages belong to the offset of the first one. They list the moves of the topics that the caller may describe; the numbers cover all topics.",
+    "Shows the moves that an operation would make, without changing anything. All pages " +
+    "reflect the same offset. The totals cover all topics, but moves are listed only for " +
+    "topics that you may describe.",
   query: {
     goal: v.optional(oneOf(PLAN_GOALS), "rebalance"),
     broker_ids: v.optional(brokerIdList("For decommission: broker ids, separated by commas.")),
@@ -67,7 +69,12 @@ const get = route({
       brokerIdList("The only brokers that may get new replicas, separated by commas."),
     ),
     topic_name: v.optional(
-      v.pipe(text(249), v.description("For replication-factor. Requires DESCRIBE on the topic.")),
+      v.pipe(
+        text(249),
+        v.description(
+          "For the goal replication-factor: the topic to change. Requires DESCRIBE on the topic.",
+        ),
+      ),
     ),
     replication_factor: v.optional(integerText(1, 32767)),
     ...pageQuery(5000),

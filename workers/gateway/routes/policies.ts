@@ -75,7 +75,7 @@ const list = route({
   client: "policies.list",
   tag: "Policies",
   summary: "List topic policies",
-  description: "In name order.",
+  description: "The topics are sorted by name.",
   query: { ...pageQuery(1000), ...consistencyQuery },
   responses: {
     200: { description: "A page of policies.", schema: POLICY_SCHEMAS.KafkaPolicyList },
@@ -118,7 +118,10 @@ const set = route({
   client: "policies.set",
   summary: "Add or replace a topic policy",
   description:
-    "Policies bind all clients, including superusers. The most specific one decides each bound of a topic, but lifts no deletion protection and no total. Existing topics stay as they are.",
+    "A policy limits what any client, even a super user, may do with the selected topics. " +
+    "If several policies set the same limit, the most specific policy wins. Deletion " +
+    "protection, max_topics and max_partitions always apply, whichever policy sets them. " +
+    "Existing topics are not changed.",
   params: { policy_name: policyName },
   body: fields({
     pattern_type: policyField("pattern_type", oneOf(PATTERN_TYPES)),

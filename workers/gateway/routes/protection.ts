@@ -74,7 +74,9 @@ const protect = protectionChange("protect", {
   method: "PUT",
   summary: "Protect a topic from deletion, and from configs that discard its messages",
   description:
-    "Adds the policy protect-{topic_name}, ends an exemption of the topic, and writes the known defaults of its retention and cleanup policy on it.",
+    "Adds the policy protect-{topic_name}, and ends the topic's exemption if it has one. " +
+    "If the topic inherits its retention or cleanup policy from a default that the " +
+    "controller knows, the value is copied into the topic's own configs.",
   refusal:
     "Another policy has that name, there are too many policies, or the quorum has Apache voters.",
 });
@@ -83,7 +85,8 @@ const unprotect = protectionChange("unprotect", {
   method: "DELETE",
   summary: "Exempt a topic from deletion protection for an hour",
   description:
-    "The policies stay, and their bounds still apply. Changes nothing if none protects the topic.",
+    "The policies stay in place, and their other limits still apply. Nothing changes if " +
+    "the topic is not protected.",
   refusal: "Too many topics are exempt.",
 });
 
@@ -94,7 +97,7 @@ const listExemptions = route({
   client: "policies.listExemptions",
   tag: "Policies",
   summary: "List the topics that are exempt from deletion protection",
-  description: "In name order, without the topics that the caller may not describe.",
+  description: "Lists only the topics that you may describe, sorted by name.",
   query: consistencyQuery,
   responses: {
     200: { description: "The current exemptions.", schema: POLICY_SCHEMAS.KafkaTopicExemptionList },

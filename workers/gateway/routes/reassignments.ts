@@ -181,7 +181,9 @@ const start = route({
   summary: "Reassign a partition",
   params: partitionParams,
   body: fields({ replicas }),
-  responses: { 204: { description: "Started or completed.", schema: null } },
+  responses: {
+    204: { description: "The reassignment has started, or is already complete.", schema: null },
+  },
   errors: {
     ...UNKNOWN_PARTITION,
     40002:

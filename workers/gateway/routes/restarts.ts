@@ -48,7 +48,8 @@ const checkStop = route({
   tag: "Brokers",
   summary: "Check whether brokers can stop together",
   description:
-    "Finds the partitions that would go offline or below min.insync.replicas. Takes either broker_ids or rack. Reserves nothing.",
+    "Finds the partitions that would go offline or below min.insync.replicas. Pass either " +
+    "broker_ids or rack. This does not reserve the brokers.",
   query: {
     broker_ids: v.optional(brokerIds),
     rack: v.optional(v.pipe(text(249), v.description("Checks all brokers of this rack."))),
@@ -168,11 +169,16 @@ const enable = route({
   method: "PUT",
   operationId: "enableMaintenance",
   client: "brokers.enableMaintenance",
-  summary: "Reserve a broker for a restart, and move its leaderships away",
+  summary: "Reserve a broker for a restart, which moves its leaderships away",
   description:
-    "The stop check and the reservation are one decision. The error code is 40905 while partitions need the broker, or another holder has it. The broker can be stopped when maintenance.state is drained.",
+    "Checks that the broker can stop safely and reserves it, in one atomic step. Stop the " +
+    "broker once its maintenance.state is drained. The request fails with 40905 while " +
+    "partitions need the broker, or another client has reserved it.",
   body: fields({
-    holder: v.pipe(holder, v.description("A name that no other client uses.")),
+    holder: v.pipe(
+      holder,
+      v.description("A name for your reservation, which no other client may use."),
+    ),
     allow_unavoidable: v.optional(v.pipe(boolean, v.description(ALLOW_UNAVOIDABLE)), false),
     force: v.optional(v.pipe(boolean, v.description("Skip the stop check.")), false),
   }),
@@ -180,7 +186,7 @@ const enable = route({
     ...UNKNOWN_BROKER,
     40002: "The quorum has Apache voters.",
     40905:
-      "Partitions need the broker, or another holder has reserved it. Repeat the request later, but not with the same Idempotency-Key.",
+      "Partitions need the broker, or another holder has reserved it. Retry later with a new Idempotency-Key.",
   },
   async handle(call) {
     const { broker } = await call.quorumClient.call("change-maintenance", {
@@ -203,7 +209,8 @@ const disable = route({
   client: "brokers.disableMaintenance",
   summary: "End the maintenance of a broker once it is in sync",
   description:
-    "The broker stays reserved until it sends heartbeats and is in its ISRs. Then its leaderships return, and the field maintenance disappears.",
+    "The broker stays reserved until it is sending heartbeats and has rejoined its ISRs. " +
+    "It then gets its leaderships back, and its maintenance field disappears.",
   query: {
     holder: v.optional(
       v.pipe(holder, v.description("Change nothing if the maintenance has another holder.")),

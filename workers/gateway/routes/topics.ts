@@ -60,7 +60,7 @@ const list = route({
   client: "topics.list",
   tag: "Topics",
   summary: "List topics",
-  description: "In name order.",
+  description: "The topics are sorted by name.",
   query: {
     prefix: v.optional(
       v.pipe(text(249), v.description("Return only topics whose name begins with this text.")),
@@ -69,7 +69,7 @@ const list = route({
     ...consistencyQuery,
     ...operationsQuery,
     include_replication_factors: v.optional(
-      booleanText("Include replication_factors, which takes a read of every partition."),
+      booleanText("Include replication_factors. This reads every partition."),
       "false",
     ),
   },
@@ -194,7 +194,10 @@ const create = route({
   tag: "Topics",
   summary: "Create a topic",
   description:
-    "Takes partitions_count and replication_factor, or replicas_assignments. A request that has both must not contradict itself. Absent values are the defaults of the cluster. The response shows such a default as -1 unless you have DESCRIBE_CONFIGS on the topic.",
+    "Send partitions_count and replication_factor to let the controller place the " +
+    "replicas, or replicas_assignments to place them yourself. If you send both, they must " +
+    "agree. Omitted fields use the cluster's defaults, which the response shows as -1 " +
+    "unless you have DESCRIBE_CONFIGS on the topic.",
   body: fields({
     topic_name: text(1000),
     partitions_count: v.optional(integer(-1, MAX_PARTITIONS), -1),
@@ -225,11 +228,11 @@ const create = route({
   hasConfigValues: true,
   responses: {
     200: {
-      description: "The request is valid. Nothing was created.",
+      description: "With validate_only, the topic that would be created.",
       schema: TOPIC_SCHEMAS.KafkaTopic,
     },
     201: {
-      description: "Created.",
+      description: "The new topic.",
       schema: TOPIC_SCHEMAS.KafkaTopic,
       headers: { Location: "The topic." },
     },
@@ -302,7 +305,8 @@ const addPartitions = route({
   errors: {
     ...UNKNOWN_TOPIC,
     40002:
-      "The topic has as many partitions or more, too few brokers are active, or a policy refuses the number.",
+      "The topic already has at least that many partitions, too few brokers are active, or a " +
+      "policy refuses the number.",
   },
   permission: { operation: "ALTER", resourceType: "TOPIC", resource: onTopicOfPath },
   async handle(call) {
@@ -334,6 +338,7 @@ const remove = route({
   client: "topics.delete",
   tag: "Topics",
   summary: "Delete a topic",
+  description: "The brokers delete all of the topic's messages. This cannot be undone.",
   params: { topic_name: topicName },
   headers: TAKES_IF_MATCH,
   responses: { 204: { description: "Deleted.", schema: null } },

@@ -59,12 +59,14 @@ export function operationsJson(
 export const consistencyQuery = {
   min_offset: v.optional(
     offsetParameter(
-      "Read your own writes from any controller: the response reflects this offset (Quorate-Offset of the write) or a later one. Not with at_offset.",
+      "Pass a write's Quorate-Offset to make sure that you see the write. Any controller " +
+        "that has reached this offset can answer. Cannot be combined with at_offset.",
     ),
   ),
   at_offset: v.optional(
     offsetParameter(
-      "Read past metadata as of this offset, which must be the last offset of a batch. Not with min_offset.",
+      "Read past metadata as of this offset, which must be the last offset of a batch. " +
+        "Cannot be combined with min_offset.",
     ),
   ),
 };

@@ -183,7 +183,7 @@ export const ETAG_HEADER = { ETag: "The version of the resource, for If-Match an
 
 /** The headers and responses of a read that returns an ETag. */
 export function withEtag<R extends Omit<RouteResponse, "headers">>(response: R) {
-  const unchanged = "Not modified: the resource has an ETag of If-None-Match.";
+  const unchanged = "Not modified: the resource's ETag matches If-None-Match.";
   return {
     headers: { [IF_NONE_MATCH]: "Respond with 304 if the resource has one of these ETags." },
     responses: {
@@ -229,10 +229,10 @@ export const TAGS = {
   Metadata: "Fetch the cluster's metadata, and follow it as it changes.",
   Topics: "Topics, their partitions and replicas.",
   Configs: "Configs of topics, brokers, groups and client metrics.",
-  Policies: "Deletion protection, and bounds on topics that bind all clients.",
+  Policies: "Deletion protection and topic limits, which apply to all clients.",
   Partitions: "Partition reassignments and leader elections.",
   Operations:
-    "Plans and operations that move many replicas: decommission, rebalance, replication factor.",
+    "Move many replicas to decommission brokers, rebalance them or change a replication factor.",
   Security: "Access tokens, access control lists and SCRAM users.",
   Quotas: "Client quotas.",
   Features: "Finalized feature levels.",
@@ -240,8 +240,8 @@ export const TAGS = {
   Quorum: "The controllers.",
   Log: "The records in the metadata log, and the history of changes.",
   Snapshots: "Snapshots of the metadata.",
-  Backup: "Backups, and the creation of a cluster from one.",
-  Registry: "The clusters of a deployment on Cloudflare. Takes the bootstrap token.",
+  Backup: "Download a backup, or create a cluster from a backup.",
+  Registry: "The clusters of a deployment on Cloudflare. Requires the bootstrap token.",
   Documentation: "The documentation of this API.",
 } as const;
 

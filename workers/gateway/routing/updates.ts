@@ -16,7 +16,8 @@ export const watchPosition = v.pipe(
     "must be the position of a response or of an event, or the offset of a copy",
   ),
   v.description(
-    "The position of the previous response with the same filter, or the offset of a copy. Without one, the events begin with an image.",
+    "Where to continue: the position from your previous response with the same filter, or " +
+      "the offset of your copy of the metadata. Omit it to begin with an image.",
   ),
 );
 

@@ -17,11 +17,13 @@ const partitionResult = {
 const HeartbeatWait = v.strictObject({
   reason: described(
     v.picklist(["metadata", "partitions", "heartbeat"]),
-    "metadata: the brokers in broker_ids have to report the offset. partitions: the controller is still removing the broker from its partitions. heartbeat: a further heartbeat, without want_fence.",
+    "What the controller is waiting for. metadata: the brokers in broker_ids must report " +
+      "that they have reached offset. partitions: the broker is still being removed from its " +
+      "partitions. heartbeat: the broker must send another heartbeat, without want_fence.",
   ),
   offset: described(v.nullable(count), "The metadata offset to report; null for other reasons."),
   broker_ids: described(ids, "The brokers that have not reported the offset."),
-  message: described(v.string(), "The same as a sentence."),
+  message: described(v.string(), "The reason as a sentence, for logs."),
 });
 
 export const BROKER_SCHEMAS = {

@@ -18,7 +18,8 @@ import {
 const minIsrCount = v.pipe(
   v.nullable(count),
   v.description(
-    "Without offline partitions. Null only with allow_partial, if more than 1,000 partitions are under-replicated or reassigning.",
+    "Offline partitions are not counted. Null only with allow_partial, if more than 1,000 " +
+      "partitions are under-replicated or reassigning.",
   ),
 );
 const levels = v.record(v.string(), int);
@@ -66,8 +67,12 @@ const clusterLinks = {
 };
 const KafkaCluster = item("KafkaCluster", {
   ...clusterLinks,
-  controller_id: v.optional(v.pipe(int, v.description("Absent in lists."))),
-  features: v.optional(v.pipe(levels, v.description("Absent in lists."))),
+  controller_id: v.optional(
+    v.pipe(int, v.description("The active controller's node ID. Absent in lists.")),
+  ),
+  features: v.optional(
+    v.pipe(levels, v.description("The active controller's node ID. Absent in lists.")),
+  ),
   authorized_operations: v.optional(authorizedOperations),
 });
 const KafkaBroker = item("KafkaBroker", {
@@ -83,7 +88,8 @@ const KafkaBroker = item("KafkaBroker", {
     v.pipe(
       v.strictObject({ state: v.picklist(MAINTENANCE_STATES), holder: v.string() }),
       v.description(
-        "Absent without a maintenance. The broker can be stopped in the state drained.",
+        "Present while the broker is in maintenance. You can stop the broker once the state is " +
+          "drained.",
       ),
     ),
   ),
@@ -109,7 +115,9 @@ const KafkaBroker = item("KafkaBroker", {
     v.pipe(
       v.nullable(v.boolean()),
       v.description(
-        "Only with include_heartbeat_age. Whether the active controller could prove a crash of the broker at its listeners. Null for a fenced broker, for one without a Kafka connection, and if early fencing is off.",
+        "Only with include_heartbeat_age. Whether the active controller can detect a crash " +
+          "early by checking the broker's listeners. Null if the broker is fenced or has no " +
+          "Kafka connection, or if early fencing is off.",
       ),
     ),
   ),
@@ -155,10 +163,21 @@ const QuorumReplica = v.strictObject({
   replica_id: int,
   directory_id: v.string(),
   is_leader: v.boolean(),
-  log_end_offset: v.pipe(int, v.description("-1 when unknown to the leader.")),
+  log_end_offset: v.pipe(
+    int,
+    v.description("The end of the replica's log, exclusive; -1 if the leader does not know it."),
+  ),
   lag: v.pipe(count, v.description("The number of records behind the leader.")),
-  last_fetch_timestamp_ms: v.pipe(int, v.description("-1 when the replica never fetched.")),
-  last_caught_up_timestamp_ms: v.pipe(int, v.description("-1 when it never caught up.")),
+  last_fetch_timestamp_ms: v.pipe(
+    int,
+    v.description("When the replica last fetched, in milliseconds since 1970; -1 if it never has."),
+  ),
+  last_caught_up_timestamp_ms: v.pipe(
+    int,
+    v.description(
+      "When the replica was last caught up, in milliseconds since 1970; -1 if it never was.",
+    ),
+  ),
 });
 const memberState = v.strictObject({
   role: v.pipe(
@@ -167,17 +186,29 @@ const memberState = v.strictObject({
       "leader, follower, candidate, prospective, unattached, resigned, unformatted or recovering. apache stands for a running Apache controller, whose other fields are unknown.",
     ),
   ),
-  leader_id: v.pipe(int, v.description("-1 when the controller knows no leader.")),
+  leader_id: v.pipe(
+    int,
+    v.description("The leader's node ID; -1 if the controller does not know a leader."),
+  ),
   leader_epoch: int,
-  voted_id: v.pipe(int, v.description("-1 when it has not voted in this epoch.")),
-  high_watermark: v.pipe(int, v.description("-1 when unknown.")),
+  voted_id: v.pipe(
+    int,
+    v.description(
+      "The candidate that the controller voted for in this epoch; -1 if it has not voted.",
+    ),
+  ),
+  high_watermark: v.pipe(
+    int,
+    v.description("The end of the committed log, exclusive; -1 if unknown."),
+  ),
   log_end_offset: count,
   log_end_epoch: int,
   withhold_reason: v.optional(
     v.pipe(
       v.string(),
       v.description(
-        "Why the voter withholds its candidacy or its vote, for example start-wait. Absent when it does not.",
+        "Why the voter is not standing for election or not voting, for example start-wait. " +
+          "Normally absent.",
       ),
     ),
   ),
@@ -187,13 +218,15 @@ const ControllerFault = v.strictObject({
   detail: v.pipe(v.string(), v.description("What was observed, for example the damaged row.")),
   since_ms: v.pipe(int, v.description("When the fault was first observed.")),
 });
-const withoutOffline = v.pipe(count, v.description("Without offline partitions."));
+const withoutOffline = v.pipe(count, v.description("Offline partitions are not counted."));
 
 export const CLUSTER_SCHEMAS = {
   KafkaCluster,
   KafkaClusterList: list("KafkaClusterList", KafkaCluster),
   KafkaClusterCreated: item("KafkaCluster", {
-    name: v.optional(v.pipe(v.string(), v.description("Only in a deployment with a registry."))),
+    name: v.optional(
+      v.pipe(v.string(), v.description("The cluster's name. Absent when self-hosted.")),
+    ),
     url: v.optional(v.pipe(v.string(), v.description("The base URL of the cluster's API."))),
     bridge_command: v.optional(v.string()),
     voters: v.array(
@@ -214,10 +247,15 @@ export const CLUSTER_SCHEMAS = {
     controller_ids: v.array(int),
     has_authorizer: v.boolean(),
     is_authentication_required: v.boolean(),
-    empty_controller_ids: v.pipe(v.array(int), v.description("Those that are not restored yet.")),
+    empty_controller_ids: v.pipe(
+      v.array(int),
+      v.description("The controllers that have not been restored yet."),
+    ),
     first_epoch: v.pipe(
       v.nullable(int),
-      v.description("The first epoch of the other controllers; null if all are empty."),
+      v.description(
+        "The first epoch of the controllers that are already restored; null if all are empty.",
+      ),
     ),
   }),
   RestoredCluster: v.strictObject({
@@ -258,7 +296,7 @@ export const CLUSTER_SCHEMAS = {
     leader_epoch: int,
     high_watermark: count,
     election_count: v.pipe(count, v.description("The number of elections in the log.")),
-    elections: v.pipe(v.array(election), v.description("The last ten, newest first.")),
+    elections: v.pipe(v.array(election), v.description("The last ten elections, newest first.")),
     last_leader_change: v.pipe(
       v.nullable(leaderChange),
       v.description("The last change of the leader as the responding controller has seen it."),
@@ -269,7 +307,9 @@ export const CLUSTER_SCHEMAS = {
     bootstrap_endpoints: v.pipe(
       v.array(endpoint),
       v.description(
-        "On Cloudflare and under `quorate start`: the first voters. Their addresses lead to the quorum also after their removal. Empty with `quorate controller`.",
+        "The original voters' addresses, which still reach the quorum after those voters are " +
+          "removed. Set on Cloudflare and under `quorate start`, and empty under `quorate " +
+          "controller`.",
       ),
     ),
   }),
@@ -288,7 +328,8 @@ export const CLUSTER_SCHEMAS = {
       offset: v.pipe(
         count,
         v.description(
-          "Below log_start_offset for the voters of the snapshot at which the log starts.",
+          "The offset of this voter set. It is below log_start_offset if the voters come from " +
+            "the snapshot at the start of the log.",
         ),
       ),
       timestamp_ms: int,
@@ -316,10 +357,13 @@ export const CLUSTER_SCHEMAS = {
             staleness_ms: v.pipe(
               v.nullable(count),
               v.description(
-                "The copy has every record that was committed this long ago. Null until there is a copy.",
+                "How far the copy may lag behind the cluster, in milliseconds. Null until there is a copy.",
               ),
             ),
-            is_current: v.pipe(v.boolean(), v.description("False after 10 s.")),
+            is_current: v.pipe(
+              v.boolean(),
+              v.description("False if the copy may be more than 10 s behind."),
+            ),
           }),
           v.description("Only from `quorate follow`, which lists itself as the only member."),
         ),
@@ -332,7 +376,8 @@ export const CLUSTER_SCHEMAS = {
     is_partial: v.pipe(
       v.boolean(),
       v.description(
-        "True if topics and partitions are lower bounds, which needs allow_partial. The other counts are always exact.",
+        "True if the topic and partition counts are only lower bounds. This happens only with " +
+          "allow_partial. The other counts are always exact.",
       ),
     ),
     offline_partitions: count,

@@ -4,7 +4,7 @@ import * as v from "valibot";
 
 export const related = v.pipe(
   v.strictObject({ related: v.string() }),
-  v.description("A link to the resource of this name."),
+  v.description("A link to a related resource."),
 );
 export const int = v.pipe(v.number(), v.integer());
 export const count = v.pipe(v.number(), v.integer(), v.minValue(0));
@@ -78,7 +78,7 @@ export const VoterSetChange = v.pipe(
   v.strictObject({
     added_ids: ids,
     removed_ids: ids,
-    moved_ids: v.pipe(ids, v.description("The voters with other endpoints.")),
+    moved_ids: v.pipe(ids, v.description("The voters whose endpoints have changed.")),
   }),
   v.description("How a voter set differs from the previous one."),
 );

@@ -9,7 +9,7 @@ const described = <S extends v.GenericSchema>(schema: S, text: string) =>
 const ClockOffset = v.strictObject({ min_ms: int, max_ms: int });
 
 const Probe = v.strictObject({
-  isolate_id: described(v.string(), "Equal for the controllers in one isolate."),
+  isolate_id: described(v.string(), "Controllers that share an isolate have the same value."),
   location: described(
     v.nullable(v.string()),
     "The airport code of Cloudflare's data centre. Null on other hosts, and if it is unknown.",
@@ -19,10 +19,11 @@ const Probe = v.strictObject({
     "The shortest of up to 5 calls to each other voter. Null if none has succeeded.",
   ),
   flush_ms: described(count, "The median time of up to 5 writes until they are durable."),
-  clock_offset: described(ClockOffset, "How far its clock is ahead of that of the gateway."),
+  clock_offset: described(ClockOffset, "How far the controller's clock is ahead of the gateway's."),
   network_warnings: described(
     v.nullable(v.array(v.string())),
-    "How the listeners of `quorate controller` are open to the network. Null on other hosts.",
+    "Warnings about listeners that are open to the network. Null except under `quorate " +
+      "controller`.",
   ),
 });
 
@@ -36,7 +37,8 @@ const Backups = v.strictObject({
   newest_timestamp_ms: described(v.nullable(count), "Null without a backup, and with an error."),
   unchanged_timestamp_ms: described(
     v.nullable(count),
-    "The last scheduled run that was skipped, because the newest backup had the whole log. Null without one.",
+    "When a scheduled backup was last skipped because nothing had changed; null if none " +
+      "was skipped.",
   ),
   error: described(v.nullable(v.string()), "Why the bucket cannot be listed."),
 });
@@ -45,14 +47,21 @@ export const DIAGNOSTICS_SCHEMAS = {
   KafkaQuorumDiagnostics: item("KafkaQuorumDiagnostics", {
     host: described(
       v.picklist(["cloudflare", "emulator", "start", "machines"]),
-      "emulator is a deployment at a loopback address, start is `quorate start`, machines is `quorate controller`.",
+      "How the cluster is run. The value emulator means a deployment at a loopback address, " +
+        "start means `quorate start`, and machines means `quorate controller`.",
     ),
     gateway_controller_id: described(
       v.nullable(int),
       "The controller to which this gateway belongs, if any.",
     ),
-    received_timestamp_ms: described(count, "The clock of the gateway before the measurements."),
-    replied_timestamp_ms: described(count, "The same afterwards."),
+    received_timestamp_ms: described(
+      count,
+      "The gateway's clock before the measurements, in milliseconds since 1970.",
+    ),
+    replied_timestamp_ms: described(
+      count,
+      "The gateway's clock after the measurements, in milliseconds since 1970.",
+    ),
     is_authentication_required: v.boolean(),
     has_authorizer: described(
       v.boolean(),

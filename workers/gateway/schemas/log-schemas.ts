@@ -139,7 +139,8 @@ const MetadataChange = v.strictObject({
   offset: v.pipe(
     count,
     v.description(
-      "The last offset of the batch that changed the item. In a diff, a partition can have that of a later change of its topic.",
+      "The last offset of the batch that changed the item. In a diff, a partition may show " +
+        "the offset of a later change to its topic.",
     ),
   ),
   before: v.nullable(MetadataItem),
@@ -184,7 +185,10 @@ export const LOG_SCHEMAS = {
       v.string(),
       v.description("The position for the next read. It needs no escaping in a URL."),
     ),
-    has_more: v.pipe(v.boolean(), v.description("False if the copy is current with these events.")),
+    has_more: v.pipe(
+      v.boolean(),
+      v.description("False if these events bring your copy up to date."),
+    ),
     events: v.pipe(v.array(WatchEvent), v.description("The next events, in order.")),
   }),
   KafkaLogBatch: item("KafkaLogBatch", {

@@ -10,7 +10,7 @@ export const GOALS = [...PLAN_GOALS, "assignments"] as const;
 const partition = {
   topic_name: v.pipe(
     v.nullable(v.string()),
-    v.description("Null without a topic that the caller may describe."),
+    v.description("The operation's topic; null if it has none, or you may not describe it."),
   ),
   partition_id: v.nullable(int),
 };
@@ -43,7 +43,10 @@ const KafkaOperation = item("KafkaOperation", {
   ),
   accepted_risks: v.pipe(
     v.array(v.string()),
-    v.description("The risks that the start has accepted. A move with another risk is blocked."),
+    v.description(
+      "The risks that were accepted when the operation started. A move with any other risk " +
+        "is blocked.",
+    ),
   ),
   topic_name: partition.topic_name,
   replication_factor: v.nullable(int),
@@ -56,12 +59,18 @@ const KafkaOperation = item("KafkaOperation", {
   principal: v.string(),
   started_timestamp_ms: int,
   ended_timestamp_ms: v.nullable(int),
-  rate_bytes_per_second: v.pipe(count, v.description("For each broker; 0 without a throttle.")),
+  rate_bytes_per_second: v.pipe(
+    count,
+    v.description("The replication throttle for each broker; 0 without a throttle."),
+  ),
   max_moves_per_broker: count,
   finished_moves: count,
   remaining_moves: v.pipe(
     v.nullable(count),
-    v.description("Includes those in progress. Null until the controller has a plan."),
+    v.description(
+      "The number of unfinished moves, including those in progress. Null until the " +
+        "controller has a plan.",
+    ),
   ),
   moves: v.pipe(
     v.array(
@@ -95,13 +104,17 @@ const KafkaReassignmentPlan = list(
   {
     move_count: v.pipe(
       count,
-      v.description("The partitions that change, also in topics that the caller may not describe."),
+      v.description(
+        "The number of partitions that would change, including those in topics that you may " +
+          "not describe.",
+      ),
     ),
     copies: v.pipe(count, v.description("The replicas that brokers have to copy.")),
     copies_lower_bound: v.pipe(
       count,
       v.description(
-        "No plan with equally even counts has fewer copies. The optimum can be higher.",
+        "A lower bound on the copies that any equally balanced plan needs. The best possible " +
+          "plan may need more.",
       ),
     ),
     rack_violations_before: count,
@@ -133,7 +146,9 @@ const KafkaReassignmentPlan = list(
         v.strictObject({
           risk: v.pipe(
             v.picklist(RISKS),
-            v.description("The name with which a start accepts the risk."),
+            v.description(
+              "The risk's name. To accept the risk, list it in accept when you start the operation.",
+            ),
           ),
           message: v.pipe(v.string(), v.description("The harm, and how to avoid it.")),
           partition_count: v.pipe(

@@ -16,7 +16,8 @@ const MEANINGS = {
   configs: "Bounds on the effective configs of a topic. Each has a range or allowed values.",
   max_topics: "The limit on the number of selected topics.",
   max_partitions: "The limit on the partitions of all selected topics together.",
-  name_prefixes: "The name of a new topic must begin with one of these, if there are any.",
+  name_prefixes:
+    "If this list is not empty, a new topic's name must begin with one of its prefixes.",
   min: "The lowest allowed value.",
   max: "The highest allowed value.",
   allowed: "The allowed values.",
@@ -60,7 +61,10 @@ const KafkaPolicy = item("KafkaPolicy", {
 const Violation = v.strictObject({
   policy_name: policyName,
   action,
-  topic_name: v.pipe(v.nullable(v.string()), v.description("Null for a total.")),
+  topic_name: v.pipe(
+    v.nullable(v.string()),
+    v.description("The topic; null for a violation of max_topics or max_partitions."),
+  ),
   problem: v.pipe(v.string(), v.description("Names the value and the bound.")),
 });
 
@@ -89,7 +93,9 @@ export const POLICY_SCHEMAS = {
     violation_count: v.pipe(count, v.description("The number of all violations.")),
     violations: v.pipe(
       v.array(Violation),
-      v.description(`The first ${MAX_REPORTED_VIOLATIONS}: those of totals, then by topic.`),
+      v.description(
+        `The first ${MAX_REPORTED_VIOLATIONS}: violations of max_topics and max_partitions come first, and the rest are sorted by topic.`,
+      ),
     ),
     inheriting_topic_count: v.pipe(
       count,
@@ -99,7 +105,9 @@ export const POLICY_SCHEMAS = {
     ),
     inheriting_topics: v.pipe(
       v.array(InheritingTopic),
-      v.description(`The first ${MAX_REPORTED_VIOLATIONS} of them. They are no violations.`),
+      v.description(
+        `The first ${MAX_REPORTED_VIOLATIONS} of those topics. They do not count as violations.`,
+      ),
     ),
   }),
   KafkaTopicExemption,
@@ -124,7 +132,10 @@ export const POLICY_SCHEMAS = {
     written_configs: v.optional(
       v.pipe(
         v.array(v.strictObject({ name: v.string(), value: v.string() })),
-        v.description("Only from protectTopic: the defaults that it has written on the topic."),
+        v.description(
+          "The defaults that were copied into the topic's configs. Only protectTopic returns " +
+            "this field.",
+        ),
       ),
     ),
   }),

@@ -12,7 +12,7 @@ const RegisteredCluster = v.strictObject({
   url: described(v.string(), "The base URL of the cluster's API, for clients and bridges."),
   state: v.picklist(["active", "deleted", "purged"]),
   controller_ids: described(v.array(int), "The voters, as last reported to the registry."),
-  regions: described(v.array(v.string()), "The regions of the first voters."),
+  regions: described(v.array(v.string()), "The regions of the original voters."),
   jurisdiction: v.nullable(v.string()),
   properties: v.record(v.string(), v.string()),
   created_timestamp_ms: int,

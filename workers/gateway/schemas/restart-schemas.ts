@@ -12,41 +12,58 @@ const partitionAtRisk = v.strictObject({
   is_unavoidable: v.boolean(),
   replica_ids: ids,
   isr: ids,
-  remaining_isr: v.pipe(ids, v.description("The ISR without the checked and the absent brokers.")),
-  min_isr: v.pipe(v.nullable(count), v.description("Null without DESCRIBE_CONFIGS on the topic.")),
+  remaining_isr: v.pipe(
+    ids,
+    v.description(
+      "The ISR that would remain without the brokers in broker_ids and absent_brokers.",
+    ),
+  ),
+  min_isr: v.pipe(
+    v.nullable(count),
+    v.description(
+      "The topic's min.insync.replicas; null unless you have DESCRIBE_CONFIGS on the topic.",
+    ),
+  ),
 });
 
 const absentBroker = v.strictObject({
   broker_id: int,
   reason: v.picklist(["maintenance", "fenced", "stopping", "silent", "ahead", "stuck"]),
-  holder: v.pipe(v.nullable(v.string()), v.description("Of its maintenance.")),
+  holder: v.pipe(
+    v.nullable(v.string()),
+    v.description("The name under which the broker is reserved for maintenance."),
+  ),
 });
 
 export const RESTART_SCHEMAS = {
   KafkaStopCheck: item("KafkaStopCheck", {
     broker_ids: ids,
     is_ok: v.boolean(),
-    offline_partitions: v.pipe(count, v.description("Those that would lose their leader.")),
+    offline_partitions: v.pipe(
+      count,
+      v.description("The number of partitions that would lose their leader."),
+    ),
     under_min_isr_partitions: v.pipe(
       count,
-      v.description("Those that would keep a leader, but refuse acks=all."),
+      v.description("The number of partitions that would keep a leader, but refuse acks=all."),
     ),
     unavoidable_partitions: v.pipe(
       count,
       v.description(
-        "Those of both kinds that have too few other replicas, so that waiting does not help.",
+        "How many of the affected partitions have too few other replicas, so that waiting does " +
+          "not help.",
       ),
     ),
     partitions: v.pipe(
       v.array(partitionAtRisk),
       v.description(
-        `Of topics that the caller may describe: at most ${MAX_NAMED_RISKS} avoidable ones, then as many unavoidable ones.`,
+        `The affected partitions in topics that you may describe. Up to ${MAX_NAMED_RISKS} avoidable cases come first, followed by up to ${MAX_NAMED_RISKS} unavoidable cases.`,
       ),
     ),
     reasons: v.pipe(
       v.array(v.string()),
       v.description(
-        `Why the other replicas of the avoidable partitions do not count, such as a fenced broker or a failed log directory, with the remedies. At most ${MAX_STOP_REASONS}.`,
+        `Up to ${MAX_STOP_REASONS} reasons why other replicas cannot take over yet, such as a fenced broker or a failed log directory, each with its remedy.`,
       ),
     ),
     absent_brokers: v.pipe(
@@ -56,13 +73,17 @@ export const RESTART_SCHEMAS = {
     age_ms: v.pipe(
       count,
       v.description(
-        "The age of the oldest heartbeat of the brokers that count as running, or of the copy of `quorate follow`. A more recent failure may be unknown. 0 if the leader of a mixed quorum is an Apache controller.",
+        "How old the information behind this check may be, in milliseconds. A more recent " +
+          "failure may have gone unnoticed. This is the age of the oldest heartbeat among the " +
+          "running brokers, or of the copy under `quorate follow`. It is 0 while an Apache " +
+          "controller leads a mixed quorum.",
       ),
     ),
     has_min_isr_default: v.pipe(
       v.boolean(),
       v.description(
-        "False if the controller knows no min.insync.replicas for all topics, and assumes 1. It cannot read the files of brokers.",
+        "False if the controller does not know a default for min.insync.replicas, and assumes " +
+          "1. It cannot read the brokers' properties files.",
       ),
     ),
   }),
@@ -78,7 +99,9 @@ export const RESTART_SCHEMAS = {
           out_of_sync_replicas: count,
           copying_replicas: v.pipe(
             count,
-            v.description("Those of out_of_sync_replicas that a reassignment is adding."),
+            v.description(
+              "How many of the out_of_sync_replicas are being added by a reassignment.",
+            ),
           ),
           disk_problems: v.optional(
             v.pipe(
@@ -99,7 +122,7 @@ export const RESTART_SCHEMAS = {
                 ),
               }),
               v.description(
-                "The numbers of replicas with each of the disk_problems of a partition. Absent if there are none.",
+                "The number of replicas with each kind of disk problem. Absent if there are none.",
               ),
             ),
           ),

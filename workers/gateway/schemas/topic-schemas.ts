@@ -45,7 +45,9 @@ const Candidate = v.strictObject({
   is_restored: v.pipe(
     v.boolean(),
     v.description(
-      "Whether a restore or a recovery has brought the replica back as in sync, and the ISR has only shrunk since. Then the ISR, the ELR and the order of these candidates do not show which one has the most records.",
+      "True if the replica counts as in sync only according to restored or recovered " +
+        "metadata, and the ISR has only shrunk since. In that case, you cannot tell from the " +
+        "ISR, the ELR or the order of the candidates which replica has the most messages.",
     ),
   ),
 });
@@ -83,14 +85,20 @@ const KafkaPartition = item("KafkaPartition", {
         }),
       ),
       v.description(
-        "Absent if no replica has one. failed: the broker has reported the directory of the replica as offline. missing: the broker has registered without it. emptied: the broker has then created the replica in another directory, and it has not been in sync since.",
+        "The replicas with a disk problem; absent if there are none. failed: the broker " +
+          "reported the replica's directory as offline. missing: the broker registered without " +
+          "that directory. emptied: the broker recreated the replica in another directory, and " +
+          "it has not caught up yet.",
       ),
     ),
   ),
   candidates: v.optional(
     v.pipe(
       v.array(Candidate),
-      v.description("Only without a leader: the replicas, the probably most complete one first."),
+      v.description(
+        "The replicas of an offline partition, beginning with the replica that probably has " +
+          "the most messages. Absent if the partition has a leader.",
+      ),
     ),
   ),
 });

@@ -9,18 +9,19 @@ const Voter = v.strictObject({
   state: v.pipe(
     v.picklist([...PENDING_STATES, ...FINAL_STATES]),
     v.description(
-      "In the end equal or differs (from the digest of the majority), undecided (no digest has a majority), damaged, or unavailable.",
+      "The voter's progress or result. The final states are equal (its digest matches the " +
+        "majority's), differs, undecided (no digest has a majority), damaged and unavailable.",
     ),
   ),
   detail: v.pipe(
     v.nullable(v.string()),
-    v.description("How far the voter is, or why it has no digest."),
+    v.description("The voter's progress, or why it has no digest."),
   ),
   digest: v.nullable(v.string()),
   last_repair: v.pipe(
     v.nullable(v.strictObject({ fault: v.string(), age_ms: int })),
     v.description(
-      "The fault for whose repair the controller has last restarted, and how long ago.",
+      "The last fault that the controller restarted to repair, and how long ago that was.",
     ),
   ),
 });

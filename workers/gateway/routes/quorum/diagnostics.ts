@@ -27,7 +27,7 @@ const diagnostics = route({
   operationId: "getQuorumDiagnostics",
   client: "quorum.diagnostics",
   tag: "Quorum",
-  summary: "Have each voter measure its round trips, its flush time and its clock",
+  summary: "Measure each voter's round trips, flush time and clock",
   description:
     "For `quorate doctor`. Works without a leader, and changes no metadata. Waits up to 8 s. A controller measures at most once a second.",
   worksWithoutLeader: true,

@@ -150,7 +150,8 @@ const elections = route({
   client: "quorum.listElections",
   tag: "Quorum",
   summary: "List the elections in the log",
-  description: "With at_offset, the first item has the leader at that offset.",
+  description:
+    "Pass at_offset to find out who was the leader at that offset: it is the first item.",
   query: { ...pageQuery(100), ...consistencyQuery },
   responses: {
     200: {
@@ -180,7 +181,8 @@ const voterSets = route({
   tag: "Quorum",
   summary: "List the changes of the voters in the log",
   description:
-    "With at_offset, the first item has the voters at that offset. A static quorum has none.",
+    "Pass at_offset to find out who the voters were at that offset: they are the first " +
+    "item. The list is empty for a static quorum.",
   query: { ...pageQuery(100), ...consistencyQuery },
   responses: {
     200: {

@@ -47,7 +47,12 @@ const list = route({
   summary: "List snapshots",
   description:
     "The snapshots of the active controller, oldest first, including the last 20 deleted ones.",
-  responses: { 200: { description: "Snapshots.", schema: SNAPSHOT_SCHEMAS.KafkaSnapshotList } },
+  responses: {
+    200: {
+      description: "The snapshots, oldest first.",
+      schema: SNAPSHOT_SCHEMAS.KafkaSnapshotList,
+    },
+  },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     await call.quorumClient.authenticate(requiredAction(DESCRIBE_CLUSTER));
@@ -75,7 +80,9 @@ const create = route({
   tag: "Snapshots",
   summary: "Create a snapshot",
   description:
-    "Returns a snapshot with all committed records; an existing one if nothing has changed. Waits for 3 s at most. If `snapshot` is null, repeat the request with the `end_offset` of the response.",
+    "Returns a snapshot of all committed records. If nothing has changed, an existing " +
+    "snapshot is reused. If writing it takes more than 3 s, `snapshot` is null: retry with " +
+    "the `end_offset` from the response.",
   query: {
     end_offset: v.optional(
       offsetParameter(

@@ -65,9 +65,11 @@ const start = route({
   operationId: "startVerification",
   client: null,
   tag: "Quorum",
-  summary: "Verify the storage of all voters and compare their states",
+  summary: "Check that all voters have undamaged storage and the same metadata",
   description:
-    "Joins a verification that is running. Waits for 1 s at most; use GET until `is_complete` is true. A voter repairs the damage that it finds.",
+    "Starts a verification, unless one is already running. The response arrives within " +
+    "about 1 s, so poll with GET until `is_complete` is true. Each voter repairs any " +
+    "damage that it finds.",
   responses,
   permission: ALTER_CLUSTER,
   noIdempotencyReason: "A verification changes no metadata, so the request can be repeated.",
@@ -85,7 +87,8 @@ const get = route({
   tag: "Quorum",
   summary: "Describe the last verification",
   description:
-    "Waits for 1 s at most until it is complete. After a change of the leader the response is 404: start the verification again.",
+    "Waits up to 1 s for the verification to finish. If the leader has changed, the " +
+    "response is 404, and you must start the verification again.",
   responses,
   errors: { 404: "The active controller has not begun a verification since its election." },
   permission: ALTER_CLUSTER,

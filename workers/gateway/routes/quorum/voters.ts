@@ -48,12 +48,12 @@ const add = route({
   tag: "Quorum",
   summary: "Add a voter",
   description:
-    "On Cloudflare, the first request creates the controller. With `quorate controller` it must run as an observer, and kraft.version must be 1. Until it has caught up, the error code is 40905: repeat the request.",
+    "On Cloudflare, the first request creates the controller. A self-hosted controller " +
+    "must already be running as an observer, and kraft.version must be 1. The request " +
+    "fails with 40905 until the controller has caught up, so keep retrying.",
   body: fields({
     controller_id: int32,
-    directory_id: directoryId(
-      "Default: the directory id with which the controller has fetched last.",
-    ),
+    directory_id: directoryId("Default: the directory ID from the controller's latest fetch."),
     listeners: v.optional(
       v.pipe(
         listOf(listener, 16),
@@ -70,7 +70,9 @@ const add = route({
       v.pipe(
         integer(1, 65_535),
         v.description(
-          "On Cloudflare: the port for brokers at each bridge, one of the nine from the first port of the cluster. Default: the lowest free one.",
+          "On Cloudflare: the port at which bridges offer this controller to brokers. It must be " +
+            "one of the nine ports starting at the cluster's first port. Default: the lowest free " +
+            "port.",
         ),
       ),
     ),
@@ -79,8 +81,7 @@ const add = route({
   errors: {
     409: "The controller is a voter already.",
     40002: "The voters are fixed, kraft.version is 0, or the controller cannot be a voter.",
-    40905:
-      "The controller has not caught up, or another change is in progress. Repeat the request.",
+    40905: "The controller has not caught up, or another change is in progress. Retry later.",
   },
   permission: ALTER_CLUSTER,
   async handle(call) {
@@ -115,7 +116,9 @@ const remove = route({
   tag: "Quorum",
   summary: "Remove a voter",
   description:
-    "Requires kraft.version 1. The leader hands over before it is removed. On Cloudflare the request deletes the storage of the controller, also of one that has not become a voter. Unless a majority of the remaining voters responds, the error code is 40905.",
+    "On Cloudflare, this also deletes the controller's storage, even if it never became a " +
+    "voter. If the voter is the leader, it hands over first. The request fails with 40905 " +
+    "unless a majority of the remaining voters responds. Requires kraft.version 1.",
   params: { controller_id: integerText(0, 2 ** 31 - 1, "The id of a voter.") },
   query: { directory_id: directoryId("Removes the voter only if it has this directory id.") },
   responses: { 204: { description: "The new voters are committed.", schema: null } },
@@ -123,7 +126,7 @@ const remove = route({
     404: "The controller is not a voter, or it is the only one.",
     40002: "The voters are fixed, or kraft.version is 0.",
     40905:
-      "No majority of the remaining voters responds, or another change is in progress. Repeat the request.",
+      "No majority of the remaining voters responds, or another change is in progress. Retry later.",
   },
   permission: ALTER_CLUSTER,
   async handle(call) {
@@ -155,14 +158,16 @@ const transfer = route({
   tag: "Quorum",
   summary: "Transfer the leadership to a voter",
   description:
-    "Changes wait until the voter has the whole log and is elected. If it does not have the log within 1 s, the leader stays and the error code is 40905.",
+    "The leader pauses changes until the voter has caught up and is elected. If the voter " +
+    "does not catch up within 1 s, the leader stays in place and the request fails with " +
+    "40905.",
   body: fields({ controller_id: int32 }),
   responses: {
-    200: { description: "The voter leads.", schema: CLUSTER_SCHEMAS.KafkaQuorumLeader },
+    200: { description: "The new leader.", schema: CLUSTER_SCHEMAS.KafkaQuorumLeader },
   },
   errors: {
     404: "The controller is not a voter.",
-    40905: "The voter has not caught up in time. Repeat the request.",
+    40905: "The voter has not caught up in time. Retry later.",
   },
   permission: ALTER_CLUSTER,
   noIdempotencyReason: "A transfer to the leader changes nothing, so the request can be repeated.",

@@ -127,7 +127,7 @@ const create = route({
   }),
   responses: {
     201: {
-      description: "Created.",
+      description: "The new token, with its secret.",
       schema: ACCESS_TOKEN_SCHEMAS.KafkaAccessTokenShown,
       headers: { Location: "The token." },
     },
@@ -167,14 +167,18 @@ const rotate = route({
       v.pipe(
         integer(0, MAX_OVERLAP_SECONDS),
         v.description(
-          "The seconds for which the previous secret stays valid, except for changes of tokens. Its later use revokes the token, unless that is a broker's.",
+          "How long the old secret stays valid, in seconds. It cannot be used to change tokens. " +
+            "Using it after this time revokes the token, unless the token belongs to a broker.",
         ),
       ),
       0,
     ),
   }),
   responses: {
-    200: { description: "Rotated.", schema: ACCESS_TOKEN_SCHEMAS.KafkaAccessTokenShown },
+    200: {
+      description: "The token with its new secret.",
+      schema: ACCESS_TOKEN_SCHEMAS.KafkaAccessTokenShown,
+    },
   },
   errors: { ...UNKNOWN_TOKEN, 40002: "A later rotation has overtaken this one." },
   permission: ALTER_CLUSTER,
