@@ -51,8 +51,8 @@ const REMEDIES: Readonly<Record<Obstacle["kind"], string>> = {
   undecided: `A longer log can end with messages that were never committed. Read the last batch of each replica with kafka-dump-log.sh. Choose the highest partitionLeaderEpoch, and among those the highest lastOffset. Then run ${FORCED}.`,
   unmeasured:
     "The command can read offsets only from Kafka brokers that run and accept its credentials. If no data was moved to a new log directory, add `--accept unproven-leader` to choose by the order of leaving the ISR.",
-  "restored-absent": `A broker that has fallen behind can lead when it starts, and the others then discard their newer messages. ${RESTORED_ISR_STEPS.join(" ")}`,
-  "restored-unproven": `With \`--accept unproven-leader\` the command chooses the longest log, or any replica if the offsets are unknown, so keep to this order. ${RESTORED_ISR_STEPS.join(" ")}`,
+  "restored-absent": `A broker that has fallen behind can lead when it starts, and the others then discard their newer messages.\n${RESTORED_ISR_STEPS.join("\n")}`,
+  "restored-unproven": `With \`--accept unproven-leader\` the command chooses the longest log, or any replica if the offsets are unknown, so follow the numbered steps in order.\n${RESTORED_ISR_STEPS.join("\n")}`,
   loss: `Without --leader, the command chooses only a replica that keeps these messages. To discard them, name each partition: ${FORCED}.`,
 };
 
@@ -75,7 +75,7 @@ export async function electUncleanly(
   const responses = await requestElections(client, chosen, options.accept === "data-loss");
   const results = proposals.map((one) => resultOf(one, responses, options));
   const remedies = proposals.flatMap(({ choice }) =>
-    typeof choice === "number" ? [] : REMEDIES[choice.kind],
+    typeof choice === "number" ? [] : REMEDIES[choice.kind].split("\n"),
   );
   const hasElected = results.some(({ error }) => error === null);
   return { results, notes: [...new Set(remedies), ...(hasElected ? [OPEN_TRANSACTIONS] : [])] };

@@ -112,6 +112,7 @@ quorate why orders 3
 quorate why voters
 quorate diff 1h now
 quorate verify
+quorate verify metadata.backup
 quorate follow --bootstrap-controller kafka-1:9093
 quorate token create --principal User:alice --expires-in 86400
 quorate token first --cluster-id my-cluster
@@ -130,7 +131,9 @@ quorate snapshot list
 quorate snapshot create
 quorate snapshot download --to snapshots
 quorate backup metadata.backup
-quorate restore metadata.backup --data restored --execute
+quorate restore metadata.backup --url https://gateway.example --cluster drill --accept unverified
+quorate restore metadata.backup --data restored --accept unverified
+quorate recover metadata.backup broker-11 --url https://gateway.example --cluster recovered
 quorate recover metadata.backup broker-11 --config controller.properties
 quorate migrate check controller.properties --bootstrap-controller kafka-1:9093
 quorate migrate revert controller.properties --execute
@@ -190,7 +193,7 @@ export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, strin
   "quorate broker maintenance enable": NOT_OK_TO_STOP,
   "quorate broker maintenance disable": { 2: "the maintenance has not ended within --timeout" },
   "quorate verify": {
-    2: "a controller is damaged, differs from the others, or could not be checked",
+    2: "a controller is damaged, differs from the others, or could not be checked; or the backup cannot be restored",
   },
   "quorate migrate check": { 2: "something prevents the migration" },
 };

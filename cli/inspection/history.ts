@@ -50,7 +50,7 @@ export async function explainPartition(
   const lines = [
     `${topic}/${index}: leader ${leader < 0 ? "none" : leader}; replicas ${idList(replicas)}; ISR ${idList(isr)}; leader epoch ${epoch}`,
     explainLeader(entries).text,
-    ...[explainChoice(entries), nextStepOf(partition)].filter((line) => line !== null),
+    ...[explainChoice(entries), nextStepOf(partition)].flatMap((text) => text?.split("\n") ?? []),
     ...(entries.some(({ batch }) => isUnrecorded(batch?.cause)) ? [NO_CAUSES] : []),
     ...(rows.length === 0 ? [] : ["", ...tableLines(["OFFSET", "TIME", "CHANGE"], rows)]),
   ];

@@ -6,10 +6,25 @@ import { pipeline } from "node:stream/promises";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { showProgress } from "../../host/output/progress.ts";
 import { readBackupFile } from "../../host/restore/sources/backup-file.ts";
+import { usageError } from "../command/exit-status.ts";
 import { changeOutput, type Output } from "../command/output.ts";
+
+/** Someone who types `quorate backup list` does not expect a file named `list`, full of secrets. */
+const LIKELY_SUBCOMMAND =
+  /^(list|ls|show|describe|status|create|save|download|delete|restore|verify|test|check|help)$/;
 
 /** Creates or replaces the file once the backup is complete and its checksums are right. */
 export async function saveBackup(client: QuorateClient, path: string): Promise<Output> {
+  if (LIKELY_SUBCOMMAND.test(path)) {
+    throw usageError(
+      [
+        `\`quorate backup\` takes a file name, and has no subcommand "${path}". Nothing was saved.`,
+        "  To make a backup:             quorate backup metadata.backup",
+        "  To test a backup:             quorate verify metadata.backup",
+        "  To find the newest one in R2: quorate cluster describe <name>",
+      ].join("\n"),
+    );
+  }
   const isFolder = (name: string) => statSync(name, { throwIfNoEntry: false })?.isDirectory();
   if (isFolder(path)) throw new Error(`${path} is a folder. Name a file, such as metadata.backup.`);
   if (!isFolder(dirname(path))) throw new Error(`The folder ${dirname(path)} does not exist.`);

@@ -29,14 +29,12 @@ const SOURCES =
   "Kafka metadata directories, stopped data folders, backups or the URL of a follower; the most recent one is used";
 
 export function addTransferCommands(program: Command): void {
-  addClientCommand(program, "backup <file>", "save the metadata of a running cluster").action(
+  addClientCommand(program, "backup <file>", "save a running cluster's metadata to a file").action(
     run(saveBackup),
   );
   addRecoverCommand(program);
   withReplaceableTarget(program.command("restore"))
-    .description(
-      "create a new quorum from a backup alone (after a failure, use `recover`); a dry run without --execute",
-    )
+    .description("create a cluster from a backup; after a failure, use `recover` instead")
     .argument("<file>", "the backup");
 }
 
@@ -72,23 +70,26 @@ export function addImportAndExportCommands(migrate: Command): void {
 function addRecoverCommand(program: Command): void {
   const config = new Option(
     "--config <file>",
-    "properties file of a controller on this machine, which becomes the only voter",
+    "self-hosted: make the controller with this properties file the only voter; also reads its data",
   );
   const command = program
     .command("recover")
     .description(
-      "create a new quorum from the newest surviving metadata after most controllers are lost; a dry run without --execute",
+      "rebuild a cluster that has lost most of its controllers, from the newest metadata that is left",
     )
     .argument(
       "[sources...]",
-      "everything that survives: directories of controllers, all log directories of brokers, URLs of running controllers, and backups; existing data at the target is included",
+      "every copy of the metadata that you have: backups, the brokers' log directories, the old cluster's URL and the controllers' directories",
     )
     .addOption(
       config.conflicts(["data", "output", "url", "controllers", "controllerIds", "kafkaPort"]),
     )
-    .option("--data <folder>", "replace the controllers in this data folder of `quorate start`");
+    .option(
+      "--data <folder>",
+      "`quorate start`: replace the controllers in this data folder; also reads their data",
+    );
   withTokenOptions(withQuorateTarget(command))
-    .option("--use <source>", "select this source instead of the most recent one")
+    .option("--use <source>", "continue from this source instead of the newest one")
     .action(runRecover);
 }
 
@@ -98,12 +99,12 @@ async function runRecover(
 ): Promise<void> {
   if (config === undefined && !["data", "output", "url"].some((name) => name in options)) {
     throw usageError(
-      "Choose where to write the new quorum: --config <file> for one controller on its machine, --output <folder> for all of them, --data <folder> for `quorate start`, or --url <gateway> for a new deployment.",
+      "Choose where the new controllers will run:\n  On Cloudflare:               --url <URL> --cluster <new name>\n  One self-hosted controller:  --config <its properties file>\n  All self-hosted controllers: --output <new folder>\n  Under `quorate start`:       --data <folder>",
     );
   }
   if ("url" in options && paths.length === 0) {
     throw usageError(
-      "--url must be a new, empty deployment. Pass the former deployment as a source: quorate recover <former URL> --url <new URL>",
+      "There is nothing to recover from: --url only says where to create the new cluster. Pass a backup, the brokers' log directories or the old cluster's URL as arguments. See docs/operating/recovery.md.",
     );
   }
   const clientOf = (url: string, clusterId?: string) =>
@@ -116,7 +117,7 @@ function withBrokers(command: Command): Command {
   return command
     .option(
       "--broker <folder>",
-      "log directory of a broker, to check that the source lacks none of its metadata and partitions; repeatable",
+      "check this broker's log directory for newer metadata and for messages at risk; repeatable",
       (path: string, before: string[] = []) => [...before, path],
     )
     .action(runTransfer);
@@ -124,19 +125,19 @@ function withBrokers(command: Command): Command {
 
 function withReplaceableTarget(command: Command): Command {
   return withBrokers(withQuorateTarget(command))
-    .option("--data <folder>", "write to this data folder", ".quorate")
-    .option("--replace", "replace the cluster in the data folder");
+    .option("--data <folder>", "`quorate start`: write to this data folder", ".quorate")
+    .option("--replace", "with --data: replace the cluster that is already there");
 }
 
 function withQuorateTarget(command: Command): Command {
   // QUORATE_URL is ignored, because it usually names the cluster that was backed up.
   const url = new Option(
     "--url <url>",
-    "write to the empty deployment at this URL; needs its BOOTSTRAP_TOKEN",
+    "Cloudflare: create the cluster in this deployment; needs its BOOTSTRAP_TOKEN",
   );
   const output = new Option(
     "--output <folder>",
-    "write a directory for each `quorate controller` to this new folder",
+    "self-hosted: write a directory for each controller to this new folder",
   );
   return withClusterOption(withPlan(command), { usesVariable: false })
     .addOption(
@@ -147,7 +148,7 @@ function withQuorateTarget(command: Command): Command {
     .addOption(url.argParser(urlOf).conflicts(["data", "replace", "controllerIds"]))
     .option(
       "--controller-ids <id,...>",
-      "node ids of the new controllers (default: those in the source, or ids that no broker has)",
+      "with --data: the new controllers' node IDs (default: the old IDs, unless a broker uses one)",
       controllerIdListOf,
     )
     .option(
@@ -160,10 +161,10 @@ function withQuorateTarget(command: Command): Command {
 
 function withPlan(command: Command): Command {
   return command
-    .option("--execute", "make the change")
+    .option("--execute", "carry out the plan; without this option, the command only prints it")
     .option(
       "--accept <risks>",
-      `continue despite these risks, which the dry run explains (separated by commas): ${RISK_NAMES.join(", ")}`,
+      `continue despite these risks, which the plan explains (separated by commas): ${RISK_NAMES.join(", ")}`,
       risksOf,
     )
     .option(
@@ -189,12 +190,15 @@ async function runTransfer(
   };
   const token = await transfer([paths].flat(), target, print).catch((error: unknown) => {
     if (error instanceof QuorateError)
-      print("The request to the deployment failed. Repeat the command once the cause is removed.");
+      print(
+        "The request to the deployment failed. Fix the problem below, and run the command again.",
+      );
     // The message may quote names from the source. Escape it, so that they cannot forge output
     // lines.
     throw new Error(printable((error as Error).message), { cause: error });
   });
-  if (token !== null) note("The output is an access token of the administrator.");
+  if (token !== null)
+    note("Save the administrator's new access token, which is on the standard output.");
   const value = { is_dry_run: options.execute !== true, access_token: token, report };
   show({ value, lines: token === null ? [] : [token] });
 }

@@ -1,5 +1,5 @@
 // `quorate verify`: checks the storage of all controllers and compares their states, in a running
-// quorum or in a data folder.
+// quorum or in a data folder. It also tests backup files.
 
 import { type Command, Option } from "commander";
 import type { QuorateClient } from "../../client/quorate-client.ts";
@@ -12,6 +12,7 @@ import {
 } from "../../host/restore/verify/result.ts";
 import { requireNodeSqlite } from "../../host/storage/databases/node-version.ts";
 import { addClientCommand, clientOf, type GatewayOptions } from "../command/client-command.ts";
+import { usageError } from "../command/exit-status.ts";
 import { note, show } from "../command/output.ts";
 
 interface VerifyOptions extends GatewayOptions {
@@ -26,16 +27,20 @@ export function addVerifyCommand(program: Command): void {
   addClientCommand(
     program,
     "verify",
-    "check that all controllers have undamaged storage and the same metadata",
+    "check that all controllers have the same, undamaged metadata, or test a backup",
   )
+    .argument("[backup]", "test this backup file instead; needs no cluster")
     .addOption(
       new Option(
         "--data <folder>",
         "check a stopped quorum's data folder instead, without changing it",
       ),
     )
-    .action(async (options: VerifyOptions) => {
+    .action(async (backup: string | undefined, options: VerifyOptions) => {
       const { data } = options;
+      if (backup !== undefined && data !== undefined)
+        throw usageError("Pass either a backup or --data, but not both.");
+      if (backup !== undefined) return await testBackup(backup);
       const print = (result: Result): void => {
         show({ value: resultValue(result), lines: resultLines(result) });
         if (!isIntact(result)) process.exitCode = NOT_INTACT_STATUS;
@@ -77,6 +82,14 @@ export async function verifyQuorum(
     },
   );
   return { isRunning: true, endOffset: value.end_offset, controllers };
+}
+
+async function testBackup(path: string): Promise<void> {
+  requireNodeSqlite();
+  const { verifyBackup } = await import("../../host/restore/verify/verify-backup.ts");
+  const { isRestorable, lines } = verifyBackup(path);
+  show({ value: { path, is_restorable: isRestorable, report: lines }, lines });
+  if (!isRestorable) process.exitCode = NOT_INTACT_STATUS;
 }
 
 function progressPrinter(): (line: string) => void {

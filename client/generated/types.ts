@@ -2376,6 +2376,13 @@ export interface RegisteredCluster {
   readonly expiry_timestamp_ms: number | null;
   /** When a deleted cluster loses its storage. */
   readonly purge_timestamp_ms: number | null;
+  /**
+   * The path of the newest scheduled backup in the R2 bucket, or null if there is none.
+   * Present only when you describe one cluster, and the deployment has a bucket.
+   */
+  readonly newest_backup?: string | null | undefined;
+  /** Replaces `newest_backup` if the bucket could not be listed. */
+  readonly backup_error?: string | undefined;
 }
 
 export interface RegisteredClusterList {

@@ -63,10 +63,10 @@ export function brokerDiskSentences(
  * vetoed only while a survivor is registered, so its broker must not run while others are not.
  */
 export const RESTORED_ISR_STEPS = [
-  "Stop each broker that was down or behind when the last messages were written, or has lost a disk, and keep it stopped.",
-  "Start the other brokers, and run `quorate broker unregister <id>` for each stopped one.",
-  "When the others are active, run `quorate election unclean --accept unproven-leader`.",
-  "Start the stopped brokers last, and one that has lost a disk only when the rest are active. If partitions stay offline, repeat the election.",
+  "1. Stop each broker that was down or behind when the last messages were written, or has lost a disk, and keep it stopped.",
+  "2. Start the other brokers, and run `quorate broker unregister <id>` for each stopped one.",
+  "3. When the running brokers are active, run `quorate election unclean --accept unproven-leader`.",
+  "4. Start the stopped brokers whose disks are intact. Once they are active, start those that lost a disk. If partitions stay offline, repeat the election.",
 ] as const;
 
 /** What an offline partition waits for, and the commands that end the wait. */
@@ -75,7 +75,7 @@ export function offlineRemedy(
 ): string {
   const { candidates = [], disk_problems: problems = [] } = partition;
   if (candidates.some((one) => one.is_restored))
-    return `The ISR dates from a restore, so it does not show which replica has the most records. ${RESTORED_ISR_STEPS.join(" ")}`;
+    return `The ISR dates from a restore, so it does not show which replica has the most records.\n${RESTORED_ISR_STEPS.join("\n")}`;
   const problemOf = (id: number) => problems.find((one) => one.broker_id === id)?.problem;
   const awaited = candidates
     .filter((one) => one.is_awaited)

@@ -78,12 +78,12 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     cause:
       "Controllers from before and from after a recovery or a restore are running, and they are separate quorums.",
     remedy:
-      "Run `quorate status` on both sides, and stop one side. Format new directories for its controllers, and run `quorate voter add` or `quorate voter replace`: see docs/operating/backup.md#two-quorums.",
+      "Run `quorate status` on both sides, and stop one side. Format new directories for its controllers, and run `quorate voter add` or `quorate voter replace`: see docs/operating/recovery-self-hosted.md#two-quorums.",
   },
   "broker-ahead": {
     cause: "Brokers have newer metadata than the quorum, so they get no further changes.",
     remedy:
-      "To keep their metadata, stop the controllers and run `quorate recover` with the directory of such a broker as `--use`. Deleting their `__cluster_metadata-0` can lose messages, and so can the restart of an HTTP broker. Read docs/operating/backup.md#brokers-with-newer-metadata first.",
+      "To keep their metadata, stop the controllers and run `quorate recover` with the directory of such a broker as `--use`. Deleting their `__cluster_metadata-0` can lose messages, and so can the restart of an HTTP broker. Read docs/operating/recovery.md#brokers-with-newer-metadata first.",
   },
   "broker-stuck": {
     cause:

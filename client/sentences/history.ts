@@ -113,7 +113,7 @@ export function explainChoice(entries: readonly HistoryEntry[]): string | null {
   return `${chosen} the first ${order} that was ${isFirstInSync ? "active and in sync" : "active, in sync and not in maintenance"}.`;
 }
 
-/** What has to happen until a partition is healthy; null if it is. */
+/** What has to happen until a partition is healthy, in one or more lines; null if it is. */
 export function nextStepOf(
   partition: Parameters<typeof offlineRemedy>[0] &
     Pick<KafkaPartition, "leader_id" | "replica_ids" | "isr" | "adding_replicas">,

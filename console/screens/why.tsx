@@ -50,7 +50,9 @@ export function WhyScreen({ topic, index }: { topic: string; index: number }) {
                     )}
                     {choice}
                   </p>
-                  {next && <p>{next}</p>}
+                  {next?.split("\n").map((line) => (
+                    <p key={line}>{line}</p>
+                  ))}
                 </Verdict>
               )}
               <Facts

@@ -182,7 +182,7 @@ export async function findRisks(
     replayed,
     copies,
     directories,
-    recovery ? "" : ", those of brokers with --broker",
+    recovery ? "as arguments" : "with --broker",
   );
   const { unreadBrokerIds } = coverageOf(replayed, copies);
   const asked =
@@ -248,9 +248,9 @@ function unverified(
   const absent = unread.filter((id) => !directories.some(({ node }) => node.id === id));
   if (unread.length > 0 && absent.length === 0)
     return `${start} the directories of brokers ${listed(unread)} have no complete metadata log. Add their metadata.log.dir if it still exists.`;
-  const brokers =
-    absent.length === 0 ? "no broker is registered" : `brokers ${listed(absent)} were not compared`;
-  return `${start} ${brokers}. Add their directories${advice}. HTTP brokers have none.`;
+  if (absent.length === 0)
+    return `${start} no broker is registered. Only the other voters' logs could rule that out.`;
+  return `${start} brokers ${listed(absent)} were not compared. To check, pass their log directories ${advice}. HTTP brokers have no such directory, and cannot be checked.`;
 }
 
 function brokersAhead({ id, view }: ReplayedCopy, copies: Copies): string | null {
@@ -279,7 +279,7 @@ async function sourceRunning(
   const results = await Promise.all(endpoints.map(isListening));
   const open = endpoints.filter((_, i) => results[i]).map(({ host, port }) => `${host}:${port}`);
   if (open.length === 0) return null;
-  return `A process listens on ${listed(open)}. Stop all former controllers: two quorums of one cluster would split its brokers.`;
+  return `A process listens on ${listed(open)}. If it is an old controller, stop it, or the brokers could be split between two quorums. If it is only a bridge or a proxy, you can accept this risk.`;
 }
 
 /**

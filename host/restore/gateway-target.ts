@@ -20,7 +20,7 @@ export async function gatewayTarget(
   const emptyCount = progress.empty_controller_ids.length;
   return {
     risks: protectionRisks(source, progress),
-    description: `a deployment in which ${emptyCount} of ${controllers.length} controllers are empty`,
+    description: `a cluster in which ${emptyCount} of ${controllers.length} controllers are empty`,
     propertiesAdvice:
       "Those in wrangler.toml apply. If the cluster had its own, set them before the restore with `quorate cluster create <name> --empty --property <name=value>`, or with `quorate cluster update` if the cluster exists.",
     controllers,
@@ -76,7 +76,7 @@ function protectionRisks(
       requiresTokens
         ? "The ACLs will still restrict access tokens, but not Kafka clients."
         : "The ACLs will have no effect.",
-      "If the source had an authorizer, set authorizer.class.name and super.users first. Otherwise you do not need one.",
+      "If the source had an authorizer, set authorizer.class.name and super.users first. Otherwise you do not need one, and can accept this risk.",
     );
   }
   return sentences.length === 0 ? [] : [{ name: "unprotected", message: sentences.join(" ") }];

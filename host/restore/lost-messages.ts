@@ -47,7 +47,7 @@ export function lostMessages(
     lags.length > 0 &&
       `A replica that is behind can lead, and the others would then truncate: ${listed(lags.map(({ best }) => nameOf(best)))}.`,
   ].filter((sentence) => sentence !== false);
-  const advice = "See docs/operating/backup.md#messages-at-risk.";
+  const advice = "See docs/operating/recovery.md#messages-at-risk.";
   return {
     lines: [
       ...new Set(strays.map((replica) => strayLine(replica, view))),
@@ -72,8 +72,9 @@ export function uncomparedAdvice(
   );
   if (ids.length === 0 || all.length === 1) return [];
   return [
-    `Messages at risk: the ISRs of the source return, and the replicas on brokers ${listed(ids)} were not compared. One that has fallen behind can lead, and the others then discard acknowledged messages. To keep them, take step 1 before the new controllers start, and the others afterwards:`,
-    ...RESTORED_ISR_STEPS.map((step, index) => `  ${index + 1}. ${step}`),
+    `Messages at risk: the replicas on brokers ${listed(ids)} were not compared. If one has fallen behind and becomes the leader, the others discard acknowledged messages.`,
+    "To prevent that, take step 1 before the new controllers start, and the other steps afterwards:",
+    ...RESTORED_ISR_STEPS,
   ];
 }
 

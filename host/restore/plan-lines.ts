@@ -48,12 +48,13 @@ export function describeSource(
     ...tableLines(["COPY", "NODE", "END OFFSET", "LAST EPOCH", "HIGHEST EPOCH", "PATH"], rows),
     "",
     `Cluster: ${selected.clusterId}, metadata.version ${levelName(view.metadataVersion())}`,
-    `Contents: ${contents(view)}`,
+    `Contents: ${describeContents(view)}`,
     ...[...notes].map((note) => `Note: ${note}`),
   ];
 }
 
-function contents(view: MetadataView): string {
+/** Counts the items in the metadata, as in "brokers 3, topics 12, partitions 96". */
+export function describeContents(view: MetadataView): string {
   const topics = [...withoutPauses(view.searchTopics(""))];
   const counts = {
     brokers: view.brokers().length,

@@ -1,5 +1,5 @@
 // The risks that stop a recovery, a restore, an import or an export unless `--accept` names them.
-// docs/operating/import.md explains each.
+// docs/operating/recovery.md explains each.
 
 export const RISK_NAMES = [
   "unverified",

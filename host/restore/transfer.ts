@@ -93,16 +93,24 @@ export async function transfer(
     const source = await (recovery === undefined
       ? readSource(paths, broker, workspace, { ...options, isExport: isExport(options) })
       : readRemains({ ...recovery, paths, replaced, file }, workspace));
-    for (const line of source.lines) print(line);
     const target = await openTarget(source, options, workspace);
-    for (const line of describeTarget(source, target)) print(line);
+    requireOwnIds(source, target, "client" in options);
     const risks = [...source.risks, ...(target.risks ?? [])].filter(
       ({ name }) => name !== "listener" || !target.keepsListener,
     );
-    const riskLines = risks.map(({ name, message }) => `Risk ${name}: ${message}`);
-    for (const line of [...riskLines, ...source.advice]) print(line);
-    requireOwnIds(source, target, "client" in options);
-    const open = risks.map(({ name }) => name).filter((name) => !accept.includes(name));
+    const names = [...new Set(risks.map(({ name }) => name))];
+    const open = names.filter((name) => !accept.includes(name));
+    const plan = [
+      describeVerdict(names, open),
+      ...risks.map(({ name, message }) => `Risk ${name}: ${message}`),
+      ...source.advice,
+      "",
+      ...source.lines,
+      "",
+      ...describeTarget(source, target),
+      "",
+    ];
+    for (const line of plan) print(line);
     if (open.length > 0) {
       throw new Error(
         `Nothing was changed. Resolve the risks above, or continue despite them with --accept ${open.join()}`,
@@ -115,6 +123,13 @@ export async function transfer(
   } finally {
     workspace.remove();
   }
+}
+
+/** The first line of the plan. `open` lists the risks that the operator has not accepted. */
+function describeVerdict(risks: readonly RiskName[], open: readonly RiskName[]): string {
+  if (open.length > 0) return `Verdict: not ready. First resolve or accept: ${open.join(", ")}.`;
+  if (risks.length > 0) return `Verdict: ready, because you have accepted: ${risks.join(", ")}.`;
+  return "Verdict: ready. The checks found no risk.";
 }
 
 function isExport(options: TransferOptions): boolean {
@@ -170,8 +185,8 @@ function describeTarget(source: Source, target: Target): string[] {
   ];
   if (source.isRenumbered) {
     lines.push(
-      "Note: All partitions continue with that epoch too, and offsets and producer ids skip those that may have been used. Make a new backup afterwards.",
-      `Note: That epoch follows from the clock of this machine. Check that it is ${new Date().toISOString()}.`,
+      "Note: Leader epochs, metadata offsets and producer IDs jump ahead, so that none is used twice. Make a new backup afterwards.",
+      `Note: The new epoch is computed from this machine's clock. Check that the time is ${new Date().toISOString()}.`,
     );
   }
   if (!controllers.every((one) => former.includes(addressOf(one)))) {

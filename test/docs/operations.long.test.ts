@@ -52,8 +52,9 @@ async function newMachine() {
   await shell.run(`cd ${root}`);
   const steps = new Set([
     ...stepsOf("docs/operating/one-machine.md", replacements),
-    ...stepsOf("docs/operating/backup.md", replacements).filter(
-      ({ section }) => !section.endsWith("npm start"),
+    ...stepsOf("docs/operating/backup.md").filter(({ section }) => section === "Back up to a file"),
+    ...stepsOf("docs/operating/recovery-self-hosted.md", replacements).filter(
+      ({ section }) => section === "Collect the sources" || section.endsWith("on one machine"),
     ),
   ]);
   const adaptInstalledFiles = (): void => {
@@ -114,7 +115,7 @@ test("every command for a service on one machine works, and the messages and a t
   await session.createTopic("after-the-backup", { partitions: 1, replicationFactor: 1 });
   await expect.poll(() => session.listTopics()).toContain("after-the-backup");
   await shell.run(`BROKERS=localhost; rm -r ${root}/var/lib/quorate/single/storage`);
-  await run("Recover");
+  await run("Collect the sources");
   await run("Recover a service on one machine");
   expect(await shell.run("quorate topic list")).toContain("after-the-backup");
   await run("Move a service on one machine");

@@ -1,5 +1,5 @@
 /**
- * The recovery of docs/operating/backup.md for `quorate start` and for a deployment whose first
+ * `quorate recover` for `quorate start` and for a deployment whose first
  * voters were all replaced.
  */
 

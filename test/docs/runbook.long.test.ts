@@ -34,7 +34,7 @@ test("every command of the runbook repairs the failure of its section", async ()
     "A change of the voters does not complete",
     `quorate voter remove 3002 && on 3002 '${STOP}'`,
   );
-  await shell.run("BACKUP=metadata.backup; quorate backup $BACKUP");
+  await shell.run("quorate backup metadata.backup");
   const [broker] = await startBrokers(
     workstation,
     [NEWEST_VERSION],
@@ -42,8 +42,8 @@ test("every command of the runbook repairs the failure of its section", async ()
   );
   const recover = async (section: string, ...failure: string[]): Promise<void> => {
     for (const command of failure) await shell.run(command);
-    await workstation.runSection("docs/operating/backup.md", "Recover");
-    await runThrough(section);
+    for (const name of ["Collect the sources", "Set up the shell", section])
+      await workstation.runSection("docs/operating/recovery-self-hosted.md", name);
   };
   await recover(
     "The majority is lost",
@@ -51,7 +51,7 @@ test("every command of the runbook repairs the failure of its section", async ()
     loseDisk(3002),
     "until quorate status | grep 'No active controller'; do :; done",
   );
-  await repair("A former voter returns", findDisk(3002));
+  await recover("A former voter returns", findDisk(3002));
   expect(await shell.run("quorate token list")).toContain("User:before");
   await recover("All controllers are lost", loseDisk(3000), loseDisk(3001), loseDisk(3002));
   await expect.poll(() => shell.run("quorate status")).toMatch(/^11 +active /m);

@@ -78,7 +78,7 @@ export async function rejoin(
 
 /** The commands in the steps for a restored ISR, for one stopped broker and without `quorate`. */
 export function printedSteps(output: string, stoppedId: number): string[] {
-  const [steps] = /Stop each broker.*Start the stopped brokers last/s.exec(output) ?? [];
+  const [steps] = /Stop each broker.*Start the stopped brokers/s.exec(output) ?? [];
   if (steps === undefined) throw new Error(`The output has no steps: ${output}`);
   return [...steps.matchAll(/`quorate (.*?)`/g)].map(
     ([, line]) => `${line!.replace("<id>", String(stoppedId))} --yes`,

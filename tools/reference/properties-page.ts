@@ -46,7 +46,11 @@ const SECTIONS: readonly (readonly [heading: string, text: string, definitions: 
     "The timeouts [grow for a while](../internals/leadership.md#replacing-a-leader) after leaders or elections that were too slow.",
     QUORUM_PROPERTIES,
   ],
-  ["Snapshots and history", "See [Snapshots](../operating/snapshots.md).", SNAPSHOT_PROPERTIES],
+  [
+    "Snapshots and history",
+    "See [how far back the history goes](../operating/history.md#how-far-back).",
+    SNAPSHOT_PROPERTIES,
+  ],
   [
     "Cloudflare",
     "These have an effect only on Cloudflare and under Miniflare.",

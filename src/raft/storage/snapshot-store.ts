@@ -15,7 +15,7 @@ import type { EpochEnd } from "./raft-log.ts";
  */
 export type SnapshotId = EpochEnd;
 
-/** Why a controller has a snapshot. docs/operating/snapshots.md describes each reason. */
+/** Why a controller has a snapshot. docs/internals/storage.md describes each reason. */
 export const CREATION_REASONS = [
   "bytes",
   "interval",

@@ -1,5 +1,5 @@
 /**
- * The recovery of docs/operating/backup.md after the loss of all controllers, twice with one
+ * The documented recoveries after the loss of all controllers, twice with one
  * backup, with stock brokers and Java clients.
  */
 
@@ -33,8 +33,9 @@ async function startDrill(startHost: (workstation: Workstation) => Promise<Drill
   await shell.run("quorate topic protect orders");
   await expectClientsContinue(session, "first");
   await expectCompleteIsrs(session);
-  await shell.run("BACKUP=metadata.backup; quorate backup $BACKUP");
-  const collect = () => workstation.runSection("docs/operating/backup.md", "Recover");
+  await shell.run("quorate backup metadata.backup");
+  const collect = () =>
+    workstation.runSection("docs/operating/recovery-self-hosted.md", "Collect the sources");
   return { shell, host, brokers: brokers as [Broker, Broker], session, createTopic, collect };
 }
 

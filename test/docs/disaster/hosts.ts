@@ -8,7 +8,10 @@ import { LOOPBACK } from "../../../host/ports.ts";
 import { deploy } from "../../harness/deployment/deployment.ts";
 import { BridgeProcess } from "../../harness/stock/bridge-process.ts";
 import { freeTriple } from "../../support/free-triple.ts";
+import { stepsOf } from "../guide-shell.ts";
 import { type BrokerAccess, brokerAccess, type Workstation } from "../workstation.ts";
+
+const CLOUDFLARE_PAGE = "docs/operating/recovery.md";
 
 export interface DrillHost {
   readonly access: BrokerAccess;
@@ -27,7 +30,7 @@ export async function onMachines(workstation: Workstation): Promise<DrillHost> {
         `each 'on $n "systemctl stop quorate-controller && rm -r /var/lib/quorate/metadata"'`,
       );
     },
-    recover: () => runSection("docs/operating/repair-self-hosted.md", "All controllers are lost"),
+    recover: () => runSection("docs/operating/recovery-self-hosted.md", "All controllers are lost"),
   };
 }
 
@@ -71,7 +74,11 @@ export async function underMiniflare({
     loseControllers,
     async recover() {
       const { url } = await newDeployment();
-      await runSection("docs/operating/cloudflare-production.md", "Recover into a new deployment");
+      // The variant that keeps the name in a new deployment. No old controller has survived.
+      await shell.run("NEW=default");
+      const steps = stepsOf(CLOUDFLARE_PAGE);
+      await shell.check(steps.find(({ command }) => command.startsWith("recover()"))!);
+      await runSection(CLOUDFLARE_PAGE, "6. Execute the plan");
       await startBridge(url);
     },
   };

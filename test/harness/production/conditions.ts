@@ -17,6 +17,8 @@ export interface Conditions {
   readonly isolatesGateways: boolean;
   /** Calls and handshakes to and from the controller with this id get no response meanwhile. */
   readonly hungId: number | null;
+  /** Calls and handshakes to and from the controllers with these IDs fail. */
+  readonly lostIds: readonly number[];
   /** The message of the error with which all calls to objects fail. */
   readonly callError: string | null;
   /**
@@ -38,6 +40,7 @@ export const HOSTED: Conditions = {
   dropsPeerMessages: false,
   isolatesGateways: false,
   hungId: null,
+  lostIds: [],
   callError: null,
   maxCallsPerRequest: 10_000,
   alarmDelayMs: 0,

@@ -180,6 +180,8 @@ export class Network extends WorkerEntrypoint<PlatformEnv> implements NetworkRpc
     const id = Number(/controller-(\d+)$/.exec(name)?.[1] ?? 0);
     const place = places.get(objectId) ?? { id, namespace, name, depth, flushedMs: 0 };
     places.set(objectId, place);
+    if (conditions.lostIds.some((lostId) => lostId === id || lostId === route.fromId))
+      throw new Error("Network connection lost.");
     while (conditions.hungId === id || conditions.hungId === route.fromId)
       await unobservedWait(100);
     await waitUntil(arrivalMs(senderOf(route), id));

@@ -25,7 +25,7 @@ async function deployWithBackups(controllers: Record<string, string>) {
   };
 }
 
-test("scheduled backups go to R2, the oldest are deleted, and the newest restores a deployment with other controllers", async () => {
+test("scheduled backups go to R2, the oldest are deleted, and the owner finds the newest, which restores a deployment with other controllers", async () => {
   const { bucket, clientOf, trigger } = await deployWithBackups({ CONTROLLER_COUNT: "3" });
   const keys = async () =>
     (await bucket.list()).objects.map(({ key }) => key.replace(/^default@\w{32}/, ""));
@@ -34,6 +34,8 @@ test("scheduled backups go to R2, the oldest are deleted, and the newest restore
   const { token } = await execute(kafkaDirectory(1), { client: clientOf(BOOTSTRAP_TOKEN) });
   const admin = clientOf(token);
   await admin.caller();
+  const { registry } = clientOf(BOOTSTRAP_TOKEN);
+  expect((await registry.get("default")).value.newest_backup).toBeNull();
   await trigger(1);
   const folder = (await bucket.list()).objects[0]?.key.split("/")[0];
   await bucket.put(`${folder}/0-notes`, "kept");
@@ -47,8 +49,15 @@ test("scheduled backups go to R2, the oldest are deleted, and the newest restore
     "/20270101T030000Z.backup",
   ]);
 
+  for (const other of [admin, clientOf(null)])
+    await expect(other.registry.get("default")).rejects.toMatchObject({ status: 401 });
+  // Deleting the cluster stops its controllers, so the path cannot come from a leader.
+  await registry.delete("default");
+  const { newest_backup: newest } = (await registry.get("default")).value;
+  expect(newest).toBe(`${folder}/20270101T030000Z.backup`);
+
   const file = join(testFolder(), "backup");
-  const object = (await bucket.get(`${folder}/20270101T030000Z.backup`)) as R2ObjectBody;
+  const object = (await bucket.get(newest!)) as R2ObjectBody;
   writeFileSync(file, Buffer.from(await object.arrayBuffer()));
   const restored = await deployWithBackups({ CONTROLLER_IDS: "0,2147483647" });
   await execute(file, { client: restored.clientOf(BOOTSTRAP_TOKEN) });

@@ -8,7 +8,7 @@ import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 import { liveClient } from "../../unit/client/live-client.ts";
 import { BOOTSTRAP_TOKEN, LiveGateway } from "../../unit/gateway/live-gateway.ts";
-import { END, execute, kafkaDirectory } from "./kafka-files.ts";
+import { END, execute, kafkaDirectory, planOf } from "./kafka-files.ts";
 
 const URL = "https://former.example.com";
 const { endOffset: N } = END;
@@ -124,6 +124,15 @@ test("a gateway gives the log of its survivor with the uncommitted change, but n
   ]);
 });
 
+test("a plan begins with its verdict, followed by the risks", async () => {
+  const broker = [kafkaDirectory(11, { tail: [[config]] })];
+  const refused = await planOf([kafkaDirectory(1)], { broker });
+  expect(refused.lines[0]).toBe("Verdict: not ready. First resolve or accept: brokers-ahead.");
+  const [verdict, risk] = (await planOf([kafkaDirectory(1)])).lines;
+  expect(verdict).toMatch(/^Verdict: ready, because you have accepted: unverified/);
+  expect(risk).toMatch(/^Risk unverified: /);
+});
+
 test("the directory of one node is refused as a data folder", async () => {
   const data = kafkaDirectory(1);
   expect((await recover([], { data, execute: true })).error).toBe(
@@ -133,7 +142,7 @@ test("the directory of one node is refused as a data folder", async () => {
 
 test("a source in place of the target, an address without a scheme and a lost controller get advice", async () => {
   expect(quorate(["recover", "--url", URL]).stderr).toMatch(
-    /^--url must be a new, empty deployment/,
+    /^There is nothing to recover from: --url only says/,
   );
   expect((await recover(["c2.example.com:9093"])).error).toBe(
     "c2.example.com:9093 is not a file or directory. For a running controller, pass the URL of its HTTP listener, including http:// or https://.",

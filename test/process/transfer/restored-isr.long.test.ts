@@ -41,7 +41,9 @@ describe.each([25, 26])("at metadata.version %i", (level) => {
     const { cluster, say, plan } = await restore(level);
     expect(plan).toContain("the replicas on brokers 11, 12, 13 were not compared");
     for (const id of [11, 12]) await cluster.register(id);
-    expect(await say("why orders 0")).toContain(STEPS);
+    expect((await cluster.command("why orders 0")).join("\n")).toContain(
+      RESTORED_ISR_STEPS.join("\n"),
+    );
     const refusal = await say("election unclean --accept unproven-leader --yes");
     expect(refusal).toContain("the ISR dates from a restore, so broker 13 can be ahead or behind");
     expect(refusal).toContain(STEPS);
@@ -117,10 +119,10 @@ test("an export has no steps for Quorate's controllers, and advises revoking the
   );
 });
 
-test.each(["operating/backup.md", "reference/broker-protocol.md"])(
+test.each(["operating/recovery.md", "reference/broker-protocol.md"])(
   "%s has the steps of the plan",
   (page) => {
-    const steps = RESTORED_ISR_STEPS.map((step, index) => `${index + 1}. ${step}`).join("\n");
+    const steps = RESTORED_ISR_STEPS.join("\n");
     expect(readFileSync(join(ROOT, "docs", page), "utf8")).toContain(steps);
   },
 );

@@ -71,7 +71,7 @@ export async function readProgress(
   const other = formatted.find(({ document }) => document?.restore?.restoreId !== restoreId);
   if (other !== undefined) {
     throw new ClusterExistsError(
-      `A cluster already exists: ${other.document?.clusterId}. A restore needs a deployment whose controllers are all empty. Nothing was changed.`,
+      `A cluster already exists: ${other.document?.clusterId}. A restore cannot overwrite it. Nothing was changed.`,
     );
   }
   checkFirstVoters(statuses);

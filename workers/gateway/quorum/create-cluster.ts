@@ -216,7 +216,7 @@ function checkLostStorage(statuses: readonly ControllerStatus[]): boolean {
       throw conflict("A restore or an import was interrupted. Repeat its command to finish it.");
     }
     throw conflict(
-      `Controllers ${empty.join(", ")} have lost their storage, so no majority is left. The remaining log is unchanged. Replace their empty folders with the original ones, or run quorate recover: see docs/operating/backup.md#recover.`,
+      `Controllers ${empty.join(", ")} have lost their storage, so no majority is left. The remaining log is unchanged. Replace their empty folders with the original ones, or run quorate recover: see docs/operating/recovery-self-hosted.md.`,
     );
   }
   return true;

@@ -5,7 +5,7 @@
  */
 
 import * as v from "valibot";
-import { registryOf } from "../../bindings/cluster-env.ts";
+import { clusterEnv, registryOf } from "../../bindings/cluster-env.ts";
 import {
   CLUSTER_NAME_PATTERN,
   type ClusterRecord,
@@ -15,7 +15,9 @@ import {
 } from "../../bindings/cluster-record.ts";
 import type { Env } from "../../bindings/env.ts";
 import { HINTS, MAX_CONTROLLERS } from "../../bindings/placement.ts";
+import { realTimers, withDeadline } from "../../bindings/timers.ts";
 import { unauthenticated } from "../auth/bearer.ts";
+import { storedBackups } from "../backup/stored-backups.ts";
 import { checkClass } from "../http/binding-error.ts";
 import { HttpError, notFound, unavailable } from "../http/kafka-error.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
@@ -34,11 +36,13 @@ import {
 } from "../routing/input.ts";
 import { type Route, route } from "../routing/route.ts";
 import { REGISTRY_SCHEMAS } from "../schemas/registry-schemas.ts";
+import { controllerHostOf } from "../transport/controller-host.ts";
 import { resolverOf } from "./cluster-resolver.ts";
 import { unknownNameMessage } from "./name-advice.ts";
 
 const CLUSTERS = "/registry/clusters";
 const CLUSTER = `${CLUSTERS}/{cluster_name}`;
+const BUCKET_TIMEOUT_MS = 3000;
 
 export const clusterName = v.pipe(
   v.string("must be a string"),
@@ -194,6 +198,22 @@ const list = route({
   },
 });
 
+/**
+ * Asks only R2, because the operator needs the backup when the controllers are lost. A failure of R2
+ * is returned as data, so that clusters can still be managed meanwhile.
+ */
+async function findNewestBackup(env: Env, record: ClusterRecord) {
+  const { backups: bucket, backupFolder } = controllerHostOf(clusterEnv(env, record)) ?? {};
+  if (bucket === undefined || backupFolder === undefined) return {};
+  try {
+    const listing = storedBackups(bucket, backupFolder);
+    const { backups } = await withDeadline(realTimers, BUCKET_TIMEOUT_MS, listing);
+    return { newest_backup: backups.at(-1)?.key ?? null };
+  } catch (error) {
+    return { backup_error: (error as Error).message };
+  }
+}
+
 const get = route({
   ...CLUSTER_ROUTE,
   method: "GET",
@@ -205,7 +225,8 @@ const get = route({
     const registry = registryOf(context.env as Env);
     const record = await registry.find(name).catch(noResponse);
     if (record === null) throw notFound(unknownNameMessage(name));
-    return context.json(recordJson(context, record));
+    const backup = await findNewestBackup(context.env as Env, record);
+    return context.json({ ...recordJson(context, record), ...backup });
   },
 });
 

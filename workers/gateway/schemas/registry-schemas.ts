@@ -18,6 +18,15 @@ const RegisteredCluster = v.strictObject({
   created_timestamp_ms: int,
   expiry_timestamp_ms: described(v.nullable(int), "When an active cluster is deleted."),
   purge_timestamp_ms: described(v.nullable(int), "When a deleted cluster loses its storage."),
+  newest_backup: v.optional(
+    described(
+      v.nullable(v.string()),
+      "The path of the newest scheduled backup in the R2 bucket, or null if there is none. Present only when you describe one cluster, and the deployment has a bucket.",
+    ),
+  ),
+  backup_error: v.optional(
+    described(v.string(), "Replaces `newest_backup` if the bucket could not be listed."),
+  ),
 });
 
 export const REGISTRY_SCHEMAS = {

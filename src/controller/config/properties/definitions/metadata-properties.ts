@@ -67,7 +67,7 @@ export const CLUSTER_PROPERTIES = {
   },
   "quorate.broker.truncation.enable": {
     byDefault: false,
-    doc: "Whether [a broker with newer metadata than the quorum](../operating/snapshots.md#brokers), for example after a restore, is told to discard that metadata, as in Kafka. By default the broker keeps it, because it may be the only copy.",
+    doc: "Whether [a broker with newer metadata than the quorum](../internals/storage.md#snapshots-for-brokers), for example after a restore, is told to discard that metadata, as in Kafka. By default the broker keeps it, because it may be the only copy.",
   },
 } as const satisfies Definitions;
 
@@ -85,7 +85,7 @@ export const SNAPSHOT_PROPERTIES = {
   "metadata.max.retention.bytes": {
     byDefault: 104_857_600,
     min: Number.NEGATIVE_INFINITY,
-    doc: "Maximum total size of the log and the snapshots, beyond which the oldest are deleted. `-1` means no limit but [the room in the database](../operating/snapshots.md#retention).",
+    doc: "Maximum total size of the log and the snapshots, beyond which the oldest are deleted. `-1` means no limit but [the room in the database](../operating/history.md#how-far-back).",
   },
   "metadata.max.retention.ms": {
     byDefault: 604_800_000,
@@ -95,7 +95,7 @@ export const SNAPSHOT_PROPERTIES = {
   "quorate.history.records": {
     byDefault: 250_000,
     min: Number.NEGATIVE_INFINITY,
-    doc: "How many records back the controller keeps earlier states of the metadata, for reads with `at_offset`. Periodic NoOpRecords do not count while they are in the log. It keeps fewer if those records have changed more than 1 GiB of data, or deleted more than about 15,000 ACLs, quotas, SCRAM credentials or broker configs. `-1` means no limit but [the room in the database](../operating/snapshots.md#retention).",
+    doc: "How many records back the controller keeps earlier states of the metadata, for reads with `at_offset`. Periodic NoOpRecords do not count while they are in the log. It keeps fewer if those records have changed more than 1 GiB of data, or deleted more than about 15,000 ACLs, quotas, SCRAM credentials or broker configs. `-1` means no limit but [the room in the database](../operating/history.md#how-far-back).",
   },
   "quorate.cleaning.interval.ms": {
     byDefault: 60_000,
