@@ -24,8 +24,12 @@ test.for([
   ["operations --brokers 6 --partitions 200 --seconds 2", "heartbeat"],
   ["rows --partitions 200", "| 30 | 1 to 64 | imported | restarts |"],
   ["start --rounds 1 --requests 32", "| Start with a new cluster |"],
-  ["watch --brokers 3 --topics 1", "under Miniflare, 3 of 3 brokers on WebSockets"],
-  ["watch --brokers 3 --topics 1 --layout processes", "on machines, 0 of 3 brokers on WebSockets"],
+  ["watch new-topic --brokers 3 --topics 1", "under Miniflare, 3 of 3 brokers on WebSockets"],
+  [
+    "watch new-topic --brokers 3 --topics 1 --layout processes",
+    "on machines, 0 of 3 brokers on WebSockets",
+  ],
+  ["watch broker-failure --brokers 4 --partitions 100", "| It restarts and returns to its ISRs |"],
   ["etcd --rounds 1 --round-ms 200 --changes 1 --watchers 2", "| ms until 2 watching |"],
 ])(
   "npm run bench -- %s prints its results",

@@ -23,7 +23,7 @@ import { processTree } from "../processes.ts";
 const CONFIG = "wrangler.toml";
 const START_TIMEOUT_MS = 300_000;
 /** The brokers send heartbeats only while those are measured, and must stay unfenced. */
-const LONG_SESSIONS = "--property=broker.session.timeout.ms=3600000";
+const LONG_SESSIONS = "broker.session.timeout.ms=3600000";
 
 export interface Started {
   /** The process of npm. */
@@ -34,14 +34,23 @@ export interface Started {
   readonly token: string;
 }
 
-/** Runs `use` with a new cluster. `main` replaces the entry point in wrangler.toml. */
+interface StartOptions {
+  readonly checkout: string;
+  /** Replaces the entry point in wrangler.toml. */
+  readonly main?: string;
+  /** A controller property, as `name=value`. Default: `LONG_SESSIONS`. */
+  readonly property?: string;
+}
+
+/** Runs `use` with a new cluster. */
 export async function withNpmStart<T>(
-  { checkout, main }: { readonly checkout: string; readonly main?: string },
+  { checkout, main, property = LONG_SESSIONS }: StartOptions,
   use: (started: Started) => Promise<T>,
 ): Promise<T> {
   const cwd = projectOf(checkout, main);
   const port = await freePortRange(4);
-  const args = ["start", "--", `--http-port=${port}`, `--kafka-port=${port + 1}`, LONG_SESSIONS];
+  const ports = [`--http-port=${port}`, `--kafka-port=${port + 1}`];
+  const args = ["start", "--", ...ports, `--property=${property}`];
   const env = {
     ...process.env,
     WRANGLER_SEND_METRICS: "false",
