@@ -20,10 +20,12 @@ For the maximum number of partitions, replicas and configs, see [Differences fro
 
 const TESTED_SIZES = `## Tested sizes
 
-The largest cluster that we test under Cloudflare's memory limit has **200,000 partitions with three replicas, and more than 300 brokers**. Most of them are HTTP brokers with
+The largest cluster that we test under Cloudflare's memory limit has **more than 200,000 partitions with three replicas, and more than 300 brokers**. Most of them are HTTP brokers with
 WebSockets, and a few are stock Kafka brokers behind bridges. This is the size of [a test](../internals/testing.md#the-memory-limit), and not a limit of Quorate.
 
-The test backs up that cluster and restores a copy of it, while ten other clusters with 5,000 partitions each keep running. The gateway and all 36 controllers share one isolate
+The test creates the partitions while the brokers are watching. It spreads 20,000 of them over 300 brokers, and puts 200,000 on three other brokers, one of which is then fenced.
+
+It also backs up that cluster and restores a copy of it, while ten other clusters with 5,000 partitions each keep running. The gateway and all 36 controllers share one isolate
 of 128 MB, which is the worst case on Cloudflare. It runs in workerd, Cloudflare's open-source runtime, and the hosted platform may count memory differently.`;
 
 const GROUPS = { CONNECTIONS, MEMORY, SIZE, WORK, RATE };

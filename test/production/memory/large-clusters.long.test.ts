@@ -11,9 +11,9 @@ import { LoadedCluster, times } from "./loaded-cluster.ts";
 import { HOSTED_MEMORY_MB, OVERRUN, type Run, underLimit } from "./under-limit.ts";
 
 const MEMORY_MB = Number(process.env.QUORATE_MEMORY_MB ?? HOSTED_MEMORY_MB);
-/** Each of these brokers has every partition, so its metadata is as large as it can be. */
+/** Each of these brokers has all of these partitions, so its metadata is very large. */
 const LARGE = { brokers: 3, partitions: Number(process.env.QUORATE_PARTITIONS ?? 200_000) };
-const FLEET = { brokers: 300, partitions: 300 };
+const FLEET = { brokers: 300, partitions: 20_000 };
 const SMALL = { brokers: 3, partitions: 5000 };
 const SMALL_CLUSTERS = 10;
 const STOCK_BROKER = { version: TOOL_VERSION };
@@ -57,6 +57,8 @@ test(
     underLimit(context, MEMORY_MB, async (run) => {
       const stock = await startStockBrokers(context, run);
       const cluster = new LoadedCluster(run, "default", stock.quorum.http?.token ?? "");
+      // The fleet starts first, so that it watches the creation of every partition and the fencing.
+      await cluster.grow(FLEET);
       await cluster.grow(LARGE);
       // Their brokers keep the small clusters from parking until the test ends.
       const clusters = [cluster];
@@ -69,7 +71,6 @@ test(
           clusters.push(small);
         }),
       ]);
-      await cluster.grow(FLEET);
 
       // As after a deployment, all controllers start and all brokers reconnect at the same time.
       await run.isolate.restart();

@@ -24,6 +24,7 @@ const WORKERD: string = createRequire(import.meta.url)("workerd").default;
 const START_TIMEOUT_MS = 120_000;
 /** The control of the tests fails if a release of workerd changes both messages. */
 const OVERRUN_LINE = /due to memory pressure|exceeded memory limit/;
+const REPORTED_LINES = 20;
 const CONTROLLER_COUNT = 3;
 /** A busy machine must neither get a broker fenced, nor a leader replaced. */
 const PROPERTIES = {
@@ -62,12 +63,16 @@ export async function startLimitedIsolate(memoryMb: number) {
 
   const log = new DeploymentLog();
   const overrun = Promise.withResolvers<string>();
-  const start = () => startWorkerd(folder.path, url, log, overrun.resolve);
+  const died = Promise.withResolvers<string>();
+  const listeners = { onOverrun: overrun.resolve, onDeath: died.resolve };
+  const start = () => startWorkerd(folder.path, url, log, listeners);
   let stop = await start();
   return {
     ...accessTo(url, bootstrapToken, log, CONTROLLER_COUNT),
     /** Resolves with the message of workerd when it restarts the isolate because of the limit. */
     overrun: overrun.promise,
+    /** Resolves with a description when workerd exits without being stopped. */
+    died: died.promise,
     /** Fires the Cron Trigger, and returns the path of the backup of the cluster `default`. */
     async backUp(): Promise<string> {
       const response = await fetch(`${url}/cdn-cgi/scheduled`);
@@ -91,19 +96,26 @@ async function startWorkerd(
   cwd: string,
   url: string,
   log: DeploymentLog,
-  onOverrun: (message: string) => void,
+  { onOverrun, onDeath }: Record<"onOverrun" | "onDeath", (message: string) => void>,
 ): Promise<() => Promise<void>> {
   const child = spawn(WORKERD, ["serve", "--verbose", "config.capnp"], { cwd });
   const closed = once(child, "close");
   const kill = (): void => void child.kill("SIGKILL");
   process.once("exit", kill);
   createInterface(child.stdout).on("line", (line) => log.add(line));
+  let lastLines: string[] = [];
   createInterface(child.stderr).on("line", (line) => {
+    lastLines = [...lastLines, line].slice(-REPORTED_LINES);
     if (process.env.QUORATE_TEST_LOG) process.stderr.write(`${line}\n`);
     if (OVERRUN_LINE.test(line)) onOverrun(line);
   });
+  child.once("close", (status, signal) => {
+    if (!child.killed)
+      onDeath([`workerd has exited with ${signal ?? status}.`, ...lastLines].join("\n"));
+  });
   await waitUntil("workerd listens", START_TIMEOUT_MS, () => {
-    if (child.exitCode !== null) throw new Error("workerd has exited. Set QUORATE_TEST_LOG=1.");
+    if (child.exitCode !== null || child.signalCode !== null)
+      throw new Error("workerd has exited. Set QUORATE_TEST_LOG=1.");
     return fetch(url, { method: "HEAD" }).catch(() => null);
   });
   return async () => {

@@ -87,9 +87,9 @@ export class LoadedCluster {
     this.#run.expect(replicas).toBe(3 * this.#partitions);
   }
 
-  /** Fences the first HTTP broker, which changes each of its partitions. */
+  /** Fences the newest HTTP broker, which changes each of its partitions. */
   async fenceBroker(): Promise<void> {
-    const broker = this.#brokers[0]!;
+    const broker = this.#brokers.at(-1)!;
     broker.wantsFence = true;
     await this.#until(async () => {
       const { value } = await this.client.cluster.counts({ signal: this.#run.signal });

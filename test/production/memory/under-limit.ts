@@ -1,4 +1,4 @@
-/** Runs the steps of a test against an isolate, and fails as soon as that runs out of memory. */
+/** Runs a test against an isolate, and fails as soon as it dies or runs out of memory. */
 
 import { setMaxListeners } from "node:events";
 import type { TestContext } from "vitest";
@@ -32,6 +32,8 @@ export async function underLimit(
   });
   await new Promise((resolve, fail) => {
     void isolate.overrun.then((line) => fail(new Error(`${OVERRUN} of ${memoryMb} MB: ${line}`)));
+    // The clients would keep retrying until the test times out.
+    void isolate.died.then((message) => fail(new Error(message)));
     steps({ isolate, expect, signal: end.signal, fail }).then(resolve, fail);
   });
 }
