@@ -201,7 +201,10 @@ function summary(timesMs: readonly number[]): string {
   return `median ${at(0.5)} ms, 90% ${at(0.9)} ms, maximum ${at(1)} ms of ${sorted.length}`;
 }
 
-const brokers = Array.from({ length: Number(values.brokers ?? 1000) }, (_, index) => new Broker(index));
+const brokers = Array.from(
+  { length: Number(values.brokers ?? 1000) },
+  (_, index) => new Broker(index),
+);
 const administrator = new Connection(0);
 
 /** Resolves when all brokers are unfenced, and know that of each other. */
