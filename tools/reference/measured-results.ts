@@ -13,17 +13,17 @@ export function withMeasuredResults(readme: string, performancePage: string): st
 }
 
 function rowsOf(page: string): string[][] {
-  const [selfHosted, , apache] = cellsOf(page, "A broker crashes").map(([wait]) => `${wait} s`);
-  const [atShortestRoundTrip = []] = cellsOf(page, "Throughput, 384 clients");
+  const [selfHosted, , apache] = cellsOf(page, "A broker crashes").map((wait) => `${wait} s`);
+  const atShortestRoundTrip = cellsOf(page, "Throughput, 384 clients");
   return [
     ["How long a producer waits after a broker crash", `${selfHosted}`, `${apache}`],
     [
       "Time to restart all controllers, with two million partitions",
-      ...cellsOf(page, "Restart of all controllers").flat(),
+      ...cellsOf(page, "Restart of all controllers"),
     ],
     [
       "Memory of the leader, with two million partitions",
-      ...cellsOf(page, "Memory of the leader |").flat(),
+      ...cellsOf(page, "Memory of the leader |"),
     ],
     [
       "Topics created per second by 384 concurrent clients (Apache wins)",
@@ -32,10 +32,10 @@ function rowsOf(page: string): string[][] {
   ];
 }
 
-/** The cells after the label of the first such row, each as its values between slashes. */
-function cellsOf(page: string, labelStart: string): string[][] {
+/** The cells after the label of the first such row. */
+function cellsOf(page: string, labelStart: string): string[] {
   const row = page.split("\n").find((line) => line.startsWith(`| ${labelStart}`));
   if (row === undefined) throw new Error(`The performance page has no row "${labelStart}".`);
-  const cells = row.replaceAll("*", "").split("|").slice(2, -1);
-  return cells.map((cell) => cell.trim().split(" / "));
+  const cells = row.split("|").slice(2, -1);
+  return cells.map((cell) => cell.trim());
 }

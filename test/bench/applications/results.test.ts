@@ -1,4 +1,4 @@
-/** The first table of the performance page, and the list below it. */
+/** The first three tables of the performance page, and the list below them. */
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -29,12 +29,16 @@ function pageOf(sides: Partial<Record<SideName, Outcomes>>): string {
   return withApplicationRun(PAGE, { startedAt: "2030-01-01", build: "1234567", machine, samples });
 }
 
-test("a run of the case applications replaces only the first table and its list, and another run changes nothing", () => {
+test("a run of the case applications replaces only its tables and their list, and another run changes nothing", () => {
   const page = pageOf({ quorate: {}, apache: { crash: [9000, 1] } });
-  expect(page.split("\n").filter((line) => line.startsWith("|"))[2]).toBe(
-    "| A broker crashes (`kill -9`) | 0.60 / 0.70 (0) | – | 9.0 / 9.1 (1) | – |",
-  );
+  expect(
+    page.split("\n").filter((line) => line.startsWith("| A broker crashes (`kill -9`)")),
+  ).toEqual([
+    "| A broker crashes (`kill -9`) | 0.60 | – | 9.0 | – |",
+    "| A broker crashes (`kill -9`) | 0.70 | – | 9.1 | – |",
+    "| A broker crashes (`kill -9`) | 0 | – | 1 | – |",
+  ]);
   const before = PAGE.split("\n\n");
-  expect(page.split("\n\n").filter((block, index) => block !== before[index])).toHaveLength(2);
+  expect(page.split("\n\n").filter((block, index) => block !== before[index])).toHaveLength(4);
   expect(pageOf({})).toBe(PAGE);
 });

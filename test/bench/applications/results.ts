@@ -1,4 +1,4 @@
-/** The samples of `applications`, and the first table of the performance page. */
+/** The samples of `applications`, and their tables on the performance page. */
 
 import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { median, SHORT_SESSION, type SideName, WITH_BRIDGES } from "../../harness/sample.ts";
@@ -29,20 +29,26 @@ const COLUMNS: readonly (readonly [SideName, string])[] = [
   ["apache", `Apache Kafka ${NEWEST_VERSION}`],
   [SHORT_SESSION, "Apache, session of 2 s"],
 ];
-const HEADING = "Longest wait in seconds: producer / consumer (wrong fencings)";
+const HEADING = "Longest producer wait, in seconds";
+const TABLES: readonly (readonly [Measure, heading: string])[] = [
+  ["producer, ms", HEADING],
+  ["consumer, ms", "Longest consumer wait, in seconds"],
+  ["wrong fencings", "Brokers fenced by mistake"],
+];
 
 /** The name of a metric in the samples. */
 export function faultMetric(fault: FaultName, measure: Measure): string {
   return `${FAULT_LABELS[fault]}: ${measure}`;
 }
 
-/** Writes the table and the list below it into the performance page, if the run has this case. */
+/** Writes the tables and the list below them into the performance page, if the run has this case. */
 export function withApplicationRun(page: string, run: ApplicationRun): string {
   if (!run.samples.some((sample) => sample.case === "applications")) return page;
   const blocks = page.split("\n\n");
   const index = blocks.findIndex((block) => block.startsWith(`| ${HEADING} |`));
   if (index === -1) throw new Error(`The performance page has no table "${HEADING}"`);
-  blocks.splice(index, 2, tableLines(run).join("\n"), noteLines(run).join("\n"));
+  const tables = TABLES.map(([measure, heading]) => tableLines(run, measure, heading).join("\n"));
+  blocks.splice(index, tables.length + 1, ...tables, noteLines(run).join("\n"));
   return blocks.join("\n\n");
 }
 
@@ -57,30 +63,19 @@ function sumOf(values: readonly number[]): number {
   return values.length === 0 ? Number.NaN : values.reduce((sum, value) => sum + value);
 }
 
-/** The median waits and all wrong fencings of the rounds; null without samples. */
-function outcomeOf(run: ApplicationRun, side: SideName, fault: FaultName) {
-  const values = (measure: Measure) => valuesOf(run, side, faultMetric(fault, measure));
-  if (values("producer, ms").length === 0) return null;
-  return {
-    producerMs: median(values("producer, ms")),
-    consumerMs: median(values("consumer, ms")),
-    fencings: sumOf(values("wrong fencings")),
-  };
-}
-
 function seconds(ms: number): string {
   return (ms / 1000).toFixed(ms < 2000 ? 2 : 1);
 }
 
-function tableLines(run: ApplicationRun): string[] {
+function tableLines(run: ApplicationRun, measure: Measure, heading: string): string[] {
   const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
   const cell = (side: SideName, fault: FaultName): string => {
-    const outcome = outcomeOf(run, side, fault);
-    if (outcome === null) return "–";
-    return `${seconds(outcome.producerMs)} / ${seconds(outcome.consumerMs)} (${outcome.fencings})`;
+    const values = valuesOf(run, side, faultMetric(fault, measure));
+    if (values.length === 0) return "–";
+    return measure === "wrong fencings" ? String(sumOf(values)) : seconds(median(values));
   };
   return [
-    line([HEADING, ...COLUMNS.map(([, title]) => title)]),
+    line([heading, ...COLUMNS.map(([, title]) => title)]),
     `|${"---|".repeat(COLUMNS.length + 1)}`,
     ...FAULT_NAMES.map((fault) =>
       line([FAULT_LABELS[fault], ...COLUMNS.map(([side]) => cell(side, fault))]),

@@ -1,4 +1,4 @@
-/** The table with a network on the performance page. */
+/** The tables with a network on the performance page. */
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -52,10 +52,12 @@ function runOf(values: Values): NetworkRun {
   return { startedAt: "2030-01-01T00:00:00Z", build: "1234567", machine, samples };
 }
 
-test("a run writes its table and its origin into the page", () => {
+test("a run writes its tables and their origin into the page", () => {
   const lines = withNetworkRun(PAGE, runOf(AHEAD)).split("\n");
   expect(lines).toHaveLength(PAGE.split("\n").length);
-  expect(lines).toContain(`| Commit latency, 1 client, ms |${" **24** / 50 / – |".repeat(3)}`);
+  expect(lines.filter((line) => line.startsWith("| Commit latency"))).toEqual(
+    ROUND_TRIPS_MS.map(() => "| Commit latency, 1 client, ms | 24 | 50 | – |"),
+  );
   expect(lines).toContain(
     "Measured on 2030-01-01 with build 1234567 on 2 cores (a CPU), 8 GiB, Linux 7.0, Node v22. A flush takes 0.5 ms.",
   );

@@ -1,4 +1,4 @@
-/** The samples of the benchmark with a network, and their table on the performance page. */
+/** The samples of the benchmark with a network, and their tables on the performance page. */
 
 import { median } from "../../harness/sample.ts";
 import type { Run } from "../json.ts";
@@ -6,7 +6,7 @@ import { short } from "../table.ts";
 
 export const ROUND_TRIPS_MS = [1, 20, 80];
 export const CLIENTS = [1, 32, 384] as const;
-const HEADING = "**Quorate** / Apache Kafka 4.3.1 / etcd";
+const HEADING = "Round trip of";
 const SYSTEMS = ["quorate", "apache", "etcd"] as const;
 
 export type SystemName = (typeof SYSTEMS)[number];
@@ -69,19 +69,16 @@ function cell(value: number): string {
   return Number.isNaN(value) ? "–" : short(value);
 }
 
-function tableLines(run: NetworkRun): string[] {
-  const row = (label: string, text: (roundTripMs: number) => string): string =>
-    `| ${[label, ...ROUND_TRIPS_MS.map(text)].join(" | ")} |`;
+function tableLines(run: NetworkRun, roundTripMs: number): string[] {
+  const value = (metric: Metric, system: SystemName) =>
+    cell(medianOf(run, metric, system, roundTripMs));
+  const title = `${HEADING} ${roundTripMs} ms (measured: ${value("round trip", "quorate")} ms)`;
   return [
-    row(HEADING, (ms) => `round trip of ${ms} ms`),
+    `| ${title} | Quorate | Apache Kafka 4.3.1 | etcd |`,
     "|---|---|---|---|",
-    ...ROWS.map(([metric, label]) =>
-      row(label, (ms) => {
-        const [ours, ...others] = SYSTEMS.map((system) => cell(medianOf(run, metric, system, ms)));
-        return [`**${ours}**`, ...others].join(" / ");
-      }),
+    ...ROWS.map(
+      ([metric, label]) => `| ${label} | ${SYSTEMS.map((one) => value(metric, one)).join(" | ")} |`,
     ),
-    row("Measured round trip, ms", (ms) => cell(medianOf(run, "round trip", "quorate", ms))),
   ];
 }
 
@@ -90,12 +87,13 @@ function originLine(run: NetworkRun): string {
   return `Measured on ${run.startedAt.slice(0, 10)} with build ${run.build} on ${cores} cores (${cpu}), ${memoryGib} GiB, Linux ${kernel}, Node ${node}. A flush takes ${short(valueIn(run, FLUSH))} ms.`;
 }
 
-/** Writes the table and its origin into the performance page, if the run has this case. */
+/** Writes the tables and their origin into the performance page, if the run has this case. */
 export function withNetworkRun(page: string, run: NetworkRun): string {
   if (!run.samples.some((sample) => sample.case === "network")) return page;
   const blocks = page.split("\n\n");
-  const index = blocks.findIndex((block) => block.startsWith(`| ${HEADING} |`));
+  const index = blocks.findIndex((block) => block.startsWith(`| ${HEADING} `));
   if (index === -1) throw new Error(`The performance page has no table "${HEADING}"`);
-  blocks.splice(index, 2, tableLines(run).join("\n"), originLine(run));
+  const tables = ROUND_TRIPS_MS.map((ms) => tableLines(run, ms).join("\n"));
+  blocks.splice(index, tables.length + 1, ...tables, originLine(run));
   return blocks.join("\n\n");
 }
