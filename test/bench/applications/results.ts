@@ -41,7 +41,7 @@ export function faultMetric(fault: FaultName, measure: Measure): string {
   return `${FAULT_LABELS[fault]}: ${measure}`;
 }
 
-/** Writes the tables and the list below them into the performance page, if the run has this case. */
+/** Writes the tables and their notes into the performance page, if the run has this case. */
 export function withApplicationRun(page: string, run: ApplicationRun): string {
   if (!run.samples.some((sample) => sample.case === "applications")) return page;
   const blocks = page.split("\n\n");
