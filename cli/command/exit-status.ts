@@ -1,7 +1,7 @@
 // Maps errors to exit statuses. Statuses from 64 up follow sysexits.h, which leaves 2 to 4 for
 // commands such as `quorate doctor` to report what they found.
 
-import { QuorateError } from "../../client/http/quorate-error.ts";
+import { messageOf, QuorateError } from "../../client/http/quorate-error.ts";
 import { isDenial, isTemporary } from "../../client/http/verdict.ts";
 import { explain } from "../../host/output/explain.ts";
 import { logJson } from "../../src/base/log-json.ts";
@@ -60,7 +60,7 @@ export function exitStatusOf(error: unknown): number {
 
 /** Prints the error that has ended a command, and exits. */
 export function exitWithError(error: unknown, status = exitStatusOf(error)): never {
-  const plain = error instanceof Error ? error.message : String(error);
+  const plain = messageOf(error);
   const message = error instanceof QuorateError ? explain(error) : plain;
   const { errorCode = null, requestId = null } = requestErrorOf(error) ?? {};
   const fields = { message, exit_status: status, error_code: errorCode, request_id: requestId };

@@ -9,6 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import type { StopQuery } from "../../client/areas/brokers.ts";
 import { NOT_POSSIBLE_YET } from "../../client/areas/quorum.ts";
+import { messageOf } from "../../client/http/quorate-error.ts";
 import { isTemporary, suggestsWrongUrl } from "../../client/http/verdict.ts";
 import type { KafkaStopCheck, QuorateClient } from "../../client/quorate-client.ts";
 import { brokerList, capitalized, counted } from "../../client/sentences/words.ts";
@@ -332,6 +333,6 @@ function said(status: Attempt["status"], message: string, fields: object): Attem
 
 /** An attempt whose request has failed, and may succeed later. */
 function failed(error: unknown, fields: object): Attempt {
-  const errorMessage = error instanceof Error ? error.message : String(error);
+  const errorMessage = messageOf(error);
   return { ...said(NOT_YET_STATUS, explain(error), fields), errorMessage };
 }

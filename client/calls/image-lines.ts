@@ -2,7 +2,7 @@
 
 import type { ImageLine } from "../generated/types.ts";
 import { chunksOf } from "../http/body.ts";
-import { QuorateError } from "../http/quorate-error.ts";
+import { messageOf, QuorateError } from "../http/quorate-error.ts";
 import type { OpenResponse } from "../http/transport.ts";
 
 const SILENCE_MS = 30_000;
@@ -39,7 +39,7 @@ async function* linesOf(response: OpenResponse): AsyncGenerator<string, void, un
       yield* lines;
     }
   } catch (error) {
-    throw truncated(error instanceof Error ? error.message : String(error), error);
+    throw truncated(messageOf(error), error);
   }
 }
 

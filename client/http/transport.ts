@@ -10,6 +10,7 @@ import {
   errorOf,
   invalidRequest,
   invalidResponse,
+  messageOf,
   QuorateError,
   unreachable,
 } from "./quorate-error.ts";
@@ -275,10 +276,6 @@ export class Transport {
     const { maxTries } = this.#options;
     return { endpoint, target, init, waitMs: input.waitMs ?? 0, maxTries, mustConfirm };
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 function isSafeToRepeat({ retryOn }: Endpoint, { status }: QuorateError): boolean {

@@ -1,6 +1,7 @@
 /** Shows a query in each of its states: loading, failed, outdated and loaded. */
 
 import type { ComponentChildren } from "preact";
+import { messageOf } from "../../client/http/quorate-error.ts";
 import { verdictOf } from "../../client/http/verdict.ts";
 import { atOffset } from "../state/location.ts";
 import { isQuorumDown, type Query } from "../state/query.ts";
@@ -33,7 +34,7 @@ export function Loaded<T>({ query: { value, error, isLoading }, name, children }
 
 function Problem({ error, name }: { error: unknown; name: string | undefined }) {
   const status = verdictOf(error);
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   if (status === 404 && name !== undefined) {
     return (
       <Empty

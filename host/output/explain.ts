@@ -1,6 +1,6 @@
 // Formats the error of a request to the HTTP API as one line, with advice.
 
-import { NOT_SERVED, QuorateError } from "../../client/http/quorate-error.ts";
+import { messageOf, NOT_SERVED, QuorateError } from "../../client/http/quorate-error.ts";
 import { suggestsWrongUrl, verdictOf } from "../../client/http/verdict.ts";
 import { isBrokerPrincipal } from "../../src/controller/requests/authorization/broker-principal.ts";
 import { NOT_LOCAL_CLIENT } from "../../workers/gateway/http/front-headers.ts";
@@ -14,7 +14,7 @@ const STATES_OUTCOME = /^The (outcome is unknown|change was applied|change is st
 /** Returns the error's message with advice. Pass the access token's `principal` if it is known. */
 export function explain(error: unknown, principal = ""): string {
   if (!(error instanceof QuorateError)) {
-    return printable(error instanceof Error ? error.message : String(error));
+    return printable(messageOf(error));
   }
   const parts = [printable(error.message).replace(/(?<![.?])$/, ".")];
   if (error.isOutcomeUnknown && !STATES_OUTCOME.test(error.message)) {

@@ -9,6 +9,7 @@ import { sourceEndBefore } from "../../src/protocol/log-gap.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
 import { type Endpoint, endpointOn } from "../../src/raft/membership/voter-set.ts";
+import { compareEnds } from "../../src/raft/storage/raft-log.ts";
 import { SUPPORTED_FEATURES } from "../../src/state/features/features.ts";
 import { isLevel, levelName, METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
@@ -23,7 +24,7 @@ import { isListening } from "./quorum-probe.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import { RISK_NAMES, type RiskName } from "./risk-names.ts";
 import type { LogDirectory } from "./sources/log-directory.ts";
-import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
+import type { MetadataCopy } from "./sources/metadata-copy.ts";
 
 export interface Risk {
   readonly name: RiskName;

@@ -10,12 +10,13 @@ import { isExtensionRecord } from "../../src/protocol/extension-record.ts";
 import { gapRecord } from "../../src/protocol/log-gap.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { readRecords } from "../../src/protocol/record-batch.ts";
+import { compareEnds } from "../../src/raft/storage/raft-log.ts";
 import { applyBatch } from "../../src/state/metadata-writer.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { readingPolicies } from "../../src/state/policies/policy-set.ts";
 import type { Risk } from "./checks.ts";
 import { type ReplayedCopy, replay } from "./replay.ts";
-import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
+import type { MetadataCopy } from "./sources/metadata-copy.ts";
 import type { Workspace } from "./sources/workspace.ts";
 
 interface Replayed {

@@ -10,6 +10,7 @@ import type { ControllerEndpoint } from "../../src/controller/call-data/controll
 import { LISTENER_NAME } from "../../src/controller/config/membership.ts";
 import { MAX_SOURCE_EPOCH } from "../../src/controller/migration/restore/takeover.ts";
 import type { Address } from "../../src/raft/membership/peer-endpoints.ts";
+import { compareEnds } from "../../src/raft/storage/raft-log.ts";
 import { MAX_END_OFFSET } from "../../workers/gateway/backup/backup-header.ts";
 import { requireStopped } from "../storage/data/data-lock.ts";
 import { METADATA_FOLDER, READ_REPLICA_FILE } from "../storage/data/metadata-directory.ts";
@@ -31,7 +32,7 @@ import { checkpointBatches, DamagedFileError } from "./sources/batch-file.ts";
 import { readDataFolder, readQuarantined } from "./sources/data-folder.ts";
 import { readKafkaDirectory } from "./sources/kafka-directory.ts";
 import { isLogDirectory, type LogDirectory, readLogDirectories } from "./sources/log-directory.ts";
-import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
+import type { MetadataCopy } from "./sources/metadata-copy.ts";
 import { copyFromReadReplica, isUrl } from "./sources/running-controllers.ts";
 import type { Workspace } from "./sources/workspace.ts";
 

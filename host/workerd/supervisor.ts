@@ -1,6 +1,7 @@
 // Restarts a host's processes when they exit, with growing pauses. If so many keep failing that no
 // majority can run, it gives up and resolves `failed`.
 
+import { messageOf } from "../../client/http/quorate-error.ts";
 import { RestartBackoff } from "./restart-backoff.ts";
 
 /**
@@ -108,7 +109,7 @@ export class Supervisor {
       entry.runsSinceMs = performance.now();
       this.#options.print(`${name} restarted: process ${pid}`);
     } catch (error) {
-      this.onExit(name, error instanceof Error ? error.message : String(error));
+      this.onExit(name, messageOf(error));
     }
   }
 

@@ -12,11 +12,12 @@ import { getPath } from "hono/utils/url";
 import { logJson } from "../../src/base/log-json.ts";
 import { newLimitCounts } from "../../src/limits/limit-counts.ts";
 import { realTimers, type Timers } from "../bindings/timers.ts";
+import { errorText } from "../controller/platform/log.ts";
 import { type Access, CLOUDFLARE_ADDRESS_HEADER } from "./auth/access.ts";
 import { type BoundCluster, ClusterBindings } from "./cluster-bindings.ts";
 import { basePathOf, clusterNameOf, rootPathOf } from "./http/base-path.ts";
 import { errorBody, HttpError, notFound } from "./http/kafka-error.ts";
-import { messageOfCause, withAccountLimit } from "./http/platform-error.ts";
+import { withAccountLimit } from "./http/platform-error.ts";
 import { Transfers } from "./http/transfers.ts";
 import { identify, identifyWithBootstrapToken } from "./middleware/identify.ts";
 import { limitFailedLogins } from "./middleware/limit-failed-logins.ts";
@@ -194,7 +195,7 @@ function explained(error: Error, context: GatewayContext): Error {
   const cause =
     error.cause ?? (lastRejection === request.earlierRejection ? undefined : lastRejection?.cause);
   if (cause === undefined) return error;
-  request.refusal = messageOfCause(cause);
+  request.refusal = errorText(cause);
   return withAccountLimit(error, cause);
 }
 

@@ -71,10 +71,5 @@ export interface MetadataCopy {
   readonly notes?: readonly string[];
 }
 
-/** Raft's order of logs: positive if `a` is more recent than `b`. */
-export function compareEnds(a: EpochEnd, b: EpochEnd): number {
-  return a.epoch - b.epoch || a.endOffset - b.endOffset;
-}
-
 /** The advice for a copy that has caused a NewerFormatError. */
 export const USE_NEWER_BUILD = "It is not damaged. Update Quorate, and repeat the command.";

@@ -1,5 +1,6 @@
 /** Explains a 503 by the error with which the platform has rejected a call to a Durable Object. */
 
+import { errorText } from "../../controller/platform/log.ts";
 import { HttpError, reasonHeader } from "./kafka-error.ts";
 
 /** Cloudflare's errors have no code. Each key is a part of their message. */
@@ -10,15 +11,11 @@ const ACCOUNT_LIMITS = Object.entries({
     "The Cloudflare account has reached its spending limit for Durable Objects. Raise the limit in Cloudflare's dashboard.",
 });
 
-export function messageOfCause(cause: unknown): string {
-  return cause instanceof Error ? cause.message : String(cause);
-}
-
 /**
  * If the error was caused by a limit of the Cloudflare account, returns our advice. Otherwise null.
  */
 export function accountLimitOf(cause: unknown): string | null {
-  const message = messageOfCause(cause);
+  const message = errorText(cause);
   return ACCOUNT_LIMITS.find(([part]) => message.includes(part))?.[1] ?? null;
 }
 

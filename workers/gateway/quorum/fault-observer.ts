@@ -14,6 +14,7 @@ import {
 } from "../../../src/controller/call-data/faults.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { type Timers, withDeadline } from "../../bindings/timers.ts";
+import { errorText } from "../../controller/platform/log.ts";
 import { askVoters, type ControllerTransport } from "./controller-transport.ts";
 import { callCheckingTimers } from "./stopped-timers.ts";
 
@@ -98,7 +99,7 @@ export class FaultObserver {
   }
 
   #onError(controllerId: number, error: unknown): Observation {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorText(error);
     const name = faultOfError(message) ?? "controller-down";
     const known = this.#failures.get(controllerId);
     const sinceMs = known?.name === name ? known.sinceMs : this.#timers.nowMs();

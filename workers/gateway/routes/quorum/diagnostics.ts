@@ -4,10 +4,10 @@
 
 import { present } from "../../../../src/base/assert.ts";
 import { withDeadline } from "../../../bindings/timers.ts";
+import { errorText } from "../../../controller/platform/log.ts";
 import { isLoopbackName } from "../../auth/access.ts";
 import { backupFolder, storedBackups } from "../../backup/stored-backups.ts";
 import { hostnameOf } from "../../http/origin.ts";
-import { messageOfCause } from "../../http/platform-error.ts";
 import type { QuorumClient } from "../../quorum/quorum-client.ts";
 import { readMembers } from "../../quorum/read-members.ts";
 import { readProtection } from "../../quorum/read-protection.ts";
@@ -77,7 +77,7 @@ async function probe({ transport, timers, request }: QuorumClient, id: number, l
   const sender = present(request.identity, "the route requires authentication");
   const sentMs = timers.nowMs();
   const call = transport.call(id, { kind: "member", sender, probe: { locates } });
-  const reply = await withDeadline(timers, TIMEOUT_MS, call).catch(messageOfCause);
+  const reply = await withDeadline(timers, TIMEOUT_MS, call).catch(errorText);
   if (typeof reply === "string") return { probe: null, error: reply };
   if (reply.kind === "not-controller" && reply.isApache)
     return { probe: null, error: "it is an Apache controller" };
@@ -122,7 +122,7 @@ async function readBackups({ transport, timers }: QuorumClient, clusterId: strin
     return {
       newest_timestamp_ms: null,
       unchanged_timestamp_ms: null,
-      error: messageOfCause(error),
+      error: errorText(error),
     };
   }
 }
