@@ -189,8 +189,8 @@ export class Calls {
     options: EndpointOptions,
   ): Promise<RequestParts> {
     const endpoint = endpointOf(id);
-    const isOfCluster = endpoint.path.includes("{cluster_id}");
-    const cluster = isOfCluster
+    const needsClusterId = endpoint.path.includes("{cluster_id}");
+    const cluster = needsClusterId
       ? { cluster_id: clusterParameter(await this.clusterId(options)) }
       : {};
     const key = endpoint.takesKey

@@ -1,12 +1,12 @@
 /** Exponential backoff with jitter. */
 
-const OF_REQUESTS = { firstMs: 100, maxMs: 2000 };
+const REQUEST_BACKOFF = { firstMs: 100, maxMs: 2000 };
 
 /**
  * The wait after `tries` attempts. It doubles up to `maxMs`; half of it is random, so that clients
  * do not retry in step.
  */
-export function backoffMs(tries: number, { firstMs, maxMs } = OF_REQUESTS): number {
+export function backoffMs(tries: number, { firstMs, maxMs } = REQUEST_BACKOFF): number {
   const ceilingMs = Math.min(firstMs * 2 ** (tries - 1), maxMs);
   return (ceilingMs / 2) * (1 + randomFraction());
 }
@@ -33,10 +33,10 @@ export function sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
 
 /** The pauses of one loop, which grow until it has made progress. */
 export class Backoff {
-  readonly #limits: typeof OF_REQUESTS;
+  readonly #limits: typeof REQUEST_BACKOFF;
   #tries = 0;
 
-  constructor(limits = OF_REQUESTS) {
+  constructor(limits = REQUEST_BACKOFF) {
     this.#limits = limits;
   }
 

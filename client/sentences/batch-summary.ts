@@ -90,8 +90,8 @@ export class BatchSummary {
 }
 
 function topicOf({ type, topic_name, data }: UntypedLogRecord): string | undefined {
-  const isOfTopic = type === "CONFIG_RECORD" && data.resourceType === TOPIC_RESOURCE;
-  return isOfTopic ? String(data.resourceName) : topic_name;
+  const isTopicConfig = type === "CONFIG_RECORD" && data.resourceType === TOPIC_RESOURCE;
+  return isTopicConfig ? String(data.resourceName) : topic_name;
 }
 
 function byOffset(a: UntypedLogRecord, b: UntypedLogRecord): number {

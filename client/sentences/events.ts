@@ -138,7 +138,7 @@ function describe(summary: BatchSummary): Described {
   const { firstOffset, lastOffset, timestampMs, recordCount, groups, cause } = summary;
   const broker = brokerEventOf(cause, summary.firstRecords);
   const { kind, text: main } = sentenceOf(summary, broker?.text ?? null);
-  const text = [main, ...furtherPhrases(summary, kind, main)].join("; ");
+  const text = [main, ...additionalPhrases(summary, kind, main)].join("; ");
   const isNamed = cause?.principal !== undefined && cause.principal !== "User:ANONYMOUS";
   const event: LogEvent = {
     kind,
@@ -200,7 +200,7 @@ function sentenceOf(
 /**
  * An Apache controller puts the records of several decisions into one batch, which has no cause.
  */
-function furtherPhrases(
+function additionalPhrases(
   { groups, cause }: BatchSummary,
   kind: LogEvent["kind"],
   main: string,
@@ -210,8 +210,8 @@ function furtherPhrases(
   const phrases = all.flatMap(([key, group]) => {
     if (key.includes("BROKER"))
       return group.samples.flatMap((one) => brokerEventOf(undefined, [one])?.text ?? []);
-    const isOfTopic = groups.has("TOPIC_RECORD") && PARTS_OF_TOPIC.test(key);
-    return BOOKKEEPING.test(key) || isOfTopic || key === "CLEAR_ELR_RECORD"
+    const isPartOfNewTopic = groups.has("TOPIC_RECORD") && PARTS_OF_TOPIC.test(key);
+    return BOOKKEEPING.test(key) || isPartOfNewTopic || key === "CLEAR_ELR_RECORD"
       ? []
       : phraseOf(key, group);
   });

@@ -148,17 +148,20 @@ function stepOf(entry: HistoryEntry): HistoryStep {
   const deletion = changes.find(
     (change) => change.after === null && change.before?.type === "TOPIC",
   );
-  const isOfBroker = broker !== null && changes.some((change) => itemOf(change).type === "BROKER");
+  const changesBroker =
+    broker !== null && changes.some((change) => itemOf(change).type === "BROKER");
   const [before, after] = partitionsOf(entry);
-  const reasons = writtenReasons(entry, broker).slice(isOfBroker ? 1 : 0);
+  const reasons = writtenReasons(entry, broker).slice(changesBroker ? 1 : 0);
   // Without the batch, a fencing cannot be told from a slow replica.
   const inferred =
-    batch && before && after && reasons.length === 0 ? conclusionOf(before, after) : null;
+    batch && before && after && reasons.length === 0 ? inferredReason(before, after) : null;
   return {
     offset,
     beforeOffset: batch === null ? null : batch.base_offset - 1,
     timestampMs: batch?.timestamp_ms ?? null,
-    text: isOfBroker ? broker.text : (deletion ? [deletion] : changes).map(changeText).join("; "),
+    text: changesBroker
+      ? broker.text
+      : (deletion ? [deletion] : changes).map(changeText).join("; "),
     severity: severityOf(before, after) ?? broker?.severity ?? "info",
     reasons: inferred === null ? reasons : [{ text: inferred, basis: "inferred" }],
     brokerId: broker?.brokerId ?? null,
@@ -247,7 +250,7 @@ function operationReason(entry: HistoryEntry): string | null {
   return `${operation} ${isElection ? "elected the preferred replica" : "reassigned the partition"}`;
 }
 
-function conclusionOf(before: Partition, after: Partition): string | null {
+function inferredReason(before: Partition, after: Partition): string | null {
   const isMoving = (side: Partition): boolean =>
     side.adding_replicas.length + side.removing_replicas.length > 0;
   if (isMoving(before) && !isMoving(after)) {
