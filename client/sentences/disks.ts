@@ -88,5 +88,5 @@ export function offlineRemedy(
     return `The partition gets a leader when ${awaited.join(", or ")}. Otherwise ${command} shows the choices, which can lose records.`;
   const absent = candidates.filter((one) => !one.is_active).map((one) => one.broker_id);
   const start = absent.length > 0 ? `Start ${brokerList(absent)}, and run` : "Run";
-  return `The controller elects no replica by itself, because it cannot see which one has the most records. ${start} ${command}, which compares their logs.`;
+  return `The controller will not elect a replica by itself, because it cannot see which one has the most records. ${start} ${command}, which compares their logs.`;
 }

@@ -43,7 +43,7 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
       "Repeat the lost changes from the audit log, or return to the quarantined log with `quorate recover`. Check the other disks. A restart of this controller ends the fault.",
   },
   "state-diverged": {
-    cause: "The metadata differs from that of the majority, also after a repair.",
+    cause: "This controller's metadata differs from the majority's, even after a repair.",
     remedy: "Run the same build on all controllers, check the memory, and run `quorate verify`.",
   },
   "record-rejected": {

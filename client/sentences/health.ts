@@ -92,8 +92,7 @@ const PARTITION_RULES = [
     state: "offline",
     severity: "critical",
     text: "offline",
-    remedy:
-      "After a recovery, follow `quorate why <topic> <partition>`. Otherwise start the brokers of the replicas",
+    remedy: "Run `quorate why <topic> <partition>` to find out which broker to start",
   },
   {
     state: "under_min_isr",
@@ -117,7 +116,8 @@ const PARTITION_RULES = [
 const REMEDY_FOR_EACH = "`quorate why <topic> <partition>` names what each one needs";
 
 const BROKER_REMEDIES = {
-  fenced: "Check the process and the network. Unregister a broker that will not return.",
+  fenced:
+    "Check the broker's process, its network and any bridge. Unregister a broker that will not return.",
   "shutting down": "A shutdown ends when the leaderships have moved.",
 };
 

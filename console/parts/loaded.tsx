@@ -49,7 +49,7 @@ function Problem({ error, name }: { error: unknown; name: string | undefined }) 
       <Empty title="This part needs another permission.">
         <p>{message}</p>
         <Command
-          label="An administrator grants all that the console needs with"
+          label="An administrator can grant everything that the console needs"
           text={quorate(`acl allow ${quoted(principal.value ?? "User:ANONYMOUS")} --read-only`)}
         />
       </Empty>

@@ -120,7 +120,7 @@ test("offline partitions get the advice to start brokers only if one is fenced",
   const counts = { ...NO_PROBLEMS, offline_partitions: 1 };
   const advice = (is_fenced: boolean) =>
     judgeHealth({ ...withBrokers(3, { is_fenced }), counts }).findings[0]?.message;
-  expect(advice(true)).toContain("start the brokers of the replicas");
+  expect(advice(true)).toContain("which broker to start");
   expect(advice(false)).toContain("`quorate why <topic> <partition>` names what each one needs");
 });
 
