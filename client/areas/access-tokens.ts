@@ -1,4 +1,4 @@
-/** The revocation of access tokens. */
+/** The hand-written part of `client.accessTokens`. */
 
 import type { ApiResponse } from "../http/api-response.ts";
 import type { CallOptions } from "../http/call-options.ts";
@@ -6,8 +6,11 @@ import { AccessTokensEndpoints } from "./generated.ts";
 
 export class AccessTokensArea extends AccessTokensEndpoints {
   /**
-   * Revokes an access token. Also succeeds if an attempt whose response was lost has revoked the
-   * token.
+   * Revokes an access token. If a response is lost and the retry finds that the token is already
+   * gone, the call still succeeds.
+   *
+   * @throws {QuorateError} 404 if the token does not exist, or 40002 if it is the administrator's
+   * last token that does not expire.
    */
   revoke(tokenId: string, options: CallOptions = {}): Promise<ApiResponse<null>> {
     return this.calls.revoke(tokenId, options);

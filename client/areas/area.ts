@@ -1,6 +1,7 @@
 /**
- * A group of the client's methods. `generated.ts` has those that only call an endpoint; the other
- * files add streams and composite methods.
+ * An area is a group of the client's methods, such as `client.topics`. Methods that simply call an
+ * endpoint are in `generated.ts`. The other files in this folder add the methods that need more
+ * code, such as streams.
  */
 
 import type { Calls } from "../calls/calls.ts";

@@ -1,15 +1,18 @@
+/** The hand-written part of `client.backups`: downloads that are streamed. */
+
 import { chunksOf } from "../http/body.ts";
 import type { CallOptions } from "../http/call-options.ts";
 import { BackupsEndpoints } from "./generated.ts";
 
-/** The first byte arrives when the controller has created its snapshot. */
+/** The first byte of a backup arrives only after the controller has created a snapshot. */
 const SNAPSHOT_WAIT_MS = 300_000;
 const SILENCE_MS = 30_000;
 
 export class BackupsArea extends BackupsEndpoints {
   /**
-   * Yields the bytes of a backup file. The caller has to compare their number with the header of
-   * the file.
+   * Yields the bytes of a backup file: one line of JSON, followed by a checkpoint file of
+   * `size_bytes` bytes. Check that size yourself, because a download can end early without an
+   * error. Throws if the connection fails, or if no bytes arrive for 30 s.
    */
   async *download(options: CallOptions = {}): AsyncGenerator<Uint8Array, void, undefined> {
     yield* chunksOf(
@@ -19,8 +22,10 @@ export class BackupsArea extends BackupsEndpoints {
   }
 
   /**
-   * Yields the snapshot and the whole log of one voter, for the recovery of a quorum without a
-   * leader.
+   * Yields one voter's snapshot and its whole log, which `quorate recover` needs when the quorum
+   * has no leader. Throws if the connection fails, or if no bytes arrive for 30 s.
+   *
+   * @throws {QuorateError} 404 if the controller is not a voter.
    */
   async *downloadCopy(
     controllerId: number,

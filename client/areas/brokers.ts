@@ -1,10 +1,12 @@
+/** The hand-written part of `client.brokers`. */
+
 import type { HeartbeatSocket } from "../calls/heartbeat-socket.ts";
 import type { KafkaStopCheck } from "../generated/types.ts";
 import type { ApiResponse } from "../http/api-response.ts";
 import type { CallOptions } from "../http/call-options.ts";
 import { BrokersEndpoints } from "./generated.ts";
 
-/** Brokers that would stop together: either by id, or all of a rack. */
+/** The brokers that you want to stop together. Give either their IDs or their rack. */
 export interface StopQuery {
   readonly brokers?: readonly number[] | undefined;
   readonly rack?: string | undefined;
@@ -13,7 +15,12 @@ export interface StopQuery {
 }
 
 export class BrokersArea extends BrokersEndpoints {
-  /** Finds the partitions that would go offline or below min ISR. Reserves nothing. */
+  /**
+   * Finds the partitions that would go offline or fall below min ISR if these brokers stopped. This
+   * is only a check, and does not reserve the brokers.
+   *
+   * @throws {QuorateError} 404 if a broker is not registered, or if the rack has no broker.
+   */
   checkStop(
     { brokers, rack, allowUnavoidable }: StopQuery,
     options: CallOptions = {},
@@ -23,8 +30,8 @@ export class BrokersArea extends BrokersEndpoints {
   }
 
   /**
-   * For `BrokerSession`: a WebSocket for the heartbeats of one broker, which is not open yet.
-   * `signal` ends it.
+   * Creates the WebSocket that `BrokerSession` uses for a broker's heartbeats, without opening it
+   * yet. Aborting `signal` closes it for good.
    */
   heartbeatSocket(brokerId: number, signal: AbortSignal): HeartbeatSocket {
     return this.calls.heartbeatSocket(brokerId, signal);

@@ -1,20 +1,19 @@
-/** The id of the cluster, and the address of its gateway. */
+/** The hand-written parts of `client.cluster` and `client.gateway`. */
 
 import type { CallOptions } from "../http/call-options.ts";
 import { ClusterEndpoints, GatewayEndpoints } from "./generated.ts";
 
 export interface IdOptions {
-  /**
-   * Whether the call succeeds although a majority of the voters has lost its storage. Otherwise it
-   * can fail with status 409.
-   */
+  /** Returns the ID even if a majority of the voters have lost their storage. */
   readonly allowLostMajority?: boolean | undefined;
 }
 
 export class ClusterArea extends ClusterEndpoints {
   /**
-   * The id of the cluster; requires no authentication. Fails with status 404 before the cluster is
-   * created.
+   * Returns the cluster ID. This call does not need an access token.
+   *
+   * @throws {QuorateError} 404 if the cluster has not been created, 409 if a majority of the voters
+   * have lost their storage or a restore was interrupted, or 50003 if no controller responds.
    */
   async id(options: CallOptions & IdOptions = {}): Promise<string> {
     const query = { allow_lost_majority: options.allowLostMajority };
@@ -25,8 +24,10 @@ export class ClusterArea extends ClusterEndpoints {
 
 export class GatewayArea extends GatewayEndpoints {
   /**
-   * The base URL of the gateway that the client uses now. With several addresses, this can change
+   * Returns the base URL of the gateway in use. If the client has several URLs, this can change
    * after any failure.
+   *
+   * @throws {QuorateError} if the client has to choose among several URLs, and none responds.
    */
   url(): Promise<string> {
     return this.calls.baseUrl();

@@ -1,4 +1,7 @@
-/** The changes of one resource, newest first, and the difference between two offsets. */
+/**
+ * `client.history` lists the changes to one resource, newest first, and compares the metadata at
+ * two offsets. Asking for a resource that never existed is not an error: its history is empty.
+ */
 
 import type { Listing } from "../calls/listing.ts";
 import type { KafkaHistory, KafkaMetadataDiff, MetadataItem } from "../generated/types.ts";
@@ -9,7 +12,7 @@ export interface ConfigName {
   readonly resourceType: "TOPIC" | "BROKER" | "GROUP" | "CLIENT_METRICS";
   /** Empty for the defaults of all brokers. */
   readonly resourceName: string;
-  /** Default: all configs, and the topic or broker itself. */
+  /** The name of one config. Default: all configs, and the topic or broker itself. */
   readonly name?: string | undefined;
 }
 
@@ -21,26 +24,31 @@ export interface DiffOptions extends CallOptions, Pick<ListOptions, "pageSize"> 
 }
 
 export class HistoryArea extends Area {
+  /** Lists the changes to one partition, newest first. */
   ofPartition(topic: string, partition: number, options: ListOptions = {}): Listing<KafkaHistory> {
     const query = { resource_type: "TOPIC", resource_name: topic, partition_id: partition };
     return this.calls.list("listHistory", { query }, options);
   }
 
-  /** Creation, deletion, number of partitions and configs of all topics that had this name. */
+  /**
+   * Lists when a topic was created or deleted, and when its partition count or configs changed.
+   * This includes earlier topics with the same name.
+   */
   ofTopic(topic: string, options: ListOptions = {}): Listing<KafkaHistory> {
     return this.ofConfig({ resourceType: "TOPIC", resourceName: topic }, options);
   }
 
-  /** The registration and the configs of a broker. */
+  /** Lists the changes to a broker's registration and configs. */
   ofBroker(broker: number, options: ListOptions = {}): Listing<KafkaHistory> {
     return this.ofConfig({ resourceType: "BROKER", resourceName: String(broker) }, options);
   }
 
-  /** The registrations of all brokers, and their default configs. */
+  /** Lists the changes to all broker registrations, and to the brokers' default configs. */
   ofBrokers(options: ListOptions = {}): Listing<KafkaHistory> {
     return this.ofConfig({ resourceType: "BROKER", resourceName: "" }, options);
   }
 
+  /** Lists the changes to a resource and its configs, or to a single config, newest first. */
   ofConfig(
     { resourceType, resourceName, name }: ConfigName,
     options: ListOptions = {},
@@ -50,8 +58,10 @@ export class HistoryArea extends Area {
   }
 
   /**
-   * The items that differ between the states at two offsets, each once. Fails with status 400
-   * unless both are valid for `atOffset` and the records between them are in the log.
+   * Lists each item that was added, changed or removed between two offsets.
+   *
+   * @throws {QuorateError} 400 if an offset is inside a batch or not committed, or if the range is
+   * no longer retained. 41001 if an offset belongs to a history that the cluster has lost.
    */
   diff(
     from: number,

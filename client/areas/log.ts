@@ -1,6 +1,6 @@
 /**
- * The metadata log, as decoded records, as binary batches and as a feed; and the metadata image,
- * read once or watched.
+ * The hand-written part of `client.log`. `read`, `raw` and `feed` return the records in the
+ * metadata log. `image`, `watch` and `updates` return the metadata that results from those records.
  */
 
 import { type ImageItem, imageLines } from "../calls/image-lines.ts";
@@ -52,8 +52,8 @@ interface LogPosition extends CallOptions {
 
 export interface LogOptions<T extends LogRecordType> extends LogPosition, LogFilter<T> {
   /**
-   * Reads the records below this offset, newest first. Beyond the log it stands for the end. Not
-   * with `offset` or `waitMs`.
+   * Reads backwards: returns the records below this offset, newest first. An offset beyond the log
+   * means its end. Cannot be combined with `offset` or `waitMs`.
    */
   readonly before?: number | undefined;
   readonly maxRecords?: number | undefined;
@@ -63,8 +63,8 @@ export interface FeedOptions<T extends LogRecordType> extends CallOptions, LogFi
   /** The first offset. Default: the end of the log. */
   readonly from?: number | undefined;
   /**
-   * The last record of an earlier feed. Unlike `from`, which it overrides, it also reveals a
-   * cluster that was created again.
+   * Continues after this record from an earlier feed, and overrides `from`. The record's timestamp
+   * lets the gateway notice if the cluster has been recreated since.
    */
   readonly after?: Pick<LogRecord, "offset" | "timestamp_ms"> | undefined;
 }
@@ -75,8 +75,8 @@ export interface FeedOptions<T extends LogRecordType> extends CallOptions, LogFi
  */
 export interface WatchFilter {
   /**
-   * Selects the partitions with a replica on this broker. Without `topics`, also its configs and
-   * their cluster-wide defaults.
+   * Selects the partitions with a replica on this broker. Without `topics`, it also selects the
+   * broker's configs and their cluster-wide defaults.
    */
   readonly brokerId?: number | undefined;
   /** The names of 1 to 100 topics, which need not exist yet. */
@@ -85,14 +85,16 @@ export interface WatchFilter {
 
 export interface WatchOptions extends CallOptions, WatchFilter {
   /**
-   * The `id` of the last update of a watch with the same filter, or the offset of a copy. Default:
-   * begin with an image.
+   * Where to resume: the `id` of the last update from a watch with the same filter, or the offset
+   * of a copy that you already have. Default: begin with an image of all selected metadata.
    */
   readonly after?: string | number | undefined;
 }
 
 export interface UpdatesOptions extends CallOptions, WatchFilter {
-  /** That of the previous response with the same filter. Default: begin with an image. */
+  /**
+   * The `position` from the previous response with the same filter. Default: begin with an image.
+   */
   readonly position?: string | undefined;
   /** How long to wait for a selected change; 30 s at most. */
   readonly waitMs?: number | undefined;
@@ -101,7 +103,11 @@ export interface UpdatesOptions extends CallOptions, WatchFilter {
 const ONE_ATTEMPT = { maxTries: 1, tryTimeoutMs: RESPONSE_MS };
 
 export class LogArea extends LogEndpoints {
-  /** Committed records. Continue at `next_offset`. */
+  /**
+   * Reads a page of committed records. To get the next page, read from its `next_offset`.
+   *
+   * @throws {QuorateError} 400 if the offset is beyond the end of the log, or no longer in it.
+   */
   read<T extends LogRecordType = LogRecordType>(
     options: LogOptions<T> = {},
   ): Promise<ApiResponse<LogPage<T>>> {
@@ -116,13 +122,15 @@ export class LogArea extends LogEndpoints {
       },
     };
     const page: Promise<unknown> = this.calls.call("readLog", input, callOf(options));
-    // The gateway applies the filter.
+    // The cast is safe, because the gateway returns only the requested types.
     return page as Promise<ApiResponse<LogPage<T>>>;
   }
 
   /**
-   * Complete record batches. Concatenated from the start of the log on, they are a log segment that
-   * Kafka's tools can read.
+   * Reads whole record batches in Kafka's binary format. If you concatenate them from the start of
+   * the log, you get a log segment that Kafka's tools can read.
+   *
+   * @throws {QuorateError} 400 if the offset is beyond the end of the log, or no longer in it.
    */
   raw(options: LogPosition = {}): Promise<ApiResponse<RawLog>> {
     return this.calls.bytes(
@@ -137,10 +145,13 @@ export class LogArea extends LogEndpoints {
   }
 
   /**
-   * Yields records as they are committed, each once and in order, until the signal aborts, which is
-   * no error. When a stream ends or breaks, another one continues after the last record. Throws
-   * when no stream can be opened for `timeoutMs`, when the client is no longer authorized, or when
-   * the position is cleaned (400) or from a lost history (41001).
+   * Yields records as they are committed, each once and in order. If the connection breaks, the
+   * feed reconnects and continues after the last record. Aborting the signal ends it without an
+   * error.
+   *
+   * @throws {QuorateError} if it cannot connect for `timeoutMs`, or the client is no longer
+   * authorized. 400 if the position is not in the log, or 41001 if it belongs to a history that the
+   * cluster has lost.
    */
   feed<T extends LogRecordType = LogRecordType>({
     from,
@@ -160,9 +171,11 @@ export class LogArea extends LogEndpoints {
   }
 
   /**
-   * Yields the metadata and then the changes of each batch, until the signal aborts, which is no
-   * error. It reconnects and throws as `feed` does. `MetadataCache` applies these updates to a
-   * copy.
+   * Yields the current metadata, and then the changes made by each batch. Aborting the signal ends
+   * the watch without an error. To keep a copy of the metadata, use `MetadataCache` instead.
+   *
+   * @throws {QuorateError} if it cannot read for `timeoutMs`, if the client is no longer
+   * authorized, or with one of the final errors of `updates`.
    */
   async *watch(options: WatchOptions = {}): AsyncGenerator<MetadataUpdate, void, undefined> {
     const { after, signal } = options;
@@ -172,8 +185,12 @@ export class LogArea extends LogEndpoints {
   }
 
   /**
-   * One read of a watch: the next part of the image, or the next changes. A read with `waitMs` is
-   * not retried.
+   * Makes a single read for a watch, and returns the next part of the image or the next changes. A
+   * read with `waitMs` is not retried.
+   *
+   * @throws {QuorateError} 400 if `topics` has an invalid name or more than 100 names, 41001 if the
+   * position belongs to a history that the cluster has lost, or 42901 if too many reads are
+   * waiting.
    */
   updates(options: UpdatesOptions = {}): Promise<ApiResponse<MetadataUpdates>> {
     const { brokerId, topics, position, waitMs = 0 } = options;
@@ -187,8 +204,9 @@ export class LogArea extends LogEndpoints {
   }
 
   /**
-   * The complete metadata at one offset, which the first line contains. Throws when the stream is
-   * incomplete.
+   * Yields all the metadata at one offset. The first item, of type IMAGE, contains that offset.
+   *
+   * @throws {QuorateError} if the stream is incomplete. Some items may have been yielded by then.
    */
   async *image(options: ReadOptions = {}): AsyncGenerator<ImageItem, void, undefined> {
     yield* imageLines(await this.calls.open("getImage", {}, options));

@@ -34,7 +34,13 @@ const PLAN_WAIT_MS = 60_000;
 const UUID_BYTES = 16;
 
 export class OperationsArea extends OperationsEndpoints {
-  /** The moves that reach a goal. Each page also has the summary of the plan. Changes nothing. */
+  /**
+   * Lists the moves that would reach a goal, without changing anything. Each page also contains a
+   * summary of the whole plan.
+   *
+   * @throws {QuorateError} 40002 if the brokers cannot reach the goal, 404 if a broker is not
+   * registered, or 40403 if the topic does not exist.
+   */
   plan(goal: PlanGoal, options: ListOptions = {}): Listing<KafkaReassignmentPlan> {
     const query = Object.fromEntries(
       Object.entries(goal).map(([name, value]) => [
@@ -46,8 +52,12 @@ export class OperationsArea extends OperationsEndpoints {
   }
 
   /**
-   * The active controller plans and executes the moves. Fails with status 400 during another
-   * operation, unless both are decommissions.
+   * Starts an operation, whose moves the active controller then plans and executes. Starting a
+   * decommission during another decommission extends the running operation.
+   *
+   * @throws {QuorateError} 40002 if another operation is in progress, the goal cannot be reached, a
+   * risk is not accepted, a policy refuses it, or the quorum has Apache voters. 404 if a broker is
+   * not registered, or 40403 if a topic or partition does not exist.
    */
   start(
     request: StartOperationRequest,
@@ -56,7 +66,7 @@ export class OperationsArea extends OperationsEndpoints {
     return this.calls.call("startOperation", { body: request }, options);
   }
 
-  /** The current operation, or else the last one; null before the first. */
+  /** Returns the current or most recent operation, or null if there has never been one. */
   async current(options: ReadOptions = {}): Promise<ApiResponse<KafkaOperation | null>> {
     return mapValue(
       await this.calls.call("listOperations", {}, options),
@@ -65,7 +75,7 @@ export class OperationsArea extends OperationsEndpoints {
   }
 }
 
-/** In Kafka's notation, which is base64url. */
+/** Returns a random UUID in Kafka's notation, which is base64url. */
 export function randomUuid(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(UUID_BYTES));
   return btoa(String.fromCharCode(...bytes))

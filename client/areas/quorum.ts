@@ -1,3 +1,5 @@
+/** The hand-written part of `client.quorum`. */
+
 import type { KafkaQuorumVerification } from "../generated/types.ts";
 import type { ApiResponse } from "../http/api-response.ts";
 import type { CallOptions } from "../http/call-options.ts";
@@ -10,7 +12,7 @@ export interface VerifyOptions extends CallOptions {
 }
 
 /**
- * The `errorCode` of a change of the voters or of the leader that is not possible yet. Nothing was
+ * The `errorCode` for a voter change or leadership transfer that is not possible yet. Nothing was
  * changed.
  */
 export const NOT_POSSIBLE_YET = 40905;
@@ -20,8 +22,10 @@ const MAX_VERIFICATION_STARTS = 5;
 
 export class QuorumArea extends QuorumEndpoints {
   /**
-   * Has every voter verify its storage and compares their states. Waits for the result, and begins
-   * again when the leader changes. `timeoutMs` applies to each request.
+   * Asks every voter to verify its storage, compares their states, and waits for the result. If the
+   * leader changes meanwhile, the verification starts again. `timeoutMs` applies to each request.
+   *
+   * @throws {QuorateError} 404 if leader changes have interrupted it five times.
    */
   async verify({
     onProgress,

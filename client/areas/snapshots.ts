@@ -1,3 +1,5 @@
+/** The hand-written part of `client.snapshots`. */
+
 import type { KafkaSnapshot } from "../generated/types.ts";
 import { type ApiResponse, integerHeader } from "../http/api-response.ts";
 import { chunksOf } from "../http/body.ts";
@@ -25,7 +27,12 @@ export class SnapshotsArea extends SnapshotsEndpoints {
     }
   }
 
-  /** Yields the bytes of a checkpoint file. Throws when they are incomplete. */
+  /**
+   * Yields the bytes of a snapshot, as a checkpoint file that Kafka's tools can read.
+   *
+   * @throws {QuorateError} 404 if the active controller does not have this snapshot. If the
+   * download is incomplete, the error's `status` is null.
+   */
   async *download(
     name: string,
     options: CallOptions = {},

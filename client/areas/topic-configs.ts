@@ -1,4 +1,4 @@
-/** Changes of the configs of several topics. */
+/** The hand-written part of `client.topicConfigs`. */
 
 import { failuresOf } from "../calls/calls.ts";
 import type { AlterConfigsOfTopicsRequest, TopicConfigFailures } from "../generated/types.ts";
@@ -7,7 +7,12 @@ import type { WriteOptions } from "../http/call-options.ts";
 import { TopicConfigsEndpoints } from "./generated.ts";
 
 export class TopicConfigsArea extends TopicConfigsEndpoints {
-  /** Changes configs of several topics, atomically per topic. The value contains the failures. */
+  /**
+   * Changes the configs of several topics. Each topic's changes succeed or fail together, and the
+   * response's `value` lists the failures.
+   *
+   * @throws {QuorateError} 40002 if the request contains too many changes.
+   */
   alterMany(
     changes: AlterConfigsOfTopicsRequest,
     options: WriteOptions = {},

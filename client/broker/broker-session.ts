@@ -1,6 +1,10 @@
 /**
- * The life of one broker process: registration, heartbeats, roles, ISR changes and shutdown
- * (docs/reference/broker-protocol.md).
+ * Implements docs/reference/broker-protocol.md for one broker process.
+ *
+ * `start` loads the broker's identity, registers it, reads the metadata and waits to be unfenced.
+ * From then on, `Heartbeats` keeps the session alive and feeds metadata changes to the cache.
+ * `Replicas` turns those changes into callbacks, and collects the ISR changes and directory
+ * assignments that `#sendChanges` sends to the controller.
  */
 
 import type { BrokersArea } from "../areas/brokers.ts";
@@ -25,9 +29,12 @@ export interface BrokerSessionOptions extends ReplicaListener {
   readonly listeners: RegisterBrokerRequest["listeners"];
   readonly rack?: string | undefined;
   readonly store: IdentityStore;
-  /** Lists the replicas on the disk at the start. Those that the metadata lacks go to `onStray`. */
+  /**
+   * Lists the replicas that are on disk at startup. Any that the metadata does not assign to this
+   * broker are passed to `onStray`.
+   */
   storedReplicas?(): readonly ReplicaId[] | Promise<readonly ReplicaId[]>;
-  /** Gets the errors after which the session continues, such as a failed heartbeat. Log them. */
+  /** Called for errors that do not end the session, such as a failed heartbeat. Log them. */
   onError(error: unknown): void;
   /** Keep it below a third of broker.session.timeout.ms. Default: 2 s. */
   readonly heartbeatIntervalMs?: number | undefined;
@@ -83,22 +90,22 @@ const SHUT_DOWN = new Error("The broker session is shut down.");
  */
 export class BrokerSession {
   /**
-   * All brokers, and the topics and partitions of this one. The offset of any other change arrives
-   * with the next heartbeat.
+   * Contains all brokers, and this broker's topics and partitions. After a change to anything else,
+   * the cache's offset catches up with the next heartbeat.
    */
   readonly cache: MetadataCache;
   readonly #client: Client;
   readonly #options: BrokerSessionOptions;
-  /** Its reason is `SHUT_DOWN`, or the error that has ended the session. */
+  /** Aborts when the session ends, with `SHUT_DOWN` or the error as its reason. */
   readonly #ended = new AbortController();
   readonly #heartbeats: Heartbeats;
   readonly #changes = new RequestLoop(MAX_PAUSE_MS);
-  /** Short, because the proposals for other partitions wait too. */
+  /** The pause after a refused ISR change. It is short, as it holds up other partitions too. */
   readonly #refusals = new Backoff({ firstMs: POLL_MS, maxMs: MAX_PAUSE_MS / 4 });
   #identity: StoredIdentity | null = null;
   #replicas: Replicas | null = null;
   #brokerEpoch = -1;
-  /** Why the start has not finished, as far as a request has shown that. */
+  /** The most recent error. If `start` times out, it rejects with this error to explain why. */
   #lastError: unknown;
   #starting: Promise<void> | null = null;
   #stopping: Promise<void> | null = null;
@@ -129,9 +136,11 @@ export class BrokerSession {
   }
 
   /**
-   * Registers, reports the replicas, and resolves when the broker is unfenced. After a crash it
-   * first waits for the end of the previous session. Rejects if the data belongs to another broker,
-   * if the registration is refused, or after `timeoutMs`.
+   * Registers the broker, calls `onReplica` for its replicas, and resolves once it is unfenced.
+   * After a crash, it first waits for the previous session to end.
+   *
+   * Rejects if the stored data belongs to another broker or cluster, if the registration is
+   * refused, or after `timeoutMs`.
    */
   start(): Promise<void> {
     this.#starting ??= this.#startInTime();
@@ -150,6 +159,7 @@ export class BrokerSession {
     await this.#stopping;
   }
 
+  /** Returns this broker's current replicas. */
   replicas(): Replica[] {
     return this.#replicas?.list() ?? [];
   }
@@ -168,9 +178,12 @@ export class BrokerSession {
   }
 
   /**
-   * Proposes to add a follower that has every acknowledged message. `brokerEpoch` comes from its
-   * fetch. The follower is in `requiredIds` at once, and in `isr` when the controller has agreed.
-   * Returns false if there is nothing to propose now.
+   * Proposes adding a follower to the ISR. Call it once the follower has every acknowledged
+   * message, with the `brokerEpoch` from its fetch. The follower appears in `requiredIds` at once,
+   * and in `isr` when the controller has agreed.
+   *
+   * Returns false if nothing was proposed, for example because an earlier proposal is pending, the
+   * follower is fenced, or this broker no longer leads.
    */
   expandIsr(replica: Replica, brokerId: number, brokerEpoch: number): boolean {
     const broker = this.cache.broker(brokerId);
@@ -184,8 +197,8 @@ export class BrokerSession {
   }
 
   /**
-   * Proposes to remove slow followers. They stay in `requiredIds` until the controller has agreed.
-   * Returns as `expandIsr`.
+   * Proposes removing slow followers from the ISR. They stay in `requiredIds` until the controller
+   * has agreed. Returns false if nothing was proposed.
    */
   shrinkIsr(replica: Replica, brokerIds: readonly number[]): boolean {
     return this.#propose(replica, ({ isr }) => {
@@ -195,9 +208,11 @@ export class BrokerSession {
   }
 
   /**
-   * Lets the controller move the leaderships, reports each replica without a leader, and calls
-   * `flush`. Only if that succeeds, the next start reports a clean shutdown. If the controller does
-   * not agree within `timeoutMs`, the other steps follow anyway.
+   * Performs a controlled shutdown. It waits up to `timeoutMs` for the controller to move this
+   * broker's leaderships. Then it calls `onReplica` for each replica with `leaderId` -1, and calls
+   * `flush`. If that succeeds, the next start reports a clean shutdown.
+   *
+   * Rejects if `flush` or the identity store fails. A timeout is only reported to `onError`.
    */
   shutDown(flush: () => void | Promise<void>): Promise<void> {
     this.#stopping ??= this.#shutDown(flush);
@@ -233,8 +248,8 @@ export class BrokerSession {
     this.#lastError = undefined;
     const onError = (error: unknown) => this.#onError(error);
     this.cache.onError((error) => onError(isLostHistory(error) ? aheadError(error) : error));
-    // Only now, because metadata from before the registration can still name the previous process
-    // as a leader.
+    // Read the metadata only after registering. Older metadata could still name this broker's
+    // previous process as a leader.
     await this.cache.start();
     const replicas = new Replicas(brokerId, directories[0] ?? "", this.#options);
     this.#replicas = replicas;
@@ -259,14 +274,14 @@ export class BrokerSession {
       previous_broker_epoch: cleanEpoch,
     };
     return this.#retrying(async () => {
-      // With this offset, a request that outlives this process cannot replace the next one.
+      // This offset stops a delayed request from a crashed process from evicting its successor.
       const { offset } = await this.#client.caller({ signal });
       const body = { ...request, observed_offset: offset };
       return (await this.#client.brokers.register(body, { signal })).value;
     });
   }
 
-  /** Repeats a request until the deadline of the start ends the session. */
+  /** Retries a startup request until it succeeds, fails for good, or the session ends. */
   async #retrying<T>(send: () => Promise<T>): Promise<T> {
     const { signal } = this.#ended;
     for (let tries = 1; ; tries += 1) {
@@ -292,7 +307,7 @@ export class BrokerSession {
         );
       }
     } catch (error) {
-      // The program has missed a role, and must not continue with the old one.
+      // A callback threw, so the broker has missed a role change. It must not keep its old role.
       this.#end(error);
     }
     if (replicas.unassigned.size > 0) this.#changes.wake();
@@ -303,13 +318,15 @@ export class BrokerSession {
       broker_epoch: this.#brokerEpoch,
       current_metadata_offset: this.cache.offset,
       want_shut_down: this.#stopping !== null,
-      // The other brokers are probably ahead too, and would never confirm the new leaders.
+      // If our metadata is ahead of the cluster's, the other brokers' probably is too. They would
+      // never confirm the new leaders, so ask to be fenced instead of waiting for them.
       want_fence: this.#stopping !== null && this.cache.isAhead,
     };
   }
 
   /**
-   * Sends one request with ISR changes and one with directory assignments, as far as there are any.
+   * Sends the pending ISR changes and directory assignments, in at most one request each. Returns
+   * the time in ms to pause before the next call.
    */
   async #sendChanges(replicas: Replicas): Promise<number> {
     const { brokers } = this.#client;
@@ -327,7 +344,7 @@ export class BrokerSession {
       if (data.some(({ error }) => error !== null))
         await sleep(this.#refusals.nextMs(), options.signal);
     }
-    // The registration has no directory if the metadata.version is too old for them.
+    // With an old metadata.version, registrations have no directories, so none can be assigned.
     const [directory_id] = this.cache.broker(brokerId)?.log_dirs ?? [];
     if (directory_id === undefined) replicas.unassigned.clear();
     const unassigned = firstOf(replicas.unassigned);
@@ -371,8 +388,8 @@ export class BrokerSession {
   }
 
   /**
-   * The cache reports a lost history. A controller that has lost the registration cannot agree to a
-   * shutdown.
+   * Handles a failed heartbeat or change request. If the cluster has lost our history, the cache
+   * already reports that. But the controller then cannot agree to a shutdown, so we stop waiting.
    */
   #onRequestError(error: unknown): void {
     if (!isLostHistory(error)) this.#onError(error);

@@ -1,7 +1,10 @@
 /**
- * The heartbeats of a session. While the metadata is current, each heartbeat waits for its next
- * changes. Otherwise the metadata has requests of its own, and plain heartbeats keep the session,
- * however long those take.
+ * Sends the heartbeats for a `BrokerSession`.
+ *
+ * Normally a heartbeat also reads the metadata: the cache calls `read`, and the controller holds
+ * that heartbeat until something changes or the interval is over. While the cache is catching up,
+ * it uses separate requests, which can take a long time. A second loop then sends plain heartbeats,
+ * without a read, to keep the session alive.
  */
 
 import type { BrokersArea } from "../areas/brokers.ts";
@@ -18,7 +21,7 @@ interface HeartbeatOptions {
   readonly intervalMs: number;
   /** Aborts when the session ends. */
   readonly signal: AbortSignal;
-  /** What the broker reports now. */
+  /** Builds a heartbeat from the broker's current state. */
   request(): SendHeartbeatRequest;
 }
 
@@ -40,34 +43,37 @@ export class Heartbeats {
   constructor(client: Client, options: HeartbeatOptions) {
     this.#client = client;
     this.#options = options;
-    // A session lasts at least three intervals, and a new leader begins it anew.
+    // A session lasts at least three intervals, and a new leader restarts it. Pausing at most half
+    // an interval after a failure therefore leaves time for several retries.
     this.#plain = new RequestLoop(options.intervalMs / 2);
     this.#shutdownPolls = new Backoff({ firstMs: POLL_MS, maxMs: options.intervalMs });
     this.socket = client.brokers.heartbeatSocket(options.brokerId, options.signal);
   }
 
   /**
-   * `onError` gets the errors of plain heartbeats. Those of the others go to the caller of `read`.
+   * Starts sending heartbeats. If a plain heartbeat fails, the error goes to `onError`. If a
+   * heartbeat with a read fails, `read` rejects.
    */
   start(onError: (error: unknown) => void): void {
     this.#isStarted = true;
     void this.#plain.run(this.#options.signal, () => this.#sendPlain(), onError);
   }
 
-  /** Reports the wish to shut down without waiting for the next heartbeat. */
+  /** Sends the shutdown request now, instead of waiting for the next heartbeat. */
   wake(): void {
     this.#stoppingSinceMs = performance.now();
     this.#plain.wake();
   }
 
-  /** The read for the cache of the broker. */
+  /** Reads updates for the broker's cache, as part of a heartbeat whenever possible. */
   readonly read: ReadUpdates = async (read) => {
     const { brokerId, intervalMs } = this.#options;
     if (!this.#isStarted || read.waitMs === 0) {
       const waitMs = Math.min(read.waitMs, POLL_MS);
       return this.#client.log.updates({ ...read, brokerId, waitMs });
     }
-    // The controller holds the heartbeats of a shutdown only briefly, so a slow one would poll.
+    // During a shutdown, the controller holds heartbeats only briefly. If the shutdown drags on,
+    // switch to ordinary reads so that we do not poll rapidly.
     if (performance.now() - this.#stoppingSinceMs >= intervalMs)
       return this.#client.log.updates({ ...read, brokerId });
     const updates = {
@@ -84,8 +90,8 @@ export class Heartbeats {
   };
 
   /**
-   * Waits for the response to a heartbeat. Returns false if the time passes or the session ends
-   * before.
+   * Waits for a heartbeat response that passes `test`. Returns false if the time runs out or the
+   * session ends first.
    */
   async responseWith(
     test: (state: HeartbeatState) => boolean,
@@ -108,7 +114,7 @@ export class Heartbeats {
     const startMs = performance.now();
     const state = await this.socket.send({ ...request, updates });
     if (state !== null) return state;
-    // A second whole wait would let the copy become stale.
+    // The socket may have used up part of the wait. Starting over could let the cache go stale.
     const wait_ms = Math.max(updates.wait_ms - Math.floor(performance.now() - startMs), 0);
     const timeoutMs = wait_ms + RESPONSE_MS;
     const options = { signal, maxTries: 1, timeoutMs, tryTimeoutMs: timeoutMs };
@@ -120,10 +126,10 @@ export class Heartbeats {
   async #sendPlain(): Promise<number> {
     const { brokerId, intervalMs, signal } = this.#options;
     const isStopping = this.#options.request().want_shut_down;
-    // A heartbeat with a read is answered only after a whole interval.
+    // A heartbeat with a read can be held for a whole interval, so give it extra time.
     const leftMs = this.#answeredMs + (this.#isWaiting ? 1.5 : 1) * intervalMs - performance.now();
     if (leftMs > 0 && !isStopping) return leftMs;
-    // A lost request must leave time for another one within the session.
+    // If this request is lost, there must be time for a retry before the session expires.
     const options = { signal, timeoutMs: Math.max(intervalMs, RESPONSE_MS) };
     const { brokers } = this.#client;
     await this.#send(

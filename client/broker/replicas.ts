@@ -1,6 +1,7 @@
 /**
- * The replicas of one broker, and the requests about them that the controller has not decided yet.
- * It sends nothing.
+ * Tracks a broker's replicas for `BrokerSession`, and calls the broker's listener when they change.
+ * It also collects the ISR proposals and directory assignments that the controller has yet to
+ * answer. The session sends those requests.
  */
 
 import type { CacheChange, ItemOf } from "../cache/metadata-cache.ts";
@@ -34,9 +35,10 @@ export interface ReplicaListener {
   /** The topic was deleted, or the replica has moved to another broker. Its data can be deleted. */
   onRemoved(replica: Replica): void;
   /**
-   * The metadata lacks a replica, but the session has seen no deletion. Set its data aside, and
-   * take it back if `onReplica` reports it again: it may be the only copy. A replica that was in
-   * use has been reported without a leader before.
+   * Called when a replica is missing from the metadata, although the session never saw it being
+   * deleted. Its data may be the only copy, so set it aside, and take it back if `onReplica`
+   * reports the replica again. If the replica was in use, `onReplica` is first called with
+   * `leaderId` -1.
    */
   onStray?(replica: ReplicaId): void;
 }
@@ -49,7 +51,8 @@ type Place = Pick<Partition, "topic_id" | "partition_id">;
 interface Entry {
   readonly partition: Partition;
   /**
-   * Stays until the partition changes: a proposal whose response was lost may still be accepted.
+   * The pending ISR change. Unless it is refused, it stays until the partition changes, because the
+   * controller may have accepted it even if the response was lost.
    */
   proposal: IsrChange | null;
 }
@@ -75,7 +78,7 @@ export class Replicas {
   readonly #entries = new Map<string, Entry>();
   /** The proposals that have no response yet. */
   readonly unanswered = new Set<IsrChange>();
-  /** The partitions whose metadata names another directory, by key. */
+  /** The replicas that still have to be assigned to this broker's directory, by `keyOf`. */
   readonly unassigned = new Map<string, Place>();
   #isEnded = false;
 
@@ -99,7 +102,7 @@ export class Replicas {
     for (const partition of partitions) this.update(null, partition, { isImage: true });
   }
 
-  /** Applies the change of a partition; null where it has no replica on this broker. */
+  /** Applies a partition change. A side is null if it has no replica on this broker. */
   update(before: Partition | null, after: Partition | null, source: Source): void {
     if (this.#isEnded) return;
     const isRecreated = before?.topic_id !== after?.topic_id;
@@ -109,8 +112,8 @@ export class Replicas {
     const directory = after.directory_ids[after.replica_ids.indexOf(this.#brokerId)];
     if (directory === this.#directoryId) this.unassigned.delete(key);
     else this.unassigned.set(key, after);
-    // After the loss of a disk the controller must know that the replica is empty, before the
-    // replica can join the ISR.
+    // If the metadata names another directory, the disk was lost. Hold the replica back until the
+    // controller knows that it is empty, so that it cannot join the ISR before then.
     const isUsable = directory === this.#directoryId || UNKNOWN_DIRS.includes(directory);
     if (!isUsable && !this.#entries.has(key)) return;
     this.#forgetProposal(key);
@@ -120,9 +123,8 @@ export class Replicas {
   }
 
   /**
-   * Proposes the ISR that `change` makes of the current one. Returns false if the broker no longer
-   * leads in the epoch of `replica`, if an earlier proposal is pending, or if `change` returns
-   * null.
+   * Proposes the ISR that `change` returns. Returns false if the broker no longer leads in
+   * `replica`'s epoch, if an earlier proposal is pending, or if `change` returns null.
    */
   propose(replica: Replica, change: (partition: Partition) => IsrChange["isr"] | null): boolean {
     const place = { topic_id: replica.topicId, partition_id: replica.partitionId };
@@ -140,8 +142,8 @@ export class Replicas {
 
   /** Takes the response to a proposal. As in Kafka, a refused proposal is withdrawn. */
   onResult(proposal: IsrChange, { error }: KafkaIsrChangeResultList["data"][number]): void {
-    // A controller with older metadata than this broker has been replaced, so the proposal is sent
-    // again.
+    // NOT_CONTROLLER comes from a replaced controller, whose metadata is older than ours. The
+    // proposal then stays unanswered, and is sent again.
     if (error === "NOT_CONTROLLER" || !this.unanswered.delete(proposal)) return;
     const entry = this.#entries.get(keyOf(proposal));
     if (error === null || SUPERSEDED.includes(error) || entry === undefined) return;
@@ -149,10 +151,7 @@ export class Replicas {
     this.#listener.onReplica(this.#replicaOf(entry));
   }
 
-  /**
-   * Reports each replica without a leader, so that the program neither leads nor follows any
-   * longer.
-   */
+  /** Reports every replica as leaderless, so that the broker stops leading and following. */
   end(): void {
     if (this.#isEnded) return;
     this.#isEnded = true;

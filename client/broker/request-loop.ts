@@ -1,9 +1,12 @@
-/** Repeats one kind of request, one at a time. */
+/**
+ * A loop that sends one request at a time, and backs off after failures. A broker session runs one
+ * loop for plain heartbeats, and another for ISR changes and directory assignments.
+ */
 
 import { Backoff, sleep } from "../http/backoff.ts";
 
 const RETRY_MS = 500;
-/** The first pause of a session that waits for its shutdown, or after a refusal. */
+/** The initial pause when polling for a shutdown, or after a refused ISR change. */
 export const POLL_MS = 200;
 
 export class RequestLoop {

@@ -1,9 +1,9 @@
 /**
- * What a broker keeps beside its messages. A stock broker has `meta.properties` and
- * `.kafka_cleanshutdown` for that.
+ * The identity that an HTTP broker stores beside its messages. It serves the same purpose as a
+ * stock broker's `meta.properties` and `.kafka_cleanshutdown`.
  */
 
-/** A short text on the same disk as the messages, so that both are lost together. */
+/** Stores a short text. Keep it on the same disk as the messages, so both are lost together. */
 export interface IdentityStore {
   /** The text of the last `write`; null if there was none. */
   read(): string | null | Promise<string | null>;

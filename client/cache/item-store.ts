@@ -1,4 +1,4 @@
-/** The items of a copy of the metadata, by their keys. */
+/** Stores the items of a `MetadataCache`, and works out what each update changes. */
 
 import type { MetadataUpdate } from "../calls/watch.ts";
 import type { MetadataItem } from "../generated/types.ts";
@@ -13,7 +13,8 @@ export type ItemOf<T extends MetadataItem["type"]> = Extract<MetadataItem, { rea
 
 export class ItemStore {
   /**
-   * By group and name. A group is a type of items, or the partitions or configs of one resource.
+   * The items by group, and then by name. Each topic's partitions form a group, and so do each
+   * resource's configs. All other items are grouped by type.
    */
   readonly #groups = new Map<string, Map<string, MetadataItem>>();
 
@@ -26,8 +27,8 @@ export class ItemStore {
   }
 
   /**
-   * `owner` is the name of the topic for partitions, the type and name of the resource for configs,
-   * and otherwise empty.
+   * Lists a group. For partitions, `owner` is the topic name. For configs, it is the resource's
+   * type and name, such as "TOPIC orders".
    */
   list<T extends MetadataItem["type"]>(type: T, owner = ""): ItemOf<T>[] {
     return [...(this.#groups.get(`${type} ${owner}`)?.values() ?? [])] as ItemOf<T>[];
@@ -37,7 +38,7 @@ export class ItemStore {
     return [...this.#groups.values()].flatMap((group) => [...group.values()]);
   }
 
-  /** Applies an update, and returns each item that differs afterwards once. */
+  /** Applies an update, and returns one change for each item that ends up different. */
   apply({ isImage, events }: MetadataUpdate): ItemChange[] {
     const changes = new Map<string, ItemChange>();
     const write = (item: MetadataItem, after: MetadataItem | null): void => {

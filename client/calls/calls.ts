@@ -1,6 +1,6 @@
 /**
- * Calls endpoints for the areas of the client: adds the cluster id, idempotency key and offsets,
- * and parses responses.
+ * The client's methods make their requests through `Calls`. It adds the cluster ID, the idempotency
+ * key and the read offsets, passes the request to `Transport`, and parses the response.
  */
 
 import type { AbortTimer } from "../http/abort-timer.ts";
@@ -67,7 +67,7 @@ export class Calls {
     return this.#call(id, input, { options, take });
   }
 
-  /** Like `call`, but no timeout ends a response while it makes progress. */
+  /** Like `call`, but for large responses: it does not time out while bytes keep arriving. */
   download<I extends EndpointId>(
     id: I,
     input: RequestParts,
@@ -106,8 +106,8 @@ export class Calls {
   }
 
   /**
-   * Revokes an access token. If it no longer exists after a lost response, the lost attempt has
-   * revoked it.
+   * Revokes an access token. If a response is lost, the retry gets 404, or 401 if the client has
+   * revoked its own token. Both mean that the token is gone, so they count as success.
    */
   async revoke(tokenId: string, options: CallOptions): Promise<ApiResponse<null>> {
     try {
@@ -144,7 +144,7 @@ export class Calls {
     return this.#transport.baseUrl();
   }
 
-  /** The cluster id from the options; otherwise it is requested once. */
+  /** Returns the cluster ID. Unless it was given in the options, it is fetched and cached. */
   async clusterId(options: CallOptions = {}): Promise<string> {
     if (this.#clusterId !== null) return this.#clusterId;
     const { value } = await this.call("getMetadataId", {}, options);
@@ -168,7 +168,8 @@ export class Calls {
       const isKeyRefused = error instanceof QuorateError && error.errorCode === KEY_UNSUPPORTED;
       if (!isKeyRefused || error.isOutcomeUnknown || options.idempotencyKey !== undefined)
         throw error;
-      // Without a key, a change must not be repeated after an error that leaves its outcome open.
+      // The quorum refused the key that we generated, so send the change without it. It is then no
+      // longer safe to retry after an error that leaves the outcome unknown.
       const { "Idempotency-Key": _, ...headers } = full.headers ?? {};
       const once = { ...endpoint, retryOn: "throttled" } as const;
       return this.#transport.call(once, { ...full, headers }, options, take);
@@ -209,8 +210,9 @@ export class Calls {
   }
 
   /**
-   * One read reports that the last change is lost. The next ones are linearizable, until the client
-   * makes another change.
+   * If the cluster has lost this client's last change, every read that asks for its offset would
+   * fail. Forget the offset after the first failure, so that reads are linearizable until the
+   * client's next change.
    */
   #forgetLostWrite(error: unknown, { query }: RequestParts): void {
     if (isLostHistory(error) && query?.min_offset === this.#writtenOffset)

@@ -17,7 +17,7 @@ export type ListId = {
     : never;
 }[EndpointId];
 
-/** The uses of POST and PATCH that are safe to repeat without an idempotency key. */
+/** The POST and PATCH endpoints that are safe to retry without an idempotency key. */
 const REPEATABLE: readonly EndpointId[] = [
   "createSnapshot",
   "startVerification",
@@ -34,8 +34,8 @@ export function endpointOf(id: EndpointId): Endpoint {
 }
 
 function retryOn(id: EndpointId): Endpoint["retryOn"] {
-  // After a 503 the creation of a cluster must be completed. After a lost response a retry could
-  // only fail with 409.
+  // A 503 can leave a cluster half created, and a retry completes it. After a lost response,
+  // however, a retry could fail with 409 because the cluster now exists.
   if (id === "createCluster") return "unavailable";
   if (REPEATABLE.includes(id)) return "any-error";
   const { method, takesKey } = ENDPOINTS[id];

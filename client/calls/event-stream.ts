@@ -1,6 +1,6 @@
 /**
- * Parses server-sent events from a byte stream, independent of its chunks (HTML standard, section
- * 9.2).
+ * Reads the server-sent events (HTML standard, section 9.2) of one connection for `log-feed.ts`. An
+ * event may be split across any number of chunks.
  */
 
 import { createParser } from "eventsource-parser";
@@ -10,10 +10,7 @@ import { QuorateError } from "../http/quorate-error.ts";
 import type { OpenResponse } from "../http/transport.ts";
 
 export interface ServerSentEvent {
-  /**
-   * The id of this event, which is not inherited from an earlier one as in browsers; null when it
-   * has none.
-   */
+  /** The event's ID, or null if it has none. Unlike browsers, we do not reuse the previous ID. */
   readonly id: string | null;
   /** Null for an event without data, which only reports the position of the stream. */
   readonly data: string | null;
@@ -31,7 +28,7 @@ const STALL_MS = 5000;
 const MAX_PAUSE_MS = 10_000;
 
 export class EventStreamParser {
-  /** The reconnection time that the stream has sent; null before. */
+  /** The reconnection delay that the server asked for, or null if it has not sent one. */
   retryMs: number | null = null;
   readonly #decoder = new TextDecoder();
   readonly #events: ServerSentEvent[] = [];
@@ -84,7 +81,10 @@ export async function* eventsOf(
   }
 }
 
-/** Leaves a gateway that is frozen or cut off from the quorum sooner than its stream fails. */
+/**
+ * A stream from a gateway that is frozen or cut off from the quorum takes a long time to fail.
+ * While no events arrive, probe the gateways, and end the stream if another is now preferred.
+ */
 async function endWhenSuperseded(
   { timer, isSuperseded }: OpenResponse,
   progress: { events: number },
@@ -99,8 +99,8 @@ async function endWhenSuperseded(
 }
 
 /**
- * The next chunk; null when the stream has ended or failed. A failure is no error: the next stream
- * continues.
+ * Returns the next chunk, or null if the stream has ended or failed. Failures are ignored, because
+ * the feed reconnects in both cases.
  */
 async function nextOf(chunks: AsyncGenerator<Uint8Array, void>): Promise<Uint8Array | null> {
   try {

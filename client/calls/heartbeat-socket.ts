@@ -1,6 +1,7 @@
 /**
- * Sends the heartbeats of one broker over a WebSocket while that works. The socket only saves cost,
- * so its failures are no errors.
+ * Sends a broker's heartbeats over a WebSocket, which costs less than HTTP requests on Cloudflare.
+ * Failures are not reported: `Heartbeats` falls back to HTTP, and reopens the socket after a
+ * backoff.
  */
 
 import type { KafkaBrokerHeartbeat, SendHeartbeatRequest } from "../generated/types.ts";
@@ -14,10 +15,11 @@ import { RESPONSE_MS } from "./watch.ts";
 export type HeartbeatState = Omit<KafkaBrokerHeartbeat, "kind" | "metadata" | "cluster_id">;
 
 const HANDSHAKE_MS = 10_000;
-/** Self-hosted controllers refuse every attempt, and log it. */
+/** The maximum is long, because self-hosted controllers refuse and log every attempt. */
 const BACKOFF = { firstMs: 1000, maxMs: 600_000 };
 /**
- * A socket that fails earlier, as behind a proxy that cuts each one, does not reset the backoff.
+ * A socket must deliver this many responses to reset the backoff. Otherwise we would keep
+ * reconnecting through a proxy that cuts every socket.
  */
 const STABLE_RESPONSES = 5;
 
@@ -25,7 +27,7 @@ export class HeartbeatSocket {
   readonly #transport: Transport;
   readonly #target: () => Promise<string>;
   readonly #signal: AbortSignal;
-  /** Exists from the start of a handshake. Its abort closes the socket. */
+  /** Set from the start of the handshake until the socket closes. Aborting it closes the socket. */
   #timer: AbortTimer | null = null;
   #socket: RequestSocket | null = null;
   #responses = 0;
@@ -45,8 +47,8 @@ export class HeartbeatSocket {
   }
 
   /**
-   * Opens the socket, unless one exists or the backoff lasts. Never rejects, and no heartbeat needs
-   * to wait for it.
+   * Opens the socket, unless it already exists or we are backing off. It never rejects, so callers
+   * need not await it.
    */
   async open(): Promise<void> {
     if (this.#timer !== null || performance.now() < this.#retryAtMs) return;
@@ -70,7 +72,7 @@ export class HeartbeatSocket {
     if (socket === null || timer === null) return null;
     timer.restart((request.updates?.wait_ms ?? 0) + RESPONSE_MS);
     try {
-      // The socket keeps the token of its handshake, and must not use a replaced one.
+      // The socket is tied to the token from its handshake, so close it if the token has changed.
       if ((await this.#transport.token(timer.signal)) !== socket.token) return this.#close();
       const state = await abortable(socket.request(request), timer.signal);
       timer.stop();

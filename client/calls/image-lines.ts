@@ -1,4 +1,4 @@
-/** Parses the image from its JSON lines. */
+/** Parses the response for `client.log.image`, which has one JSON object per line. */
 
 import type { ImageLine } from "../generated/types.ts";
 import { chunksOf } from "../http/body.ts";

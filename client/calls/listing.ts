@@ -1,6 +1,6 @@
 /**
- * A paginated list. It can be consumed by item, by page, or as a whole; pages are requested as they
- * are needed.
+ * A paginated list, which you can read by item, by page or all at once. Pages are requested only
+ * when they are needed, so errors are thrown while you read the list, not when you create it.
  */
 
 import type { ApiResponse } from "../http/api-response.ts";
@@ -20,7 +20,7 @@ export class Listing<L extends Page> implements AsyncIterable<L["data"][number]>
     this.#readPage = readPage;
   }
 
-  /** The first page. Lists without pagination have no other one. */
+  /** Reads the first page. For an endpoint without pagination, that is the whole list. */
   first(): Promise<ApiResponse<L>> {
     return this.#readPage(undefined);
   }
@@ -46,6 +46,7 @@ export class Listing<L extends Page> implements AsyncIterable<L["data"][number]>
     for await (const { value } of this.pages()) yield* value.data as readonly L["data"][number][];
   }
 
+  /** Reads every page, and returns all the items. */
   async all(): Promise<L["data"][number][]> {
     const items: L["data"][number][] = [];
     for await (const item of this) items.push(item);
@@ -54,8 +55,8 @@ export class Listing<L extends Page> implements AsyncIterable<L["data"][number]>
 }
 
 /**
- * The page token in a link. The rest of the link is ignored: a response must not redirect the
- * client's access token.
+ * Extracts the page token from a link. We never follow the link itself, because it could send the
+ * client's access token to another server.
  */
 function pageTokenOf(next: string | null): string | undefined {
   if (next === null) return undefined;

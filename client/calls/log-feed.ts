@@ -1,6 +1,6 @@
 /**
- * Follows the log over several event streams: when one ends or breaks, the next one continues after
- * the last record.
+ * Implements `client.log.feed`. Whenever the event stream ends or breaks, it opens a new stream
+ * that continues after the last record.
  */
 
 import { sleep } from "../http/backoff.ts";
@@ -37,8 +37,8 @@ export async function* followLog<R>(
       signal,
     );
     if (stream === null) return;
-    // A feed from the end of the log keeps its position when the first stream breaks before its
-    // first event.
+    // When starting at the end of the log, remember where that was. Otherwise we would skip records
+    // if the stream broke before its first event.
     if (from === undefined) feed.lastSeen ??= stream.response.headers.get("Quorate-Offset");
     yield* recordsOf<R>(stream, feed);
     await sleep(feed.pauseMs, signal);
@@ -58,7 +58,8 @@ async function* recordsOf<R>(stream: OpenResponse, feed: Feed): AsyncGenerator<R
   for await (const events of eventsOf(stream, feed)) {
     for (const { id, data } of events) {
       const advance = offsetOf(id ?? "") - offsetOf(feed.lastSeen ?? "-1");
-      // An id with the same offset can add the time, by which the gateway recognizes the log.
+      // Keep the ID even if its offset is unchanged. It may add the timestamp, which lets the
+      // gateway check that we resume in the same log.
       if (advance >= 0) feed.lastSeen = id;
       if (advance > 0 && data !== null) yield jsonIn(data) as R;
     }

@@ -1,4 +1,10 @@
-/** Follows the metadata with finite reads, and joins their events to complete updates. */
+/**
+ * Follows the metadata by long polling, for `MetadataCache` and `client.log.watch`.
+ *
+ * Each call to `next` makes one read. An update can span several responses, so events are collected
+ * until a COMMIT completes it. Once the watch has caught up, its reads wait for the next change,
+ * but return in time to confirm the copy before it counts as stale.
+ */
 
 import type { MetadataUpdates, WatchEvent } from "../generated/types.ts";
 import type { ApiResponse } from "../http/api-response.ts";
@@ -24,8 +30,8 @@ export interface MetadataUpdate {
 }
 
 /**
- * One read. With a `waitMs` it makes a single attempt, because the next read has to confirm the
- * copy without waiting.
+ * Makes one read. A read with a `waitMs` must not be retried: after a failure, the watch reads
+ * without waiting, to confirm the copy before it goes stale.
  */
 export type ReadUpdates = (request: {
   readonly position: string | undefined;
@@ -49,7 +55,7 @@ export class Watch {
   #pending = { isImage: false, events: [] as ItemEvent[] };
   #mayWait = false;
   readonly #backoff = new Backoff();
-  /** The updates so far have every change from before this time of `performance.now()`. */
+  /** The watch has seen every change made before this `performance.now()` time. */
   currentAtMs = Number.NEGATIVE_INFINITY;
 
   /** Without a position, the watch begins with an image. */
@@ -71,7 +77,8 @@ export class Watch {
   async next(signal: AbortSignal | undefined): Promise<MetadataUpdate[]> {
     const position = this.#position;
     const sentMs = performance.now();
-    // In whole seconds, because only equal reads share their call to the controller.
+    // Round to whole seconds, because the gateway shares a controller call only between identical
+    // reads.
     const seconds = Math.floor((this.currentAtMs + STALE_MS - RESPONSE_MS - sentMs) / 1000);
     const waitMs = this.#mayWait ? 1000 * Math.max(seconds, 1) : 0;
     let response: Awaited<ReturnType<ReadUpdates>>;
@@ -87,7 +94,8 @@ export class Watch {
     this.#position = part.position;
     this.#mayWait = !part.has_more;
     if (waitMs > 0) this.#backoff.reset();
-    // The response may have been held up on its way, so its arrival proves nothing.
+    // The response may have been delayed, so count from when we sent the request. If it has no
+    // changes, the copy was also current throughout the wait.
     const waitedMs = part.events.every(({ type }) => type === "COMMIT") ? waitMs : 0;
     const confirmedMs = Math.min(sentMs + waitedMs, performance.now() - stalenessMs);
     if (!part.has_more) this.currentAtMs = Math.max(this.currentAtMs, confirmedMs);
@@ -95,18 +103,18 @@ export class Watch {
     return this.#updatesOf(part.events);
   }
 
-  /** Throws an error that the caller has to know. */
+  /** Prepares the next read if the watch can recover by itself, and otherwise rethrows. */
   async #onFailure(error: unknown, waitMs: number, signal: AbortSignal | undefined) {
     if (waitMs > 0 && error instanceof QuorateError && isTemporary(error))
       return this.#backOff(error.retryAfterMs ?? 0, signal);
     if (!isLostHistory(error) || this.#position === this.#committedPosition) throw error;
-    // Perhaps only the events after the last COMMIT are lost.
+    // The cluster may have lost only the events after our last COMMIT, so retry from there.
     this.#position = this.#committedPosition;
     this.#pending = { isImage: false, events: [] };
   }
 
   #backOff(minMs: number, signal: AbortSignal | undefined): Promise<void> {
-    // A sum keeps the jitter when all clients get the same Retry-After.
+    // Add the backoff to Retry-After, so that clients with the same value do not retry together.
     return sleep(minMs + this.#backoff.nextMs(), signal);
   }
 

@@ -15,7 +15,7 @@ export class AbortTimer {
     return this.#controller.signal;
   }
 
-  /** Replaces the timeout; it begins now. */
+  /** Starts a new timeout from now, replacing any earlier timeout. */
   restart(timeoutMs: number): void {
     clearTimeout(this.#timer);
     if (timeoutMs > MAX_TIMER_MS) return;
@@ -36,7 +36,7 @@ export class AbortTimer {
   }
 }
 
-/** A longer setTimeout fires at once. */
+/** The longest delay that `setTimeout` supports. With a longer delay, it fires at once. */
 export const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** Settles like the promise, or rejects when the signal aborts. */

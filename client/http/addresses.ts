@@ -1,7 +1,9 @@
 /**
- * Chooses among the gateways of one cluster. A gateway can hang, or respond although its controller
- * is cut off from the quorum. The client therefore asks the gateways for their readiness, which
- * changes nothing, before it sends a request to one of them.
+ * Chooses a gateway for `Transport` when the client has several URLs.
+ *
+ * A gateway can hang, or respond although its controller is cut off from the quorum. We therefore
+ * probe `/readyz` before sending a real request, and take the first gateway that is ready. It
+ * normally stays in use until a request fails. A client with a single URL never probes.
  */
 
 import { AbortTimer, abortable } from "./abort-timer.ts";
@@ -12,7 +14,7 @@ export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
 interface Choice {
   readonly url: string;
-  /** False if no gateway is ready. Such a gateway still serves the calls that need no leader. */
+  /** False if the search found no ready gateway. Calls that need no leader can still succeed. */
   readonly isReady: boolean;
 }
 
@@ -26,7 +28,10 @@ const STAGGER_MS = 200;
  */
 const PREFER_READY_MS = 2000;
 
-/** The base URLs in a list, or in a text with commas. Throws unless all are HTTP URLs. */
+/**
+ * Parses an array or a comma-separated list of base URLs. Throws a `TypeError` if the list is
+ * empty, or if a URL is not HTTP or HTTPS.
+ */
 export function baseUrlsOf(given: string | readonly string[]): string[] {
   const texts = typeof given === "string" ? given.split(",") : given;
   if (texts.length === 0) throw new TypeError("The list of URLs is empty.");
@@ -42,7 +47,7 @@ export function baseUrlsOf(given: string | readonly string[]): string[] {
 export class Addresses {
   readonly #fetch: Fetch;
   readonly #probeTimeoutMs: number;
-  /** In the order of the next search. */
+  /** The addresses, in the order in which the next search will probe them. */
   #urls: readonly string[];
   /** The address in use; null before the first search and after a failure. */
   #chosen: string | null = null;
@@ -60,8 +65,8 @@ export class Addresses {
   }
 
   /**
-   * The address for a request without a search: the only one, or the one in use unless
-   * `mustConfirm` is set.
+   * Returns the address to use, or null if the caller has to `search` first. With several
+   * addresses, `mustConfirm` forces a search.
    */
   known(mustConfirm: boolean): string | null {
     if (this.#urls.length === 1) return this.#urls[0] ?? null;
@@ -137,7 +142,7 @@ async function probe(url: string, fetch: Fetch, signal: AbortSignal): Promise<Pr
     signal.throwIfAborted();
     const response = await fetch(`${url}/readyz`, { method: "GET", redirect: "manual", signal });
     await abortable(response.arrayBuffer(), signal);
-    // A proxy without its gateway also responds, but sends no request id.
+    // A proxy responds even if the gateway behind it is down, but it sends no request ID.
     return { url, isReady: response.ok, isGateway: response.headers.has("X-Request-Id") };
   } catch (thrown) {
     return { failure: signal.aborted ? signal.reason : thrown };

@@ -18,7 +18,7 @@ export interface ApiResponse<T> {
    * the same cluster.
    */
   readonly replayed: boolean;
-  /** Only from `quorate follow`: its copy has every change that is older than this. */
+  /** The most that the data can be out of date. Only a read replica (`quorate follow`) sets it. */
   readonly stalenessMs?: number;
 }
 

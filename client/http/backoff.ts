@@ -31,7 +31,7 @@ export function sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
-/** The pauses of one loop, which grow until it has made progress. */
+/** Tracks the growing pauses of a retry loop. The loop calls `reset` when it makes progress. */
 export class Backoff {
   readonly #limits: typeof REQUEST_BACKOFF;
   #tries = 0;

@@ -18,7 +18,7 @@ export async function* chunksOf(
       timer.restart(silenceMs);
       // Not every implementation of fetch applies the request's signal to the body.
       const { done, value } = await abortable(reader.read(), timer.signal);
-      // The time for which the consumer processes a chunk does not count.
+      // The time that the consumer spends on a chunk does not count as silence.
       timer.stop();
       if (done) return;
       yield value as Uint8Array;

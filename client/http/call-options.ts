@@ -11,7 +11,7 @@ export interface CallOptions {
   readonly maxTries?: number | undefined;
 }
 
-/** Options of reads at an offset. Without them a read is linearizable. */
+/** Options for reading at an offset. By default, a read is linearizable. */
 export interface ReadOptions extends CallOptions {
   /** Reads the state at this offset or a later one, from any controller that has it. */
   readonly minOffset?: number | undefined;
@@ -19,7 +19,7 @@ export interface ReadOptions extends CallOptions {
   readonly atOffset?: number | undefined;
 }
 
-/** Options of reads of resources with an ETag. */
+/** Options for reading a resource that has an ETag. */
 export interface ConditionalReadOptions extends ReadOptions {
   /**
    * The `etag` of an earlier response. The call fails with status 304 while the resource is
@@ -37,8 +37,8 @@ export interface ListOptions extends ReadOptions, PageOptions {}
 
 export interface WriteOptions extends CallOptions {
   /**
-   * 1 to 255 visible ASCII characters. Changes of one principal with the same key are made once,
-   * also from different clients. Default: a new key for each call.
+   * 1 to 255 visible ASCII characters. If a principal repeats a change with the same key, even from
+   * another client, it is applied only once. Default: a new key for each call.
    */
   readonly idempotencyKey?: string | undefined;
 }

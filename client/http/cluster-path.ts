@@ -1,16 +1,16 @@
-/** The cluster in the paths of the HTTP API. */
+/** Builds the parts of a URL that identify a cluster. */
 
 const MAX_PARAMETER_LENGTH = 100;
 
 /**
- * The value of `{cluster_id}`, before percent-encoding. `~` stands for an id that is long, or that
- * URL normalization would remove.
+ * Returns the value for `{cluster_id}`, before percent-encoding. We send `~` instead of an ID that
+ * is very long, or that URL normalization would remove, such as "..".
  */
 export function clusterParameter(clusterId: string): string {
   return /^\.{0,2}$/.test(clusterId) || clusterId.length > MAX_PARAMETER_LENGTH ? "~" : clusterId;
 }
 
-/** The path of a cluster. It has no character that a shell interprets. */
+/** Returns a cluster's path, escaped so that it is safe to paste into a shell. */
 export function clusterPath(clusterId: string): string {
   const segment = encodeURIComponent(clusterParameter(clusterId)).replaceAll(
     /[!'()*]/g,
@@ -20,8 +20,8 @@ export function clusterPath(clusterId: string): string {
 }
 
 /**
- * The base URL of a named cluster, from that of its gateway or of another cluster. Without a name
- * it is `url` itself.
+ * Returns the base URL of the named cluster. `url` may point to the gateway or to another of its
+ * clusters, and is returned unchanged without a name. Throws a `TypeError` for an invalid name.
  */
 export function clusterUrl(url: string, name: string | undefined): string {
   if (name === undefined) return url;

@@ -15,9 +15,10 @@ export interface EndpointDeclaration {
 
 export interface Endpoint extends EndpointDeclaration {
   /**
-   * The errors after which the client retries. "any-error": all temporary errors, because the
-   * endpoint is idempotent. "unavailable": 429 and 503, after which the change was not made or not
-   * completed. "throttled": only 429, after which the request was not processed.
+   * When the client may retry:
+   * - "any-error": after any temporary error, because the endpoint is idempotent.
+   * - "unavailable": after 429 or 503, when the change was not made or not completed.
+   * - "throttled": only after 429, when the request was not processed.
    */
   readonly retryOn: "any-error" | "unavailable" | "throttled";
 }

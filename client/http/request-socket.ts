@@ -33,8 +33,8 @@ const NORMAL_CLOSURE = 1000;
 const PREFIX_BYTES = 4;
 
 /**
- * Null if the runtime has no WebSocket, or if that would bypass `customFetch`, which may add a
- * proxy or a certificate.
+ * Chooses how to open WebSockets. Returns null if the runtime has none, or if they would bypass
+ * `customFetch`, which may add a proxy or a certificate.
  */
 export function dialOf(customFetch: Fetch | undefined, custom?: NewWebSocket): Dial | null {
   if (custom !== undefined) return dialWith(custom);
@@ -55,7 +55,7 @@ function dialInWorker(send: Fetch): Dial {
   };
 }
 
-/** Browsers have no option `headers`, and throw. */
+/** Throws in a browser, whose WebSocket does not accept headers. */
 const runtimeWebSocket: NewWebSocket = (url, headers) =>
   new WebSocket(url, { headers, ...http1Options() } as never) as Socket;
 
@@ -120,7 +120,8 @@ export class RequestSocket {
 
   #onMessage(data: unknown): void {
     try {
-      // The echo tells the controller that the earlier responses have left its memory.
+      // Echo text messages. That tells the controller that its earlier responses have arrived, and
+      // no longer take up its memory.
       if (typeof data === "string") this.#socket.send(data);
       else this.#onResponse?.(data as ArrayBuffer);
     } catch {

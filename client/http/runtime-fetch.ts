@@ -1,14 +1,16 @@
 /**
- * The runtime's fetch, restricted to HTTP/1.1 where that is possible. There, an abort closes the
- * connection. With HTTP/2 it ends only one stream, and each retry uses the same silent connection.
- * Browsers and Workers offer no choice, and Node before version 26 uses HTTP/1.1 anyway.
+ * Wraps the runtime's fetch so that it uses HTTP/1.1 where possible.
+ *
+ * When a request times out, HTTP/1.1 closes the connection. HTTP/2 closes only one stream, so every
+ * retry would use the same dead connection. Browsers and Workers offer no choice, and Node before
+ * version 26 uses HTTP/1.1 anyway.
  */
 
 import type { Fetch } from "./addresses.ts";
 
 /**
- * How long an unused connection stays open. It is below the shortest timeout of a request, so the
- * retry finds no connection that went silent together with the first one.
+ * How long an unused connection stays open. Connections can go dead together, so this is shorter
+ * than the shortest request timeout. A retry then does not pick up another dead connection.
  */
 export const IDLE_CONNECTION_MS = 2000;
 
@@ -25,7 +27,7 @@ const runtime = globalThis as unknown as {
   readonly [GLOBAL_DISPATCHER]: Dispatcher;
 };
 
-/** The program's own dispatcher opens the connections, because it has the proxy and the trust. */
+/** Delegates to the global dispatcher, which has the program's proxy and trusted certificates. */
 const HTTP_1_DISPATCHER: Dispatcher = {
   dispatch: (options, handler) =>
     runtime[GLOBAL_DISPATCHER].dispatch({ ...options, allowH2: false }, handler),
@@ -33,7 +35,7 @@ const HTTP_1_DISPATCHER: Dispatcher = {
 
 let denoClient: object | undefined;
 
-/** What the runtime's fetch and WebSocket need among their options to use HTTP/1.1. */
+/** Returns the options that make this runtime's fetch and WebSocket use HTTP/1.1. */
 export function http1Options(): object {
   if (runtime.Deno !== undefined) {
     const options = { http2: false, poolIdleTimeout: IDLE_CONNECTION_MS };

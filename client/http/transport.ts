@@ -1,4 +1,10 @@
-/** Sends requests, with timeouts, retries and failover. */
+/**
+ * Sends the requests that `Calls` has prepared, with timeouts, retries and failover.
+ *
+ * `#withRetries` picks a gateway and makes an attempt. After a temporary error it backs off and
+ * tries again, if that is safe for the endpoint, until it runs out of time or attempts. If any
+ * attempt may have applied a change, the final error has `isOutcomeUnknown` set.
+ */
 
 import { AbortTimer, abortable } from "./abort-timer.ts";
 import { Addresses, type Fetch } from "./addresses.ts";
@@ -57,8 +63,8 @@ interface Request {
   readonly waitMs: number;
   readonly maxTries: number;
   /**
-   * Whether the address in use is probed again first, because a failure there would be final or
-   * take long.
+   * Whether to probe the gateway before each attempt. We do that for requests that cannot be
+   * retried freely, and for streams, which take a long time to fail.
    */
   readonly mustConfirm: boolean;
 }
@@ -69,7 +75,7 @@ const THROTTLED = 429;
 export class Transport {
   readonly #options: TransportOptions;
   readonly #addresses: Addresses;
-  /** A secret that must not be sent again, and its refusal. */
+  /** A token that the cluster refused because it has been rotated. See `isReplacedSecret`. */
   #replaced: { readonly token: string | null; readonly error: QuorateError } | null = null;
 
   constructor(options: TransportOptions) {
@@ -92,7 +98,7 @@ export class Transport {
     try {
       const pending = Promise.resolve(typeof source === "string" ? source : source());
       const token = (await (signal ? abortable(pending, signal) : pending)).trim();
-      // The error of `Headers` would quote the secret.
+      // Check this ourselves, because the error that `Headers` throws would quote the secret.
       if (/[^ -~]/.test(token)) throw new Error("it must be one line of ASCII");
       return token;
     } catch (error) {
@@ -145,7 +151,7 @@ export class Transport {
     return RequestSocket.open(dial, { url, token: await this.#tokenToSend(signal) }, signal);
   }
 
-  /** For a replaced secret, it repeats the cluster's refusal. */
+  /** Returns the token. If it was already refused as rotated, throws that error again instead. */
   async #tokenToSend(signal: AbortSignal): Promise<string | null> {
     const token = await this.token(signal);
     if (this.#replaced?.token === token) throw this.#replaced.error;
@@ -229,7 +235,7 @@ export class Transport {
       if (isReplacedSecret(error)) this.#replaced = { token, error };
       return this.#failure(endpoint, base, error);
     } catch (thrown) {
-      // After an abort, some implementations of fetch throw another error than the signal's reason.
+      // After an abort, some fetch implementations throw their own error, not the signal's reason.
       const reason: unknown = timer.signal.aborted ? timer.signal.reason : thrown;
       timer.end();
       signal?.throwIfAborted();
@@ -243,7 +249,7 @@ export class Transport {
   }
 
   #failure(endpoint: Endpoint, base: string, error: QuorateError): Outcome<never> {
-    // The cluster throttles a client at every address alike.
+    // Switching gateways does not help a throttled client, because the limit applies everywhere.
     if (isTemporary(error) && verdictOf(error) !== THROTTLED) this.#addresses.markFailed(base);
     return { error, canRetry: isTemporary(error) && isSafeToRepeat(endpoint, error) };
   }
@@ -265,7 +271,8 @@ export class Transport {
 
   #build(endpoint: Endpoint, input: RequestParts): Request {
     const headers = headersOf(input);
-    // At a redirect, fetch drops the access token for another origin, and can turn POST into GET.
+    // Do not follow redirects: fetch drops the token for another origin, and can turn POST into
+    // GET.
     const init: RequestInit = { method: endpoint.method, headers, redirect: "manual" };
     if (input.body !== undefined) {
       headers.set("Content-Type", "application/json");

@@ -1,9 +1,12 @@
-/** Reads that fail with 503 while the cluster has no active controller. */
+/**
+ * Lets the status commands and the console carry on when a read fails with 503, as it does while
+ * the cluster has no active controller. Other errors are rethrown.
+ */
 
 import type { QuorateError } from "./quorate-error.ts";
 import { verdictOf } from "./verdict.ts";
 
-/** Null for a call that fails with 503. */
+/** Returns the call's result, or null if it fails with 503. */
 export function unlessUnavailable<T>(call: Promise<T>): Promise<T | null> {
   return call.catch((error: unknown) => {
     if (isUnavailable(error)) return null;

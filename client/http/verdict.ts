@@ -1,18 +1,20 @@
 /**
- * Which errors are temporary and which are final, for the client, the bridge, the command and the
- * console. Only a response with an `error_code` is a verdict of the cluster. Proxies and the
- * platform send pages of their own with any status, also 401 and 404.
+ * Tells temporary errors from final ones, for the client, the bridge, the CLI and the console.
+ *
+ * The HTTP status alone is not enough, because proxies and the platform send their own error pages
+ * with any status, even 401 and 404. We trust only a response with an `error_code`, and call its
+ * status the cluster's verdict.
  */
 
 import { NOT_MODIFIED, QuorateError } from "./quorate-error.ts";
 
-/** `quorate follow` never serves this request. */
+/** A read replica (`quorate follow`) returns this status for requests that it can never serve. */
 const NOT_IMPLEMENTED = 501;
 
 /** The HTTP status with which the cluster has refused a request; null for any other error. */
 export function verdictOf(error: unknown): number | null {
   if (!(error instanceof QuorateError)) return null;
-  // A 304 cannot have a body.
+  // A 304 cannot have a body, so it counts without an error code.
   return error.errorCode !== null || error.status === NOT_MODIFIED ? error.status : null;
 }
 
@@ -33,16 +35,16 @@ export function isDenial(error: unknown): boolean {
 }
 
 /**
- * Whether the cluster has refused a secret that a rotation has replaced. The secret must not be
- * sent again: the cluster would take that for a theft, and revoke its successor.
+ * Whether the cluster refused a secret because it has been rotated. Do not send that secret again:
+ * the cluster would assume that it was stolen, and revoke the new secret too.
  */
 export function isReplacedSecret(error: unknown): boolean {
   return error instanceof QuorateError && isDenial(error) && error.reason === "replaced-secret";
 }
 
 /**
- * Whether a server that is no gateway has answered, and reports neither a failure nor an overload.
- * The error is temporary, but for the first request of a program a wrong URL is more likely.
+ * Whether something other than a gateway answered, without reporting a failure or an overload. Such
+ * an error counts as temporary, but on a program's first request a wrong URL is more likely.
  */
 export function suggestsWrongUrl(error: unknown): boolean {
   if (!(error instanceof QuorateError) || verdictOf(error) !== null) return false;

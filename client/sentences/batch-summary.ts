@@ -1,6 +1,6 @@
 /**
- * Counts the records of one batch, or of several, by what they do. Its size does not depend on
- * their number.
+ * Groups the records of one or more batches by what they do, so that `events.ts` can describe them
+ * in a sentence. Each group keeps only a count and a few samples, however large the batch is.
  */
 
 import type { Cause, UntypedLogRecord } from "../generated/types.ts";
@@ -38,7 +38,7 @@ export class BatchSummary {
    * The topic that the records name; undefined if they name none, and null if they name several.
    */
   topic: string | null | undefined;
-  /** By record type; partition changes by their effect. */
+  /** The records, grouped by type. Partition changes are grouped by `PartitionEffect` instead. */
   readonly groups = new Map<string, RecordGroup>();
 
   /** The summary of consecutive batches. */
@@ -104,7 +104,8 @@ function effectOf({ data, empties_last_replica }: UntypedLogRecord): PartitionEf
   if (data.leaderRecoveryState === 1) return "unclean";
   const moving = [data.addingReplicas, data.removingReplicas].filter(Array.isArray);
   if (moving.some((ids) => ids.length > 0)) return "reassigning";
-  // The end of a reassignment also repeats an unchanged leader, to increase the leader epoch.
+  // Check this before `leader`: the record that ends a reassignment can repeat the unchanged
+  // leader, to increase the leader epoch.
   if (moving.length > 0 || data.replicas !== undefined) return "reassigned";
   if (data.leader !== undefined) return "leader";
   return data.isr === undefined ? "other" : "isr";

@@ -1,6 +1,6 @@
 /**
- * The causes of batches in words: the change of a broker, the reason for an election, the principal
- * of a request.
+ * Puts the cause of a batch into words: what happened to a broker, why there was an election, or
+ * who sent the request.
  */
 
 import type { Cause, UntypedLogRecord } from "../generated/types.ts";
@@ -43,8 +43,8 @@ export interface BrokerEvent {
 }
 
 /**
- * What a batch does to a broker. The cause comes first: the record that fences a broker can be in a
- * later batch.
+ * Describes what a batch does to a broker, or returns null if it affects none. We prefer the cause
+ * to the records, because the record that fences the broker may be in a later batch.
  */
 export function brokerEventOf(
   cause: Cause | undefined,
@@ -63,9 +63,7 @@ export function brokerIdOf({ data }: UntypedLogRecord): number {
   return Number(data.brokerId ?? data.id);
 }
 
-/**
- * True for a batch of a cluster that `quorate follow` copies. Apache's controllers write no causes.
- */
+/** Whether `quorate follow` copied the batch from Apache's controllers, which record no causes. */
 export function isUnrecorded(cause: Cause | undefined): boolean {
   return cause?.reason === "not-recorded";
 }

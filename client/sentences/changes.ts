@@ -22,12 +22,12 @@ export interface DescribedChange {
 }
 
 type Fields = Readonly<Record<string, unknown>>;
-/** `minor` fields are shown only if no other field differs. */
+/** How an item is displayed. Its `minor` fields are shown only if no other field differs. */
 type ItemView = readonly [name: string, fields: Fields, minor?: Fields];
 
 const SIGNS = { ADDED: "+", REMOVED: "−", CHANGED: "~" } as const;
 
-/** The item of a change: its new version, or the removed one. */
+/** Returns the changed item's new version, or its last version if it was removed. */
 export function itemOf({ before, after }: MetadataChange): MetadataItem {
   const item = after ?? before;
   if (item === null) throw new TypeError("A change needs a version before or after it.");
@@ -43,7 +43,7 @@ export function describeChange(change: MetadataChange): DescribedChange {
   return { sign: SIGNS[change.change], type: item.type, name: viewOf(item)[0], fields };
 }
 
-/** "leader 12 → 13; ISR 12, 13 → 13". */
+/** Formats changed fields, as in "leader 12 → 13; ISR 12, 13 → 13". */
 export function fieldsText(fields: readonly FieldChange[]): string {
   return fields
     .map(
@@ -53,7 +53,7 @@ export function fieldsText(fields: readonly FieldChange[]): string {
     .join("; ");
 }
 
-/** "~ orders/3: leader 12 → 13". */
+/** Formats a change as one line, such as "~ orders/3: leader 12 → 13". */
 export function changeLine(change: MetadataChange): string {
   const { sign, name, fields } = describeChange(change);
   return `${sign} ${name}${fields.length === 0 ? "" : `: ${fieldsText(fields)}`}`;

@@ -8,7 +8,7 @@ import { brokerList, brokerState, counted } from "./words.ts";
 type Problem = NonNullable<KafkaPartition["disk_problems"]>[number]["problem"];
 type Counts = KafkaReplicaCounts["brokers"][number];
 
-/** Continues "the replica is". */
+/** Each text completes the sentence "The replica is ...". */
 export const DISK_PROBLEM_TEXTS: Readonly<Record<Problem, string>> = {
   failed: "in a failed log directory",
   missing: "in a log directory that the broker no longer has",
@@ -41,8 +41,8 @@ export function replicaDiskSentences({
 }
 
 /**
- * One line with a remedy for each problem of a broker. Without `counts`, only failed directories
- * are known.
+ * Describes each of a broker's disk problems, with its remedy. Without `counts`, it can report only
+ * failed directories.
  */
 export function brokerDiskSentences(
   { broker_id: id, failed_log_dirs: failed }: Pick<KafkaBroker, "broker_id" | "failed_log_dirs">,
@@ -59,8 +59,9 @@ export function brokerDiskSentences(
 }
 
 /**
- * Keeps a replica from leading that a restored ISR wrongly lists as in sync. An emptied replica is
- * vetoed only while a survivor is registered, so its broker must not run while others are not.
+ * After a restore, an ISR may list a replica that is no longer in sync. These steps keep that
+ * replica from becoming the leader. A broker that lost its disk starts last, because the controller
+ * refuses to elect its empty replica only while a broker with a surviving replica is registered.
  */
 export const RESTORED_ISR_STEPS = [
   "1. Stop each broker that was down or behind when the last messages were written, or has lost a disk, and keep it stopped.",

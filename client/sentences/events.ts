@@ -1,6 +1,9 @@
 /**
- * Turns log records into events: one sentence for a batch, or for consecutive batches that belong
- * together.
+ * Turns log records into the events that `quorate log` and the console show.
+ *
+ * Normally each batch becomes one event with one sentence. Consecutive batches that belong together
+ * form a run, and are folded into a single event. Examples are the batches that fence one broker,
+ * and a burst of ten or more similar requests.
  */
 
 import type { UntypedLogRecord } from "../generated/types.ts";
@@ -15,7 +18,7 @@ export interface LogEvent {
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly timestampMs: number;
-  /** Contains names and values that clients have chosen. */
+  /** The sentence. It contains names and values chosen by clients, so escape it for display. */
   readonly text: string;
   readonly severity: Severity;
   readonly brokerId: number | null;
@@ -28,7 +31,7 @@ export interface LogEvent {
   readonly topicAction: "created" | "deleted" | "configured" | null;
   /** Some of the partitions with the most important change. */
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
-  /** The records that were added; fewer than the offsets span if they were filtered. */
+  /** The number of records collected. With a filter, it can be less than the offsets suggest. */
   readonly recordCount: number;
 }
 
@@ -57,7 +60,7 @@ export class EventCollector {
     return this.#batches.size;
   }
 
-  /** Accepts records in any order, each one once. */
+  /** Adds a record. Records may come in any order, but must not be added twice. */
   add(record: UntypedLogRecord): void {
     const summary = this.#batches.get(record.batch_base_offset)?.summary ?? new BatchSummary();
     summary.add(record);
@@ -110,6 +113,10 @@ export class EventCollector {
 
 const FAILURE_FENCINGS = ["connections-closed", "session-expired", "hold-ended"];
 
+/**
+ * Whether more records may follow: the rest of the batch, the cause of an election, or the record
+ * that finally fences a failed broker.
+ */
 function isUnfinished({ summary, event }: Described): boolean {
   if (!summary.hasLastRecord || event.kind === "election") return true;
   return (
@@ -198,7 +205,8 @@ function sentenceOf(
 }
 
 /**
- * An Apache controller puts the records of several decisions into one batch, which has no cause.
+ * Describes whatever the main sentence leaves out. An Apache controller can put several unrelated
+ * decisions into one batch, and does not record a cause.
  */
 function additionalPhrases(
   { groups, cause }: BatchSummary,

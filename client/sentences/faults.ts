@@ -159,8 +159,8 @@ const CRITICAL_FAULTS: readonly string[] = [
 ] satisfies ControllerFault["name"][];
 
 /**
- * An empty controller cannot report this itself: only the other controllers know that it is a
- * voter.
+ * The fault name for a voter with empty storage. The controller cannot report this itself, because
+ * only the others still know that it is a voter.
  */
 const EMPTY_VOTER = "controller-empty";
 
@@ -185,7 +185,7 @@ export function faultText({ controllerId, name }: Omit<NamedFault, "detail">): F
   return Object.hasOwn(FAULT_TEXTS, name) ? FAULT_TEXTS[name as ControllerFault["name"]] : UNKNOWN;
 }
 
-/** A fault that this version does not know is a warning. */
+/** Returns a fault's severity. Faults that this version does not know count as warnings. */
 export function faultSeverity(name: string): "warning" | "critical" {
   return CRITICAL_FAULTS.includes(name) ? "critical" : "warning";
 }
@@ -198,8 +198,7 @@ export function faultsOfMembers({ data }: KafkaQuorumMemberList): NamedFault[] {
 }
 
 /**
- * The faults in the text of `/metrics`, which names them also while no controller can list the
- * members.
+ * Extracts the faults from `/metrics`, which works even when no controller can list the members.
  */
 export function faultsOfMetrics(metrics: string): NamedFault[] {
   const samples = metrics.matchAll(

@@ -34,9 +34,9 @@ export type PartitionCounts = Pick<
   `${(typeof PARTITION_RULES)[number]["state"]}_partitions`
 >;
 
-/** What the caller could read. An absent fact causes no finding. */
+/** The facts that the caller was able to read. Checks whose facts are missing are skipped. */
 export interface HealthFacts {
-  /** A sentence that says why changes cannot be committed, or why a follower is not current. */
+  /** A sentence that says why changes cannot be committed, or why a read replica is out of date. */
   readonly outage?: string | null;
   readonly faults?: readonly NamedFault[];
   readonly members?: KafkaQuorumMemberList | null;
@@ -49,11 +49,14 @@ export interface HealthFacts {
 
 export interface HealthFinding {
   readonly severity: "warning" | "critical";
-  /** `brokers` includes their partitions. A restart of controllers must not wait for those. */
+  /**
+   * Partition problems count as `brokers`. Findings in that scope must not hold up a controller
+   * restart.
+   */
   readonly scope: "controllers" | "brokers";
   /** A short sentence. */
   readonly summary: string;
-  /** One line that has the remedy too. */
+  /** The full text on one line, including any remedy. */
   readonly message: string;
   /** Set for a fault of a controller, which the console shows in a notice. */
   readonly isFault?: boolean;
@@ -66,15 +69,21 @@ export type Verdict = "healthy" | "degraded" | "critical" | "unavailable";
 
 export interface Health {
   readonly verdict: Verdict;
-  /** The outage comes first. */
+  /** If there is an outage, it is the first finding. */
   readonly findings: readonly HealthFinding[];
 }
 
 /** As in the alert VoterBehind. */
 const MAX_LAG_RECORDS = 1000;
-/** Several times the interval of idle fetches, and longer than a burst of records takes. */
+/**
+ * How long a voter may be silent or far behind before we report it. This is several times the idle
+ * fetch interval, and longer than a burst of records takes.
+ */
 const VOTER_GRACE_MS = 10_000;
-/** In a quiet cluster, a voter that gets no records never falls `MAX_LAG_RECORDS` behind. */
+/**
+ * After this time we report any lag, because in a quiet cluster a stuck voter would never fall
+ * `MAX_LAG_RECORDS` behind.
+ */
 const MAX_BEHIND_MS = 30_000;
 const MAX_NAMED_BROKERS = 4;
 
@@ -178,9 +187,9 @@ function lagFinding(quorum: KafkaQuorum, voter: QuorumReplica): HealthFinding | 
     const text = "runs with a new directory, which is not a voter yet";
     return found("new directory", text, `Run \`quorate voter replace ${id}\`.`);
   }
-  // The leader reports its own clock as its last fetch. That of the client can differ.
+  // Our clock may differ from the leader's, which the leader reports as its own last fetch time.
   const nowMs = Math.max(...quorum.voters.map((one) => one.last_fetch_timestamp_ms));
-  // A follower knows only the elections in its copy of the log.
+  // A read replica knows only the elections in its copy of the log.
   const electedMs = (quorum.last_leader_change ?? quorum.elections[0])?.timestamp_ms ?? -1;
   const silentMs = nowMs - Math.max(voter.last_fetch_timestamp_ms, electedMs);
   const behindMs = nowMs - Math.max(voter.last_caught_up_timestamp_ms, electedMs);
@@ -212,7 +221,7 @@ function brokerFindings({ brokers = [], counts, replicaCounts }: HealthFacts): H
   ];
 }
 
-/** Unlike the alert NoActiveBroker, this spares a new cluster, in which none has registered. */
+/** Unlike the NoActiveBroker alert, this ignores a new cluster that has no brokers yet. */
 function noBrokerFindings(brokers: readonly BrokerFacts[]): HealthFinding[] {
   const isOutage = brokers.length > 0 && brokers.every((one) => one.is_fenced || one.is_silent);
   return isOutage ? [finding("critical", "brokers", "No broker is active.")] : [];

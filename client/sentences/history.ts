@@ -1,4 +1,8 @@
-/** Explains the history of a partition, broker or topic: each change with its causes. */
+/**
+ * Explains the history of a partition, broker or topic, for the CLI and the console. Each change
+ * gets the reasons that the log records. If there are none, we infer a reason from the change
+ * itself where we can, and mark it as inferred.
+ */
 
 import type {
   HistoryEntry,
@@ -22,7 +26,7 @@ import { brokerList, idList, type Severity } from "./words.ts";
 type Partition = Extract<MetadataItem, { type: "PARTITION" }>;
 
 export interface Reason {
-  /** Continues "because". */
+  /** A clause that follows the word "because". */
   readonly text: string;
   /** `recorded`: the log states it. `inferred`: it follows from the change and Kafka's rules. */
   readonly basis: "recorded" | "inferred";
@@ -30,14 +34,14 @@ export interface Reason {
 
 export interface HistoryStep {
   readonly offset: number;
-  /** The offset before the batch. It and the time are null if the batch is no longer in the log. */
+  /** The offset before the batch. Like `timestampMs`, it is null if the batch has left the log. */
   readonly beforeOffset: number | null;
   readonly timestampMs: number | null;
   readonly text: string;
   readonly severity: Severity;
   /** The direct cause first. */
   readonly reasons: readonly Reason[];
-  /** The broker whose change has caused this one. */
+  /** The broker whose state change caused this step, if any. */
   readonly brokerId: number | null;
   /** The number of other partitions that the same batch changes. */
   readonly otherPartitions: number;
@@ -152,7 +156,8 @@ function stepOf(entry: HistoryEntry): HistoryStep {
     broker !== null && changes.some((change) => itemOf(change).type === "BROKER");
   const [before, after] = partitionsOf(entry);
   const reasons = writtenReasons(entry, broker).slice(changesBroker ? 1 : 0);
-  // Without the batch, a fencing cannot be told from a slow replica.
+  // Infer a reason only if the batch is still in the log. Without it, a fenced broker looks the
+  // same as a slow replica.
   const inferred =
     batch && before && after && reasons.length === 0 ? inferredReason(before, after) : null;
   return {
@@ -170,8 +175,9 @@ function stepOf(entry: HistoryEntry): HistoryStep {
 }
 
 /**
- * An Apache controller puts the records of several decisions into one batch. Only those about an
- * involved broker count, a former leader first.
+ * Returns the broker records that may explain this change. An Apache controller can put unrelated
+ * decisions into one batch, so for its batches we keep only the brokers that the change involves,
+ * starting with the former leader.
  */
 function brokerRecordsOf({ batch, changes }: HistoryEntry): readonly UntypedLogRecord[] {
   const records = batch?.broker_records ?? [];
@@ -220,7 +226,10 @@ function writtenReasons(entry: HistoryEntry, broker: BrokerEvent | null): Reason
   ].flatMap((text) => (text ? { text, basis } : []));
 }
 
-/** Such an election counts as clean if the replica is still in the ISR. */
+/**
+ * Whether an offline partition has elected a replica that lost its disk. If that replica was still
+ * in the ISR, the election is not marked as unclean, so it needs its own check.
+ */
 function electsEmptied(before: Partition | null, after: Partition | null): boolean {
   if (before === null || after === null || before.leader_id >= 0) return false;
   return before.emptied_replicas?.includes(after.leader_id) ?? false;

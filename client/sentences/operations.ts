@@ -1,9 +1,9 @@
-/** The operation that moves replicas, in the words of the command line and the console. */
+/** Describes an operation that moves replicas, for the CLI and the console. */
 
 import type { KafkaOperation } from "../generated/types.ts";
 import { brokerList, counted, grouped, SIZE_UNITS } from "./words.ts";
 
-/** "decommission of broker 13". */
+/** Returns a title such as "decommission of broker 13". */
 export function operationTitle(operation: KafkaOperation): string {
   switch (operation.goal) {
     case "decommission":
@@ -19,14 +19,14 @@ export function operationTitle(operation: KafkaOperation): string {
   }
 }
 
-/** "3 of 18 moves finished". */
+/** Returns a text such as "3 of 18 moves finished". */
 export function operationProgress(operation: KafkaOperation): string {
   const { finished_moves: finished, remaining_moves: remaining } = operation;
   if (remaining === null || hasEnded(operation)) return `${counted(finished, "move")} finished`;
   return `${grouped(finished)} of ${counted(finished + remaining, "move")} finished`;
 }
 
-/** "stalled" if a move has a known obstacle, otherwise "slow" if one is only old. */
+/** Returns "stalled" if a move has a known obstacle, or "slow" if a move is just taking long. */
 export function operationPace({ is_stalled, moves }: KafkaOperation): "stalled" | "slow" | null {
   if (is_stalled) return "stalled";
   return moves.some(({ slow_reason }) => slow_reason !== null) ? "slow" : null;

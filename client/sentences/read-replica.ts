@@ -1,11 +1,11 @@
-/** How current the copy of `quorate follow` is, in words. */
+/** Describes how up to date a read replica (`quorate follow`) is. */
 
 import type { KafkaQuorumMemberList } from "../generated/types.ts";
 import { duration } from "./words.ts";
 
 export type FollowerState = NonNullable<KafkaQuorumMemberList["follower"]>;
 
-/** Continues "The copy". */
+/** Completes the sentence "The copy ...". */
 export function copyText({
   staleness_ms: stalenessMs,
   is_current: isCurrent,

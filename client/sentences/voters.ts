@@ -1,4 +1,4 @@
-/** Changes of the voters in words, and the progress of nodes that are about to join. */
+/** Describes voter changes, and the progress of nodes that are about to join the quorum. */
 
 import type { KafkaQuorum, QuorumReplica, VoterSetChange } from "../generated/types.ts";
 import { grouped, idList, idSet } from "./words.ts";
@@ -12,12 +12,12 @@ export interface JoiningNode {
 
 /** Several times the interval at which an idle observer fetches. */
 const RECENT_MS = 3000;
-/** Every client with CLUSTER_ACTION can fetch under any number of ids. */
+/** Caps the list, because any client with CLUSTER_ACTION can fetch under any number of IDs. */
 const MAX_JOINING_NODES = 10;
 
 /**
- * "controller 4 became a voter: the voters are now 1, 2, 3, 4". The first set of a log has no
- * `change`.
+ * Describes a voter set, as in "controller 4 became a voter: the voters are now 1, 2, 3, 4". The
+ * first voter set in a log has no `change`.
  */
 export function voterSetText(ids: readonly number[], change: VoterSetChange | undefined): string {
   const phrase = (of: readonly number[] = [], one: string, many: string): string[] => {
@@ -45,8 +45,9 @@ export function observersAmong(
 }
 
 /**
- * Whether the controller of `voter` fetches with another directory than the voter's, so that it has
- * no vote. The last fetch of that directory must be more than `marginMs` after the voter's.
+ * Whether this voter's controller has come back with a new directory, and so cannot vote. It then
+ * appears as an observer with the same ID, whose last fetch is more than `marginMs` after the
+ * voter's.
  */
 export function awaitsReplacement(
   quorum: KafkaQuorum,
@@ -59,14 +60,15 @@ export function awaitsReplacement(
 }
 
 /**
- * The observers that fetch and are no brokers, registered controllers first. A controller registers
- * only when it has caught up, so until then it looks like a broker that starts for the first time.
+ * Lists the observers that are fetching but are not registered brokers, with registered controllers
+ * first. A controller registers only once it has caught up. Until then it looks like a new broker,
+ * so we just call it a node.
  */
 export function joiningNodes(
   { voters, observers, high_watermark: highWatermark }: KafkaQuorum,
   known: { readonly brokerIds: readonly number[]; readonly controllerIds: readonly number[] },
 ): JoiningNode[] {
-  // The leader reports its own clock as its last fetch. That of the client can differ.
+  // Our clock may differ from the leader's, which the leader reports as its own last fetch time.
   const sinceMs = Math.max(...voters.map((one) => one.last_fetch_timestamp_ms)) - RECENT_MS;
   const brokerIds = new Set(known.brokerIds);
   const isController = ({ replica_id: id }: QuorumReplica) => known.controllerIds.includes(id);

@@ -1,8 +1,8 @@
-/** The reasons for which a voter withholds its vote or its candidacy, in words. */
+/** Explains why a voter is not voting, or not standing for election. */
 
 import type { KafkaQuorumMemberList } from "../generated/types.ts";
 
-/** By the names of `src/raft/vote-rules.ts`. */
+/** The keys are the reasons in `src/raft/vote-rules.ts`. */
 export const WITHHOLD_TEXTS = {
   "sole-voter-wait":
     "It is the only voter, and waits a few seconds after its start in case its storage is an old copy that lacks other voters.",

@@ -35,8 +35,8 @@ export const SIZE_UNITS = [
 ] as const;
 
 /**
- * The value of a config, also in a larger unit if it is a time or a size: "2592000000 (30 days)".
- * Null is a secret.
+ * Formats a config value, and adds a readable unit to times and sizes: "2592000000 (30 days)". A
+ * null value is a hidden secret.
  */
 export function configText(name: string, value: string | null): string {
   if (value === null) return "[hidden]";
@@ -52,8 +52,8 @@ export function configText(name: string, value: string | null): string {
 }
 
 /**
- * The replication factor of a topic from the ascending ones of its partitions: "3", or "1 to 2" if
- * they differ.
+ * Formats a topic's replication factor as "3", or as "1 to 2" if its partitions differ. `factors`
+ * must be distinct and in ascending order.
  */
 export function factorText(factors: readonly number[] = []): string {
   return factors.length > 1 ? `${factors[0]} to ${factors.at(-1)}` : String(factors[0] ?? "-");
@@ -64,7 +64,7 @@ export function idList(ids: readonly unknown[]): string {
   return ids.join(", ") || "none";
 }
 
-/** The same for ids whose order has no meaning, such as an ISR. */
+/** Like `idList`, but sorted. Use it where the order has no meaning, as in an ISR. */
 export function idSet(ids: readonly number[]): string {
   return idList(ids.toSorted((a, b) => a - b));
 }
@@ -83,7 +83,7 @@ export function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** A broker that has shut down has both flags; it counts as fenced. */
+/** Names a broker's state. After a shutdown both flags are set, and "fenced" takes precedence. */
 export function brokerState(broker: {
   readonly is_fenced: boolean;
   readonly is_in_controlled_shutdown: boolean;

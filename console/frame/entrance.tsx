@@ -8,7 +8,7 @@ import { clusterName, hasRegistry, isList } from "../state/location.ts";
 import { phase, signIn, signInProblem } from "../state/session.ts";
 
 const NAME = clusterName ?? "default";
-/** Whether this page can be that of the cluster of `npm start`. */
+/** Whether this could be the local cluster that `npm start` creates. */
 const IS_LOCAL =
   hasRegistry &&
   !isList &&

@@ -1,6 +1,6 @@
 /**
- * What every screen says first: that the quorum is down, that a controller has a fault, or that it
- * shows the past.
+ * The notices at the top of every screen. They report an outage or a fault, or say that the data
+ * comes from a read replica or from the past.
  */
 
 import type { ComponentChildren } from "preact";
@@ -115,8 +115,8 @@ export function FaultNotice() {
 }
 
 /**
- * Shows its children if the offset in the URL is readable. An offset inside a batch becomes its
- * last one.
+ * Shows its children, unless the offset in the URL is outside the retained history. If the offset
+ * is inside a batch, it redirects to the end of that batch.
  */
 export function MomentGuard({ children }: { children: ComponentChildren }) {
   const at = atOffset.value;

@@ -1,6 +1,6 @@
 /**
- * The bar that selects the moment of all screens. Its scale is the offset, so idle hours take no
- * room.
+ * The time bar, which selects the point in the log that all screens show. It is scaled by offset
+ * rather than time, so idle hours take up no room.
  */
 
 import { useState } from "preact/hooks";
@@ -188,7 +188,7 @@ function Slider({ start, samples }: Scale) {
   const select = async (offset: number): Promise<void> => {
     await travel(async () => {
       if (offset >= end) return undefined;
-      // Inside a batch, the thumb continues in the direction in which it was moved.
+      // If the slider lands inside a batch, snap to the boundary in the direction of the move.
       const isBack = offset < (atOffset.value ?? end);
       return (isBack ? (await api().log.batch({ offset })).value : await findMoment(String(offset)))
         .at_offset;
@@ -249,7 +249,7 @@ function Slider({ start, samples }: Scale) {
   );
 }
 
-/** The native step of one offset would stay inside a batch. */
+/** Makes the arrow keys step by one batch. The default step of one offset could stay inside it. */
 function stepWithArrows(event: KeyboardEvent): void {
   if (!event.key.startsWith("Arrow") || event.altKey) return;
   event.preventDefault();

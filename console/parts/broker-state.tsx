@@ -1,4 +1,4 @@
-/** The state of a broker, and what to do while there is none. */
+/** Shows a broker's state, or how to add the first broker to an empty cluster. */
 
 import type { KafkaBroker } from "../../client/quorate-client.ts";
 import { brokerStateWithDisks } from "../../client/sentences/disks.ts";

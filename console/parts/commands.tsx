@@ -1,4 +1,4 @@
-/** Commands to copy. The console changes nothing itself. */
+/** The console is read-only, so it shows commands that the user can copy to make changes. */
 
 import { useRef, useState } from "preact/hooks";
 import { clusterPath } from "../../client/http/cluster-path.ts";
@@ -9,14 +9,14 @@ import { revealed } from "./hidden-characters.ts";
 const CONFIRMATION_MS = 2000;
 
 /**
- * One argument of a POSIX shell. Names can come from a link, so each one in a command must pass
- * through here.
+ * Quotes an argument for a POSIX shell. A name can come from a crafted link, so every name in a
+ * command must pass through here.
  */
 export function quoted(text: string): string {
   return /^[\w.:/=,@-]+$/.test(text) ? text : `'${revealed(text).replaceAll("'", "'\\''")}'`;
 }
 
-/** A request to a path of this gateway. */
+/** Builds a curl command for a path on this gateway. */
 export function curlAt(method: string, path: string, body?: unknown): string {
   return [
     `curl ${method === "GET" ? "" : `-X ${method} `}${quoted(baseUrl + path)}`,
@@ -27,12 +27,12 @@ export function curlAt(method: string, path: string, body?: unknown): string {
     .join(" \\\n  ");
 }
 
-/** A request to a path below the cluster. */
+/** Builds a curl command for a path relative to the cluster, such as "/topics". */
 export function curl(method: string, path: string, body?: unknown): string {
   return curlAt(method, clusterPath(clusterId.value ?? "").slice("/kafka".length) + path, body);
 }
 
-/** A read at the offset that the console shows. */
+/** Builds a curl command that reads at the offset that the console is showing. */
 export function curlRead(path: string): string {
   const at = atOffset.value;
   return curl(
@@ -57,7 +57,7 @@ export function Command({ label, text }: { label?: string; text: string }) {
       await navigator.clipboard.writeText(text);
       setCaption("Copied");
     } catch {
-      // The clipboard needs HTTPS or loopback.
+      // The clipboard API needs HTTPS or loopback. Select the text so that the user can copy it.
       if (code.current !== null) getSelection()?.selectAllChildren(code.current);
       setCaption("Selected");
     }
@@ -76,7 +76,7 @@ export function Command({ label, text }: { label?: string; text: string }) {
   );
 }
 
-/** The tasks of a screen, each with equivalent commands. */
+/** Lists the tasks related to a screen, each with one or more alternative commands. */
 export function Commands({ tasks }: { tasks: Readonly<Record<string, readonly string[]>> }) {
   return (
     <details class="commands">

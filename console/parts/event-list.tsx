@@ -1,4 +1,4 @@
-/** Events of the log as sentences, each of which opens to its records. */
+/** Lists log events as sentences. Each row can be expanded to show its records. */
 
 import { useComputed } from "@preact/signals";
 import type { LogRecord } from "../../client/quorate-client.ts";

@@ -1,6 +1,6 @@
 /**
- * Clients choose racks, principals and other names. Invisible characters in them can imitate a name
- * or reorder a sentence.
+ * Makes invisible characters visible. Clients choose racks, principals and other names, and could
+ * use such characters to imitate another name or to reorder a sentence.
  */
 
 import { options } from "preact";
@@ -16,8 +16,8 @@ export function revealed(text: string): string {
 }
 
 /**
- * Applies `revealed` to every text of the page, so that no component can forget it. A line break
- * must be a text of its own.
+ * Applies `revealed` to every text node on the page, so that no component can forget it. To show a
+ * real line break, render it as a separate text node.
  */
 export function revealHiddenCharacters(): void {
   const next = options.vnode;

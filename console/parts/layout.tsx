@@ -44,7 +44,7 @@ export function Section({ title, aside, children }: Titled & { aside?: Component
   );
 }
 
-/** The answer of a screen in one sentence, with details below it. */
+/** Shows a screen's conclusion, such as "The cluster is healthy", with details below it. */
 export function Verdict({ tone, title, children }: Titled & { tone: Tone }) {
   return (
     <div class={`verdict ${tone}`}>
@@ -113,7 +113,7 @@ export function Table<T>({ rows, columns, keyOf, isWide }: TableProps<T>) {
   );
 }
 
-/** The end of a list that has more rows. `advice` says how to reach those beyond the limit. */
+/** The "Show more" footer of a list. `advice` says how to find rows beyond the limit. */
 export function More({ hasMore, advice }: { hasMore: boolean; advice: string }) {
   if (!hasMore) return null;
   const rows = rowLimit();
@@ -131,7 +131,7 @@ export function More({ hasMore, advice }: { hasMore: boolean; advice: string }) 
   );
 }
 
-/** Values by their names; those that are `false` are left out. */
+/** Shows a list of labelled values, skipping any value that is `false`. */
 export function Facts({ facts }: { facts: Readonly<Record<string, ComponentChildren>> }) {
   return (
     <dl class="facts">

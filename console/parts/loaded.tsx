@@ -12,7 +12,7 @@ import { State } from "./text.tsx";
 
 interface LoadedProps<T> {
   query: Query<T>;
-  /** Names the resource, for the status 404. */
+  /** The resource's name, for the "does not exist" message after a 404. */
   name?: string;
   children: (value: T) => ComponentChildren;
 }

@@ -20,7 +20,7 @@ type Position = Pick<KafkaOperation["blockers"][number], "topic_name" | "partiti
 
 const loadOperation = async (read: Read) => (await api().operations.current(read)).value;
 
-/** Only the progress, and nothing unless an operation is in progress. */
+/** Shows the progress of the current operation, or nothing if there is none. */
 export function OperationSummary() {
   const { value: operation } = useQuery([], loadOperation, { pauseMs: 1000 });
   if (!operation || hasEnded(operation)) return null;
@@ -32,8 +32,8 @@ export function OperationSummary() {
 }
 
 /**
- * The current operation, or else the last one. It is polled, because moves age and stall without a
- * record.
+ * Loads the current or most recent operation. It polls, because a move can age or stall without
+ * anything being written to the log.
  */
 export function useOperation() {
   return useQuery([], loadOperation, { reloadOn: "timer", pauseMs: 2000 });
@@ -43,7 +43,7 @@ interface OperationProps {
   readonly query: ReturnType<typeof useOperation>;
 }
 
-/** For the top of a screen that has `OperationDetails` further down. */
+/** The progress bar at the top of a screen that shows `OperationDetails` further down. */
 export function RunningProgress({ query: { value: operation } }: OperationProps) {
   return operation && !hasEnded(operation) ? <Progress operation={operation} /> : null;
 }

@@ -1,7 +1,4 @@
-/**
- * One bar for the replicas and leaders of each broker, grouped by rack. All bars have the same
- * scale.
- */
+/** A bar chart of each broker's replicas and leaders, grouped by rack and drawn to one scale. */
 
 import { sleep } from "../../client/http/backoff.ts";
 import type { KafkaReplicaCounts } from "../../client/quorate-client.ts";
@@ -17,8 +14,8 @@ import { BrokerLink, State } from "./text.tsx";
 type BrokerCounts = KafkaReplicaCounts["brokers"][number];
 
 /**
- * The controller reads all partitions for the chart, so a larger cluster shows it only on request,
- * and reloads it less often.
+ * The controller has to read every partition for this chart. Above this size, we load it only when
+ * the user asks. The pause between reloads also grows with the cluster.
  */
 const MAX_PARTITIONS_UNASKED = 20_000;
 const PAUSE_MS_PER_REPLICA = 0.05;

@@ -1,4 +1,4 @@
-/** The snapshots of the active controller, as moments to look at and to compare. */
+/** Lists the active controller's snapshots, with links to view or compare their metadata. */
 
 import type { KafkaSnapshot, KafkaSnapshotList } from "../../client/quorate-client.ts";
 import { grouped } from "../../client/sentences/words.ts";

@@ -60,7 +60,7 @@ export function OffsetLink({ offset }: { offset: number }) {
   );
 }
 
-/** Nothing on a host that has only one cluster. */
+/** Links to the list of clusters. Renders nothing on a host without a registry. */
 export function ListLink() {
   if (!hasRegistry) return null;
   return (

@@ -59,7 +59,7 @@ export interface Reference {
   >;
 }
 
-/** Completes each object that has a `$ref` with the members of its target, in place. */
+/** Resolves every `$ref` in place, by copying its target's members into the referring object. */
 export function dereferenced(document: object): Reference {
   const visit = (value: unknown): void => {
     if (typeof value !== "object" || value === null) return;
@@ -96,9 +96,7 @@ export function exampleTextOf({ content = {} }: Body): string | undefined {
   return typeof example === "string" ? example : JSON.stringify(example, null, 2);
 }
 
-/**
- * Values by the name of a field or parameter. Apart from the UUIDs, they exist in the demo cluster.
- */
+/** Example values, by field or parameter name. Apart from the UUIDs, they fit the demo cluster. */
 const VALUES: Readonly<Record<string, unknown>> = {
   topic_name: "orders",
   topic_id: "zdKvEI4lRsWZmUEvvq0fsQ",
@@ -124,7 +122,7 @@ const VALUES: Readonly<Record<string, unknown>> = {
   period_ms: 3_600_000,
 };
 
-/** A config for each kind of resource, by a part of the path. */
+/** An example config for each kind of resource. The key is matched against the request path. */
 const CONFIG_NAMES = {
   topics: "retention.ms",
   broker: "log.segment.delete.delay.ms",
@@ -151,7 +149,8 @@ const BODIES: Readonly<Record<string, object>> = {
 };
 
 /**
- * A request with all required parameters and fields. `known` has values of this cluster, by name.
+ * Builds an example request with all required parameters and fields. `known` supplies real values
+ * from this cluster, such as its ID.
  */
 export function exampleOf(
   operation: Operation,

@@ -213,7 +213,9 @@ function Outcome({
   );
 }
 
-/** The console shows a line break inside a text as a control character. */
+/**
+ * Renders line breaks as `<br>`. Otherwise `hidden-characters.ts` would show them as "<U+000A>".
+ */
 function Lines({ text, isProse = false }: { text: string; isProse?: boolean }) {
   return (
     <>

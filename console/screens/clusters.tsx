@@ -1,4 +1,4 @@
-/** The clusters of a deployment. Only the registry is read, so no parked cluster wakes. */
+/** Lists a deployment's clusters. It reads only the registry, so parked clusters stay parked. */
 
 import type { RegisteredCluster } from "../../client/quorate-client.ts";
 import { counted } from "../../client/sentences/words.ts";
@@ -68,7 +68,7 @@ function ClusterTable({ clusters }: { clusters: readonly RegisteredCluster[] }) 
 
 function Name({ cluster: { name, state } }: { cluster: RegisteredCluster }) {
   if (state !== "active") return <span class="muted">{name}</span>;
-  // The target makes the browser load a new page, which has nothing of this session.
+  // `target` forces a full page load, so that the cluster's console gets its own session.
   return (
     <a href={`${LIST_PATH}/${name}`} target="_self">
       {name}

@@ -18,7 +18,7 @@ interface Range {
 }
 
 const MAX_INCIDENTS = 5;
-/** The tone applies to a count above 0. */
+/** Each entry has a title, a field of the counts, and the tone to use if that count is above 0. */
 const TOTALS = [
   ["Active brokers", "active_brokers", "info"],
   ["Fenced brokers", "fenced_brokers", "warning"],
@@ -39,7 +39,7 @@ function useCountsAt(atOffset: number) {
   );
 }
 
-/** The counts at two offsets. They are complete also when the list of differences is not. */
+/** Shows the counts at both offsets. They are complete even if the list of differences is not. */
 export function Totals({ from, to }: Range) {
   const sides = [useCountsAt(from), useCountsAt(to)];
   const [before, after] = sides.map(({ value }) => value?.counts);
@@ -64,8 +64,8 @@ export function Totals({ from, to }: Range) {
 }
 
 /**
- * A broker that has failed and returned, or that is newer than `from`, leaves no changed field.
- * `from` is the lower offset.
+ * Lists the fencings and elections in the range. The differences alone can hide a failure, if the
+ * broker has since returned or did not exist at `from`. `from` must be the lower offset.
  */
 export function Incidents({ from, to }: Range) {
   const { value = [], isLoading } = useQuery(

@@ -1,4 +1,7 @@
-/** The difference between two moments. */
+/**
+ * The Compare screen, which shows what differs between two points in the log. It loads the
+ * differences page by page, and stops at a limit that the user can raise.
+ */
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { sleep } from "../../client/http/backoff.ts";
@@ -30,7 +33,10 @@ interface Comparison {
 
 const HOUR_MS = 3_600_000;
 const PRESETS = { "Last minute": "1m", "10 minutes": "10m", "1 hour": "1h", "24 hours": "1d" };
-/** Pages are small at first, so that the first rows appear soon, and grow with the limit. */
+/**
+ * The page size is the limit divided by this number. It starts small, so that the first rows appear
+ * quickly, and grows when the user raises the limit.
+ */
 const PAGES_PER_LIMIT = 40;
 const FIRST_PAUSE_MS = 200;
 const FIRST_LIMIT = 2000;
@@ -38,14 +44,14 @@ const MAX_LIMIT = 50_000;
 
 const changeLimit = (): number => Math.min(integerParam("limit") || FIRST_LIMIT, MAX_LIMIT);
 
-/** The nearest moment that can be compared. */
+/** If a moment is too old to compare, moves it forward to the start of the retained history. */
 function readable(batch: KafkaLogBatch): KafkaLogBatch {
   return { ...batch, at_offset: Math.max(batch.at_offset, historyStart(batch)) };
 }
 
 /**
- * Without `to` the comparison ends at the moment of the time bar; without `from` it covers the hour
- * before its end.
+ * Compares the moments in the URL's `from` and `to`. By default, `to` is the time bar's position,
+ * and `from` is an hour earlier.
  */
 async function compare(
   { atOffset: at, signal }: Read,
@@ -68,7 +74,7 @@ async function compare(
   const types = type === undefined ? undefined : [type as MetadataItem["type"]];
   const total = Math.abs(to.at_offset - from.at_offset);
   let result: Comparison = { from, to, changes: [], examined: 0, total, progress: "starting" };
-  // The totals and the incidents load together with the first page.
+  // Show the range now, so that the totals and incidents load alongside the first page.
   show(result);
   for await (const { value } of api()
     .history.diff(from.at_offset, to.at_offset, {
@@ -86,11 +92,12 @@ async function compare(
       progress: "running",
     };
     if (value.metadata.next === null) break;
-    // Records that change nothing visible also cost the controller time.
+    // Examined records count towards the limit too, because they cost the controller time even if
+    // they produce no difference.
     if (Math.max(result.changes.length, types ? 0 : result.examined / 20) >= changeLimit())
       return { ...result, progress: "stopped" };
     show(result);
-    // The totals and the incidents go first.
+    // Let the requests for the totals and incidents go first.
     if (isFirstPage) await sleep(FIRST_PAUSE_MS, signal);
     await whenActive(signal);
   }
@@ -98,8 +105,8 @@ async function compare(
 }
 
 /**
- * The controller refuses a start that it has cleaned during the comparison. A second one begins in
- * the kept history.
+ * If the log is cleaned during a comparison, the controller may refuse its start offset with 400.
+ * Retry once, which moves the start into the history that remains.
  */
 function compareKept(read: Read, show: (value: Comparison) => void): Promise<Comparison> {
   return compare(read, show).catch((error) =>
@@ -138,7 +145,7 @@ export function CompareScreen() {
 
 function RangeForm() {
   const [problem, setProblem] = useState<string | null>(null);
-  // The URL gets offsets, so that a link shows the same later.
+  // Put offsets in the URL rather than "1h ago", so that the link shows the same range later.
   const select = async (...texts: string[]): Promise<void> => {
     try {
       const [from, to] = await Promise.all(
@@ -228,7 +235,10 @@ function SnapshotChoice() {
   );
 }
 
-/** A moment that was moved into the kept history has another batch, whose time is loaded here. */
+/**
+ * Shows an offset and its time. If the offset was moved into the retained history, `batch` no
+ * longer matches it, so we load the right batch to get the time.
+ */
 function Moment({ batch }: { batch: KafkaLogBatch }) {
   const offset = batch.at_offset;
   const { value, isLoading } = useQuery(
@@ -249,7 +259,7 @@ function Moment({ batch }: { batch: KafkaLogBatch }) {
   );
 }
 
-/** A comparison does not change while the user reads it. */
+/** Offers to include newer changes, because a comparison does not update by itself. */
 function Newer({ from, to }: { from: number; to: number }) {
   if (atOffset.value !== undefined || to >= newestOffset.value) return null;
   return <a href={here({ from, to: newestOffset.value })}>Extend to now</a>;

@@ -36,7 +36,7 @@ export function LogScreen() {
   const filter = {
     topic: param("topic")?.trim() || undefined,
     broker: integerParam("broker"),
-    // The gateway refuses unknown types.
+    // We need not validate these, because the gateway refuses unknown types.
     types: param("type")?.split(",") as LogFilter["types"],
   };
   const before = integerParam("before");

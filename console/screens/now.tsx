@@ -51,7 +51,7 @@ async function loadQuorum(read: Read): Promise<QuorumView> {
       leaderId: last?.leader_id,
       epoch: last?.leader_epoch,
       sinceMs: last?.timestamp_ms,
-      // The voters of a static quorum are only in its elections.
+      // A static quorum writes no voter sets, so take the voters from its last election.
       voterIds: (sets.rows[0] ?? last)?.voter_ids ?? [],
       live: null,
       outage: null,
@@ -80,7 +80,8 @@ export function NowScreen() {
       api().brokers.list(read).all(),
       quickCounts(read),
     ]);
-    // Without this count, a critical verdict would be a warning until the full counts arrive.
+    // The quick counts may omit this number. Keep its previous value, or a critical verdict would
+    // drop to a warning until the full counts arrive.
     const under_min_isr_partitions =
       counts.under_min_isr_partitions ?? previous?.counts.under_min_isr_partitions ?? null;
     return withTotals({ brokers, counts: { ...counts, under_min_isr_partitions } }, read, show);
@@ -184,7 +185,7 @@ function Overview(cluster: Cluster) {
   );
 }
 
-/** The worst fact comes first. */
+/** Summarizes the cluster's health, starting with the worst finding. */
 function statementOf({ quorum, brokers }: Cluster, health: Health): string {
   const findings = health.findings.toSorted(
     (a, b) => Number(a.severity === "warning") - Number(b.severity === "warning"),

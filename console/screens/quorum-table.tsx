@@ -1,4 +1,4 @@
-/** Controllers and brokers as replicas of the metadata log. */
+/** The status screen's tables of controllers and brokers, with their lag in the metadata log. */
 
 import type { KafkaBroker, KafkaQuorum, QuorumReplica } from "../../client/quorate-client.ts";
 import type { HealthFinding } from "../../client/sentences/health.ts";
@@ -26,7 +26,7 @@ export interface QuorumView {
   readonly epoch: number | undefined;
   readonly sinceMs: number | undefined;
   readonly voterIds: readonly number[];
-  /** Null in the past: the log does not record fetches. */
+  /** Null when showing the past, because the log does not record fetches. */
   readonly live: KafkaQuorum | null;
   /** Why the leader commits no changes, although it answers reads. */
   readonly outage: string | null;
@@ -49,8 +49,8 @@ function controllerNodes(
 }
 
 /**
- * From the registrations, because a new leader does not know the observers that have stopped
- * fetching.
+ * Builds a row for each registered broker. The leader's list of observers is not enough, because a
+ * new leader does not know about brokers that have stopped fetching.
  */
 export function brokerNodes(
   { live }: Pick<QuorumView, "live">,
@@ -71,7 +71,10 @@ function fromHeartbeat(broker: KafkaBroker, live: KafkaQuorum): Progress {
   return { lag, fetchAgeMs };
 }
 
-/** An observer with the id of a voter has another directory, and does not count for it. */
+/**
+ * Returns a node's progress from its latest fetch. It searches only one list, because an observer
+ * with a voter's ID has a different directory, and its fetches do not count for that voter.
+ */
 function fromFetch(id: number, live: KafkaQuorum | null, among: "voters" | "observers"): Progress {
   const unknown = { lag: null, fetchAgeMs: null };
   if (live === null) return unknown;
@@ -80,7 +83,8 @@ function fromFetch(id: number, live: KafkaQuorum | null, among: "voters" | "obse
     .filter((one) => one.replica_id === id)
     .sort((a, b) => fetchedMs(b) - fetchedMs(a));
   if (replica === undefined || fetchedMs(replica) < 0) return unknown;
-  // The leader reports its own clock as its last fetch. That of the browser can differ.
+  // The browser's clock may differ from the leader's, which the leader reports as its own last
+  // fetch time.
   const nowMs = Math.max(...live.voters.map(fetchedMs));
   return { lag: replica.lag, fetchAgeMs: nowMs - fetchedMs(replica) };
 }
@@ -148,7 +152,7 @@ export function ControllerTable({
   );
 }
 
-/** Reads the registered controllers only while a node joins. */
+/** Lists the nodes that are joining the quorum. It makes no request unless there are any. */
 export function JoiningNodes({
   live,
   brokers,
@@ -179,12 +183,15 @@ function JoiningList({ live, brokerIds }: { live: KafkaQuorum; brokerIds: readon
   );
 }
 
-/** Adds the facts about heartbeats, while a broker does not fetch from the leader or is silent. */
+/**
+ * Adds heartbeat details to the brokers. They are loaded only when needed: if a broker does not
+ * fetch from the leader, or if all brokers have gone silent.
+ */
 export function useHeartbeats(quorum: QuorumView, brokers: readonly KafkaBroker[]): KafkaBroker[] {
   const fetchingIds = quorum.live?.observers.map((one) => one.replica_id);
   const hasOthers = brokers.some((one) => fetchingIds?.includes(one.broker_id) === false);
   const isNeeded = hasOthers || faults.value.some(({ name }) => name === "brokers-silent");
-  // Heartbeats are not in the log, so `brokers` is not read again after them.
+  // Heartbeats are not written to the log, so they do not trigger a reload. We have to poll.
   const heard = useQuery(
     [isNeeded],
     async (read) =>

@@ -24,7 +24,7 @@ import { api } from "../state/session.ts";
 const createCommand = (): string =>
   curl("POST", "/topics", { topic_name: "my-topic", partitions_count: 3 });
 
-/** The counts, and the unhealthy partitions by topic unless there are too many to list. */
+/** Loads the counts, and the unhealthy partitions by topic unless there are too many to list. */
 async function loadHealth(read: Read) {
   const counts = await quickCounts(read);
   if (counts.offline_partitions + counts.under_replicated_partitions > MAX_ROWS)

@@ -15,7 +15,7 @@ import { useEvents } from "../state/log-window.ts";
 import { useQuery } from "../state/query.ts";
 import { follower, members } from "../state/voters.ts";
 
-/** Larger clusters are probably in use, and the tour stops nodes. */
+/** The tour stops nodes, so it is disabled for larger clusters, which are probably in real use. */
 const MAX_TOPICS = 100;
 const SEARCHED_EVENTS = 500;
 
@@ -158,7 +158,7 @@ function snapshotSteps(list: KafkaSnapshotList | undefined): Step[] {
 
 const doneTitles = new Set<string>();
 
-/** A step stays done when the last one cleans its records from the log. */
+/** Remembers finished steps, because the tour's last step removes their records from the log. */
 function remembered(step: Step): Step {
   if (step.result) doneTitles.add(step.title);
   if (step.result || atOffset.value !== undefined || !doneTitles.has(step.title)) return step;

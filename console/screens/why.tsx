@@ -1,4 +1,4 @@
-/** One partition: why it has its leader, and each change before. */
+/** The screen for one partition, which explains why it has its leader and lists its history. */
 
 import type { KafkaPartition } from "../../client/quorate-client.ts";
 import { explainChoice, explainLeader, nextStepOf } from "../../client/sentences/history.ts";
@@ -81,8 +81,8 @@ function PartitionCommands({ partition }: { partition: KafkaPartition }) {
   const { topic_name, partition_id, replica_ids: replicas } = partition;
   const path = `${topicPath(topic_name)}/partitions/${partition_id}`;
   const name = `${quoted(topic_name)} ${partition_id}`;
-  // Kafka's unclean election does not compare the logs, so the page offers only the command that
-  // does.
+  // For an offline partition, offer only Quorate's command. Kafka's unclean election does not
+  // compare the replicas' logs.
   const election =
     partition.leader_id < 0
       ? { "Compare the replicas, and elect a leader": [quorate(`election unclean ${name}`)] }

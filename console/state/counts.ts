@@ -1,6 +1,7 @@
 /**
- * The counts of the cluster. For an old offset, or after its start, a controller has to read all
- * topics for the totals of topics and partitions. No screen waits for that.
+ * Loads the cluster's counts in two steps. For an old offset, or just after it starts, a controller
+ * has to read every topic to count topics and partitions. Screens therefore show the quick, partial
+ * counts first, and the exact totals when they arrive.
  */
 
 import { sleep } from "../../client/http/backoff.ts";
@@ -10,14 +11,14 @@ import type { Read } from "./query.ts";
 import { api } from "./session.ts";
 
 /**
- * The other reads of the screen go first. A change of the offset within this time cancels the full
- * count before it starts.
+ * Delays the full count so that the screen's other reads go first. If the user moves to another
+ * offset meanwhile, the count is never requested.
  */
 const FULL_COUNT_DELAY_MS = 700;
 
 /**
- * The totals are lower bounds if `is_partial` is set. The counts by min ISR are null if many ISRs
- * are incomplete.
+ * Loads the counts that are cheap to get. The totals are lower bounds if `is_partial` is set, and
+ * the min ISR counts are null if many ISRs are incomplete.
  */
 export async function quickCounts(read: Read): Promise<KafkaClusterCounts> {
   return (await api().cluster.counts({ ...read, allowPartial: true })).value;

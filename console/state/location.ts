@@ -7,11 +7,11 @@ type Params = Readonly<Record<string, string | number | undefined>>;
 
 /** The path below which another Worker serves the deployment; empty by default. */
 export const ROOT_PATH = document.body.dataset.rootPath ?? "";
-/** The list of the clusters of a deployment. The console of each one is below it. */
+/** The path of the cluster list. Each cluster's console is at `<LIST_PATH>/<name>`. */
 export const LIST_PATH = `${ROOT_PATH}/clusters`;
 const firstPath = location.pathname.slice(ROOT_PATH.length);
 
-// These never change: another cluster, or the list, is another page with its own session.
+// These are constants, because going to another cluster or to the list loads a new page.
 export const hasRegistry = document.body.hasAttribute("data-has-registry");
 export const isList = /^\/clusters\/?$/.test(firstPath);
 /** Undefined for the cluster at the root. */
@@ -22,7 +22,7 @@ export const baseUrl = location.origin + basePath;
 
 const url = signal(new URL(location.href));
 
-/** Without the part that names the cluster. */
+/** The current screen's path, without the prefix that names the cluster. */
 export const path = computed(() => url.value.pathname.slice(basePath.length) || "/");
 /** The offset that all screens show; undefined while they are live. */
 export const atOffset = computed(() => integerParam("at"));

@@ -1,7 +1,9 @@
 /**
- * Follows the end of the log. Over HTTP/1.1 a browser has six connections to a host for all its
- * tabs, so only the tab with a Web Lock waits for commits. It broadcasts the offset, and each tab
- * reads what it shows with its own token.
+ * Long-polls the end of the log, so that screens reload when something is committed.
+ *
+ * Over HTTP/1.1, all of a browser's tabs share six connections to a host. Only the tab that holds a
+ * Web Lock therefore polls. It broadcasts each new offset, and every tab then reads its own data
+ * with its own token.
  */
 
 import { effect } from "@preact/signals";
@@ -18,8 +20,8 @@ const RETRY_MS = 500;
 let followedUntilMs = 0;
 
 /**
- * True while a tab waits for the next change. Its poll ignores the NoOpRecords of an idle log,
- * which would reload every screen.
+ * True while some tab is polling the log. `voters.ts` then ignores the offsets that it sees,
+ * because they also advance with an idle log's NoOpRecords, and would reload every screen.
  */
 export function isLogFollowed(): boolean {
   return Date.now() < followedUntilMs;
@@ -34,7 +36,7 @@ function onPolled(offset: number): void {
 export function followLogEnd(): () => void {
   return effect(() => {
     if (!isActive.value) return;
-    // Clusters of one deployment can have the same id.
+    // The name includes the URL, because two clusters in a deployment can have the same ID.
     const name = `quorate ${baseUrl} ${clusterId.value} ${principal.value}`;
     const channel = new BroadcastChannel(name);
     channel.onmessage = ({ data }) => onPolled(data);
@@ -65,16 +67,15 @@ async function poll(channel: BroadcastChannel, signal: AbortSignal): Promise<voi
     } catch (error) {
       followedUntilMs = 0;
       if (verdictOf(error) === 400 && (await isLogShorter())) location.reload();
-      // The poll of the voters also reports offsets, so screens stay live without the permission to
-      // read the log.
+      // A user who may not read the log still gets live screens, from the offsets in `voters.ts`.
       await sleep(verdictOf(error) === 403 ? WAIT_MS : RETRY_MS, signal);
     }
   }
 }
 
 /**
- * True when the cluster was created again with the same id, so that all offsets are void. A restore
- * only raises them.
+ * Whether the log now ends before an offset that we have seen. That means that the cluster was
+ * recreated with the same ID, because a restore only ever raises offsets.
  */
 async function isLogShorter(): Promise<boolean> {
   const known = newestOffset.peek();

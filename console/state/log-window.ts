@@ -1,6 +1,9 @@
 /**
- * A range of the log as events. It grows backwards until it has enough of them, and forwards as
- * records are committed.
+ * Loads a page of log events for `useEvents`.
+ *
+ * One event can span thousands of records, so we cannot know in advance how many to read. `#search`
+ * reads backwards until it has enough events or reaches a limit. After that, `#catchUp` adds newly
+ * committed records, and `#trim` drops the oldest events.
  */
 
 import { useMemo } from "preact/hooks";
@@ -21,14 +24,14 @@ export interface EventPage {
   /** Whether the oldest event may have records that were not read. */
   readonly isOldestPartial: boolean;
   readonly isSearching: boolean;
-  /** Whether newer events wait until the user leaves the rows. */
+  /** Whether newer events are being held back because the user is reading the list. */
   readonly isPaused: boolean;
 }
 
 interface WindowOptions {
   readonly size: number;
   readonly filter?: LogFilter;
-  /** The end offset; by default that of the moment in the URL. */
+  /** The exclusive end offset. By default, the page ends at the moment selected in the URL. */
   readonly before?: number | undefined;
   /** While this is true no row is removed, because the user may be reading it. */
   readonly isHeld?: () => boolean;
@@ -36,9 +39,12 @@ interface WindowOptions {
 
 const FIRST_READ_RECORDS = 300;
 const READ_RECORDS = 2000;
-/** Enough for the largest batch. */
+/** How many records a search normally reads before it gives up. This covers the largest batch. */
 const SEARCHED_RECORDS = 12_000;
-/** For filters, for counting the partitions of a failed broker, and for catching up. */
+/**
+ * The higher limit for a search that has a filter, or is counting a failed broker's partitions. A
+ * window that is further behind than this searches again instead of catching up.
+ */
 const MAX_SEARCHED_RECORDS = 100_000;
 const MAX_BATCHES = 20_000;
 const MAX_HELD_EVENTS = 200;
@@ -111,7 +117,7 @@ class LogWindow {
       });
       for (const record of value.data) this.#collector.add(record);
       endOffset = Math.min(endOffset, value.high_watermark);
-      // A read of a follower also passes any number of idle batches.
+      // Cap what one read counts for, because a read replica can skip any number of idle batches.
       searched += Math.min(
         Math.min(this.#startOffset, endOffset) - value.next_offset,
         READ_RECORDS,
@@ -137,7 +143,7 @@ class LogWindow {
     const lastOffset = newestOffset.peek();
     for (let offset = from; offset <= lastOffset; offset = this.#endOffset) {
       await whenActive(signal);
-      // After a failure the search begins again: the log may have been cleaned up to here.
+      // If this read fails, the next update starts a new search, as the log may have been cleaned.
       this.#endOffset = null;
       const { value } = await api().log.read({
         ...this.#options.filter,
@@ -153,8 +159,8 @@ class LogWindow {
 
   #trim(): void {
     const events = this.#events();
-    // The end of a batch can lack the record that names its topic. The next page shows the whole
-    // batch.
+    // If we read only the end of the oldest batch, we may lack the record that names its topic.
+    // Leave that batch for the next page, which shows all of it.
     const isFragment =
       this.#isOldestPartial && events.length > 1 && events.at(-1)?.kind === "other";
     const removed = events[this.#options.size] ?? (isFragment ? events.at(-1) : undefined);

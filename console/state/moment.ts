@@ -1,4 +1,7 @@
-/** Moments in the log: reads them from text, steps between them, and formats their times. */
+/**
+ * A moment is the point in the log that the console shows. This file finds the moment for what the
+ * user has typed, steps between moments, and formats their times.
+ */
 
 import { computed, signal } from "@preact/signals";
 import type { KafkaLogBatch } from "../../client/quorate-client.ts";
@@ -13,8 +16,8 @@ export const oldestOffset = signal(0);
 /** Why the last move in time failed. */
 export const travelProblem = signal<string | null>(null);
 /**
- * Times on this day are shown without a date. In the past it does not depend on the clock, so links
- * stay the same.
+ * Times on this day are shown without a date. When viewing the past, it is the day of the selected
+ * batch rather than today, so that a link always looks the same.
  */
 export const shownDay = computed(() =>
   dateTime(shownBatch.value?.timestamp_ms ?? nowMs.value).slice(0, 10),
@@ -45,8 +48,8 @@ export async function findMoment(input: string): Promise<KafkaLogBatch> {
   const position = positionOf(input.trim());
   const { value: batch } = await api().log.batch(position);
   if (position.offset === undefined) return batch;
-  // As on the command line, an offset inside a batch stands for its end. Below the start of the log
-  // no batch is known.
+  // As in the CLI, an offset inside a batch means the end of that batch. An offset before the start
+  // of the log has no known batch, so it is used as given.
   const offset = position.offset >= batch.base_offset ? batch.last_offset : position.offset;
   return {
     ...batch,
@@ -55,8 +58,8 @@ export async function findMoment(input: string): Promise<KafkaLogBatch> {
 }
 
 /**
- * The oldest state that is kept with all records after it. States and records have separate
- * retentions.
+ * Returns the oldest offset for which both the state and all later records are still kept. States
+ * and records have separate retention limits.
  */
 export function historyStart(kept: {
   readonly oldest_offset: number;
@@ -83,15 +86,15 @@ function positionOf(text: string): { offset?: number; timestampMs?: number } {
     throw new Error(
       `Cannot read "${text}". Use an offset (4182), a time (14:03, 2026-12-25 14:03:22) or an age (1h ago).`,
     );
-  // The events that are shown with this second are included.
+  // Use the end of the second, to include the events that are displayed with this time.
   return { timestampMs: startMs + 999 };
 }
 
 let lastMove = Promise.resolve();
 
 /**
- * Shows the offset that `find` returns; undefined is live. Moves run in order, so that quick steps
- * add up.
+ * Moves to the offset that `find` returns, or to the live view for undefined. Moves are queued, so
+ * that each of several quick steps starts where the previous step ended.
  */
 export function travel(
   find: () => Promise<number | undefined> | number | undefined,

@@ -1,4 +1,4 @@
-/** The settings that belong to the browser and not to a link. */
+/** The settings that are stored in the browser rather than in the URL. */
 
 import { type Signal, signal } from "@preact/signals";
 

@@ -1,4 +1,8 @@
-/** Loads data for a component at the offset in the URL, and loads it again when the log grows. */
+/**
+ * Components load their data with `useQuery`. A live query reloads whenever the log grows, while a
+ * query for a past offset loads only once. Temporary errors are retried, and nothing loads while
+ * the tab is hidden or idle.
+ */
 
 import { signal } from "@preact/signals";
 import { useLayoutEffect, useState } from "preact/hooks";
@@ -10,13 +14,13 @@ import { atOffset, integerParam } from "./location.ts";
 import { newestOffset } from "./session.ts";
 
 export interface Query<T> {
-  /** While loading or after a temporary error: the previous value. */
+  /** The latest value. It is kept during a reload and after a temporary error. */
   readonly value: T | undefined;
   readonly error: unknown;
   readonly isLoading: boolean;
 }
 
-/** The options for a read of the client. */
+/** The options that `load` passes on to the client's methods. */
 export interface Read {
   readonly atOffset: number | undefined;
   readonly signal: AbortSignal;
@@ -45,7 +49,7 @@ const RETRY_MS = 1000;
 export const PAGE_ROWS = 100;
 export const MAX_ROWS = 1000;
 
-/** `inputs` are the values that `load` depends on. */
+/** Runs `load` and keeps its result current. It starts over when `inputs` or the offset change. */
 export function useQuery<T>(
   inputs: readonly unknown[],
   load: Load<T>,

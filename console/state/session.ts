@@ -1,4 +1,8 @@
-/** The connection to the gateway: cluster id, access token and client. */
+/**
+ * Connects the console to its cluster. `connect` finds the cluster ID and checks the access token,
+ * and `phase` tells the page what to show meanwhile. Whenever the cluster refuses the token, the
+ * console returns to the sign-in form.
+ */
 
 import { signal } from "@preact/signals";
 import { sleep } from "../../client/http/backoff.ts";
@@ -9,12 +13,12 @@ import { whenActive } from "./activity.ts";
 import { baseUrl, isList } from "./location.ts";
 import { stored } from "./preferences.ts";
 
-/** Browsers send no fragment to a server. */
+/** A sign-in link has its token in the fragment, which browsers never send to a server. */
 const LINKED_TOKEN = /^#token=([\w-]+)$/;
 const RETRY_MS = 2000;
 /**
- * Without an active controller the first calls take seconds to fail. The screens do not wait for
- * that.
+ * How long to wait for the token check before showing the screens anyway. Without an active
+ * controller, the check takes seconds to fail.
  */
 const FIRST_CALLS_MS = 700;
 
@@ -31,8 +35,8 @@ export const signInProblem = signal<string | null>(null);
 export const newestOffset = signal(-1);
 
 /**
- * Set when the cluster is found, so that one which has taken over the address does not get the
- * token of the former.
+ * The token in session storage. Its key includes the cluster ID, so that a new cluster at the same
+ * address is not sent the old cluster's token.
  */
 let keptToken = signal("");
 let token = "";
@@ -56,7 +60,7 @@ export function noteOffset(offset: number | null): void {
   newestOffset.value = Math.max(newestOffset.peek(), offset ?? -1);
 }
 
-/** Waits until the cluster exists, and continues with the token of the link or of this tab. */
+/** Waits until the cluster exists, then signs in with the token from the link or from storage. */
 export async function connect(): Promise<void> {
   const linkedToken = takeLinkedToken();
   while (!isList && clusterId.value === null) {
@@ -75,11 +79,11 @@ export async function connect(): Promise<void> {
   await checkToken();
 }
 
-/** Removes the token of the link that `npm start` prints from the address bar, and returns it. */
+/** Returns the token from the link that `npm start` prints, and removes it from the address bar. */
 function takeLinkedToken(): string | undefined {
   const linked = LINKED_TOKEN.exec(location.hash)?.[1];
   if (linked) history.replaceState(null, "", location.pathname + location.search);
-  // A tab that already shows the console does not load the page for a link to its own path.
+  // If the console is already open, following the link changes only the fragment, so reload.
   addEventListener("hashchange", () => LINKED_TOKEN.test(location.hash) && location.reload());
   return linked;
 }
@@ -114,7 +118,7 @@ export function signOut(problem: string | null): void {
 
 async function monitoredFetch(url: string, init: RequestInit): Promise<Response> {
   const sent = token;
-  // Chromium's cache makes equal requests of different tabs wait for each other.
+  // Bypass the cache, because Chromium makes identical requests from several tabs take turns.
   const response = await fetch(url, { ...init, cache: "no-store" });
   const isRefused = response.status === 401 && isDenial(await errorOf(response.clone(), false));
   if (isRefused && sent === token && phase.peek() !== "sign-in") {

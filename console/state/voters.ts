@@ -1,4 +1,4 @@
-/** Polls the state of each controller, which is available without a leader. */
+/** Polls each controller's state to detect outages and faults. This works without a leader. */
 
 import { computed, signal } from "@preact/signals";
 import { sleep } from "../../client/http/backoff.ts";
@@ -24,7 +24,7 @@ const isUnreachable = signal(false);
 /** When the quorum last had a leader; null if this tab has not seen one. */
 export const lastAvailableMs = signal<number | null>(null);
 
-/** Undefined unless the console is that of `quorate follow`. */
+/** The read replica's state if `quorate follow` serves this console, and otherwise undefined. */
 export const follower = computed(() => members.value?.follower);
 
 export const outage = computed(() => {

@@ -34,7 +34,7 @@ export interface BrokerRegistrationContext extends DepartureContext {
 
 /**
  * Returns the broker's epoch. Error codes, in this order: INCONSISTENT_CLUSTER_ID,
- * INVALID_REGISTRATION (a negative id, too large, or too many brokers),
+ * INVALID_REGISTRATION (a negative ID, or a registration that is too large),
  * DUPLICATE_BROKER_REGISTRATION (another incarnation has a valid session, and is not known to be
  * gone), BROKER_ID_NOT_REGISTERED (a broker on ZooKeeper), INVALID_REGISTRATION,
  * UNSUPPORTED_VERSION (a finalized level that the broker does not support).
