@@ -15,8 +15,8 @@ const FIRST_VERSION_WITH_ENDPOINTS = 17;
 export const MAX_BYTES_PER_EVENT = 512 * 1024;
 
 /**
- * A transfer must make progress, so no limit of the leader makes a chunk of the log or of a snapshot
- * smaller than this.
+ * A transfer must make progress, so no limit of the leader makes a chunk of the log or of a
+ * snapshot smaller than this.
  */
 export const MIN_CHUNK_BYTES = 16_384;
 

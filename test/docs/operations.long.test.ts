@@ -1,6 +1,6 @@
 /**
- * The commands of docs/operating/one-machine.md and backup.md for a service on one machine, with nginx
- * and a stock broker.
+ * The commands of docs/operating/one-machine.md and backup.md for a service on one machine, with
+ * nginx and a stock broker.
  */
 
 import { once } from "node:events";

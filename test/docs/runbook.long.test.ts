@@ -1,4 +1,7 @@
-/** The commands of docs/operating/repair-self-hosted.md, after the failure that each section describes. */
+/**
+ * The commands of docs/operating/repair-self-hosted.md, after the failure that each section
+ * describes.
+ */
 
 import { expect, test } from "vitest";
 import { NEWEST_VERSION } from "../harness/kafka/releases.ts";

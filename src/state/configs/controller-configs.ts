@@ -35,8 +35,8 @@ const NODE_ALTERNATIVES: Alternatives = new Map([
 ]);
 
 /**
- * Like `NODE_ALTERNATIVES`, for configs with the prefix of a controller listener. The TLS entries are Kafka's
- * `SslConfigs.RECONFIGURABLE_CONFIGS`.
+ * Like `NODE_ALTERNATIVES`, for configs with the prefix of a controller listener. The TLS entries
+ * are Kafka's `SslConfigs.RECONFIGURABLE_CONFIGS`.
  */
 const LISTENER_ALTERNATIVES: Alternatives = new Map([
   ["max.connections", asProperty],

@@ -199,8 +199,8 @@ const list = route({
 });
 
 /**
- * Asks only R2, because the operator needs the backup when the controllers are lost. A failure of R2
- * is returned as data, so that clusters can still be managed meanwhile.
+ * Asks only R2, because the operator needs the backup when the controllers are lost. A failure of
+ * R2 is returned as data, so that clusters can still be managed meanwhile.
  */
 async function findNewestBackup(env: Env, record: ClusterRecord) {
   const { backups: bucket, backupFolder } = controllerHostOf(clusterEnv(env, record)) ?? {};
