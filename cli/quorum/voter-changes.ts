@@ -135,8 +135,8 @@ export class VoterChanges {
   }
 
   /**
-   * Replaces a self-hosted voter's directory. An ID cannot be a voter twice, so we remove the old
-   * directory before adding the new directory, but only after the new directory has caught up.
+   * Replaces a self-hosted voter's directory. An ID cannot be a voter twice, so we wait until the
+   * new directory has caught up, remove the voter, and then add it again.
    */
   async #replaceDirectory(id: number): Promise<void> {
     const { print, wait } = this.#options;

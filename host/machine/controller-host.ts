@@ -178,8 +178,9 @@ export async function claimFolder(
 }
 
 /**
- * Runs workerd once just to create the database. All other runs treat an empty database as lost. A
- * crash here only repeats the formatting, so this run must not vote or acknowledge any records.
+ * Runs workerd once just to create the database. All other runs treat an empty database as lost.
+ * After a crash here, we would format again and forget any vote or acknowledged record. On a normal
+ * first start there can be none, because the network is not open yet.
  */
 async function formatDatabase(directory: string, common: CommonOptions): Promise<void> {
   const first = new ControllerProcess({

@@ -128,7 +128,7 @@ async function readGateway(
   return await readRunningControllers(url, client, workspace).catch(fail);
 }
 
-/** Drops duplicate copies of a running controller, which several of the given URLs can reach. */
+/** Drops duplicate copies, which arise when several URLs reach the same running controller. */
 function withoutRepeats(copies: readonly MetadataCopy[]): MetadataCopy[] {
   const keys = copies.map(
     ({ node, end, isRunning }) => isRunning && JSON.stringify([node?.id, node?.directoryId, end]),

@@ -1,5 +1,5 @@
-// Writes a Raft replica's log, snapshots and vote, either as Kafka's files (for a revert) or as
-// Quorate's database (for an adoption). Log batches are copied byte for byte.
+// Writes a Raft replica's log, snapshots and vote, either as Kafka's files (for a revert or an
+// export) or as Quorate's database (for an adoption). Log batches are copied byte for byte.
 
 import { dirname, join } from "node:path";
 import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";

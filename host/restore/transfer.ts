@@ -1,5 +1,7 @@
-// The steps that `quorate recover`, `restore`, `migrate import` and `migrate export` share: read
-// and check the source, print the plan, write the target.
+// The steps shared by `quorate recover`, `restore`, `migrate import` and `migrate export`.
+// `transfer` selects and checks the metadata (`source.ts`), checks where the new controllers will
+// go (`target.ts`), and prints a plan. With `--execute`, and if the operator has accepted every
+// risk, it then writes the new controllers.
 
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { takeoverBatches, takeoverEpoch } from "../../src/controller/migration/restore/takeover.ts";
@@ -23,7 +25,7 @@ import { checkpointBatches } from "./sources/batch-file.ts";
 import { Workspace } from "./sources/workspace.ts";
 import { freeIds, type Target, type TargetOptions } from "./target.ts";
 
-/** Throws if the output exists. */
+/** The target of an export: directories for Apache's controllers. Throws if the output exists. */
 export function kafkaTarget(source: Source, options: OutputOptions): Target {
   return outputTarget(source, options, "Apache Kafka", async (staging, controllers) => {
     return { epoch: writeDirectories(staging, source, controllers), accessToken: null };
@@ -65,8 +67,8 @@ export type TransferOptions = SourceOptions & {
   );
 
 /**
- * Starts new controllers from the most recent copy at `paths`. Returns the administrator's new
- * token, if there is one. Throws before any change if a check fails or a risk is not accepted, also
+ * Creates new controllers from the newest copy at `paths`, and returns the administrator's new
+ * token, if any. Throws before changing anything if a check fails or a risk is not accepted, even
  * in a dry run.
  */
 export async function transfer(

@@ -55,8 +55,8 @@ export function readKafkaDirectory(path: string): MetadataCopy | null {
 }
 
 /**
- * The longest part of the log that can be replayed. Kafka deletes whole segments, so the first
- * segment can begin with records that no remaining snapshot leads up to.
+ * The longest part of the log that can be replayed, which starts at offset 0 or at a snapshot.
+ * Kafka deletes only whole segments, so the first segment may also have older records.
  */
 function wholeLog(
   segments: readonly string[],
