@@ -6,7 +6,7 @@ import { brokerList, brokerState } from "../../client/sentences/words.ts";
 import { listedWithoutCount } from "../../src/base/name-list.ts";
 
 const MAX_NAMED_TOPICS = 3;
-const FORCE = "To end the maintenance without that, add --force.";
+const FORCE = "To end the maintenance anyway, add --force.";
 
 /** Explains why a broker is still `draining`. */
 export async function drainingReason(client: QuorateClient, id: number): Promise<string> {

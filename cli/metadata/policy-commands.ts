@@ -134,7 +134,7 @@ async function setPolicy(client: QuorateClient, name: string, options: SetOption
     notes.push(...overrideNotes(value, other), ...overrideNotes(other, value));
   if (value.deletion_protection && value.action === "block")
     notes.push(
-      `Protection holds for a topic's own retention and cleanup policy. \`quorate policy check ${name}\` lists the topics without them.`,
+      `Protection covers only the retention and cleanup policy that are set on a topic itself. \`quorate policy check ${name}\` lists the topics that still use the brokers' defaults.`,
     );
   return {
     ...changeOutput(`Policy ${name} ${effect} ${topicsText(value)}: ${rulesText(value)}`, value),

@@ -27,8 +27,8 @@ export function inheritanceWarning(subject: string, topics: readonly InheritingT
   if (topics.every(isKnown)) return lines;
   return [
     ...lines,
-    "The controller does not know each <value>. `kafka-configs.sh --bootstrap-server <broker> --describe --all --topic <topic>` shows them.",
-    "While a retention is unknown, protection refuses every limit for it, even a longer one.",
+    "Replace each <value> with the topic's current setting, which the controller cannot see. `kafka-configs.sh --bootstrap-server <broker> --describe --all --topic <topic>` shows these settings.",
+    "An unknown retention counts as unlimited, so you must unprotect the topic to set any limit.",
   ];
 }
 

@@ -285,7 +285,7 @@ async function check(
 }
 
 const UNKNOWN_DEFAULT =
-  "Topics without min.insync.replicas were checked against 1. If the files of the brokers have another value, set it with `quorate config set min.insync.replicas=<n> --broker-defaults`.";
+  "Topics without min.insync.replicas were checked against 1. If the brokers' properties files set a different value, set it with `quorate config set min.insync.replicas=<n> --broker-defaults`.";
 
 function verdictOf(result: KafkaStopCheck): string {
   const { offline_partitions: offline, under_min_isr_partitions: under } = result;

@@ -161,7 +161,7 @@ async function measureCopies(client: QuorateClient, options: ExecuteOptions) {
 async function pauseOperation(client: QuorateClient): Promise<Output> {
   const { value } = await client.operations.pause();
   return changeOutput(
-    `Paused the ${operationTitle(value)}. The moves in progress continue, and no further one starts.`,
+    `Paused the ${operationTitle(value)}. Moves in progress will finish, but no new moves will start.`,
     value,
   );
 }

@@ -63,7 +63,7 @@ export async function checkProposal(
   const needsSizes = hiddenCount > 0 || moves.some(isCopy);
   const sizes = proposal.sizes ?? (needsSizes ? await readSizes(client, options) : null);
   if (sizes === null) return { ...proposal, check: null, lines: [] };
-  const hidden = `The check lacks ${counted(hiddenCount, "partition")}. It requires DESCRIBE permission on all topics of the plan.`;
+  const hidden = `The disk check skipped ${counted(hiddenCount, "partition")}. It requires DESCRIBE permission on all topics of the plan.`;
   const gaps = hiddenCount > 0 ? [...sizes.gaps, hidden] : sizes.gaps;
   const check = checkDisks({ ...sizes, gaps }, moves, limitsOf(options));
   const { full_broker_ids: fullIds, unchecked } = check;
@@ -155,7 +155,7 @@ export async function startOperation(
     }));
   const refusal =
     isListed && assignments.length > MAX_LISTED_MOVES
-      ? `One operation can run ${grouped(MAX_LISTED_MOVES)} checked moves. Divide the plan with --to or --topics, or divide the file.`
+      ? `One operation can run at most ${grouped(MAX_LISTED_MOVES)} checked moves. Narrow the plan with --to or --topics, or split the file.`
       : refusalOf(proposal, options);
   if (refusal !== null) {
     // If the controller would refuse anyway, report its reason, because our advice would not help.
@@ -189,7 +189,7 @@ function refusalOf(proposal: CheckedProposal, options: ExecuteOptions): string |
   if (check.unchecked.length === 0 || options.accept?.includes(UNKNOWN_SIZES)) return null;
   const remedy =
     options.sizes === undefined && check.brokers.length === 0
-      ? "Provide the sizes with --sizes or as the plan says"
+      ? "Provide the sizes with --sizes, or follow the advice above"
       : "Provide the missing sizes that the plan names";
   return `Cannot check that the disks have room for the plan. ${remedy}, or check the disks yourself and add \`--accept ${[...risks, UNKNOWN_SIZES].join()}\`.`;
 }
@@ -205,7 +205,7 @@ export function notStartedText(
   const text = "Nothing was changed. Add --execute to start.";
   return all.every((risk) => accept.includes(risk))
     ? text
-    : `${text} First avoid the risks above, or also add \`--accept ${all.join()}\`.`;
+    : `${text} Resolve the risks above first, or also add \`--accept ${all.join()}\`.`;
 }
 
 export function controllerRisks({ accept = [] }: ExecuteOptions): RiskName[] {

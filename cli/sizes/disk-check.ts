@@ -91,7 +91,7 @@ function gapsOf({ gaps }: ClusterSizes, copies: Copies, brokers: DiskCheck["brok
   return [
     ...gaps,
     names.length > 0 && `No broker has reported the size of ${listed(names)}.`,
-    silent.length > 0 && `The plan copies to ${brokerList(silent)} without a report of the disks.`,
+    silent.length > 0 && `The plan copies to ${brokerList(silent)}, whose disk usage is unknown.`,
     unbounded.length > 0 &&
       `The size of the disks of ${brokerList(unbounded)} is unknown. Set it with --disk-size.`,
   ].filter((gap) => gap !== false);

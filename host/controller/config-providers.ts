@@ -67,7 +67,7 @@ function providerOf(properties: Properties, name: string): Provider {
     }
     default:
       throw new Error(
-        `Unsupported property ${prefix}.class=${className}: expected FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider of ${PACKAGE}. Quorate cannot fetch secrets with Java code. Let an agent of your secret store write them to files.`,
+        `Unsupported property ${prefix}.class=${className}: expected FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider of ${PACKAGE}. Quorate cannot fetch secrets with Java code. Export them from your secret store to files instead.`,
       );
   }
 }

@@ -166,7 +166,7 @@ export function addressWarnings({ node }: ControllerFile): string[] {
   const voter = node.voters.find(({ id }) => id === node.nodeId);
   if (voter === undefined || isSameAddress(advertised, voter)) return [];
   return [
-    `Voter ${node.nodeId} advertises ${addressText(advertised)}, but has the address ${addressText(voter)} in controller.quorum.voters. Brokers and other controllers use both. If they cannot reach one, correct that property or advertised.listeners.`,
+    `Voter ${node.nodeId} advertises ${addressText(advertised)}, but has the address ${addressText(voter)} in controller.quorum.voters. Brokers and other controllers use both addresses. If either is unreachable, correct controller.quorum.voters or advertised.listeners.`,
   ];
 }
 
@@ -234,7 +234,7 @@ function networkWarnings(
     exposed.some(({ securityProtocol }) => securityProtocol !== "PLAINTEXT")
   ) {
     warnings.push(
-      `${VOTER_PRINCIPALS_PROPERTY} is not set. The credentials of a broker can act as a voter, and forge votes and acknowledgements.`,
+      `${VOTER_PRINCIPALS_PROPERTY} is not set. Anyone with a broker's credentials can act as a voter, and forge votes and acknowledgements.`,
     );
   }
   if (httpListener.protocol !== "https" && !isLoopback(httpListener.host)) {

@@ -72,7 +72,7 @@ export async function launchControllers(options: HostOptions, program: string): 
   const baseUrl = running[0]?.url;
   if (baseUrl === undefined || running.length < majorityOf(controllers.length)) {
     await close();
-    throw new Error("No majority of the controllers can start. Their output has the reasons.");
+    throw new Error("No majority of the controllers can start. See their errors above.");
   }
   for (const { name, child, url } of running) print(`${name}: process ${child.pid}, HTTP ${url}`);
   for (const { name, child } of controllers) supervisor.add(name, child);

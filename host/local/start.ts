@@ -138,7 +138,8 @@ export interface RunningQuorum {
 }
 
 const FIRST_PAUSE_MS = 1000;
-const LEFT_PROCESSES_ENDED = "Ended the controllers of an earlier start that was killed.";
+const LEFT_PROCESSES_ENDED =
+  "Stopped the controllers that an earlier run left behind when it was killed.";
 
 /**
  * Starts the quorum, creates the cluster on the first run, and prints how to use it. `printEvent`

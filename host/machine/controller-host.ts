@@ -81,7 +81,7 @@ const FIRST_PAUSE_MS = 1000;
 const MAX_HANDOVER_MS = 5000;
 const PROCESS_NAME = "workerd";
 const OPEN_API =
-  'Unlike an Apache controller, this one has an HTTP API, at which every process of this machine has all permissions. See "Protect the HTTP API" in docs/operating/migration.md.';
+  'Unlike Apache Kafka, this controller has an HTTP API, and every process on this machine has full access to it. See "Protect the HTTP API" in docs/operating/migration.md.';
 
 /**
  * Resolves when the controller accepts connections. Rejects with a PermanentError for invalid

@@ -62,7 +62,7 @@ test("the link signs in, commands find the cluster and keep its token private, a
   expect(await credentialsSentTo(first.httpPort, cwd)).toEqual(new Set([undefined]));
   expect(quorate(["dev", `--http-port=${first.httpPort}`], { cwd })).toMatchObject({
     status: 1,
-    stderr: `Port ${first.httpPort} is in use. Choose another one with --http-port, as in: npm start -- --http-port 8788`,
+    stderr: `Port ${first.httpPort} is in use. Choose another port with --http-port, as in: npm start -- --http-port 8788`,
   });
 
   const second = await startDev(["--demo"], cwd);

@@ -66,7 +66,7 @@ function loginOf(properties: ReadonlyMap<string, string>): SaslLogin {
   const password = options?.get("password");
   if (!username || !password)
     throw new Error(
-      `${JAAS_CONFIG} must have the options username and password. Without that property, the entry KafkaClient of the JAAS file in KAFKA_OPTS applies.`,
+      `${JAAS_CONFIG} must have the options username and password. If the property is not set, they are read from the KafkaClient entry of the JAAS file in KAFKA_OPTS.`,
     );
   const isTokenAuth = options?.get("tokenauth")?.toLowerCase() === "true";
   return { mechanism, username, password, isTokenAuth };

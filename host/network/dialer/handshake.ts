@@ -29,7 +29,7 @@ export async function handshake(socket: Socket, login: SaslLogin | null): Promis
   const { errorCode, apiKeys } = await call(socket, api, version, body);
   if (errorCode === ErrorCode.BROKER_NOT_AVAILABLE) {
     const detail =
-      "its listener responds, but its controller does not run. Its own log has the reason";
+      "its listener responds, but its controller does not run. Check that controller's log";
     throw new PeerFailure("unreachable", detail);
   }
   if (errorCode !== ErrorCode.NONE) throw new Error(`ApiVersions: ${errorName(errorCode)}`);
@@ -88,5 +88,5 @@ export async function readResponse(
   const prefix = await readBytes(socket, PREFIX_BYTES);
   const length = new DataView(prefix.buffer, prefix.byteOffset).getInt32(0);
   if (length > 0 && length <= maxBytes) return await readBytes(socket, length);
-  throw new MalformedError("its response is not one of Kafka's protocol");
+  throw new MalformedError("it does not respond in the Kafka protocol");
 }

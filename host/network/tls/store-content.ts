@@ -52,7 +52,7 @@ export function storeContent(kind: StoreKind, entries: StoreEntries, nowMs: numb
   }
   const warnings = entries.hasFurtherKeys
     ? [
-        `The key store has several keys, and only that of ${subjectName((chain[0] as X509Certificate).raw)} is used. Keep one key, with a certificate for both servers and clients.`,
+        `The key store has several keys, and only the key for ${subjectName((chain[0] as X509Certificate).raw)} is used. Keep one key, with a certificate for both servers and clients.`,
       ]
     : [];
   // Ignore the root's dates. A peer uses its own copy of the root, which may have been renewed.
@@ -113,7 +113,7 @@ function trustContent(certificates: readonly X509Certificate[], nowMs: number): 
     certificates,
     warnings: ambiguousSubjects.map(
       (subject) =>
-        `The trust store has several authorities named ${subject}. Their certificates need an authority key identifier, or those of all but one are refused. See "Change the authority" in docs/operating/tls.md.`,
+        `The trust store has several authorities named ${subject}. The certificates that they issue need an authority key identifier. Otherwise only one of these authorities works. See "Change the authority" in docs/operating/tls.md.`,
     ),
     ambiguousSubjects,
     pinnedSubjects,

@@ -220,7 +220,9 @@ export async function killProcesses(processes: readonly KnownProcess[]): Promise
   for (const { pid } of processes.filter(isRunning)) killIfRunning(pid);
   for (let polls = 0; processes.some(isRunning); polls++) {
     if (polls === MAX_POLLS) {
-      throw new Error(`Cannot end processes ${processes.map(({ pid }) => pid).join(", ")}.`);
+      throw new Error(
+        `Cannot kill the leftover workerd processes ${processes.map(({ pid }) => pid).join(", ")}.`,
+      );
     }
     await wait(POLL_MS);
   }

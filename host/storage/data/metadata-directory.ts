@@ -97,7 +97,7 @@ export function refuseApacheDirectory(
   }
   if (isFolder || existsSync(join(directory, "bootstrap.checkpoint"))) {
     throw new Error(
-      `${directory} was formatted for Apache Kafka, and has no records. Let the Apache controller join its quorum before you adopt it. For a new cluster, empty it, and run \`quorate format\` with the same options.`,
+      `${directory} was formatted for Apache Kafka, and has no records. To adopt it, let the Apache controller join its quorum first. For a new cluster, empty the directory, and run \`quorate format\` with the same options.`,
     );
   }
 }

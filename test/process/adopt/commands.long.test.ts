@@ -29,7 +29,7 @@ test("an adopted controller warns about its open HTTP API, and refuses all clien
   expect(quorate(["migrate", "revert", controller.file]).stdout).toContain("This was a dry run.");
   expect(await readopt("--override", "quorate.http.authentication.required=true")).toEqual([]);
   await expect(client.quorum.get()).rejects.toMatchObject({ status: 401 });
-  expect(await readopt()).toEqual([expect.stringContaining("has all permissions")]);
+  expect(await readopt()).toEqual([expect.stringContaining("has full access")]);
   expect((await client.quorum.get()).value.leader_id).toBe(1);
 });
 

@@ -12,7 +12,8 @@ import { runningProcesses } from "../../../host/storage/data/running-processes.t
 import { MAIN } from "../../harness/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 
-const ENDED_CONTROLLERS = "Ended the controllers of an earlier start that was killed.";
+const ENDED_CONTROLLERS =
+  "Stopped the controllers that an earlier run left behind when it was killed.";
 
 test("quorate start ends when the shell of its npm script has ended", async () => {
   const data = mkdtempSync(join(tmpdir(), "quorate-killed-"));

@@ -228,7 +228,7 @@ test.each(["PLAINTEXT", "SSL"])(
     const client = await Client.create(server, properties);
     client.start();
     const detail =
-      "its listener responds, but its controller does not run. Its own log has the reason";
+      "its listener responds, but its controller does not run. Check that controller's log";
     expect(await linesAfterRetries(client)).toEqual([failure(client, "unreachable", detail)]);
   },
 );

@@ -63,7 +63,7 @@ test("a controller at another address than the quorum knows is reported by itsel
   );
   expect(second.events("configuration-warning")).toMatchObject([
     {
-      reason: `Voter 2 advertises ${moved}, but has the address ${second.address} in controller.quorum.voters. Brokers and other controllers use both. If they cannot reach one, correct that property or advertised.listeners.`,
+      reason: `Voter 2 advertises ${moved}, but has the address ${second.address} in controller.quorum.voters. Brokers and other controllers use both addresses. If either is unreachable, correct controller.quorum.voters or advertised.listeners.`,
     },
   ]);
   const [first] = quorum.controllers;

@@ -24,6 +24,6 @@ test("config list has a caveat only if it shows inherited values", async () => {
   expect(cluster.notes).toEqual([]);
   await cluster.command("config list --topic orders --all");
   expect(cluster.notes).toEqual([
-    "Values from DEFAULT_CONFIG or STATIC_BROKER_CONFIG are not in the metadata log. The brokers' properties files may set other ones.",
+    "Values from DEFAULT_CONFIG or STATIC_BROKER_CONFIG are not in the metadata log. The brokers' properties files may set different values.",
   ]);
 });

@@ -473,7 +473,7 @@ describe("a maintenance", () => {
 
   test("names a failed disk, a stopped broker and a lagging topic in turn, and then ends", async () => {
     const s = await startWith(1, [11, 14]);
-    const force = "To end the maintenance without that, add --force.";
+    const force = "To end the maintenance anyway, add --force.";
     await s.say("broker maintenance enable 14");
     await s.failDisk();
     expect(await s.say(DISABLE)).toBe(

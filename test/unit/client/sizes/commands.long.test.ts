@@ -151,7 +151,7 @@ test("without sizes nothing starts until the printed option accepts that", async
     "Cannot read the sizes of brokers 11, 12, 13 (127.0.0.1:9092: other brokers have the same address).",
     `Cannot read the sizes of broker 14 (127.0.0.1:${port}: connect ECONNREFUSED 127.0.0.1:${port}).`,
     "--command-config sets the protocol and the credentials.",
-    "Nothing was changed. Add --execute to start. First avoid the risks above, or also add `--accept unknown-sizes`.",
+    "Nothing was changed. Add --execute to start. Resolve the risks above first, or also add `--accept unknown-sizes`.",
   ]);
   await expect(cluster.command("broker decommission 11 --execute")).rejects.toMatchObject({
     status: 65,

@@ -75,7 +75,7 @@ test("a dead broker needs no report unless it is a destination, or has the only 
   });
   expect(check(logDirs, [move(0, [1], [9]), move(1, [9], [2])]).unchecked).toEqual([
     "No broker has reported the size of t/1.",
-    "The plan copies to broker 9 without a report of the disks.",
+    "The plan copies to broker 9, whose disk usage is unknown.",
   ]);
 });
 
