@@ -137,7 +137,7 @@ async function enableMaintenance(
         allow_unavoidable: allowUnavoidable,
         force,
       });
-      return said(
+      return attemptOf(
         0,
         `Reserved broker ${id} for ${holder}. Its leaderships are moving to other brokers.`,
         fields,
@@ -152,19 +152,20 @@ async function enableMaintenance(
   async function awaitDrained(): Promise<Attempt> {
     const { maintenance } = (await client.brokers.get(id)).value;
     const state = maintenance?.holder === holder ? maintenance.state : null;
-    if (state === "draining") return said(NOT_YET_STATUS, await drainingReason(client, id), fields);
+    if (state === "draining")
+      return attemptOf(NOT_YET_STATUS, await drainingReason(client, id), fields);
     if (state !== "drained")
       throw new CommandError(
         `Another client has disabled the maintenance of broker ${id}. Do not stop it.`,
         ExitStatus.REFUSED,
       );
-    if (force) return said(0, `Broker ${id} is in maintenance for ${holder}.`, fields);
+    if (force) return attemptOf(0, `Broker ${id} is in maintenance for ${holder}.`, fields);
     // Another broker may have failed since the reservation.
     const last = await checkSince(client, query, startedMs);
     return last.status === 0
       ? {
           ...last,
-          ...said(0, `Broker ${id} is in maintenance for ${holder}, and can stop.`, fields),
+          ...attemptOf(0, `Broker ${id} is in maintenance for ${holder}, and can stop.`, fields),
         }
       : last;
   }
@@ -178,18 +179,19 @@ async function disableMaintenance(
 ): Promise<Output> {
   const fields = { broker_id: id };
   const pending = `Broker ${id} leaves maintenance when it runs and is in sync. Then its leaderships return.`;
-  const ended = said(0, `The maintenance of broker ${id} has ended.`, fields);
+  const ended = attemptOf(0, `The maintenance of broker ${id} has ended.`, fields);
   const passedOn = (other: string) =>
-    said(0, `Broker ${id} is now in maintenance for another holder, ${other}.`, fields);
+    attemptOf(0, `Broker ${id} is now in maintenance for another holder, ${other}.`, fields);
   let { holder } = options;
   async function release(): Promise<Attempt> {
     const { maintenance } = (
       await client.brokers.disableMaintenance(id, { holder, force: options.force })
     ).value;
     holder ??= maintenance?.holder;
-    if (maintenance === undefined) return said(0, `Broker ${id} is not in maintenance.`, fields);
+    if (maintenance === undefined)
+      return attemptOf(0, `Broker ${id} is not in maintenance.`, fields);
     if (maintenance.holder !== holder) return passedOn(maintenance.holder);
-    return maintenance.state === "recovering" ? said(0, pending, fields) : ended;
+    return maintenance.state === "recovering" ? attemptOf(0, pending, fields) : ended;
   }
   async function awaitEnd(): Promise<Attempt> {
     const { value: broker } = await client.brokers.get(id);
@@ -197,10 +199,10 @@ async function disableMaintenance(
     if (maintenance === undefined) return ended;
     if (maintenance.holder !== holder) return passedOn(maintenance.holder);
     if (maintenance.state === "recovering")
-      return said(NOT_YET_STATUS, await recoveringReason(client, broker), fields);
+      return attemptOf(NOT_YET_STATUS, await recoveringReason(client, broker), fields);
     if (maintenance.state === "returning")
-      return said(NOT_YET_STATUS, `The leaderships of broker ${id} are returning.`, fields);
-    return said(NOT_YET_STATUS, `${holder} has reserved broker ${id} again.`, fields);
+      return attemptOf(NOT_YET_STATUS, `The leaderships of broker ${id} are returning.`, fields);
+    return attemptOf(NOT_YET_STATUS, `${holder} has reserved broker ${id} again.`, fields);
   }
   return runAttempts(options, options.wait ? [release, awaitEnd] : [release]);
 }
@@ -215,7 +217,7 @@ async function runAttempts(
 ): Promise<Output> {
   if (timeout !== undefined && !wait) throw usageError("--timeout needs --wait.");
   const endMs = wait ? performance.now() + 1000 * (timeout ?? Number.POSITIVE_INFINITY) : 0;
-  let last = said(0, "", {});
+  let last = attemptOf(0, "", {});
   for (const stage of stages)
     if (last.status === 0) last = await repeatUntil(endMs, stage, { isFirst: stage === stages[0] });
   if (last.status !== 0) process.exitCode = last.status;
@@ -327,12 +329,12 @@ function riskLines(result: KafkaStopCheck): string[] {
   ];
 }
 
-function said(status: Attempt["status"], message: string, fields: object): Attempt {
+function attemptOf(status: Attempt["status"], message: string, fields: object): Attempt {
   return { ...changeOutput(message, fields), status };
 }
 
 /** An attempt whose request has failed, and may succeed later. */
 function failed(error: unknown, fields: object): Attempt {
   const errorMessage = messageOf(error);
-  return { ...said(NOT_YET_STATUS, explain(error), fields), errorMessage };
+  return { ...attemptOf(NOT_YET_STATUS, explain(error), fields), errorMessage };
 }

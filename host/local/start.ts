@@ -262,12 +262,12 @@ async function prepare(data: string, options: StartOptions) {
 
 /** Throws if the data folder has had a cluster that this start cannot continue. */
 function checkLayout(data: string, processes: boolean): void {
-  const ofUnreleasedBuilds = [
+  const obsoletePaths = [
     join(data, "controller-slots"),
     join(singleFolder(data), "do"),
     ...controllerIdsOf(data).map((id) => join(launchedDirectory(data, id), STORAGE_FOLDER)),
   ];
-  if (ofUnreleasedBuilds.some(existsSync)) {
+  if (obsoletePaths.some(existsSync)) {
     throw new Error(
       `${data} was written by an unreleased build. Run \`quorate backup\` with that build, and \`quorate restore\` into a new folder with this one.`,
     );

@@ -32,14 +32,14 @@ export interface RecoveryOptions {
   readonly use?: string | undefined;
 }
 
-interface Remains extends RecoveryOptions {
+interface RecoveryInput extends RecoveryOptions {
   readonly paths: readonly string[];
   /** The folder that the recovery replaces. It is a source too, if it has a log. */
   readonly replaced: string | null;
   readonly file: ControllerFile | null;
 }
 
-interface Found {
+interface FoundCopies {
   readonly copies: readonly MetadataCopy[];
   readonly errors: readonly string[];
 }
@@ -47,21 +47,24 @@ interface Found {
 /**
  * Reads all surviving copies, and selects one. Throws if the quorum still works, or none is usable.
  */
-export async function readRemains(remains: Remains, workspace: Workspace): Promise<Source> {
-  const { replaced, file, use } = remains;
+export async function readRecoverySource(
+  input: RecoveryInput,
+  workspace: Workspace,
+): Promise<Source> {
+  const { replaced, file, use } = input;
   const found = replaced === null ? [] : [readReplaced(replaced, workspace)];
-  for (const path of new Set(remains.paths)) {
-    if (isUrl(path)) found.push(await readGateway(path, remains, workspace));
+  for (const path of new Set(input.paths)) {
+    if (isUrl(path)) found.push(await readGateway(path, input, workspace));
     else if (/^[\w.-]+:\d+$/.test(path) && !existsSync(path))
       throw new Error(
         `${path} is not a file or directory. For a running controller, pass the URL of its HTTP listener, including http:// or https://.`,
       );
-    else if (!isSame(path, replaced))
+    else if (!isSamePath(path, replaced))
       found.push(unlessDamaged(path, () => readCopies(path, workspace)));
   }
   const errors = found.flatMap((one) => one.errors);
-  const all = withoutRepeats(found.flatMap(({ copies }) => copies));
-  const directories = readLogDirectories(remains.paths);
+  const all = withoutDuplicates(found.flatMap(({ copies }) => copies));
+  const directories = readLogDirectories(input.paths);
   if (all.length === 0) {
     await requireLostMajority([], file);
     const place = replaced === null ? [] : [`${replaced} has no log.`];
@@ -70,14 +73,14 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
       "Pass every surviving source as an argument: directories of controllers or brokers, URLs of running controllers, and backups.";
     throw new Error([...errors, ...place, advice].join(" "));
   }
-  const candidates = all.filter(({ path }) => use === undefined || isSame(path, use));
+  const candidates = all.filter(({ path }) => use === undefined || isSamePath(path, use));
   if (candidates.length === 0)
     throw new Error(`Invalid --use: ${use} is not one of the sources, or has no metadata log.`);
-  const isOwnRunning = file !== null && isHostRunning(file.metadataDirectory);
+  const isLocalRunning = file !== null && isHostRunning(file.metadataDirectory);
   const runningIds = all.flatMap(({ isRunning, node }) => (isRunning && node?.id) ?? []);
   const recovery: Recovery = {
     notes: errors,
-    runningIds: [...runningIds, isOwnRunning && file.node.nodeId].filter((id) => id !== false),
+    runningIds: [...runningIds, isLocalRunning && file.node.nodeId].filter((id) => id !== false),
     async assess(selected, replayed, copies) {
       // The probe uses this listener's security protocol, so prefer the voters' addresses for it.
       const listenerName = file?.node.listeners[0].name ?? LISTENER_NAME;
@@ -97,19 +100,19 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
   return await selectSource(candidates, all, workspace, { recovery, directories });
 }
 
-function readReplaced(folder: string, workspace: Workspace): Found {
+function readReplaced(folder: string, workspace: Workspace): FoundCopies {
   if (!existsSync(folder)) return { copies: [], errors: [] };
-  const ofApache = readKafkaDirectory(folder);
+  const apacheCopy = readKafkaDirectory(folder);
   const { copies, errors } =
-    ofApache === null ? readDataFolder(folder, workspace) : { copies: [ofApache], errors: [] };
+    apacheCopy === null ? readDataFolder(folder, workspace) : { copies: [apacheCopy], errors: [] };
   return { copies: copies.filter(({ end }) => end.endOffset > 0), errors };
 }
 
 async function readGateway(
   url: string,
-  { clientOf }: Remains,
+  { clientOf }: RecoveryInput,
   workspace: Workspace,
-): Promise<Found> {
+): Promise<FoundCopies> {
   const fail = (cause: unknown): never => {
     // Avoid `explain` for an unreachable source. It advises changing --url, which is the target
     // here.
@@ -129,13 +132,13 @@ async function readGateway(
 }
 
 /** Drops duplicate copies, which arise when several URLs reach the same running controller. */
-function withoutRepeats(copies: readonly MetadataCopy[]): MetadataCopy[] {
+function withoutDuplicates(copies: readonly MetadataCopy[]): MetadataCopy[] {
   const keys = copies.map(
     ({ node, end, isRunning }) => isRunning && JSON.stringify([node?.id, node?.directoryId, end]),
   );
   return copies.filter((_, index) => !keys[index] || keys.indexOf(keys[index]) === index);
 }
 
-function isSame(path: string, other: string | null): boolean {
+function isSamePath(path: string, other: string | null): boolean {
   return other !== null && resolve(path) === resolve(other);
 }

@@ -17,7 +17,7 @@ import { completeFolder, type FolderOptions, folderTarget } from "./folder-targe
 import { gatewayTarget } from "./gateway-target.ts";
 import { firstEpoch, waitForNextEpoch } from "./log-start.ts";
 import { directoryOf, type OutputOptions, outputTarget } from "./output-target.ts";
-import { type RecoveryOptions, readRemains } from "./recovery.ts";
+import { type RecoveryOptions, readRecoverySource } from "./recovery.ts";
 import { writeKafkaLog } from "./replica-storage.ts";
 import type { RiskName } from "./risk-names.ts";
 import { readSource, type Source, type SourceOptions } from "./source.ts";
@@ -94,7 +94,7 @@ export async function transfer(
   try {
     const source = await (recovery === undefined
       ? readSource(paths, broker, workspace, { ...options, isExport: isExport(options) })
-      : readRemains({ ...recovery, paths, replaced, file }, workspace));
+      : readRecoverySource({ ...recovery, paths, replaced, file }, workspace));
     const target = await openTarget(source, options, workspace);
     requireOwnIds(source, target, "client" in options);
     const risks = [...source.risks, ...(target.risks ?? [])].filter(

@@ -23,9 +23,9 @@ const { properties } = gateway;
 // As in a Worker, the failure of one request does not end the others.
 process.on("unhandledRejection", (error) => console.error("The gateway has failed:", error));
 
-let ofOtherListeners = expiries;
+let otherExpiries = expiries;
 parentPort?.on("message", (newer: readonly CertificateExpiry[]) => {
-  ofOtherListeners = newer;
+  otherExpiries = newer;
 });
 const tls =
   protocol === "https"
@@ -36,7 +36,7 @@ const { port } = await startHttpFront({
   listener,
   tls,
   gateway: await openGateway(gateway),
-  expiries: () => [...ofOtherListeners, ...(tls?.expiries() ?? [])],
+  expiries: () => [...otherExpiries, ...(tls?.expiries() ?? [])],
   writeLine,
 });
 try {

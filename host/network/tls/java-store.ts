@@ -49,7 +49,7 @@ function readJks(
   if (key === null) return { failure: "key-password" };
   return {
     key: pemOf(key, "PRIVATE KEY"),
-    hasFurtherKeys: further.length > 0,
+    hasMoreKeys: further.length > 0,
     certificates: entry.chain.map(({ value }) => value),
   };
 }
@@ -69,7 +69,7 @@ function readPkcs12(bytes: Buffer, { isKeyStore, password }: StoreRequest): Stor
   }
   // forge decodes RSA keys, and leaves others as they are.
   const key = keyBag.key ? pki.privateKeyToPem(keyBag.key) : pki.privateKeyInfoToPem(keyBag.asn1);
-  return { key, hasFurtherKeys: further.length > 0, certificates: certificates.map(certificateOf) };
+  return { key, hasMoreKeys: further.length > 0, certificates: certificates.map(certificateOf) };
 }
 
 /**

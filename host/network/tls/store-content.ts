@@ -50,7 +50,7 @@ export function storeContent(kind: StoreKind, entries: StoreEntries, nowMs: numb
   } catch (error) {
     throw new Error(weakAlgorithm(chain) ?? (error as Error).message);
   }
-  const warnings = entries.hasFurtherKeys
+  const warnings = entries.hasMoreKeys
     ? [
         `The key store has several keys, and only the key for ${subjectName((chain[0] as X509Certificate).raw)} is used. Keep one key, with a certificate for both servers and clients.`,
       ]

@@ -7,7 +7,7 @@ export interface StoreEntries {
    * for.
    */
   readonly key: string | null;
-  readonly hasFurtherKeys?: boolean;
+  readonly hasMoreKeys?: boolean;
   /** In DER. For a key, its certificate chain in any order. Otherwise the trusted certificates. */
   readonly certificates: readonly Uint8Array[];
 }

@@ -113,9 +113,9 @@ export class StoreSource {
     const result = this.#isPem ? readPemStore(request) : await readInThread(request);
     if (!("failure" in result)) return result;
     if (result.failure === "format") throw this.error(result.detail);
-    const isOfKey = result.failure === "key-password";
-    const property = isOfKey ? this.#keyPassword : this.#password;
-    const what = `${isOfKey ? "the key in " : ""}${this.#location.value || this.#inline[0]?.name}`;
+    const isKeyPassword = result.failure === "key-password";
+    const property = isKeyPassword ? this.#keyPassword : this.#password;
+    const what = `${isKeyPassword ? "the key in " : ""}${this.#location.value || this.#inline[0]?.name}`;
     const reason =
       property.value === "" ? `${what} needs a password` : `wrong password for ${what}`;
     throw propertyError(property, reason);

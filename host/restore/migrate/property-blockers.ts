@@ -68,13 +68,13 @@ function asController(properties: Map<string, string>): Map<string, string> {
       "process.roles does not include controller. Pass only the properties files of controllers.",
     );
   const names = controllerListenerNames(properties);
-  const isOfController = (listener: string) =>
+  const isControllerListener = (listener: string) =>
     names.includes(listener.split(":")[0]?.toUpperCase() ?? "");
   for (const name of ["listeners", "advertised.listeners"].filter((one) => properties.has(one)))
     properties.set(
       name,
       listItems(properties.get(name) ?? "")
-        .filter(isOfController)
+        .filter(isControllerListener)
         .join(),
     );
   properties.delete("inter.broker.listener.name");

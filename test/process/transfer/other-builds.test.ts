@@ -8,7 +8,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
-import { readRemains } from "../../../host/restore/recovery.ts";
+import { readRecoverySource } from "../../../host/restore/recovery.ts";
 import { replay } from "../../../host/restore/replay.ts";
 import { readBackupFile, readBackupHeader } from "../../../host/restore/sources/backup-file.ts";
 import { Workspace } from "../../../host/restore/sources/workspace.ts";
@@ -144,7 +144,7 @@ test("a database with a newer storage version is not damaged, and no recovery re
   });
   const paths = [fileWith(recordedBackup(FROZEN_REVISION))];
   const remains = { paths, replaced: data, file: null, clientOf: () => expect.unreachable() };
-  await expect(readRemains(remains, newWorkspace())).rejects.toThrow(reason);
+  await expect(readRecoverySource(remains, newWorkspace())).rejects.toThrow(reason);
 });
 
 test("a backup with an unknown record is not left out in favour of a broker, whose snapshot lacks that record", async () => {
@@ -169,7 +169,7 @@ test("a backup with an unknown record is not left out in favour of a broker, who
     kafkaDirectory(11, { files: { [CHECKPOINT]: recordedBytes("457.checkpoint.jsonl") } }),
   ];
   const remains = { paths, replaced: null, file: null, clientOf: () => expect.unreachable() };
-  await expect(readRemains(remains, newWorkspace())).rejects.toThrow(
+  await expect(readRecoverySource(remains, newWorkspace())).rejects.toThrow(
     "a metadata record of type 120 was written by a newer build",
   );
 });
