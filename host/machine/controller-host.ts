@@ -178,9 +178,9 @@ export async function claimFolder(
 }
 
 /**
- * Runs workerd once just to create the database. All other runs treat an empty database as lost.
- * After a crash here, we would format again and forget any vote or acknowledged record. On a normal
- * first start there can be none, because the network is not open yet.
+ * Runs workerd once just to create the database, and then withdraws the permission to start empty.
+ * All other runs treat an empty database as lost. On a normal first start, the network is not open
+ * yet, so the controller cannot vote or acknowledge records while it still has that permission.
  */
 async function formatDatabase(directory: string, common: CommonOptions): Promise<void> {
   const first = new ControllerProcess({
