@@ -124,7 +124,7 @@ test("a Worker with a further module is referred to wrangler dev", async () => {
   const cwd = projectWith('await import("./page.txt");');
   writeFileSync(join(cwd, "page.txt"), "text");
   await expect(startDev([], cwd)).rejects.toThrow(
-    /further modules: \S*page\.txt\.\nUse `npx wrangler dev --persist-to \.wrangler\/state`/,
+    /additional modules: \S*page\.txt\.\nUse `npx wrangler dev --persist-to \.wrangler\/state`/,
   );
 });
 
