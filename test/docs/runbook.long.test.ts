@@ -1,6 +1,6 @@
 /**
- * The commands of docs/operating/repair-self-hosted.md, after the failure that each section
- * describes.
+ * Breaks a quorum in several ways, and runs the commands of docs/operating/repair-self-hosted.md
+ * and recovery-self-hosted.md to repair it.
  */
 
 import { expect, test } from "vitest";
@@ -11,7 +11,7 @@ const METADATA = "/var/lib/quorate/metadata";
 const STOP = "systemctl stop quorate-controller";
 const START = "systemctl start quorate-controller";
 
-test("every command of the runbook repairs the failure of its section", async () => {
+test("each self-hosted procedure repairs the failure that it describes", async () => {
   const workstation = await newWorkstation();
   await workstation.runThrough("Format and start");
   const { shell } = workstation;
@@ -33,10 +33,7 @@ test("every command of the runbook repairs the failure of its section", async ()
     "quorate token create --principal User:before && for n in 3000 3002 3000; do quorate voter lead $n; done",
     `on 3002 '${STOP}' && ${findDisk(3002)}`,
   );
-  await repair(
-    "A change of the voters does not complete",
-    `quorate voter remove 3002 && on 3002 '${STOP}'`,
-  );
+  await repair("A voter change does not finish", `quorate voter remove 3002 && on 3002 '${STOP}'`);
   await shell.run("quorate backup metadata.backup");
   const [broker] = await startBrokers(
     workstation,
@@ -60,9 +57,6 @@ test("every command of the runbook repairs the failure of its section", async ()
   await expect.poll(() => shell.run("quorate status")).toMatch(/^11 +active /m);
   await broker?.kill();
   await repair("All addresses have changed");
-  await repair(
-    "A machine is retired",
-    "on 3003 'mkdir /etc/quorate /var/lib/quorate' && cp 127.0.0.1{0,3}/etc/systemd/system/ -rT",
-  );
+  await repair("Move a controller to another machine");
   expect(steps).toEqual([]);
 }, 1_800_000);
