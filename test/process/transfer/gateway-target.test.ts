@@ -47,6 +47,7 @@ test("a restored backup has the topics and tokens of its source, and a new admin
   const { gateway, client, formattedIds } = emptyDeployment();
   const { lines } = await execute(file, { client, execute: false });
   expect(lines.join("\n")).toMatch(/contain no controller properties.*--empty --property/);
+  expect(lines.join("\n")).not.toContain("--admin-principal");
   await expect(execute(file, { client, accept: ["source-running"] })).rejects.toThrow(
     "--accept unverified",
   );
@@ -66,6 +67,32 @@ test("a restored backup has the topics and tokens of its source, and a new admin
   );
   changeFile(file, (bytes) => bytes.subarray(0, -1));
   await expect(execute(file, { client })).rejects.toThrow("is damaged");
+});
+
+test("the plan warns before a restore makes another user the administrator", async () => {
+  const source = emptyDeployment();
+  const options = { client: source.client, adminPrincipal: "User:ops" };
+  const { token } = await execute([kafkaDirectory(1), kafkaDirectory(2)], options);
+  const ops = clientOf(source.gateway, token);
+  const { client } = emptyDeployment();
+  async function plan(): Promise<string> {
+    const file = join(testFolder(), "backup");
+    await saveBackup(ops, file);
+    const accept = ["source-running", "unverified", "unprotected"] as const;
+    return (await execute(file, { client, accept, execute: false })).lines.join("\n");
+  }
+  expect(await plan()).toContain("--admin-principal");
+  await ops.accessTokens.create({ principal: "User:admin" });
+  await ops.acls.create({
+    resource_type: "TOPIC",
+    resource_name: "orders",
+    pattern_type: "LITERAL",
+    principal: "User:admin",
+    host: "*",
+    operation: "DESCRIBE",
+    permission: "ALLOW",
+  });
+  expect(await plan()).toContain("--admin-principal");
 });
 
 test("a verified import starts at the end of the source, 1,000 epochs above it, with new directory ids", async () => {
