@@ -25,7 +25,7 @@ import {
   runningProcesses,
 } from "./running-processes.ts";
 
-/** What makes up the cluster in a data folder. */
+/** The files and subfolders of a data folder that belong to its cluster. */
 export const CLUSTER_ENTRIES = [
   "single",
   "processes",
@@ -34,11 +34,11 @@ export const CLUSTER_ENTRIES = [
   "protection",
 ];
 /**
- * Names the host that has locked a folder. It remains after a crash, so it counts only together
- * with the lock.
+ * Contains the process ID of the host that has locked the folder. The file remains after a crash,
+ * so it does not prove by itself that a host is running.
  */
 const PID_FILE = "pid";
-/** What the commands create in a data folder. */
+/** The files and subfolders that Quorate's commands create in a data folder. */
 const OWN_ENTRIES = [
   ...CLUSTER_ENTRIES,
   LOCK_FILE,
@@ -58,7 +58,7 @@ const LOCK_ATTEMPTS = 30;
 const LOCK_RETRY_MS = 100;
 
 export interface FolderLock extends DirectoryLock {
-  /** Whether a killed host had left workerd processes behind, which are ended now. */
+  /** Whether we had to kill workerd processes that a crashed host had left behind. */
   readonly hasEndedProcesses: boolean;
 }
 
@@ -137,7 +137,7 @@ async function lockDirectory(directory: string, advice: string): Promise<FolderL
   }
 }
 
-/** Throws if a quorum runs on the folder, or a controller that a killed start has left behind. */
+/** Throws if any controller is running on the folder, even one whose launcher was killed. */
 export function requireStopped(folder: string, advice = "Stop the quorum first."): void {
   if (!existsSync(folder)) return;
   const launched = existsSync(processesFolder(folder))
@@ -204,7 +204,7 @@ function restrictAccess(folder: string): void {
   else for (const name of own) makePrivate(resolve(folder, name));
 }
 
-/** See `identityOf`. */
+/** A process ID, with the start time that tells it from a later process with the same ID. */
 interface KnownProcess {
   readonly pid: number;
   readonly identity: string | null;

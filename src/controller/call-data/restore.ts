@@ -32,6 +32,7 @@ export const COPY_RANGE = v.object({
 });
 export type CopyRange = v.InferOutput<typeof COPY_RANGE>;
 
+/** Describes the log and the latest snapshot of the controller that is being copied. */
 export interface CopyFacts {
   readonly directoryId: string;
   /** The end of the log, including uncommitted records. */
@@ -40,7 +41,7 @@ export interface CopyFacts {
   /** A lower bound of the high watermark. */
   readonly committedEndOffset: number;
   readonly snapshot: (EpochEnd & { readonly sizeBytes: number }) | null;
-  /** The addresses of the first voters of a hosted quorum. */
+  /** The initial voters' addresses. Empty if the controllers were formatted one by one. */
   readonly bootstrapServers: readonly Address[];
 }
 
@@ -64,11 +65,14 @@ export interface RestoreOrigin {
    */
   readonly epoch: number;
   readonly timestampMs: number;
-  /** Set if every broker has confirmed that it has no records beyond the snapshot. */
+  /**
+   * Set if every broker has reported that it has not applied any record beyond the snapshot. A
+   * broker may still hold uncommitted records beyond it (`observer-guard.ts`).
+   */
   readonly isComplete?: true;
   /**
-   * Where the restored copy of the old log ended. Used with `excludesFormerVoters`. Defaults to
-   * `snapshotId`.
+   * The end of the old log that was restored, or `snapshotId` if absent. When an old voter is
+   * refused, it uses this to report which of its records the new quorum lacks.
    */
   readonly sourceEnd?: EpochEnd;
   /**

@@ -1,4 +1,7 @@
-/** The election state that survives restarts. Corresponds to Kafka's quorum-state file. */
+/**
+ * Stores a controller's epoch and vote in SQLite, so that it cannot vote twice in one epoch after a
+ * restart. This corresponds to Kafka's quorum-state file.
+ */
 
 import { assert } from "../../base/assert.ts";
 import { DamageError } from "../../base/damage-error.ts";

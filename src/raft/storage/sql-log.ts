@@ -1,7 +1,7 @@
 /**
- * The log in SQL: a table of batches, several per row, and an index of it. Batches are buffered and
- * written at the end of the transaction, because writing a row costs as much as writing some
- * kilobytes. Every read from the tables is verified, and throws DamageError.
+ * Stores the Raft log in SQLite, with several batches per row. Writing a row costs as much as
+ * writing a few kilobytes, so new batches are normally buffered until the end of the transaction.
+ * Every read from the tables is verified, and throws DamageError if the data is damaged.
  */
 
 import { assert } from "../../base/assert.ts";

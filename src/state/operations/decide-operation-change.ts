@@ -44,11 +44,12 @@ interface Start {
   readonly what: "start";
   /** Chosen by the caller, so that a retry does not start a second operation. */
   readonly operationId: Uuid;
-  /** A decommission replaces the goal of a running one, so pass it through `extendedGoal` first. */
-  readonly goal: OperationGoal;
   /**
-   * The only moves with which the operation may reach its goal. Without them the controller plans.
+   * If a decommission starts while another is running, this goal replaces the running goal. The
+   * caller must therefore combine the two with `extendedGoal` first.
    */
+  readonly goal: OperationGoal;
+  /** A plan that was made in advance. If it is absent, the controller plans the moves itself. */
   readonly assignments?: readonly Assignment[] | undefined;
   /** True if another request with the same ID will continue the list. No move starts until then. */
   readonly hasMore?: boolean | undefined;
@@ -72,7 +73,7 @@ export interface OperationContext {
   readonly timeMs: number;
   /** The Raft epoch of the active controller. */
   readonly epoch: number;
-  /** The start of a sentence that names the Apache voters; null without any. */
+  /** If some voters are Apache controllers, a phrase that names them in errors. Otherwise null. */
   readonly mixedQuorum: string | null;
   readonly policies?: PolicyGuard | undefined;
   /** Whether a refusal may name a topic. */
@@ -136,6 +137,7 @@ function* decideStart(
 ): Steps<Decision<OperationStatus | Refusal>> {
   const { goal, operationId } = start;
   const last = view.operation();
+  // A request with a known ID either continues an incomplete list of assignments, or is a retry.
   if (last?.requestId === operationId && last.awaitsTargets && isInProgress(last)) {
     if (goal.kind === last.kind) return yield* decideTargets(start, last, 0, view, context);
     const message = `The operation with this id has the goal ${last.kind}.`;
@@ -157,8 +159,9 @@ function* decideStart(
 }
 
 /**
- * Stores the operation, and appends the request's assignments to its list. If that list replaces an
- * older one, `oldPages` says how many pages the old list had, so that the rest are deleted.
+ * Stores the operation, and appends the request's assignments to its stored list of targets
+ * (`assignments.ts`). If that list replaces an older list, `oldPages` is the older list's length in
+ * pages, so that leftover pages can be deleted.
  */
 function* decideTargets(
   { goal, assignments, hasMore = false, accept = [] }: Start,
@@ -191,7 +194,8 @@ function* decideTargets(
 }
 
 function busy({ kind, state, description }: OperationState): Refusal {
-  // Such a description names the topic, which the caller may not be allowed to see.
+  // The description of a replication factor change names the topic, which the caller may not be
+  // allowed to see.
   const name = kind === "replication-factor" ? "a change of a replication factor" : description;
   const cancel = `or cancel it with ${COMMANDS.cancelOperation}.`;
   const remedy =

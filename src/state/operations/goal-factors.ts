@@ -1,6 +1,6 @@
 /**
  * Checks the replication factors that an operation aims for against the topic policies. We do not
- * check the individual moves, because each briefly has an extra replica.
+ * check the individual moves, because a move adds a new replica before it removes the old one.
  */
 
 import type { Refusal } from "../../base/refusal.ts";

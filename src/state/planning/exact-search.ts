@@ -1,10 +1,11 @@
 /**
- * Improves the result of the local search. Some improvements need a chain of moves, such as one
- * from broker 11 to 12 and another from 12 to 13, which single moves cannot find.
+ * Improves the plan that `local-search.ts` has found. Some improvements need a chain of moves, such
+ * as one from broker 11 to 12 and another from 12 to 13, which trying single moves cannot find.
  *
- * We solve this as a minimum-cost flow. Each choice is one unit of flow along the path partition ->
- * (partition, rack) -> (topic, broker) -> broker -> sink. Each further unit on an edge costs more
- * than the last, so the cheapest flow is the most even one.
+ * Each partition chooses some brokers from its candidates (`distribution.ts`). We solve this as a
+ * minimum-cost flow, in which each chosen broker is one unit of flow along the path partition ->
+ * (partition, rack) -> (topic, broker) -> broker -> sink. Each additional unit on an edge costs
+ * more than the last, so the cheapest flow is the most even one.
  */
 
 import { Prng } from "../../base/prng.ts";
@@ -27,15 +28,18 @@ interface Piece {
   candidates: number;
 }
 
-/** Each priority outweighs the lower ones, and the sums remain exact in a double. */
+/**
+ * The weights of the four priorities in `distribution.ts`. Each outweighs those after it, and their
+ * sums remain exact in a double.
+ */
 const Weight = { RACK: 2 ** 44, TOPIC: 2 ** 28, TOTAL: 2 ** 8, COPY: 1 } as const;
 
 /**
  * Finds the optimum if the problem fits in one network. A larger problem is improved in random
  * groups of topics, and a very large one is skipped. Returns whether it has searched.
  *
- * Another grouping could always find more moves, so we use groups only if the plan already
- * `hasMoves`.
+ * A different grouping could always find a few more moves. We therefore search in groups only if
+ * the local search has found moves anyway, which `hasMoves` tells us.
  */
 export function* searchExactly(
   problem: Distribution,

@@ -35,21 +35,26 @@ const TOO_LARGE = new Refusal(
 
 export class Layout {
   readonly table = new ReplicaTable();
-  /** The id and the rack of each broker, by its number. Destinations have the lowest numbers. */
+  /** The ID and the rack number of each broker, indexed by the broker's number. */
   readonly brokerIds: number[] = [];
   readonly racks: number[] = [];
+  /** The brokers over which the plan spreads replicas evenly. They have the lowest numbers. */
   readonly destinations: readonly number[];
   /**
-   * The destinations that may get new replicas: `destinations` itself, unless the scope limits
-   * them.
+   * The destinations that may get new replicas. Unless the goal's scope limits them, this is the
+   * same array as `destinations`.
    */
   readonly receivers: readonly number[];
-  /** The counts for each broker. They include topics outside the goal, which `table` does not. */
+  /**
+   * Each broker's number of replicas and of preferred leaderships, before and after the plan.
+   * Unlike `table`, these counts include the topics that the goal does not cover.
+   */
   readonly replicas = { before: new Counts(), after: new Counts() };
   readonly leaders = { before: new Counts(), after: new Counts() };
   /** Unlike the rest of the layout, this works with broker IDs rather than numbers. */
   readonly rackRule: RackRule;
   rackViolations = 0;
+  /** `Plan` explains blocked and skipped partitions. */
   readonly blocked: BlockedPartition[] = [];
   blockedCount = 0;
   readonly skipped: NamedPartition[] = [];

@@ -17,7 +17,7 @@ import { Quorate } from "../../harness/quorate.ts";
 import { values } from "./options.ts";
 
 const FIRST_BROKER_ID = 101;
-/** The registrations at the same time. */
+/** How many brokers register at the same time. */
 const STARTING = 200;
 const MAX_REGISTRATION_TRIES = 30;
 const RETRY_MS = 1000;
@@ -32,7 +32,7 @@ const properties = { "broker.session.timeout.ms": String(4.5 * HEARTBEAT_INTERVA
 
 interface Target {
   readonly host: string;
-  /** Opens the WebSockets. Null on machines, which refuse them. */
+  /** Opens the WebSockets. Null for self-hosted controllers, which refuse them. */
   readonly client: QuorateClient | null;
   /** The URLs of the cluster at its gateways. */
   readonly urls: readonly string[];

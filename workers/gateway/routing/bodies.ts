@@ -21,14 +21,16 @@ import type { GatewayContext } from "./gateway-context.ts";
  * platform would buffer that much anyway.
  */
 export const SMALL_RESPONSE_BYTES = 2 * PIECE_BYTES;
-/**
- * The default reservation. It covers a chunk of a snapshot, or a chunk of the image plus a copy.
- */
+/** The memory to reserve if the caller gives no size. It covers one chunk of a snapshot. */
 export const CHUNK_BYTES = 512 * 1024;
-/** The common owner of all tokens that no controller has accepted yet. */
+/**
+ * Memory is shared out among owners, normally one per token (`ownerOf`). Tokens that no controller
+ * has accepted yet may be made up, so they all count as this one owner.
+ */
 const UNVERIFIED = "";
 const MAX_TRIES = 10;
 
+/** Describes a large read that asks `admitted` for memory. */
 export interface Admission {
   /**
    * Set when reading one broker's metadata. A client with CLUSTER_ACTION may then use the memory
@@ -41,7 +43,7 @@ export interface Admission {
   readonly hasBegun?: boolean;
 }
 
-/** Thrown for the response to a read while no memory is free. */
+/** Thrown if the response to a GET is large and there is no free memory for it. */
 class NoMemory extends Error {
   readonly sizeBytes: number;
 
@@ -203,7 +205,7 @@ export function responseBody<T extends string | Uint8Array>(
   return responseStream(context, () => chunks.pop() ?? null);
 }
 
-/** The memory of the response. */
+/** Returns the memory reservation for this request's response, and creates it on first use. */
 export function reservationOf(context: GatewayContext): Reservation {
   const reservation =
     context.get("reservation") ?? context.get("transfers").newReservation(ownerOf(context));
