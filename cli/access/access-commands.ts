@@ -21,18 +21,20 @@ const OPEN_RESOURCES_WARNING =
 
 export function addAccessCommands(program: Command): void {
   addTokenCommands(program);
-  const acl = program.command("acl").description("grant and remove roles, list ACLs");
+  const acl = program.command("acl").description("grant and remove roles, and list ACLs");
   const add = (name: string, description: string): Command =>
     addClientCommand(acl, `${name} <principal>`, description)
       .option("--read-only", "read all metadata, including the decoded log, but no messages")
       .option("--monitor", "describe the cluster and read its metrics")
       .option("--create-prefix <prefix>", "create and describe topics with this prefix", addValue)
-      .option("--manage-prefix <prefix>", "also change and delete them", addValue);
+      .option(
+        "--manage-prefix <prefix>",
+        "create, describe, change and delete topics with this prefix",
+        addValue,
+      );
   const grant = "grant roles to a principal, such as User:bob";
   add("allow", `${grant}. ${OPEN_RESOURCES_WARNING}`).summary(grant).action(run(allowRoles));
-  add("remove", "remove the ACLs of roles from a principal")
-    .addOption(yesOption())
-    .action(run(remove));
+  add("remove", "take roles away from a principal").addOption(yesOption()).action(run(remove));
   addClientCommand(acl, "list [principal]", "list ACLs").action(run(listAcls));
 }
 
@@ -40,7 +42,7 @@ async function remove(client: QuorateClient, principal: string, options: Roles &
   const operations = new Set(aclsOf(principal, options).map(({ operation }) => operation));
   await confirm(
     options,
-    `This removes the ACLs of these roles (${[...operations].join(", ")}) from ${principal}, also those that its other roles share.`,
+    `This removes the ACLs of these roles (${[...operations].join(", ")}) from ${principal}, even if another of its roles needs them.`,
   );
   return removeRoles(client, principal, options);
 }
@@ -48,7 +50,7 @@ async function remove(client: QuorateClient, principal: string, options: Roles &
 async function revoke(client: QuorateClient, id: string, options: ConfirmOptions) {
   if (!options.yes) {
     const { principal } = (await client.accessTokens.get(id)).value;
-    await confirm(options, `This revokes access token ${id} of ${principal} for good.`);
+    await confirm(options, `This permanently revokes access token ${id} of ${principal}.`);
   }
   return revokeToken(client, id);
 }
@@ -60,7 +62,7 @@ function addTokenCommands(program: Command): void {
   addClientCommand(token, "create", "create an access token and print it")
     .option(
       "--principal <name>",
-      "principal, such as User:alice, or Broker:<name> for a broker or bridge (default: your own)",
+      "who the token is for, such as User:alice, or Broker:<name> for a broker or bridge (default: you)",
     )
     .option("--description <text>", "description, shown by `token list`")
     .option("--expires-in <seconds>", "lifetime in seconds (default: unlimited)", integerOf)
@@ -73,9 +75,9 @@ function addTokenCommands(program: Command): void {
   token
     .command("first")
     .description(
-      "print the administrator's token that `quorate format` derives from BOOTSTRAP_TOKEN",
+      "print a self-hosted cluster's first administrator token, which is derived from BOOTSTRAP_TOKEN",
     )
-    .requiredOption("-t, --cluster-id <id>", "cluster id")
+    .requiredOption("-t, --cluster-id <id>", "the cluster ID")
     .action(async ({ clusterId }: { readonly clusterId: string }) => {
       const text = await firstTokenText(clusterId);
       show({ value: { access_token: text }, lines: [text] });
@@ -90,7 +92,7 @@ function addTokenCommands(program: Command): void {
   )
     .option(
       "--overlap <seconds>",
-      "seconds the old secret stays valid (default: 0; required for a broker or bridge)",
+      "how long the old secret stays valid (default: 0; required for a broker or bridge)",
       integerOf,
     )
     .action(

@@ -83,8 +83,10 @@ export async function rotateToken(
   }
   const overlapSeconds = givenSeconds ?? 0;
   const { value } = await client.accessTokens.rotate(tokenId, { overlap_seconds: overlapSeconds });
-  const effect = isBrokerPrincipal(value.principal) ? "is refused" : "revokes the token";
-  const overlap = `The old secret stays valid for ${overlapSeconds} s. Replace it everywhere: its use after that ${effect}.`;
+  const effect = isBrokerPrincipal(value.principal)
+    ? "will be refused"
+    : "can get the new secret revoked too";
+  const overlap = `The old secret stays valid for ${overlapSeconds} s. Replace it everywhere, because a client that sends it later ${effect}.`;
   return outputOf(value, `Rotated access token ${tokenId}. ${overlap}`);
 }
 

@@ -27,7 +27,7 @@ const TIMEOUT_MS = 10_000;
 const RETRY_MS = 2000;
 /** The ports are stored in the cluster, so we cannot advise choosing a different port. */
 const PORT_ADVICE =
-  "The bridge needs this port for the brokers of this cluster. If the cluster itself or another bridge to it already listens there, you need no further bridge. Otherwise stop the process that uses the port. Two clusters with bridges on one machine need values of --kafka-port that are at least 9 apart.";
+  "The bridge needs this port for the brokers of this cluster. If the cluster itself or another bridge to it already listens there, you do not need this bridge. Otherwise stop the process that uses the port. If the bridges of two clusters share a machine, create the clusters with --kafka-port values at least 9 apart.";
 
 export function defineBridgeCommand(command: Command): Command {
   return withClusterOption(withTokenOptions(command))

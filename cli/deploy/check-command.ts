@@ -24,7 +24,7 @@ export function addDeployCheckCommand(program: Command): void {
     )
     .option(
       "--administrator <principal>",
-      "principal of the first access token",
+      "the administrator, whom super.users must include",
       DEFAULT_ADMIN_PRINCIPAL,
     )
     .action(checkDeployment);

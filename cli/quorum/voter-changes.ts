@@ -125,11 +125,11 @@ export class VoterChanges {
       if (!registered.some(({ controller_id }) => controller_id === id))
         throw notAVoter(quorum, id, id);
     } else if (quorum.voters.length === 1) {
-      throw new Error(`Controller ${id} is the only voter, and has the only log. Run ${otherId}.`);
-    } else if (await this.#remove(id, voter.directory_id)) {
-      print(
-        `The directory ${voter.directory_id} of controller ${id} is no longer a voter, and is deleted.`,
+      throw new Error(
+        `Controller ${id} is the only voter, so deleting its storage would lose the metadata. Run ${otherId}.`,
       );
+    } else if (await this.#remove(id, voter.directory_id)) {
+      print(`Removed controller ${id} from the voters, and deleted its old storage.`);
     }
     await this.add(id);
   }

@@ -41,11 +41,15 @@ export function addVoterCommands(program: Command): void {
       )
       .option(
         "--port <port>",
-        "on Cloudflare: the port at which bridges offer this controller to brokers",
+        "on Cloudflare: the local port that bridges open for this controller",
         integerOf,
       );
   withPlacement(command("add", "wait until a controller has caught up, and make it a voter"))
-    .argument("<id>", "node id of the controller; on Cloudflare the command creates it", nodeIdOf)
+    .argument(
+      "<id>",
+      "the new voter's node ID; on Cloudflare, the command creates the controller",
+      nodeIdOf,
+    )
     .action(
       run((client, id: number, options: ChangeOptions) =>
         change(client, options, (changes) => changes.add(id)),
@@ -55,11 +59,11 @@ export function addVoterCommands(program: Command): void {
     "remove",
     "remove a voter from the quorum; if it is the leader, another voter takes over first",
   )
-    .argument("<id>", "node id of the controller", nodeIdOf)
+    .argument("<id>", "the voter's node ID", nodeIdOf)
     .addOption(yesOption())
     .action(run(remove));
   command("lead", "make a voter the leader")
-    .argument("<id>", "node id of the controller", nodeIdOf)
+    .argument("<id>", "the voter's node ID", nodeIdOf)
     .action(
       run((client, id: number, options: ChangeOptions) =>
         change(client, options, (changes) => changes.lead(id)),
@@ -68,15 +72,11 @@ export function addVoterCommands(program: Command): void {
   withPlacement(
     command(
       "replace",
-      "replace a voter with another controller, or with the same one after the loss of its disk",
+      "replace a voter that has lost its storage, or swap it for a new controller",
     ),
   )
-    .argument("<old-id>", "node id of the voter", nodeIdOf)
-    .argument(
-      "[new-id]",
-      "node id of the new controller; by default the same, as after the loss of a disk",
-      nodeIdOf,
-    )
+    .argument("<old-id>", "the node ID of the voter to replace", nodeIdOf)
+    .argument("[new-id]", "the new controller's node ID (default: keep the old ID)", nodeIdOf)
     .addOption(yesOption())
     .action(run(replace));
 }

@@ -42,7 +42,7 @@ interface Remote {
 }
 
 export const TOKEN_ADVICE =
-  "Pass a token from `quorate token create --principal Broker:bridge` with --token-file or QUORATE_TOKEN. Each cluster has its own; check --cluster.";
+  "Pass a token from `quorate token create --principal Broker:bridge` with --token-file or QUORATE_TOKEN. A token works only in its own cluster, so check --cluster too.";
 
 /** Advice for each HTTP status with which the gateway can refuse a connection. */
 const ADVICE: Readonly<Record<number, string>> = {

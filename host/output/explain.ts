@@ -68,7 +68,7 @@ function adviceFor(error: QuorateError, principal: string): string | null {
         return "The bootstrap token (BOOTSTRAP_TOKEN) is not valid inside a cluster. Pass an access token, such as the one from `quorate cluster create` or `quorate token first`, with --token-file or QUORATE_TOKEN.";
       if (reason === "bootstrap-token-required")
         return "Check the variable BOOTSTRAP_TOKEN. If it is not set, the command reads the token from deployment.env or .dev.vars in this folder.";
-      return "Pass a valid access token with --token-file or QUORATE_TOKEN. Each cluster has its own.";
+      return "Pass a valid access token with --token-file or QUORATE_TOKEN, and check --cluster.";
     case 403:
       if (errorCode === NOT_LOCAL_CLIENT) return null;
       if (isBrokerPrincipal(principal))

@@ -1,13 +1,25 @@
-/** The commands of docs/operating/access-control.md. */
+/** The commands of docs/operating/access-control.md, under `npm start`. */
 
 import { expect, test } from "vitest";
 import { startDev } from "../support/dev-project.ts";
-import { shellIn, stepsOf } from "./guide-shell.ts";
+import { examplesOf, shellIn } from "./guide-shell.ts";
 
-test("every command of the access control guide prints the documented output", async () => {
-  const { cwd, httpPort } = await startDev();
+test("the access control guide gives a team its roles, rotates its token, and takes both away", async () => {
+  const { cwd } = await startDev();
   const shell = await shellIn(cwd);
-  const steps = stepsOf("docs/operating/access-control.md", { 8787: httpPort });
-  expect(steps).toHaveLength(29);
-  for (const step of steps) await shell.check(step);
+  expect(await shell.run("quorate cluster list")).toMatch(/^default +active/m);
+
+  const examples = examplesOf("docs/operating/access-control.md", {
+    "<token ID>": "$(cut -c 4-15 payments.token)",
+  });
+  expect(examples).toHaveLength(5);
+  const takeAway = examples.pop()!;
+  for (const example of examples) await shell.checkLines(example);
+  const createAdminToken = () =>
+    shell.run("quorate token create --principal User:admin --token-file payments-new.token");
+  await expect(createAdminToken()).rejects.toThrow("ALTER permission on the cluster is required");
+
+  await shell.checkLines(takeAway);
+  await expect(createAdminToken()).rejects.toThrow("is unknown, has expired or was revoked");
+  expect(await shell.run("quorate acl list")).toBe("No ACLs.");
 });

@@ -46,7 +46,7 @@ test("Kafka's tools read, and a stock broker serves producers, groups and transa
     version: "4.3.1",
     nodeId: 21,
     controllers: [0, 1, 2].map((i) => `127.0.0.1:${kafkaPort + i}`).join(),
-    clusterId: /has the id (\S+)/.exec(created.stderr)?.[1] ?? "",
+    clusterId: /has the ID (\S+)/.exec(created.stderr)?.[1] ?? "",
     folder: join(folder, "broker"),
   });
   onTestFinished(() => broker.kill());

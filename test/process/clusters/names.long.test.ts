@@ -29,7 +29,7 @@ test("each error gives the right path or field", async () => {
   await expect(owner.cluster.create({ cluster_id: "two" })).rejects.toMatchObject({
     status: 409,
     message:
-      'A cluster already exists: one. Nothing was changed. Another cluster needs its own "name", not only another "cluster_id".',
+      'A cluster already exists: one. Nothing was changed. To get its first access token again, use its original settings, including --kafka-port 9093 ("first_port"). To create another cluster, give it a new "name".',
   });
   for (const method of ["GET", "DELETE"]) {
     expect(await ask("/registry/clusters/one", DEPLOYMENT_TOKEN, method)).toBe(
@@ -42,6 +42,8 @@ test("each error gives the right path or field", async () => {
   // The response does not reveal whether the id is that of the default cluster.
   const refusal = await ask("/kafka/v3/clusters/abc/topics", token);
   expect(refusal).toMatch(/^401 /);
-  expect(refusal).toContain(`The token was sent to the cluster named default. ${OTHERS}`);
+  expect(refusal).toContain(
+    "The token was sent to the cluster named default, because the URL has no /clusters/<name> prefix.",
+  );
   expect(await ask("/kafka/v3/clusters/one/topics", token)).toBe(refusal);
 });

@@ -398,11 +398,11 @@ test("quorate cluster create needs the bootstrap token, and prints that of the c
   expect(await create(DEPLOYMENT_TOKEN)).toMatchObject({
     status: 0,
     stdout: expect.stringMatching(/^kr_\S+$/),
-    stderr: expect.stringMatching(/^Cluster default has the id id/),
+    stderr: expect.stringMatching(/^Cluster default has the ID id/),
   });
   expect(await create(DEPLOYMENT_TOKEN)).toMatchObject({
     status: 0,
-    stderr: expect.stringMatching(/^Cluster default was created by an earlier command, or by/),
+    stderr: expect.stringMatching(/^Cluster default already exists, so this is the token/),
   });
 });
 

@@ -105,7 +105,7 @@ test("a failed command prints one line with the error, advice and the request id
   secured.token = null;
   const { client } = liveClient(secured);
   expect(await explained(readStatus(client))).toMatch(
-    /\. Pass a valid access token with --token-file or QUORATE_TOKEN\. Each cluster has its own\. \(request \S+\)$/,
+    /\. Pass a valid access token with --token-file or QUORATE_TOKEN, and check --cluster\. \(request \S+\)$/,
   );
   const once = { maxTries: 1 };
   const unreachable = new FakeGateway().give(lost).client(once);

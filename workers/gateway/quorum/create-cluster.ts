@@ -142,9 +142,7 @@ export function checkFirstVoters(statuses: readonly ControllerStatus[]): void {
   for (const { document, voters } of statuses) {
     if (document === null) continue;
     if (document.joining !== undefined || !hasControllers(document, voters ?? document.controllers))
-      throw new ClusterExistsError(
-        `A cluster already exists: ${document.clusterId}. Nothing was changed.`,
-      );
+      throw firstTokenUnavailable(document, "its voters have changed");
   }
 }
 
@@ -225,7 +223,8 @@ function checkLostStorage(statuses: readonly ControllerStatus[]): boolean {
 /**
  * Returns the document of a cluster that an identical request has created, so that a client that
  * lost the response gets the first access token again. This is safe because the token is derived
- * from the bootstrap token, which the request has.
+ * from the bootstrap token, which the request has. If the request differs, throws a 409 that says
+ * whether another request could get the token.
  */
 async function findCompletedCreate(
   documents: ReadonlyMap<number, FormatDocument | null>,
@@ -236,9 +235,21 @@ async function findCompletedCreate(
   const [first] = found;
   if (first === undefined || request.firstToken === null) return null;
   const isOne = found.every(({ clusterId }) => clusterId === first.clusterId);
-  if (!isOne || !isComplete(first, documents) || !isSameCreate(first, request, levels)) return null;
-  const accessToken = await request.firstToken(first.clusterId);
-  return isSameToken(first.accessToken, accessToken) ? first : null;
+  if (!isOne || !isComplete(first, documents)) return null;
+  if (!isSameToken(first.accessToken, await request.firstToken(first.clusterId)))
+    throw firstTokenUnavailable(first, "the bootstrap token or the administrator is not the same");
+  if (isSameCreate(first, request, levels)) return first;
+  const port = Math.min(...first.controllers.map((controller) => controller.port));
+  throw new ClusterExistsError(
+    `A cluster already exists: ${first.clusterId}. Nothing was changed. To get its first access token again, use its original settings, including --kafka-port ${port} ("first_port").`,
+  );
+}
+
+/** The 409 for someone who may be repeating a creation because they have lost their token. */
+export function firstTokenUnavailable({ clusterId }: FormatDocument, reason: string): HttpError {
+  return new ClusterExistsError(
+    `A cluster already exists: ${clusterId}. Nothing was changed. Its first access token cannot be shown again, because ${reason} (see docs/operating/lost-token.md).`,
+  );
 }
 
 function isComplete(

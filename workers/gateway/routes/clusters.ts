@@ -8,9 +8,14 @@ import { AclOperation, CLUSTER_NAME, ResourceType } from "../../../src/protocol/
 import { bootstrapTokenError, firstAccessToken, firstTokenSecret } from "../auth/bootstrap.ts";
 import { clusterNameOf } from "../http/base-path.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
-import { createCluster, isHost, isPartiallyCreated } from "../quorum/create-cluster.ts";
+import {
+  createCluster,
+  firstTokenUnavailable,
+  isHost,
+  isPartiallyCreated,
+} from "../quorum/create-cluster.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
-import { ClusterExistsError, NotFormattedError } from "../quorum/reply-error.ts";
+import { NotFormattedError } from "../quorum/reply-error.ts";
 import { CLUSTER, CLUSTERS } from "../routing/cluster-path.ts";
 import { baseUrl } from "../routing/gateway-context.ts";
 import {
@@ -182,9 +187,7 @@ const create = route({
     const token = hasBootstrapToken ? (await makeToken(document.clusterId)).token : null;
     const isRevoked = token !== null && hadLeader && !(await quorumClient.isValidToken(token));
     if (isRevoked && wasComplete)
-      throw new ClusterExistsError(
-        `A cluster already exists: ${document.clusterId}. Nothing was changed.`,
-      );
+      throw firstTokenUnavailable(document, "it was rotated or revoked");
     quorumClient.request.isReplayed = wasComplete;
     const links = new Links(context, document.clusterId);
     const voters = document.controllers.map(({ id, directoryId, host, port }) => ({

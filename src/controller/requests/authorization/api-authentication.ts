@@ -32,7 +32,7 @@ const INVALID_TOKEN = "The access token is unknown, has expired or was revoked."
 const REPLACED_SECRET = {
   kind: "unauthenticated",
   message:
-    "A rotation has replaced this secret. Use the new one: further requests with this one can revoke the token.",
+    "A rotation has replaced this secret. Switch to the new secret. If you keep sending the old secret, the new secret may be revoked too.",
   reason: "replaced-secret",
 } as const;
 
