@@ -35,7 +35,7 @@ export function checkLocations(facts: MeasuredFacts): Outcome {
   if (host === "emulator") return ONLY_DEPLOYED;
   const remedy = "Give each voter a machine of its own (docs/operating/machines.md).";
   if (host === "start") {
-    const message = `\`quorate start\` stops with its machine. ${remedy}`;
+    const message = `\`quorate start\` runs all controllers on one machine, so they fail together. ${remedy}`;
     return { observed: "all on one machine", findings: [warning(message)] };
   }
   const { hosts } = facts.quorum;

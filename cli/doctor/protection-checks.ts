@@ -70,7 +70,8 @@ export function checkBackup(facts: MeasuredFacts): Outcome {
     return { observed: "no scheduled backups", findings: [warning(message)] };
   }
   if (backups.error !== null) return notChecked(`The bucket cannot be listed: ${backups.error}`);
-  const remedy = "Check [triggers] in wrangler.toml, and the log for backup-failed.";
+  const remedy =
+    "Check [triggers] in wrangler.toml, and search the Worker's log for backup-failed.";
   const { newest_timestamp_ms: newestMs, unchanged_timestamp_ms: unchangedMs } = backups;
   return backupAge(facts, { newestMs, unchangedMs }, "R2", remedy);
 }
@@ -89,7 +90,7 @@ function backupAge(
   const ageOf = (timeMs: number): number => Math.max(diagnostics.replied_timestamp_ms - timeMs, 0);
   const completeMs = Math.max(newestMs, unchangedMs ?? 0);
   const complete =
-    completeMs > newestMs ? `, and had the whole log ${duration(ageOf(completeMs))} ago` : "";
+    completeMs > newestMs ? `, and was still up to date ${duration(ageOf(completeMs))} ago` : "";
   const overdue = warning(`That is more than ${duration(maxBackupAgeMs)}. ${remedy}`);
   return {
     observed: `the newest in ${place} is ${duration(ageOf(newestMs))} old${complete}`,
@@ -125,7 +126,7 @@ function httpFindings({ diagnostics, url }: MeasuredFacts): Finding[] {
   const { protocol, hostname } = new URL(url);
   const messages = [
     !is_authentication_required &&
-      `Processes on the machine of the gateway can use the API without a token. Set ${AUTHENTICATION_REQUIRED}=true.`,
+      `Any process on the gateway's machine can use the API without a token. Set ${AUTHENTICATION_REQUIRED}=true.`,
     !has_authorizer &&
       "ACLs do not restrict Kafka clients: any client of a broker can delete topics, even if the brokers have an authorizer. To restrict them, set authorizer.class.name on the controllers. Read docs/operating/access-control.md first, because clients without ACLs then lose access.",
     protocol === "http:" &&

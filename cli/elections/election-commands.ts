@@ -38,7 +38,7 @@ export function addElectionCommands(program: Command): void {
     .addOption(
       new Option(
         "--accept <risk>",
-        "allow a --leader that lacks messages of other replicas, or a choice that the logs cannot confirm",
+        "data-loss elects --leader even if it lacks messages; unproven-leader elects even if the logs cannot show which replica is best",
       ).choices(["data-loss", "unproven-leader"]),
     );
   withCommandConfig(unclean).addOption(yesOption()).action(run(runUnclean));

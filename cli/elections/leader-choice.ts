@@ -102,7 +102,10 @@ function rivalsOf(first: ReplicaEvidence, replicas: readonly ReplicaEvidence[]):
     return { kind: "restored-absent", reason };
   }
   if (absent.length > 0)
-    return { kind: "unavailable", reason: `${named(absent)} may have more, but cannot lead now` };
+    return {
+      kind: "unavailable",
+      reason: `${named(absent)} may have newer messages, but cannot lead now`,
+    };
   const reason = `each of ${named([first, ...rivals])} may have messages that another one lacks`;
   return { kind: "undecided", reason };
 }

@@ -47,10 +47,10 @@ const OPEN_TRANSACTIONS =
 const FORCED = "`quorate election unclean <topic> <partition> --leader <id> --accept data-loss`";
 const REMEDIES: Readonly<Record<Obstacle["kind"], string>> = {
   "no-replica": `Start a broker that has a replica. If all replicas are gone, restart the partition empty on any active broker with ${FORCED}.`,
-  unavailable: `Start the brokers that may have more, or repair their disks, and repeat the command. If a broker is gone for good, run \`quorate broker unregister <id>\` first. To give up the messages of one partition instead, run ${FORCED}.`,
+  unavailable: `Start the brokers that may have newer messages, or repair their disks, and retry. If a broker is gone for good, run \`quorate broker unregister <id>\` first. To give up the messages of one partition instead, run ${FORCED}.`,
   undecided: `A longer log can end with messages that were never committed. Read the last batch of each replica with kafka-dump-log.sh. Choose the highest partitionLeaderEpoch, and among those the highest lastOffset. Then run ${FORCED}.`,
   unmeasured:
-    "The command can read offsets only from Kafka brokers that run and accept its credentials. If no data was moved to a new log directory, add `--accept unproven-leader` to choose by the order of leaving the ISR.",
+    "The command can read offsets only from Kafka brokers that are running and accept its credentials. If no data was moved to a new log directory, add `--accept unproven-leader` to choose by the order of leaving the ISR.",
   "restored-absent": `A broker that has fallen behind can lead when it starts, and the others then discard their newer messages.\n${RESTORED_ISR_STEPS.join("\n")}`,
   "restored-unproven": `With \`--accept unproven-leader\` the command chooses the longest log, or any replica if the offsets are unknown, so follow the numbered steps in order.\n${RESTORED_ISR_STEPS.join("\n")}`,
   loss: `Without --leader, the command chooses only a replica that keeps these messages. To discard them, name each partition: ${FORCED}.`,
@@ -113,8 +113,8 @@ function effectOf(
 ): string {
   const scope = `${chosen.length} of ${counted(offlineCount, "offline partition")}`;
   if (accept === "data-loss")
-    return `Broker ${leader} will lead ${scope}. All messages that it lacks are lost, also on replicas that return later.`;
-  return `The chosen replicas will lead ${scope}. Messages that only a lost disk or an unregistered broker had are lost.`;
+    return `Broker ${leader} will lead ${scope}. All messages that it lacks are lost, even on replicas that return later.`;
+  return `The chosen replicas will lead ${scope}. You lose any messages that were stored only on a lost disk or an unregistered broker.`;
 }
 
 /** The results by `partitionName`. */

@@ -1,13 +1,16 @@
 // `quorate broker`: lists, describes and unregisters brokers.
 
 import type { Command } from "commander";
+import { QuorateError } from "../../client/http/quorate-error.ts";
 import type { KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
 import { brokerDiskSentences, brokerStateWithDisks } from "../../client/sentences/disks.ts";
+import { explainFencing, FENCING_FORGOTTEN } from "../../client/sentences/history.ts";
 import { brokerState, counted, duration } from "../../client/sentences/words.ts";
 import { listed } from "../../src/base/name-list.ts";
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
+import { timeText } from "../command/moment.ts";
 import { changeOutput, type Output } from "../command/output.ts";
 import { brokerTable } from "../inspection/status.ts";
 import { addDecommissionCommands } from "../operations/decommission-commands.ts";
@@ -47,9 +50,12 @@ async function describeBroker(client: QuorateClient, id: number): Promise<Output
   const { value } = await client.brokers.get(id, { includeHeartbeatAge: true });
   const { heartbeat_age_ms: ageMs = null, maintenance } = value;
   const { brokers: counts } = (await client.brokers.countReplicas({ brokerId: id })).value;
+  const fencing = value.is_fenced ? await readFencing(client, id) : undefined;
   const lines = [
     `Broker          ${id}`,
     `State           ${brokerStateWithDisks(value)}`,
+    ...(fencing?.timestamp_ms ? [`Fenced since    ${timeText(fencing.timestamp_ms)}`] : []),
+    ...(fencing ? [`Reason          ${fencing.reason}`] : []),
     ...(maintenance ? [`Maintenance     ${maintenance.state}, for ${maintenance.holder}`] : []),
     `Last heartbeat  ${ageMs === null ? "no session" : `${duration(ageMs)} ago`}`,
     `Epoch           ${value.broker_epoch}`,
@@ -67,7 +73,22 @@ async function describeBroker(client: QuorateClient, id: number): Promise<Output
       (one) => `Supports        ${one.name} ${one.min_version} to ${one.max_version}`,
     ),
   ];
-  return { value: { ...value, ...counts[0] }, lines };
+  return { value: { ...value, ...counts[0], fencing }, lines };
+}
+
+/** When and why a fenced broker was fenced, as far as its history tells. */
+async function readFencing(client: QuorateClient, id: number) {
+  try {
+    for await (const entry of client.history.ofBroker(id)) {
+      const reason = explainFencing(entry);
+      if (reason !== null) return { reason, timestamp_ms: entry.batch?.timestamp_ms ?? null };
+    }
+    return { reason: FENCING_FORGOTTEN, timestamp_ms: null };
+  } catch (error) {
+    // The history needs more permissions than the rest of the description.
+    if (!(error instanceof QuorateError)) throw error;
+    return { reason: `The history could not be read. ${error.message}`, timestamp_ms: null };
+  }
 }
 
 async function unregisterBroker(client: QuorateClient, id: number, options: ConfirmOptions) {

@@ -18,7 +18,7 @@ export const DISK_PROBLEM_TEXTS: Readonly<Record<Problem, string>> = {
 const REMEDIES: Readonly<Record<Problem, string>> = {
   failed: "Repair or replace the disk, and restart the broker.",
   missing:
-    "Restart the broker with that directory. Otherwise the broker must assign each replica to another one, where it starts empty.",
+    "Restart the broker with that directory. If the directory is gone, the broker must create empty replicas in another directory.",
   emptied: "An emptied replica is copied again from the leader of its partition.",
 };
 
@@ -89,5 +89,5 @@ export function offlineRemedy(
     return `The partition gets a leader when ${awaited.join(", or ")}. Otherwise ${command} shows the choices, which can lose records.`;
   const absent = candidates.filter((one) => !one.is_active).map((one) => one.broker_id);
   const start = absent.length > 0 ? `Start ${brokerList(absent)}, and run` : "Run";
-  return `The controller will not elect a replica by itself, because it cannot see which one has the most records. ${start} ${command}, which compares their logs.`;
+  return `The controller will not elect a leader, because it cannot see which replica has the most records. ${start} ${command}, which compares their logs.`;
 }

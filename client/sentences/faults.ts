@@ -14,56 +14,60 @@ export interface FaultText {
 export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> = {
   "state-damaged": {
     cause: "A stored row of the metadata is damaged.",
-    remedy: "The controller rebuilds its state by itself. Check the disk and the memory.",
+    remedy:
+      "The controller rebuilds its state by itself. If you self-host, check the disk and the memory.",
   },
   "log-damaged": {
     cause: "The stored log or a snapshot is damaged.",
     remedy:
-      "Keep the other controllers running: this one fetches the log from an intact leader. Check the disk.",
+      "Keep the other controllers running, so that it can fetch a good copy. If you self-host, check the disk.",
   },
   "storage-lost": {
-    cause: "The database is unusable, or has lost the vote, the format document or transactions.",
+    cause: "The database is unusable, or has lost data.",
     remedy:
-      "Keep all other controllers running: this one rejoins with their help. Do not format it. Check the disk.",
+      "Keep all other controllers running, so that it can rejoin with their help. Do not format it. If you self-host, check the disk.",
   },
   "storage-copied": {
     cause: "The storage is an older copy, or the clone of a running controller.",
     remedy:
-      "Keep all other controllers running: this one discards the copy and fetches the log. Stop a clone, and format it with another node id.",
+      "Keep all other controllers running, so that it can fetch the current log. If it is a clone, stop it and format it with another node ID.",
   },
   "repair-blocked": {
     cause:
-      "The repair cannot end by itself, because a vote of this controller could lose acknowledged changes.",
+      "The controller needs a leader for its repair, but voting for one could lose acknowledged changes.",
     remedy:
-      "Start the missing controllers. If there is still no leader, `quorate recover` shows what may be lost, and continues from the best copy with `--execute`.",
+      "Start the missing controllers, or deploy again on Cloudflare. If there is still no leader, `quorate recover` shows what a recovery would lose.",
   },
   "committed-records-lost": {
     cause: "The leader lacks records that were committed, so acknowledged changes are lost.",
     remedy:
-      "Repeat the lost changes from the audit log, or return to the quarantined log with `quorate recover`. Check the other disks. A restart of this controller ends the fault.",
+      "Repeat the lost changes or recover the cluster, as docs/operating/faults.md#committed-records-lost explains.",
   },
   "state-diverged": {
-    cause: "This controller's metadata differs from the majority's, even after a repair.",
-    remedy: "Run the same build on all controllers, check the memory, and run `quorate verify`.",
+    cause: "The controller's metadata differs from the majority's, even after a repair.",
+    remedy:
+      "Make sure that all controllers have the same build, and run `quorate verify`. If it still differs, see docs/operating/faults.md#state-diverged.",
   },
   "record-rejected": {
-    cause: "A record of the leader does not fit the metadata, so one of the two is damaged.",
+    cause:
+      "A record from the leader does not fit this controller's metadata, so one of the two controllers is damaged.",
     remedy:
       "The controllers elect a leader and check their storage by themselves. If the fault returns, run `quorate verify`.",
   },
   "build-outdated": {
     cause:
       "The metadata was written by a newer build, and this controller cannot read it. It is not damaged.",
-    remedy: "Start the newer build of Quorate on the same data. Do not format, restore or recover.",
+    remedy: "Deploy or start the newer build of Quorate again. Do not format, restore or recover.",
   },
   "commit-stalled": {
     cause: "The controller has resigned as leader, because no majority has stored its records.",
-    remedy: "Check the faults, the disks and the network of the other controllers.",
+    remedy:
+      "Look at the other controllers' faults, and run `quorate doctor` to measure their disks and network.",
   },
   "clock-skewed": {
-    cause: "The clock is far from those of the other controllers.",
+    cause: "Its clock is more than 5 s away from the other controllers' clocks.",
     remedy:
-      "Correct the clock. Until then the controller deletes nothing by time, and leads only if no other one can.",
+      "Correct the clock. If this lasts on Cloudflare, move the controller with `quorate voter replace <id> <new id>`.",
   },
   "properties-differ": {
     cause: "Properties that protect the cluster differ between the controllers.",
@@ -71,7 +75,7 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
       "Give all controllers the same values, and restart those that you change. Until then the rules depend on which controller answers.",
   },
   "peer-refused": {
-    cause: "Another voter runs, but the two controllers do not accept each other.",
+    cause: "This controller and another running voter refuse each other's connections.",
     remedy: "Correct the address, the certificate or the credentials that the detail names.",
   },
   "quorum-conflict": {
@@ -100,24 +104,23 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
   "brokers-silent": {
     cause:
       "All brokers have fallen silent together, so their fencing is on hold. They keep their partitions, but may be down.",
-    remedy:
-      "Check the brokers, their bridges and their network link. The hold ends when they return, when one of them restarts, or at its time limit.",
+    remedy: "Check the brokers, their bridges and their network link.",
   },
   "replica-emptied": {
     cause:
       "Partitions stay offline, because the replica that could lead is in a new log directory. If it is empty, it would erase the other replicas.",
     remedy:
-      "Start the brokers of all replicas, and run `quorate election unclean`. It compares the logs, and elects the most complete replica of each partition. After a recovery, run it before you start a broker.",
+      "Start the brokers of all replicas, and run `quorate election unclean` to elect the most complete ones. If you have just recovered the cluster, run that command before you start any broker.",
   },
   "disk-full": {
     cause: "The disk is full.",
     remedy:
-      "The controller deletes its history. If the fault remains, free some space, but delete no file of the data folder. The controller then returns.",
+      "The controller deletes its history to make room. If that is not enough and you self-host, free some space, but do not delete any file in the data folder.",
   },
   "disk-read-only": {
     cause: "The file system or the database file is read-only.",
     remedy:
-      "Look for disk errors in the kernel log, make it writable again, and restart the process.",
+      "Look for disk errors in the kernel log, make the file system writable, and restart the controller.",
   },
   "disk-failed": {
     cause: "The operating system cannot read or write the database file.",
@@ -126,18 +129,18 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
   },
   "restart-loop": {
     cause: "The controller has failed five times within 30 s.",
-    remedy:
-      "Read the reason in its log. If the reason is not the disk or a property, report a bug.",
+    remedy: "If its error names a disk or a property, correct that. Otherwise report a bug.",
   },
   "timers-stopped": {
     cause:
-      "The timers of the controller have stopped, so it fences no dead broker and starts no election.",
+      "The controller's timers have stopped, so it cannot fence dead brokers or start an election.",
     remedy:
       "Restart the controller; on Cloudflare, deploy again. Unless the system clock was set back, report a bug.",
   },
   "controller-down": {
-    cause: "The controller cannot start, is suspended or overloaded, or the network has failed.",
-    remedy: "Check its process and its log.",
+    cause: "The controller does not respond.",
+    remedy:
+      "On Cloudflare it should return by itself, and otherwise you can deploy again. If you self-host, check its process, its log and its network.",
   },
 };
 

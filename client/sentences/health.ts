@@ -101,7 +101,7 @@ const PARTITION_RULES = [
     state: "offline",
     severity: "critical",
     text: "offline",
-    remedy: "Run `quorate why <topic> <partition>` to find out which broker to start",
+    remedy: "Run `quorate why <topic>/<partition>` to see which broker to start",
   },
   {
     state: "under_min_isr",
@@ -122,11 +122,11 @@ const PARTITION_RULES = [
     remedy: "Check the brokers that are not in sync",
   },
 ] as const;
-const REMEDY_FOR_EACH = "`quorate why <topic> <partition>` names what each one needs";
+const REMEDY_FOR_EACH = "Run `quorate why <topic>/<partition>` to see what a partition needs";
 
 const BROKER_REMEDIES = {
   fenced:
-    "Check the broker's process, its network and any bridge. Unregister a broker that will not return.",
+    "Run `quorate broker describe <id>` to see why. Check the broker, its network, and its bridge if it has one.",
   "shutting down": "A shutdown ends when the leaderships have moved.",
 };
 
@@ -197,7 +197,7 @@ function lagFinding(quorum: KafkaQuorum, voter: QuorumReplica): HealthFinding | 
   const isBehind = lag > 0 && behindMs >= (lag > MAX_LAG_RECORDS ? VOTER_GRACE_MS : MAX_BEHIND_MS);
   if (!isSilent && !isBehind) return null;
   const state = isSilent ? "silent" : "behind";
-  const remedy = `It has not caught up with the leader for ${duration(behindMs)} (lag ${grouped(lag)}). Check that it runs, and its disk and network.`;
+  const remedy = `It has not caught up with the leader for ${duration(behindMs)} (lag ${grouped(lag)}). Run \`quorate doctor\` to measure its disk and network.`;
   return found(state, `is ${state}`, remedy);
 }
 
@@ -235,7 +235,7 @@ function partitionFindings(counts: PartitionCounts, startHelps: boolean): Health
     const summary = `${counted(count, "partition is", "partitions are")} ${text}.`;
     const advice = !startHelps && state === "offline" ? REMEDY_FOR_EACH : remedy;
     const list = `quorate partition list --state ${state.replaceAll("_", "-")}`;
-    return finding(severity, "brokers", summary, `${advice}; see \`${list}\`.`);
+    return finding(severity, "brokers", summary, `${advice}. For a list, run \`${list}\`.`);
   });
 }
 

@@ -21,7 +21,7 @@ import {
 } from "./causes.ts";
 import { describeChange, fieldsText, itemOf } from "./changes.ts";
 import { offlineRemedy, replicaDiskSentences } from "./disks.ts";
-import { brokerList, idList, type Severity } from "./words.ts";
+import { brokerList, capitalized, idList, type Severity } from "./words.ts";
 
 type Partition = Extract<MetadataItem, { type: "PARTITION" }>;
 
@@ -139,6 +139,20 @@ export function nextStepOf(
   return missing.length === 0
     ? null
     : `The leader adds ${brokerList(missing)} to the ISR once replication has caught up.`;
+}
+
+export const FENCING_FORGOTTEN = "The history does not go back far enough to tell.";
+
+/** Why this entry of a broker's history left the broker fenced, or null if it is another change. */
+export function explainFencing(entry: HistoryEntry): string | null {
+  const { before, after } = entry.changes.find((one) => itemOf(one).type === "BROKER") ?? {};
+  if (after?.type !== "BROKER" || !after.is_fenced) return null;
+  if (before?.type !== "BROKER" || before.broker_epoch !== after.broker_epoch)
+    return `Broker ${after.broker_id} has registered, but has not become active yet.`;
+  if (before.is_fenced) return null;
+  if (entry.batch === null) return FENCING_FORGOTTEN;
+  const failure = failureReason(entry.batch.cause);
+  return `${capitalized(stepOf(entry).text)}${failure === null ? "" : `, because ${failure}`}.`;
 }
 
 function partitionsOf({ changes }: HistoryEntry): readonly [Partition | null, Partition | null] {

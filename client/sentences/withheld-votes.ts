@@ -5,7 +5,7 @@ import type { KafkaQuorumMemberList } from "../generated/types.ts";
 /** The keys are the reasons in `src/raft/vote-rules.ts`. */
 export const WITHHOLD_TEXTS = {
   "sole-voter-wait":
-    "It is the only voter, and waits a few seconds after its start in case its storage is an old copy that lacks other voters.",
+    "Its storage lists no other voters. In case that storage is an old copy, it waits a few seconds for other voters to contact it.",
   "start-wait":
     "It does not vote until all voters have reported their logs, or quorate.start.wait.ms has passed.",
   "records-missing":

@@ -22,9 +22,9 @@ import { firstRows, isQuorumDown, type Read, useQuery } from "../state/query.ts"
 import { api } from "../state/session.ts";
 import { faults } from "../state/voters.ts";
 import {
+  BrokerTable,
   ControllerTable,
   JoiningNodes,
-  ObserverTable,
   type QuorumView,
   useHeartbeats,
 } from "./quorum-table.tsx";
@@ -178,7 +178,7 @@ function Overview(cluster: Cluster) {
           title="Brokers"
           aside={brokers.length > 0 && `${activeCount} of ${brokers.length} active`}
         >
-          <ObserverTable quorum={quorum} brokers={brokers} />
+          <BrokerTable quorum={quorum} brokers={brokers} />
         </Section>
       </div>
     </>

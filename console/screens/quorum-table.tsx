@@ -41,9 +41,8 @@ function controllerNodes(
   findings: readonly HealthFinding[],
 ): QuorumNode[] {
   return voterIds.map((id) => {
-    const role = leaderId === undefined ? "voter" : "follower";
     const problem = findings.find(({ voter }) => voter?.id === id)?.voter?.state;
-    const state = problem ?? (id === leaderId ? "leader" : role);
+    const state = problem ?? (id === leaderId ? "leader" : "voter");
     return { id, state, isHealthy: problem === undefined, ...fromFetch(id, live, "voters") };
   });
 }
@@ -95,7 +94,7 @@ function NodeTable({
   isLive,
 }: {
   nodes: readonly QuorumNode[];
-  kind: "Voter" | "Observer";
+  kind: "Controller" | "Broker";
   isLive: boolean;
 }) {
   return (
@@ -103,7 +102,7 @@ function NodeTable({
       rows={nodes}
       keyOf={({ id }) => id}
       columns={[
-        [kind, ({ id }) => (kind === "Voter" ? `controller ${id}` : <BrokerLink id={id} />)],
+        [kind, ({ id }) => (kind === "Controller" ? `controller ${id}` : <BrokerLink id={id} />)],
         [
           "State",
           ({ state, isHealthy }) =>
@@ -144,7 +143,7 @@ export function ControllerTable({
     return <p class="note">The election before this offset is no longer in the log.</p>;
   return (
     <>
-      <NodeTable nodes={nodes} kind="Voter" isLive={quorum.live !== null} />
+      <NodeTable nodes={nodes} kind="Controller" isLive={quorum.live !== null} />
       <p class="note">
         {quorum.live === null ? "Lag and fetch times are not recorded for the past." : tolerance}
       </p>
@@ -206,7 +205,7 @@ export function useHeartbeats(quorum: QuorumView, brokers: readonly KafkaBroker[
   return brokers.map((one) => ({ ...heartbeats.get(one.broker_id), ...one }));
 }
 
-export function ObserverTable({
+export function BrokerTable({
   quorum,
   brokers,
 }: {
@@ -218,11 +217,7 @@ export function ObserverTable({
   if (nodes.length > MAX_BROKERS) nodes.sort((a, b) => Number(a.isHealthy) - Number(b.isHealthy));
   return (
     <>
-      <NodeTable
-        nodes={nodes.slice(0, MAX_BROKERS)}
-        kind="Observer"
-        isLive={quorum.live !== null}
-      />
+      <NodeTable nodes={nodes.slice(0, MAX_BROKERS)} kind="Broker" isLive={quorum.live !== null} />
       <p class="note">
         {quorum.live !== null && "Lag is the number of metadata records that a node is behind. "}
         {nodes.length > MAX_BROKERS && <a href={href("/brokers")}>All {nodes.length} brokers</a>}

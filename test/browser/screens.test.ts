@@ -85,7 +85,7 @@ test("one link leads from an event to the cluster before it, and all screens kee
     "All brokers and partitions are healthy at this offset.",
   ]);
   expect(await texts(page, "[aria-label=Controllers] :is(th, .note)")).toEqual([
-    "Voter",
+    "Controller",
     "State",
     "Lag and fetch times are not recorded for the past.",
   ]);

@@ -10,7 +10,7 @@ import { testFolder } from "../support/command.ts";
 import { checkedBrowser, expectAccessible } from "./checks.ts";
 
 const browser = checkedBrowser();
-const VOTERS = "[aria-label=Controllers] [data-label=Voter]";
+const VOTERS = "[aria-label=Controllers] [data-label=Controller]";
 
 test("the page shows the progress of joining nodes, the change of the voters, and the voters before it", async () => {
   const folder = testFolder();

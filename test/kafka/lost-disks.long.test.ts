@@ -120,7 +120,7 @@ describe.each(CASES)("brokers $version, ELR $elr", ({ version, elr, orders }) =>
           .toMatchObject({ leader_id: -1, ...(leader.isAlive && { disk_problems: emptied }) });
         if (leader.isAlive && stale.isAlive && !best.isAlive)
           expect(await followRemedy()).toContain(
-            `${topic} 0 still offline: broker ${best.nodeId} may have more`,
+            `${topic} 0 still offline: broker ${best.nodeId} may have newer messages`,
           );
       }
       expect(await followRemedy()).toContain(

@@ -92,6 +92,15 @@ test("the page about faults has a section for each fault, and the alerts link to
   expect(textOf("ops/alerts.yml").match(/(?<=faults\.md#)[\w-]+/g)).toEqual(FAULT_NAMES);
 });
 
+test("every alert links to a section that exists", () => {
+  const summaries = textOf("ops/alerts.yml").match(/(?<=summary: ).*/g) ?? [];
+  const broken = summaries.filter((summary) => {
+    const [, page, anchor = ""] = /(docs\/[\w/-]+\.md)#([\w-]+)/.exec(summary) ?? [];
+    return page === undefined || !anchorsOf(page).includes(anchor);
+  });
+  expect(broken).toEqual([]);
+});
+
 test("the page about metrics names every alert", () => {
   const alerts = textOf("ops/alerts.yml").match(/(?<=- alert: )\w+/g) ?? [];
   const page = textOf("docs/operating/metrics.md");

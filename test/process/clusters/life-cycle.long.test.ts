@@ -100,7 +100,9 @@ test("a named cluster parks and wakes without another one, and doctor counts its
   const facts = await collectFacts({ url: `${url}/clusters/a`, client }, sources);
   expect(reportOf(facts).checks.find(({ name }) => name === "backup")).toMatchObject({
     status: "ok",
-    observed: expect.stringMatching(/^the newest in R2 is .* old, and had the whole log .* ago$/),
+    observed: expect.stringMatching(
+      /^the newest in R2 is .* old, and was still up to date .* ago$/,
+    ),
   });
   expect([countOf("woken", "a"), countOf("woken", "b")]).toEqual([6, 3]);
 });

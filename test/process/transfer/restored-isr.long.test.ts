@@ -47,7 +47,7 @@ describe.each([25, 26])("at metadata.version %i", (level) => {
     const refusal = await say("election unclean --accept unproven-leader --yes");
     expect(refusal).toContain("the ISR dates from a restore, so broker 13 can be ahead or behind");
     expect(refusal).toContain(STEPS);
-    expect(refusal).not.toContain("may have more");
+    expect(refusal).not.toMatch(/may have (more|newer)/);
     expect(refusal).toMatch(/orders\/0 11 unknown partition epoch \d+, 20\S+Z \(after a restore\)/);
     expect(refusal).toContain("may have left only because its restored session expired");
     expect(await cluster.leaders()).toEqual([-1, -1]);

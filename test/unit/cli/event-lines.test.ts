@@ -76,7 +76,7 @@ test("the JSON format keeps events, and wraps plain messages with the time of th
 test("a fault reads as its cause, remedy and detail, without control characters", () => {
   const print = (event: object) => formatLine(JSON.stringify(event), "text", NOW);
   expect(print({ event: "state-damaged", controllerId: 2, detail: "row\n7" })).toBe(
-    "14:05:37 Controller 2: state-damaged. A stored row of the metadata is damaged. The controller rebuilds its state by itself. Check the disk and the memory. (row?7)",
+    "14:05:37 Controller 2: state-damaged. A stored row of the metadata is damaged. The controller rebuilds its state by itself. If you self-host, check the disk and the memory. (row?7)",
   );
   expect(
     print({ event: "fault-cleared", controllerId: 2, fault: "disk-full", durationMs: 9 }),

@@ -45,8 +45,8 @@ test("quorate status prints the leader, the voters' lag, the brokers and the off
     expect.stringMatching(/^7 {7}fenced {2}127\.0\.0\.1:9092 {2}- {5}\d+$/),
     expect.stringMatching(/^1001 {4}active {2}127\.0\.0\.1:9092 {2}- {5}\d+$/),
     "",
-    "1 partition is offline. Run `quorate why <topic> <partition>` to find out which broker to start; see `quorate partition list --state offline`.",
-    "Broker 7 is fenced. Check the broker's process, its network and any bridge. Unregister a broker that will not return.",
+    "1 partition is offline. Run `quorate why <topic>/<partition>` to see which broker to start. For a list, run `quorate partition list --state offline`.",
+    "Broker 7 is fenced. Run `quorate broker describe <id>` to see why. Check the broker, its network, and its bridge if it has one.",
   ]);
 });
 

@@ -120,8 +120,10 @@ test("offline partitions get the advice to start brokers only if one is fenced",
   const counts = { ...NO_PROBLEMS, offline_partitions: 1 };
   const advice = (is_fenced: boolean) =>
     judgeHealth({ ...withBrokers(3, { is_fenced }), counts }).findings[0]?.message;
-  expect(advice(true)).toContain("which broker to start");
-  expect(advice(false)).toContain("`quorate why <topic> <partition>` names what each one needs");
+  expect(advice(true)).toContain("to see which broker to start");
+  expect(advice(false)).toContain(
+    "Run `quorate why <topic>/<partition>` to see what a partition needs",
+  );
 });
 
 test("the fenced brokers of a large cluster are one finding", () => {

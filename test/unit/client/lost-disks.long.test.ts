@@ -94,14 +94,14 @@ test("a fault and the commands name the emptied replica and the remedy, until an
   const say = async (line: string) => (await cluster.command(line)).join(" ").replace(/\s+/g, " ");
   await cluster.run(2);
   expect(await cluster.command("why t 0")).toContain(
-    "The replica on broker 11 is in a new log directory, and probably emptied. An emptied replica is copied again from the leader of its partition. The controller will not elect a replica by itself, because it cannot see which one has the most records. Start broker 13, and run `quorate election unclean t 0`, which compares their logs.",
+    "The replica on broker 11 is in a new log directory, and probably emptied. An emptied replica is copied again from the leader of its partition. The controller will not elect a leader, because it cannot see which replica has the most records. Start broker 13, and run `quorate election unclean t 0`, which compares their logs.",
   );
   expect(await cluster.command("broker describe 11")).toContain(
     "Disk problem    Broker 11 has 1 replica in a new log directory, and probably emptied. An emptied replica is copied again from the leader of its partition.",
   );
   for (const command of ["status", "doctor"])
     expect(await say(command)).toContain(
-      "Start the brokers of all replicas, and run `quorate election unclean`.",
+      "Start the brokers of all replicas, and run `quorate election unclean` to elect",
     );
 
   await cluster.register(13);

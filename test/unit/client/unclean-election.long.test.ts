@@ -43,7 +43,7 @@ describe.each([false, true])("with ELR %s", (elr) => {
     await start(12, { moved: [100], wiped: [100] });
     await start(13, { wiped: [200] });
     await expect(cluster.command("election unclean")).rejects.toThrow(
-      "The chosen replicas will lead 2 of 2 offline partitions. Messages that only a lost disk or an unregistered broker had are lost. Add --yes to confirm. Nothing was changed.",
+      "The chosen replicas will lead 2 of 2 offline partitions. You lose any messages that were stored only on a lost disk or an unregistered broker. Add --yes to confirm. Nothing was changed.",
     );
     expect((await cluster.command("election unclean --yes")).toSorted()).toEqual([
       0,
@@ -77,7 +77,7 @@ describe.each([false, true])("with ELR %s", (elr) => {
       expect(await cluster.command(`election unclean${scope} --yes`)).toEqual([
         2,
         HEAD,
-        "t      0          still offline: broker 13 may have more, but cannot lead now",
+        "t      0          still offline: broker 13 may have newer messages, but cannot lead now",
       ]);
     expect(cluster.notes.at(-1)).toContain("run `quorate broker unregister <id>` first");
     await cluster.command("broker unregister 13 --yes");
@@ -223,7 +223,7 @@ test("a broker that has left the ISR later, but uncleanly, is not elected while 
   expect(await cluster.command("election unclean --yes")).toEqual([
     2,
     HEAD,
-    expect.stringContaining("broker 12 may have more, but cannot lead now"),
+    expect.stringContaining("broker 12 may have newer messages, but cannot lead now"),
   ]);
   const partitions = [{ topic_name: "t", partition_id: 0 }];
   const { value } = await cluster.client.elections.elect({

@@ -7,6 +7,7 @@ import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
 import type { RequestOf } from "../../../protocol/apis.ts";
 import { CONTROLLER_REPLICA_EPOCH } from "../../../raft/progress/observer-guard.ts";
 import type { ContactConnection } from "../../../state/brokers/broker-contacts.ts";
+import { clipped } from "../../engine/reporting/event-lines.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import type { ConnectionClient } from "../authorization/callers.ts";
 import type { DecodedRequest, FrameParts } from "./kafka-requests.ts";
@@ -81,6 +82,27 @@ export function observeIdConflict(
   const isVoterId = peerMessages.apachePeers.quorateVoters.some(({ id }) => id === senderId);
   if (isVoterId && mayActAsBroker(callers, client))
     brokerFaults.onIdConflict(senderId, scheduler.nowMs);
+}
+
+/**
+ * Logs a node that was formatted for another cluster. It never registers, so the controllers would
+ * otherwise show no trace of it. It retries constantly, but equal lines appear only once a minute.
+ */
+export function observeClusterId(
+  { settings, events, scheduler }: FrameParts,
+  { api, body }: DecodedRequest,
+  { host }: ConnectionClient,
+): void {
+  if ((api !== "fetch" && api !== "brokerRegistration") || body === null) return;
+  const { clusterId } = body as RequestOf<typeof api>;
+  if (clusterId === null || clusterId === settings.document.clusterId) return;
+  const fields = {
+    host,
+    nodeId: senderIdOf(body),
+    nodeClusterId: clipped(clusterId),
+    clusterId: settings.document.clusterId,
+  };
+  events.addRefusal("cluster-id-mismatch", fields, scheduler.nowMs);
 }
 
 /** -1 for a request that names no sender. */

@@ -11,7 +11,12 @@ import { ConnectionRank } from "../../../limits/connection-limit.ts";
 import { APIS, type ApiName } from "../../../protocol/apis.ts";
 import type { SendOrder } from "../../../raft/raft-outbox.ts";
 import type { TokenOwner } from "../authorization/callers.ts";
-import { isFromBroker, observeContact, observeIdConflict } from "./broker-connections.ts";
+import {
+  isFromBroker,
+  observeClusterId,
+  observeContact,
+  observeIdConflict,
+} from "./broker-connections.ts";
 import { connectionToken, TOKEN_INVALID } from "./connection-tokens.ts";
 import { pipeliningCost } from "./handlers/request-scheduling.ts";
 import type { KafkaConnection, ResponseSlot, UndecodedRequest } from "./kafka-connection.ts";
@@ -140,6 +145,7 @@ export class RequestReceiver {
     if (!connection.isClosed && connection.rank < ConnectionRank.VOTER)
       observeContact(parts, request, sender, connection);
     observeIdConflict(parts, decoded, sender, voterClaim instanceof Refusal);
+    observeClusterId(parts, decoded, sender);
     return request.api;
   }
 
