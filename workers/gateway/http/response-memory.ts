@@ -33,6 +33,12 @@ export class ResponseMemory {
   }
 }
 
+/** A place in one of the queues for the brokers' reserve. The lowest rank goes first. */
+export interface BrokerTurn {
+  readonly queue: string;
+  readonly rank: number;
+}
+
 /** The memory that one response holds for its current chunk. */
 export class Reservation {
   /**
@@ -73,15 +79,26 @@ export class Reservation {
   /**
    * Frees the current chunk, and waits for memory for the next. Returns false after `maxWaitMs`.
    */
-  async awaitTurn(
-    owner: string,
-    sizeBytes: number,
-    maxWaitMs?: number,
-    share: "admitted" | "brokers" = "admitted",
-  ): Promise<boolean> {
+  async awaitTurn(owner: string, sizeBytes: number, maxWaitMs?: number): Promise<boolean> {
     this.release();
-    const semaphore = this.#memory[share];
-    return this.#keep(await semaphore.acquire(owner, sizeBytes, maxWaitMs), semaphore);
+    return this.#keep(await this.#memory.admitted.acquire(owner, sizeBytes, maxWaitMs));
+  }
+
+  /** Like `awaitTurn`, but waits for the memory that is reserved for brokers. */
+  async awaitBrokerTurn(turn: BrokerTurn, sizeBytes: number, maxWaitMs: number): Promise<boolean> {
+    this.release();
+    const { brokers } = this.#memory;
+    const permit = await brokers.acquire(turn.queue, sizeBytes, maxWaitMs, turn.rank);
+    if (permit === null) return false;
+    // Brokers also queue here just to keep their order, so the ordinary memory may be free.
+    if (!this.tryHold(sizeBytes)) return this.#keep(permit, brokers);
+    brokers.release(permit);
+    return true;
+  }
+
+  /** Whether a broker is waiting whose turn comes before this one. */
+  wouldOvertake({ queue, rank }: BrokerTurn): boolean {
+    return this.#memory.brokers.hasWaiterBefore(queue, rank);
   }
 
   noteProgress(): void {

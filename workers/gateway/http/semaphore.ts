@@ -33,6 +33,7 @@ export interface Permit {
 
 interface Waiter {
   readonly permit: Permit;
+  readonly rank: number;
   seenMs: number;
   isGranted: boolean;
   wake?: () => void;
@@ -68,13 +69,23 @@ export class Semaphore {
     return hasRoom ? this.#hold({ owner, amount }) : null;
   }
 
-  /** Waits for the turn of `owner`. Resolves to null after `maxWaitMs`. */
+  /**
+   * Waits for the turn of `owner`. Among its requests, the lowest `rank` goes first, and among
+   * equals the oldest. Resolves to null after `maxWaitMs`.
+   */
   async acquire(
     owner: string,
     amount: number,
     maxWaitMs: number = WORK.gatewayWaitMs,
+    rank = 0,
   ): Promise<Permit | null> {
-    return this.tryAcquire(amount, owner) ?? this.#awaitTurn({ owner, amount }, maxWaitMs);
+    return this.tryAcquire(amount, owner) ?? this.#awaitTurn({ owner, amount }, maxWaitMs, rank);
+  }
+
+  /** Whether a request of `owner` with a lower rank is waiting. */
+  hasWaiterBefore(owner: string, rank: number): boolean {
+    const waiters = this.#waiting.get(owner);
+    return waiters !== undefined && firstOf(waiters).rank < rank;
   }
 
   /** For a caller that cannot wait. Revokes the oldest permits if no capacity is free. */
@@ -99,8 +110,8 @@ export class Semaphore {
     this.#advance();
   }
 
-  async #awaitTurn(permit: Permit, maxWaitMs: number): Promise<Permit | null> {
-    const waiter: Waiter = { permit, seenMs: 0, isGranted: false };
+  async #awaitTurn(permit: Permit, maxWaitMs: number, rank: number): Promise<Permit | null> {
+    const waiter: Waiter = { permit, rank, seenMs: 0, isGranted: false };
     this.#enqueue(waiter);
     for (let waitedMs = 0; waitedMs < maxWaitMs; waitedMs += CHECK_MS) {
       // These must be two promises. When another request resolves a promise of ours, the platform
@@ -136,7 +147,7 @@ export class Semaphore {
     for (const [owner, waiters] of this.#waiting) {
       if (!this.#makeRoom(this.#leaseMs)) return;
       if (!this.#makeRoomOf(owner)) continue;
-      const waiter = waiters.values().next().value as Waiter;
+      const waiter = firstOf(waiters);
       waiters.delete(waiter);
       this.#waiting.delete(owner);
       if (waiters.size > 0) this.#waiting.set(owner, waiters);
@@ -194,4 +205,9 @@ export class Semaphore {
     if (used === 0) this.#usedByOwner.delete(owner);
     else this.#usedByOwner.set(owner, used);
   }
+}
+
+/** The oldest of the waiters with the lowest rank. The set must not be empty. */
+function firstOf(waiters: ReadonlySet<Waiter>): Waiter {
+  return [...waiters].reduce((first, waiter) => (waiter.rank < first.rank ? waiter : first));
 }

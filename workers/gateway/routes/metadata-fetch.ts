@@ -11,6 +11,7 @@ import {
   MAX_WATCH_WAIT_MS,
   MAX_WATCHED_TOPICS,
 } from "../../../src/controller/call-data/watch.ts";
+import { parsePosition } from "../../../src/controller/requests/queries/watch/watch-position.ts";
 import { isDev } from "../../bindings/host.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { admitted, responseBody } from "../routing/bodies.ts";
@@ -75,7 +76,9 @@ function readerOf({ context, quorumClient, query }: Call<unknown, FilterQuery, u
   return (position: string | null, maxWaitMs: number) => {
     if (!isBehind(position)) return quorumClient.call("watch", { filter, position, maxWaitMs });
     const read = () => quorumClient.call("watch", { filter, position, maxWaitMs: 0 });
-    return admitted(context, read, { isBrokerRead: filter.brokerId !== null });
+    const start = position === null ? null : parsePosition(position);
+    const changesOffset = start?.imagePage === null ? start.endOffset : undefined;
+    return admitted(context, read, { isBrokerRead: filter.brokerId !== null, changesOffset });
   };
 }
 

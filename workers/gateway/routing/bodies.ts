@@ -11,7 +11,7 @@ import { AclOperation } from "../../../src/protocol/acl-vocabulary.ts";
 import { wait } from "../../bindings/timers.ts";
 import { acceptedTokensOf } from "../auth/accepted-tokens.ts";
 import { HttpError } from "../http/kafka-error.ts";
-import type { Reservation } from "../http/response-memory.ts";
+import type { BrokerTurn, Reservation } from "../http/response-memory.ts";
 import { type NextChunk, PIECE_BYTES } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import type { GatewayContext } from "./gateway-context.ts";
@@ -37,6 +37,8 @@ export interface Admission {
    * that is reserved for brokers.
    */
   readonly isBrokerRead?: boolean;
+  /** The offset at which a broker continues to read changes. Absent while it reads an image. */
+  readonly changesOffset?: number | undefined;
   /** The memory that is reserved until the size of the result is known. */
   readonly sizeBytes?: number;
   /** Set if the response has already begun. A refusal would cut it off, so we wait longer. */
@@ -81,7 +83,12 @@ export function withRequestBody(
 export async function admitted<T>(
   context: GatewayContext,
   work: () => Promise<T>,
-  { isBrokerRead = false, sizeBytes = CHUNK_BYTES, hasBegun = false }: Admission = {},
+  {
+    isBrokerRead = false,
+    changesOffset,
+    sizeBytes = CHUNK_BYTES,
+    hasBegun = false,
+  }: Admission = {},
 ): Promise<T> {
   const quorumClient = context.get("quorumClient");
   const credentials = quorumClient.request.identity?.credentials;
@@ -90,14 +97,14 @@ export async function admitted<T>(
   const reservation = reservationOf(context);
   try {
     reservation.release();
-    if (!reservation.tryHold(sizeBytes, isUnverified ? UNVERIFIED : ownerOf(context))) {
+    const owner = isUnverified ? UNVERIFIED : ownerOf(context);
+    const turn = isBrokerRead ? brokerTurnOf(context, changesOffset) : null;
+    const mustQueue = turn !== null && reservation.wouldOvertake(turn);
+    if (mustQueue || !reservation.tryHold(sizeBytes, owner)) {
       // Check the token before queuing. Otherwise every made-up token would get its own turn.
       if (isUnverified) await quorumClient.authenticate(null);
-      const share =
-        isBrokerRead && (await hasBrokerPermission(quorumClient)) ? "brokers" : "admitted";
       const maxWaitMs = hasBegun ? WORK.gatewayChunkWaitMs : WORK.gatewayWaitMs;
-      if (!(await reservation.awaitTurn(ownerOf(context), sizeBytes, maxWaitMs, share)))
-        context.get("transfers").refuse("unsent-bytes");
+      await awaitMemory(context, turn, sizeBytes, maxWaitMs);
     }
     const result = await work();
     if (credentials) acceptedTokens.add(credentials);
@@ -108,6 +115,34 @@ export async function admitted<T>(
       acceptedTokens.delete(credentials);
     throw error;
   }
+}
+
+/** Throws 429 after `maxWaitMs`. `turn` applies only if the client has a broker's permission. */
+async function awaitMemory(
+  context: GatewayContext,
+  turn: BrokerTurn | null,
+  sizeBytes: number,
+  maxWaitMs: number,
+): Promise<void> {
+  const reservation = reservationOf(context);
+  const isGranted =
+    turn !== null && (await hasBrokerPermission(context.get("quorumClient")))
+      ? await reservation.awaitBrokerTurn(turn, sizeBytes, maxWaitMs)
+      : await reservation.awaitTurn(ownerOf(context), sizeBytes, maxWaitMs);
+  if (!isGranted) context.get("transfers").refuse("unsent-bytes");
+}
+
+/**
+ * Of a cluster's brokers that read changes, the one that is furthest behind goes first. That keeps
+ * them close enough together to share the controller's cached pages (docs/internals/watches.md).
+ * Images are not shared, so they wait in their token's queue, in the order of arrival.
+ */
+function brokerTurnOf(context: GatewayContext, changesOffset: number | undefined): BrokerTurn {
+  if (changesOffset === undefined) return { queue: ownerOf(context), rank: 0 };
+  return {
+    queue: `${context.get("quorumClient").access.clusterName}/changes`,
+    rank: changesOffset,
+  };
 }
 
 async function hasBrokerPermission(quorumClient: QuorumClient): Promise<boolean> {

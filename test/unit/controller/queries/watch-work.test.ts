@@ -142,6 +142,22 @@ test("a broker's image is computed once, even if no page stays cached between it
   expect(decoded).toBeLessThan(1.1 * delivered);
 });
 
+test("brokers pass a change that does not concern them, even after its pages are evicted", () => {
+  const cluster = newCluster();
+  const brokers = brokersOf(cluster);
+  const assignments = Array.from({ length: 2400 }, (_, partitionIndex) => ({
+    partitionIndex,
+    brokerIds: [1],
+  }));
+  const topic = { name: "large", numPartitions: -1, replicationFactor: -1, assignments };
+  cluster.call("createTopics", { topics: [topic], timeoutMs: 5000 });
+  observeCaches((cache) => cache.clear());
+  const work = countDecoded(() => catchUpOneByOne(brokers.slice(1)));
+  expect(work).toEqual({ delivered: 0, decoded: 2400 });
+  observeCaches(null);
+  expect(catchUp(brokers)).toBe(2400);
+});
+
 test("two clusters whose changes exceed the isolate's caches serve all brokers, and fence none", () => {
   observeCaches(cacheLimit(512 * 1024));
   // The delivery takes about 350 ms of simulated time, so it outlasts a session.

@@ -5,7 +5,7 @@ import { newLimitCounts } from "../../../../src/limits/limit-counts.ts";
 import { realTimers } from "../../../../workers/bindings/timers.ts";
 import { HttpError } from "../../../../workers/gateway/http/kafka-error.ts";
 import { Transfers } from "../../../../workers/gateway/http/transfers.ts";
-import { admitted } from "../../../../workers/gateway/routing/bodies.ts";
+import { admitted, reservationOf } from "../../../../workers/gateway/routing/bodies.ts";
 import { LiveGateway } from "../live-gateway.ts";
 
 const endless = () => new Promise<never>(() => {});
@@ -19,7 +19,12 @@ function newReader() {
   onTestFinished(() => void vi.useRealTimers());
   const transfers = new Transfers(realTimers, newLimitCounts());
   const transport = {};
-  return (tokenId: string, work = async () => 200, isBrokerRead = false) => {
+  return (
+    tokenId: string,
+    work = async () => 200,
+    isBrokerRead = false,
+    changesOffset?: number,
+  ) => {
     const request = { identity: { credentials: { tokenId, secretHash: [] } } };
     const authenticate = async (right: object | null) => {
       if (tokenId.startsWith("invalid")) await endless();
@@ -27,7 +32,9 @@ function newReader() {
     };
     const quorumClient = { transport, access: {}, request, authenticate };
     const context = new Map(Object.entries({ transfers, quorumClient }));
-    return admitted(context as never, work, { isBrokerRead }).catch(({ status }) => status);
+    return admitted(context as never, work, { isBrokerRead, changesOffset })
+      .catch(({ status }) => status)
+      .finally(() => reservationOf(context as never).release());
   };
 }
 
@@ -48,6 +55,29 @@ test("clients that only ask for the metadata of a broker cannot take the reserve
   const status = read("valid", undefined, true);
   await vi.advanceTimersByTimeAsync(5000);
   expect(await status).toBe(200);
+});
+
+test("scattered brokers merge and then read each offset together, even if some are refused", async () => {
+  const read = newReader();
+  const offsets: number[] = [];
+  let refused = 0;
+  for (let broker = 0; broker < 100; broker++) void catchUp(broker % 10);
+  async function catchUp(offset: number): Promise<void> {
+    const work = () => {
+      offsets.push(offset);
+      return new Promise<number>((resolve) => setTimeout(() => resolve(200), 500));
+    };
+    const isRefused = (await read("valid", work, true, offset)) === 429;
+    refused += Number(isRefused);
+    if (isRefused) setTimeout(() => catchUp(offset), 1000);
+    else if (offset < 19) return catchUp(offset + 1);
+  }
+  // The 1,550 reads finish in this time only if nine run at once. The reserve alone allows four.
+  await vi.advanceTimersByTimeAsync(90_000);
+  expect([offsets.length, refused > 0]).toEqual([1550, true]);
+  // The first nine reads found free memory. After them, no broker gets far ahead of the last.
+  const leads = offsets.map((offset, index) => offset - Math.min(...offsets.slice(index)));
+  expect(Math.max(...leads.slice(9))).toBeLessThanOrEqual(2);
 });
 
 test("reads with invalid tokens do not delay the first read of a valid one", async () => {

@@ -36,6 +36,12 @@ const CACHED_PAGES_BYTES = 4 * 1024 * 1024;
 const CACHED_JSON_BYTES = 3 * MAX_PAGE_SIZE;
 /** The memory of a cached page, apart from its changes. */
 const PAGE_BYTES = 256;
+/** Enough for 500 pages that concern a few brokers each, or about a million changes. */
+const CACHED_SUMMARIES_BYTES = 256 * 1024;
+/** The memory of a summary, apart from its broker IDs. */
+const SUMMARY_BYTES = 512;
+/** Smaller pages are cheap to compute, and their summaries would displace the useful ones. */
+const MIN_SUMMARIZED_CHANGES = 64;
 const CACHED_BROKER_IDS = 2048;
 /** However small the cache has become, one read covers dozens of small batches. */
 const MIN_STRIDE_BYTES = 64 * 1024;
@@ -68,9 +74,19 @@ export interface ChangePage {
   readonly size: number;
 }
 
+/** What a broker needs to pass a page that does not concern it. It outlasts the cached page. */
+interface Summary {
+  readonly concernedBrokers: Int32Array;
+  /** The page without its changes. */
+  readonly emptyPage: ChangePage;
+}
+
+const NO_CHANGES = new ChangePacker().finish();
+
 export class ChangePages {
   /** A committed batch never changes, so a cached page is never out of date. */
   readonly #pages = new PageCache<ChangePage>(CACHED_PAGES_BYTES);
+  readonly #summaries = new PageCache<Summary>(CACHED_SUMMARIES_BYTES);
   readonly #json = new PageCache<(string | undefined)[]>(CACHED_JSON_BYTES);
   readonly #topicBrokers: TopicBrokersCache = new BoundedCache(CACHED_BROKER_IDS);
   /** Batches left over from the last read of the log. A lagging watcher needs them next. */
@@ -84,9 +100,17 @@ export class ChangePages {
     return Math.max(this.#pages.capacityBytes / 4, MIN_STRIDE_BYTES);
   }
 
-  /** The result of an earlier call of `page` with these arguments, if it is still cached. */
-  cached(baseOffset: number, index: number): ChangePage | undefined {
-    return this.#pages.get(keyOf(baseOffset, index));
+  /**
+   * The result of an earlier call of `page` with this offset and index, if it is still cached. If
+   * none of its changes concern the broker `brokerId`, they may be left out. Null asks for all.
+   */
+  cached(baseOffset: number, index: number, brokerId: number | null): ChangePage | undefined {
+    const key = keyOf(baseOffset, index);
+    if (brokerId !== null) {
+      const summary = this.#summaries.get(key);
+      if (summary?.concernedBrokers.includes(brokerId) === false) return summary.emptyPage;
+    }
+    return this.#pages.get(key);
   }
 
   /**
@@ -111,6 +135,7 @@ export class ChangePages {
     };
     // The state may have been pruned between the steps.
     past.requireState(baseOffset - 1);
+    this.#summarize(page);
     // Later batches have priority, because every watcher is heading for them. Otherwise a watcher
     // that is just behind the cached pages would evict each of them shortly before it needs it.
     return this.#pages.add(page.key, page, PAGE_BYTES + page.changes.estimatedBytes, baseOffset);
@@ -122,6 +147,15 @@ export class ChangePages {
    */
   sharedJson({ key, changes, size }: ChangePage): (string | undefined)[] {
     return this.#json.get(key) ?? this.#json.add(key, new Array(changes.length), size);
+  }
+
+  #summarize(page: ChangePage): void {
+    if (page.changes.length < MIN_SUMMARIZED_CHANGES) return;
+    const concernedBrokers = page.changes.concernedBrokers();
+    if (concernedBrokers === null) return;
+    const summary = { concernedBrokers, emptyPage: { ...page, changes: NO_CHANGES } };
+    const bytes = SUMMARY_BYTES + concernedBrokers.byteLength;
+    this.#summaries.add(page.key, summary, bytes, page.endOffset);
   }
 
   /** Compares the rows that the batch has written, from `fromIndex` on, until the page is full. */

@@ -149,6 +149,20 @@ export class PackedChanges {
     return common;
   }
 
+  /** The IDs of the brokers that have any `candidates`, or null if every broker has some. */
+  concernedBrokers(): Int32Array | null {
+    const { indexStart, common } = this.#content;
+    if (common.length > 0) return null;
+    const reader = this.#reader;
+    const brokerIds: number[] = [];
+    reader.rewind(indexStart);
+    while (reader.remaining > 0) {
+      brokerIds.push(reader.varint());
+      reader.skip(reader.uvarint());
+    }
+    return Int32Array.from(brokerIds);
+  }
+
   /**
    * What a change does to the copy of a watcher with this filter. This must select the same items
    * as `sectionsOf` in `read-image.ts` does for the image.

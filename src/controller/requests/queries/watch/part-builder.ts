@@ -134,10 +134,12 @@ export class PartBuilder {
       computedSize >= MAX_COMPUTED_SIZE || passedBytes >= changes.strideBytes;
     try {
       while (this.isBehind(past) && !this.isFull && !isTurnOver()) {
-        const { imagePage, endOffset, batchIndex } = this.#position;
+        const { imagePage, endOffset, batchIndex, passed } = this.#position;
         if (imagePage !== null) yield* this.#addItems(past, imagePage);
         else {
-          const cached = changes.cached(endOffset, batchIndex);
+          // A position inside a page refers to all of its changes.
+          const brokerId = passed === 0 ? this.#filter.brokerId : null;
+          const cached = changes.cached(endOffset, batchIndex, brokerId);
           const page = cached ?? (yield* changes.page(past, endOffset, batchIndex));
           this.#addChanges(page);
           if (cached === undefined) computedSize += page.size;
