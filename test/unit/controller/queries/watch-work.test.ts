@@ -145,7 +145,7 @@ test("a broker's image is computed once, even if no page stays cached between it
 test("brokers pass a change that does not concern them, even after its pages are evicted", () => {
   const cluster = newCluster();
   const brokers = brokersOf(cluster);
-  const assignments = Array.from({ length: 2400 }, (_, partitionIndex) => ({
+  const assignments = Array.from({ length: 4800 }, (_, partitionIndex) => ({
     partitionIndex,
     brokerIds: [1],
   }));
@@ -153,9 +153,9 @@ test("brokers pass a change that does not concern them, even after its pages are
   cluster.call("createTopics", { topics: [topic], timeoutMs: 5000 });
   observeCaches((cache) => cache.clear());
   const work = countDecoded(() => catchUpOneByOne(brokers.slice(1)));
-  expect(work).toEqual({ delivered: 0, decoded: 2400 });
+  expect(work).toEqual({ delivered: 0, decoded: 4800 });
   observeCaches(null);
-  expect(catchUp(brokers)).toBe(2400);
+  expect(catchUp(brokers)).toBe(4800);
 });
 
 test("two clusters whose changes exceed the isolate's caches serve all brokers, and fence none", () => {
