@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { firstTokenText } from "../../host/storage/secrets/first-token.ts";
+import { parseToken } from "../../src/controller/call-data/access-token-text.ts";
 import { addValue, integerOf } from "../command/arguments.ts";
 import { addClientCommand, connectionArguments, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
@@ -47,7 +48,13 @@ async function remove(client: QuorateClient, principal: string, options: Roles &
   return removeRoles(client, principal, options);
 }
 
-async function revoke(client: QuorateClient, id: string, options: ConfirmOptions) {
+/** People paste a whole token in place of its ID. Its secret must not end up in a URL. */
+function idOf(idOrToken: string): string {
+  return parseToken(idOrToken)?.tokenId ?? idOrToken;
+}
+
+async function revoke(client: QuorateClient, idOrToken: string, options: ConfirmOptions) {
+  const id = idOf(idOrToken);
   if (!options.yes) {
     const { principal } = (await client.accessTokens.get(id)).value;
     await confirm(options, `This permanently revokes access token ${id} of ${principal}.`);
@@ -97,7 +104,7 @@ function addTokenCommands(program: Command): void {
     )
     .action(
       run((client, id: string, { overlap }: { overlap?: number }) =>
-        rotateToken(client, id, overlap),
+        rotateToken(client, idOf(id), overlap),
       ),
     );
   addClientCommand(token, "revoke <token-id>", "revoke an access token")

@@ -93,7 +93,7 @@ function why(
 ) {
   const [topic, partition] = partitionOf(name, index);
   if (partition !== undefined) return explainPartition(client, topic, partition, options);
-  if (topic !== "voters") command.error("error: missing required argument 'partition'");
+  if (topic !== "voters") command.error("error: name a topic and a partition, such as orders/0");
   return explainVoters(client, options);
 }
 

@@ -182,7 +182,7 @@ export interface NamedFault {
 
 export function faultText({ controllerId, name }: Omit<NamedFault, "detail">): FaultText {
   if (name === EMPTY_VOTER) {
-    const remedy = `Run \`quorate voter replace ${controllerId}\`.`;
+    const remedy = `If the cluster has a leader, run \`quorate voter replace ${controllerId}\`. If most controllers are lost, follow docs/operating/recovery.md instead.`;
     return { cause: "The voter has lost its storage.", remedy };
   }
   return Object.hasOwn(FAULT_TEXTS, name) ? FAULT_TEXTS[name as ControllerFault["name"]] : UNKNOWN;

@@ -10,7 +10,8 @@ test("the access control guide gives a team its roles, rotates its token, and ta
   expect(await shell.run("quorate cluster list")).toMatch(/^default +active/m);
 
   const examples = examplesOf("docs/operating/access-control.md", {
-    "<token ID>": "$(cut -c 4-15 payments.token)",
+    // The commands also accept a whole token in place of its ID.
+    "<token ID>": "$(cat payments.token)",
   });
   expect(examples).toHaveLength(5);
   const takeAway = examples.pop()!;

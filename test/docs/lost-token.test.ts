@@ -6,7 +6,7 @@ import { testFolder } from "../support/command.ts";
 import { DEPLOYMENT_TOKEN, deploy } from "../support/registry-deployment.ts";
 import { examplesOf, shellIn } from "./guide-shell.ts";
 
-test("an owner regains a lost administrator token, and locks out a thief of the bootstrap token", async () => {
+test("an owner regains a lost administrator token, and locks out thieves of an access token and the bootstrap token", async () => {
   const leaked = await deploy();
   const { token, client } = await leaked.create("prod", { size: 1, first_port: 9193 });
   const tokenId = (await client.caller()).value.token_id!;
@@ -18,10 +18,15 @@ test("an owner regains a lost administrator token, and locks out a thief of the 
     ln -s deployment.env .dev.vars
     echo ${await tokenOf("User:bob")} >bob.token
     echo ${await tokenOf("Broker:bridge")} >bridge.token`);
-  const [setUp, printAgain, promote, backUp, prepare, replaceSecret, ...lockOut] = examplesOf(
-    "docs/operating/lost-token.md",
-    { "https://<your worker>": leaked.url, kQ4ob5rhkdWz: tokenId, "npx wrangler": "true" },
-  );
+  const examples = examplesOf("docs/operating/lost-token.md", {
+    "https://<your worker>": leaked.url,
+    kQ4ob5rhkdWz: tokenId,
+    VU9MdtTzseJz: await shell.run("cut -c 4-15 bob.token"),
+    "npx wrangler": "true",
+  });
+  const [setUp, printAgain, promote, backUp] = examples.splice(0, 4);
+  const replaceAccessToken = examples.splice(0, 3);
+  const [prepare, replaceSecret, ...lockOut] = examples;
 
   await shell.checkLines(setUp!);
   await expect(shell.checkLines(printAgain!)).rejects.toThrow("including --kafka-port 9193");
@@ -32,6 +37,15 @@ test("an owner regains a lost administrator token, and locks out a thief of the 
   await shell.run(`quorate recover metadata.backup --accept unverified \\
     --url $QUORATE_URL --cluster recovered --execute >recovered.token`);
   await shell.run("quorate token list --cluster recovered --token-file recovered.token");
+
+  await shell.run("QUORATE_TOKEN=$(cat regained.token)");
+  for (const example of replaceAccessToken) await shell.checkLines(example);
+  const callerOf = async (file: string) => {
+    const token = await shell.run(`cat ${file}`);
+    return new QuorateClient({ url: leaked.url, cluster: "prod", token }).caller();
+  };
+  await expect(callerOf("bob.token")).rejects.toMatchObject({ status: 401 });
+  expect((await callerOf("bob-new.token")).value.principal).toBe("User:bob");
 
   for (const example of [prepare, replaceSecret]) await shell.checkLines(example!);
   await leaked.close();

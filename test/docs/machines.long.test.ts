@@ -1,9 +1,10 @@
 /**
- * The commands of docs/operating/machines.md with the installed package. The machines are folders
- * and loopback addresses.
+ * The commands of docs/operating/machines.md, and the self-hosted steps of voters.md, with the
+ * installed package. The machines are folders and loopback addresses.
  */
 
 import { expect, test } from "vitest";
+import { examplesOf } from "./guide-shell.ts";
 import { newWorkstation } from "./workstation.ts";
 
 test("every command of the guide for three machines works", async () => {
@@ -26,4 +27,31 @@ test("every command of the guide for three machines works", async () => {
   const events = await shell.run("cat 127.0.0.1?/journal");
   expect(events).not.toContain("configuration-warning");
   expect(events).toContain('"role":"resigned"');
+});
+
+test("the self-hosted steps add, remove, replace and move a voter", async () => {
+  const { shell, runThrough, runSection } = await newWorkstation();
+  await runThrough("Format and start");
+  const [start, add, remove, replace] = examplesOf("docs/operating/voters.md").slice(-4);
+
+  const principal = "User:CN=controller-3003";
+  await shell.run(`sed -i -e 's/^super.users=/&${principal};/' \\
+    -e 's/^quorate.voter.principals=/&3003=${principal};/' controller.template`);
+  for (const section of ["Configure", "Rolling upgrade"])
+    await runSection("docs/operating/machines.md", section);
+  const configure = (host: string) =>
+    shell.run(`issue controller-3003 ${host}
+      sed "s/@ID@/3003/; s/@HOST@/${host}/; s/keystore.pem/controller-3003.pem/
+        s#/etc/quorate#$PWD#; s#/var/lib/quorate#$PWD#" controller.template >controller.properties`);
+  await configure("127.0.0.13");
+  await shell.run(`${start!.command} >journal 2>&1 &`);
+  for (const example of [add, remove, replace]) await shell.checkLines(example!);
+  expect(await shell.run("quorate voter list")).toContain("Voters: 3000, 3002, 3003.");
+
+  await shell.run("kill $! && wait $!");
+  await configure("127.0.0.23");
+  await shell.run("quorate controller controller.properties >journal 2>&1 &");
+  await expect
+    .poll(() => shell.run("quorate voter list"), { timeout: 120_000 })
+    .toMatch(/^3003 +\w+ +127\.0\.0\.23:.* yes$/m);
 });

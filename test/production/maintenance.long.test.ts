@@ -18,9 +18,11 @@ test("the documented commands replace and move controllers, update and roll back
     export QUORATE_TOKEN=$(quorate cluster create --controller-ids 3000,3001,3002)`);
   const acls = await shell.run("quorate acl allow User:bob --monitor");
 
-  const examples = ["voters", "updating"].flatMap((page) =>
-    examplesOf(`docs/operating/${page}.md`),
-  );
+  // test/docs/machines.long.test.ts runs the last four examples, which are for self-hosting.
+  const examples = [
+    ...examplesOf("docs/operating/voters.md").slice(0, -4),
+    ...examplesOf("docs/operating/updating.md"),
+  ];
   expect(examples).toHaveLength(8);
   for (const { command, output } of examples) {
     if (command.startsWith(DEPLOY)) await platform.restartObjects();

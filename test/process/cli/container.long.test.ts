@@ -3,15 +3,15 @@
  * and dynamic quorums.
  */
 
-import { rmSync, writeFileSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { containerHealth } from "../../../host/controller/container/health.ts";
 import { freePorts } from "../../../host/ports.ts";
+import { shellIn, stepsOf } from "../../docs/guide-shell.ts";
 import { HostedController } from "../../harness/controllers.ts";
-import { quorate, testFolder } from "../../support/command.ts";
-import { runQuorate } from "../../support/recovery.ts";
+import { testFolder } from "../../support/command.ts";
 
 const PATIENT = { timeout: 180_000, interval: 250 };
 
@@ -122,34 +122,53 @@ test.each(["static", "dynamic"])(
   },
 );
 
-test("after the loss of all volumes, a waiting controller is recovered and adds the others", async () => {
-  const all = await newContainers("dynamic", 3);
-  const [first] = all as [Container];
-  const succeed = async (...args: string[]): Promise<void> => {
-    const { status, output } = await runQuorate(...args);
-    expect(status, output).toBe(0);
-  };
-  for (const one of all) one.run();
-  await expectReady(all);
-  const client = new QuorateClient({ url: first.baseUrl });
-  await client.accessTokens.create({ principal: "User:kept" });
-  const backup = join(testFolder(), "backup");
-  await succeed("backup", backup, "--url", first.baseUrl);
-  await Promise.all(all.map((one) => one.loseDirectory()));
-  for (const one of all) one.run("--new-cluster", "false");
-  for (const one of all)
-    await expect.poll(() => one.health(), PATIENT).toMatchObject({ isAlive: true, isReady: false });
+test.each([
+  { page: "kubernetes", kind: "dynamic", lostCount: 3 },
+  { page: "containers", kind: "static", lostCount: 2 },
+])(
+  "the steps for $page recover a $kind quorum that has lost $lostCount volumes",
+  async ({ page, kind, lostCount }) => {
+    const all = await newContainers(kind, 3);
+    const [first] = all as [Container];
+    for (const one of all) one.run();
+    await expectReady(all);
+    const client = new QuorateClient({ url: first.baseUrl });
+    await client.accessTokens.create({ principal: "User:kept" });
+    const folder = testFolder();
+    const shell = await shellIn(folder);
+    await shell.run(`export QUORATE_URL=${first.baseUrl}; quorate backup metadata.backup`);
+    await Promise.all(
+      all.map((one) => (one.id > 3 - lostCount ? one.loseDirectory() : one.stop("SIGKILL"))),
+    );
+    const servers = all.map(({ address }) => address).join();
+    for (const one of all) {
+      const { KAFKA_CONTROLLER_QUORUM_VOTERS: _, ...others } = one.variables;
+      one.variables = { ...others, KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: servers };
+      one.run("--new-cluster", "false");
+    }
+    for (const one of all)
+      await expect
+        .poll(() => one.health(), PATIENT)
+        .toMatchObject({ isAlive: true, isReady: false });
 
-  const config = join(testFolder(), "properties");
-  const printed = quorate(["container", "--print-properties"], { env: first.variables });
-  writeFileSync(config, printed.stdout);
-  const accept = ["--accept", "source-running", "--accept", "unverified"];
-  await succeed("recover", backup, "--config", config, ...accept, "--execute");
-  for (const id of ["2", "3"]) await succeed("voter", "add", id, "--url", first.baseUrl);
-  await expectReady(all);
-  const tokens = await client.accessTokens.list().all();
-  expect(tokens.map(({ principal }) => principal)).toContain("User:kept");
-});
+    // There is no broker with which to compare the backup.
+    await shell.run("ACCEPT='--accept unverified'");
+    const exec = ["env", ...Object.entries(first.variables).map((pair) => pair.join("="))].join(
+      " ",
+    );
+    const steps = stepsOf(`docs/operating/${page}.md`, {
+      "docker exec -i controller-3000": exec,
+      "kubectl -n kafka exec -i quorate-3000 --": exec,
+      "/tmp": folder,
+      3001: 2,
+      3002: 3,
+    });
+    for (const step of steps) await shell.check(step);
+    await expectReady(all);
+    const tokens = await client.accessTokens.list().all();
+    expect(tokens.map(({ principal }) => principal)).toContain("User:kept");
+  },
+);
 
 test("the only voter starts a cluster, unless new clusters are forbidden", async () => {
   const [only] = (await newContainers("dynamic", 1)) as [Container];

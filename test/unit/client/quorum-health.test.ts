@@ -64,13 +64,13 @@ test("a broker that gets no metadata has the same line in the status and in the 
   });
 });
 
-test("an empty voter is listed among the faults, with the command that replaces it", async () => {
+test("an empty voter is listed among the faults, with the remedies for one and for most lost controllers", async () => {
   const gateway = LiveGateway.formatted();
   const { first, status } = connect(gateway);
   gateway.intercept = (call, _, id) => (id === first ? { kind: "not-formatted" } : call());
   expect(await status()).toEqual([
     "degraded",
-    `Controller ${first}: controller-empty. The voter has lost its storage. Run \`quorate voter replace ${first}\`.`,
+    `Controller ${first}: controller-empty. The voter has lost its storage. If the cluster has a leader, run \`quorate voter replace ${first}\`. If most controllers are lost, follow docs/operating/recovery.md instead.`,
   ]);
 });
 
