@@ -152,7 +152,9 @@ test("a static mixed quorum accepts the UpdateRaftVoter of Apache, and refuses i
   expect(cluster.callAsPeer(leader, "updateRaftVoter", update).errorCode).toBe(ErrorCode.NONE);
   const featureUpdates = [{ feature: "kraft.version", maxVersionLevel: 1, upgradeType: 1 }];
   const { errorMessage } = cluster.connect(leader).call("updateFeatures", { featureUpdates });
-  expect(errorMessage).toContain(`The quorum has Apache controllers (${apache}). Upgrade it`);
+  expect(errorMessage).toContain(
+    `The quorum has Apache controllers (${apache}). Replace them first`,
+  );
 });
 
 test("an Apache voter without the rights of a voter gets an error that it survives", () => {

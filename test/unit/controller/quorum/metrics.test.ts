@@ -223,8 +223,8 @@ describe("permission to read metrics", () => {
     return leader;
   };
 
-  it("every controller returns metrics to a client with a valid access token", () => {
-    const cluster = formatted();
+  it("every controller returns metrics to a client whose access token has permission", () => {
+    const cluster = formatted({ "super.users": "User:p" });
     withToken(cluster);
     const kinds = cluster.ids.map((id) => ask(cluster, id, sender("AAAAAAAAAAAA")).kind);
     expect(kinds).toEqual(["metrics", "metrics", "metrics"]);
