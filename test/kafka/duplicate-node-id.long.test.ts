@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { type Broker, createBroker } from "../harness/kafka/broker.ts";
 import { ClientSession } from "../harness/kafka/client-session.ts";
 import { waitUntil } from "../harness/kafka/deadline.ts";
@@ -26,6 +27,7 @@ async function brokerIn(name: string): Promise<Broker> {
     controllers: quorate.bootstrapControllers,
     clusterId: quorate.clusterId,
     folder: join(folder.path, name),
+    properties: { "initial.broker.registration.timeout.ms": "600000" },
   });
   await broker.start();
   return broker;
@@ -70,4 +72,13 @@ test("a duplicate node id takes no partition from the registered broker", async 
   expect({ acknowledged, failures }).toEqual({ acknowledged: [[0, 99]], failures: 0 });
   const log = await readMetadataLog(quorate);
   expect(log.filter(({ type }) => type === "PARTITION_CHANGE_RECORD")).toEqual([]);
+});
+
+test("the duplicate leads the partitions once the registered broker is gone", async () => {
+  // The controller sees the same when a broker restarts with a new disk before its session ends.
+  await registered.kill();
+  await duplicate.waitRunning();
+  const client = new QuorateClient({ url: (await quorate.active()).baseUrl });
+  const leaders = async () => (await client.partitions.list("t").all()).map((one) => one.leader_id);
+  await expect.poll(leaders).toEqual(Array(PARTITIONS).fill(21));
 });

@@ -17,9 +17,10 @@ import { TopicRuleCache } from "./topic-rules.ts";
  * Error codes for the whole request: UNSUPPORTED_VERSION, STALE_BROKER_EPOCH. For a partition:
  * UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER (the broker has no replica).
  *
- * We ignore an assignment to a directory that the broker has never registered. It comes from a
- * second process with the same node ID, which cannot register but reads the real broker's epoch
- * from the log. We still respond with NONE, because it would retry an error every 100 ms.
+ * An assignment to a directory that the broker has never registered gets STALE_BROKER_EPOCH. It
+ * comes from a process that is not registered, and has read another process's epoch from the log.
+ * That may be a duplicate, which must not take the real broker's replicas offline. But it may also
+ * be the broker's successor on a new disk, so the error makes it retry until it has registered.
  */
 export function decideAssignReplicasToDirs(
   request: RequestOf<"assignReplicasToDirs">,
@@ -30,6 +31,13 @@ export function decideAssignReplicasToDirs(
   }
   const broker = view.broker(request.brokerId);
   if (broker === null || BigInt(broker.epoch) !== request.brokerEpoch) {
+    return responseOnly({ errorCode: ErrorCode.STALE_BROKER_EPOCH });
+  }
+  // A broker backs off if the whole request fails, but retries a failed partition every 100 ms.
+  if (
+    request.directories.length > 0 &&
+    request.directories.every(({ id }) => isForeign(broker, id))
+  ) {
     return responseOnly({ errorCode: ErrorCode.STALE_BROKER_EPOCH });
   }
   const assignment: Assignment = {
@@ -57,6 +65,10 @@ export function decideAssignReplicasToDirs(
   };
 }
 
+function isForeign(broker: BrokerState, dir: Uuid): boolean {
+  return !isDirectoryOf(broker, dir) && dir !== LOST_DIR && !broker.failedLogDirs.includes(dir);
+}
+
 interface Assignment {
   readonly view: MetadataView;
   readonly broker: BrokerState;
@@ -73,8 +85,8 @@ function assign(assignment: Assignment, dir: Uuid, topicId: Uuid, partitionIndex
   const partition = view.partition(topicId, partitionIndex);
   if (partition === null) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   if (!partition.replicas.includes(brokerId)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+  if (isForeign(broker, dir)) return ErrorCode.STALE_BROKER_EPOCH;
   const isOnline = isDirectoryOf(broker, dir);
-  if (!isOnline && dir !== LOST_DIR && !broker.failedLogDirs.includes(dir)) return ErrorCode.NONE;
   const directories = partition.directories.map((known, i) =>
     partition.replicas[i] === brokerId ? dir : known,
   );

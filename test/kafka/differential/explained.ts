@@ -2,6 +2,7 @@
 
 import { newestLevel } from "../../support/kafka-fixtures.ts";
 import { type Difference, errorCodesOf } from "./compare.ts";
+import { FOREIGN_DIR_PREFIX } from "./generate/context.ts";
 import { partitionKey } from "./lost-disks.ts";
 import type { Json } from "./normalize.ts";
 import type { Outcome } from "./side.ts";
@@ -21,6 +22,7 @@ export interface Explained {
 }
 
 const UNKNOWN_SERVER_ERROR = -1;
+const STALE_BROKER_EPOCH = 77;
 /** Requests that end the incarnation of a broker or of its directories. */
 export const SHUTDOWNS: ReadonlySet<string> = new Set([
   "brokerHeartbeat",
@@ -94,8 +96,12 @@ export const EXPLAINED: readonly Explained[] = [
     row: "a replica that is assigned to a directory that the broker has never registered",
     reason:
       "An Apache controller takes the replica offline, although another process may have sent the request.",
-    matches: ({ api, apache, ours }) =>
-      api === "assignReplicasToDirs" && hasMorePartitionChanges(apache, ours),
+    matches: ({ step, kind, apache, ours }) =>
+      step.kind === "request" &&
+      step.api === "assignReplicasToDirs" &&
+      JSON.stringify(step.body.directories).includes(FOREIGN_DIR_PREFIX) &&
+      errorCodesOf(ours.answer).includes(STALE_BROKER_EPOCH) &&
+      (kind === "answer" || hasMorePartitionChanges(apache, ours)),
   },
   {
     name: "elections when a replica returns from a failed directory",

@@ -203,7 +203,7 @@ const assignDirectories = route({
     const { body, quorumClient } = call;
     const id = call.params.broker_id;
     const broker = await registrationOf(quorumClient, id);
-    // The controller reports no error for an unknown directory, which suits only stock brokers.
+    // The controller reports an unknown directory as a stale epoch, which suits only stock brokers.
     // Tell an HTTP broker about its mistake.
     if (broker?.epoch === body.broker_epoch) {
       const known = [...broker.logDirs, ...broker.failedLogDirs, LOST_DIR];

@@ -12,6 +12,7 @@ import {
   brokersOf,
   type Context,
   type Draft,
+  FOREIGN_DIR_PREFIX,
   LOST_DIR,
   MIGRATING_DIR,
   RACKS,
@@ -283,7 +284,7 @@ export function assignReplicasToDirs(context: Context): Draft | null {
       [broker.logDirs.length === 0 ? 0 : 48, () => random.pick(broker.logDirs)],
       [broker.failedLogDirs.length === 0 ? 0 : 12, () => random.pick(broker.failedLogDirs)],
       // Rare, because both clusters are started anew after the difference.
-      [1, () => random.uuid()],
+      [1, () => FOREIGN_DIR_PREFIX + random.uuid().slice(FOREIGN_DIR_PREFIX.length)],
       [4, () => random.pick([LOST_DIR, UNASSIGNED_DIR, MIGRATING_DIR])],
     ]),
     topics: random.many(0, 2, () => ({

@@ -177,3 +177,6 @@ export function someBrokerId(context: Context): number {
     [4, () => random.pick([-1, 0, 5, 99, 2_147_483_647])],
   ]);
 }
+
+/** Marks the IDs of directories that no broker has registered. */
+export const FOREIGN_DIR_PREFIX = "foreign-";

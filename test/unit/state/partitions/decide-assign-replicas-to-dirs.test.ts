@@ -106,10 +106,19 @@ it("AssignReplicasToDirs derives the change of the ISR from the partition after 
   ]);
 });
 
-it("AssignReplicasToDirs to a directory that the broker has never registered changes nothing and is not repeated", () => {
-  const { changes, errors } = assign([[FOREIGN, [0, 1, 2]]]);
+it("AssignReplicasToDirs to a directory that the broker has not registered yet fails, so that the broker retries", () => {
+  const { changes, response } = assign([[FOREIGN, [0, 1, 2]]]);
   expect(changes).toEqual([]);
-  expect(errors).toEqual([ErrorCode.NONE, ErrorCode.NONE, ErrorCode.NOT_LEADER_OR_FOLLOWER]);
+  expect(response).toEqual({ errorCode: ErrorCode.STALE_BROKER_EPOCH });
+});
+
+it("an unregistered directory does not hold up the assignments to other directories", () => {
+  const { changes, errors } = assign([
+    [FOREIGN, [1]],
+    [DIR_A, [0]],
+  ]);
+  expect(changes).toEqual([change(0, { directories: [DIR_A, dirOf(2)] })]);
+  expect(errors).toEqual([ErrorCode.STALE_BROKER_EPOCH, ErrorCode.NONE]);
 });
 
 it.each([
