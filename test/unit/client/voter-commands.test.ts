@@ -6,7 +6,9 @@ import { VoterChanges } from "../../../cli/quorum/voter-changes.ts";
 import { listVoters } from "../../../cli/quorum/voter-state.ts";
 import { verifyQuorum } from "../../../cli/restore/verify-command.ts";
 import { describeQuorum } from "../../../src/controller/quorum/quorum-description.ts";
+import { APIS } from "../../../src/protocol/apis.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
+import { liveClient } from "./live-client.ts";
 import { quorumOf } from "./voter-quorum.ts";
 
 const NEW_DIRECTORY = "AAAAAAAAAAAAAAAAAAAAAg";
@@ -241,4 +243,15 @@ test("on a terminal, the catch-up of a new voter is progress, not a line of the 
   await expect(changes.add(4)).rejects.toThrow("Check the log of controller 4.");
   expect(progress[0]).toMatch(/^Controller 4 is at offset \d+ of \d+, 1,5\d\d records behind\.$/);
   expect(lines).toEqual([]);
+});
+
+test("voter lead gives up when its voter keeps losing the election", async () => {
+  const { gateway, cluster, wait, follower } = quorumOf(3, 3);
+  const { client } = liveClient(gateway, { maxTries: 1 });
+  const changes = new VoterChanges(client, { print: () => undefined, wait, timeoutMs: 60_000 });
+  const id = follower();
+  // The voter keeps up with each leader, but its requests for votes never arrive in time.
+  cluster.route = (from, _to, bytes) =>
+    from === id && bytes[1] === APIS.vote.key ? "lose" : "pass";
+  await expect(changes.lead(id)).rejects.toThrow(`Controller ${id} keeps losing the election`);
 });
