@@ -13,10 +13,11 @@ export function withMeasuredResults(readme: string, performancePage: string): st
 }
 
 function rowsOf(page: string): string[][] {
-  const [selfHosted, , apache] = cellsOf(page, "A broker crashes").map((wait) => `${wait} s`);
+  const [selfHosted, worker, apache] = cellsOf(page, "A broker crashes").map((wait) => `${wait} s`);
   const atShortestRoundTrip = cellsOf(page, "Throughput, 384 clients");
   return [
     ["How long a producer waits after a broker crash", `${selfHosted}`, `${apache}`],
+    ["The same wait with the Worker under Miniflare, behind bridges", `${worker}`, "–"],
     [
       "Time to restart all controllers, with two million partitions",
       ...cellsOf(page, "Restart of all controllers"),
