@@ -4,32 +4,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { freePorts } from "../../host/ports.ts";
-import { toolRelease } from "../harness/kafka/releases.ts";
-import { MAIN_CLASSES, toolFlags } from "../harness/kafka/tools.ts";
-import { testFolder } from "../support/command.ts";
 import { startDev } from "../support/dev-project.ts";
 import { examplesOf, shellIn } from "./guide-shell.ts";
+import { addKafkaScripts } from "./kafka-scripts.ts";
 import { pasteReadmeIntoZsh, sendReadmeRequests } from "./readme-requests.ts";
-
-const SCRIPTS = {
-  "kafka-server-start.sh": "-Xmx512m kafka.Kafka",
-  "kafka-storage.sh": MAIN_CLASSES.StorageTool[0],
-  "kafka-topics.sh": MAIN_CLASSES.TopicCommand[0],
-  "kafka-console-producer.sh": MAIN_CLASSES.ConsoleProducer[0],
-  "kafka-console-consumer.sh": MAIN_CLASSES.ConsoleConsumer[0],
-};
-
-/** Returns a folder with Kafka's scripts. The releases from Maven have only the jars. */
-async function writeKafkaScripts(): Promise<string> {
-  const folder = testFolder();
-  const release = await toolRelease();
-  const flags = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", ...(await toolFlags(release))];
-  for (const [name, main] of Object.entries(SCRIPTS)) {
-    const script = `#!/bin/sh\nexec java ${flags.join(" ")} -cp '${release.classpath}' ${main} "$@"\n`;
-    writeFileSync(join(folder, name), script, { mode: 0o755 });
-  }
-  return folder;
-}
 
 test("after the requests of the README, a stock broker passes messages before and after the replacement of the active controller", async () => {
   // The broker of the README sends one heartbeat, and the machine may be busy.
@@ -48,7 +26,7 @@ test("after the requests of the README, a stock broker passes messages before an
   expect(output()).not.toContain("process.roles");
   const file = join(cwd, ".wrangler/state/server.properties");
   writeFileSync(file, readFileSync(file, "utf8").replace(":9092", `:${port}`));
-  await shell.run(`PATH=${await writeKafkaScripts()}:$PATH`);
+  await addKafkaScripts(shell);
   const before = (await client.quorum.get()).value;
   const examples = examplesOf("docs/getting-started/first-cluster.md", { 9092: port });
   expect(examples).toHaveLength(7);

@@ -39,7 +39,7 @@ export function replaced(
   );
 }
 
-function textOf(document: string, replacements?: Parameters<typeof replaced>[1]): string {
+export function textOf(document: string, replacements?: Parameters<typeof replaced>[1]): string {
   const original = readFileSync(join(ROOT, document), "utf8");
   return replacements === undefined ? original : replaced(original, replacements);
 }

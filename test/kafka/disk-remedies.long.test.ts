@@ -7,11 +7,13 @@ import { execFile } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { shellIn } from "../docs/guide-shell.ts";
+import { procedureOf } from "../docs/procedures/procedure.ts";
 import { waitUntil } from "../harness/kafka/deadline.ts";
 import { randomKafkaId } from "../harness/kafka/kafka-id.ts";
 import { Namespace } from "../harness/network/namespace.ts";
 import { StockCluster } from "../harness/stock/stock-cluster.ts";
-import { MAIN } from "../support/command.ts";
+import { MAIN, testFolder } from "../support/command.ts";
 
 const BROKER = { version: "4.3.1" };
 const TIMEOUT_MS = 300_000;
@@ -73,11 +75,17 @@ test(
         `Stalled large/0: Broker ${broker.nodeId} is fenced. Start it again. Otherwise cancel the operation with \`quorate reassignment cancel\`. If the copy has filled the disk, wait until the operation is cancelled, delete the folder <topic>-<partition> from the log directory of that broker, and then restart it.`,
       );
 
-    await run("reassignment cancel");
+    const { http } = cluster.quorum;
+    const shell = await shellIn(testFolder());
+    await shell.run(`export QUORATE_URL=${http!.url} QUORATE_TOKEN=${http!.token}`);
+    const page = procedureOf(shell, "moving-replicas", "If a copy has filled a disk");
+    await page.run("reassignment cancel");
     expect(await run("reassignment list --wait")).toContain("is cancelled");
+    expect(await page.run("topic describe", "large")).toMatch(/^large +0 +11 +11 +11 /m);
     rmSync(join(disk, "large-0"), { recursive: true });
     await broker.start();
     await broker.waitRunning(TIMEOUT_MS);
+    await page.poll("broker list").toMatch(new RegExp(`^${broker.nodeId} +active `, "m"));
     await cluster.untilInSync();
     expect((await client.partitions.get("large", 0)).value.replica_ids).toEqual([11]);
     await client.topics.delete("large");

@@ -10,6 +10,7 @@ import { expect, type TestContext, test } from "vitest";
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { GuideShell, stepsOf } from "../docs/guide-shell.ts";
 import { startPrintedBroker } from "../docs/printed-broker.ts";
+import { procedureOf } from "../docs/procedures/procedure.ts";
 import { MAIN, runUntil, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 import { platformOf } from "./hosted-cluster.ts";
@@ -109,3 +110,57 @@ test("a cluster that has lost its majority is recovered without losing a message
   await expect(topics.create({ topic_name: "denied" })).rejects.toMatchObject({ status: 403 });
   expect(await readSecond()).toEqual(secondBefore);
 }, 900_000);
+
+test("a cluster keeps its name in a new deployment, and after a purge that rescues a broker with newer metadata", async (context) => {
+  const { platform, cwd, shell, startBridge } = await deployTwoClusters(context);
+  let bridge = await startBridge();
+  const { broker, session } = await startPrintedBroker(bridge.output(), cwd);
+  const steps = stepsOf("docs/operating/recovery.md", { "/var/lib/kafka": broker.dataFolder });
+  const runStep = async (number: number) => {
+    for (const step of steps) if (step.section.startsWith(`${number}. `)) await shell.check(step);
+  };
+  const fillTopic = async (topic: string) => {
+    await expect.poll(() => shell.run("quorate status"), PATIENT).toMatch(/^11 +active /m);
+    await session.createTopic(topic, TOPIC);
+    await session.produce(topic, { prefix: "before", count: 10 });
+  };
+  await shell.run("quorate backup metadata.backup; OLD=default NEW=default");
+  await platform.setConditions({ lostIds: [3001, 3002] });
+  await platform.restartObjects();
+
+  const { url } = await platformOf(context, { bootstrapToken: platform.bootstrapToken });
+  await bridge.stop();
+  await runStep(3);
+  await shell.run(steps.find(({ command }) => command.startsWith("SURVIVORS="))!.command);
+  await shell.run(steps.find(({ command }) => command.startsWith("recover()"))!.command);
+  await shell.run(`QUORATE_URL=${url}`);
+  await runStep(4);
+  expect(await shell.run("recover")).toContain("1 of 3 voters were read.");
+  await runStep(6);
+  bridge = await startBridge({ QUORATE_URL: url });
+  await fillTopic("moved");
+  await shell.run("quorate backup metadata.backup");
+  await fillTopic("newer");
+
+  const page = procedureOf(shell, "recovery", "Keep the cluster's name");
+  const recoverInPlace = async (brokers: string, options: string) => {
+    await bridge.stop();
+    await shell.run(`BROKERS=${brokers} SURVIVORS=`);
+    await runStep(3);
+    await page.confirm("--purge");
+    await runStep(4);
+    await shell.run(`ACCEPT="${options}"`);
+    await runStep(6);
+    bridge = await startBridge({ QUORATE_URL: url });
+  };
+  const rescue = procedureOf(shell, "recovery", "Brokers with newer metadata");
+  await recoverInPlace("", "--accept unverified");
+  await rescue.poll("quorate status").toContain(rescue.code("broker-ahead"));
+  await rescue.confirm("cluster delete");
+  await recoverInPlace("localhost", `${rescue.code("--use")} $SOURCES/localhost*`);
+  await fillTopic("rescued");
+  for (const topic of ["orders", "moved", "newer", "rescued"]) {
+    const { received } = await session.consume(topic, { group: topic, count: 10 });
+    expect(received, topic).toEqual({ before: [[0, 9]] });
+  }
+}, 1_200_000);

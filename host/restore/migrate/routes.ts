@@ -275,8 +275,9 @@ function controllerProperties(
   ];
 }
 
+/** A Kafka broker exits at its start if its quorum-state contains a vote for itself. */
 function asBroker(listenerName: string): string {
-  return `with these properties, without controller.quorum.voters, and without ${listenerName} in listeners and advertised.listeners.`;
+  return `with these properties, without controller.quorum.voters, and without ${listenerName} in listeners and advertised.listeners. Before a node starts, delete its file __cluster_metadata-0/quorum-state.`;
 }
 
 function leaderLast(

@@ -11,6 +11,10 @@ let bindings: Env | undefined;
 const requests = new AsyncLocalStorage<{ callCount: number; connections: Connections }>();
 const countCall = () => ++requests.getStore()!.callCount;
 
+function withOrigin(request: Request, origin: string): Request {
+  return new Request(request.url.replace(new URL(request.url).origin, origin), request);
+}
+
 export default {
   fetch(request, env, ctx) {
     bindings ??= bindingsOf(
@@ -21,9 +25,9 @@ export default {
     return requests.run(
       { callCount: 0, connections: new Connections() },
       worker.fetch,
-      request,
+      env.PUBLIC_ORIGIN === undefined ? request : withOrigin(request, env.PUBLIC_ORIGIN),
       bindings,
       ctx,
     );
   },
-} satisfies ExportedHandler<PlatformEnv>;
+} satisfies ExportedHandler<PlatformEnv & { readonly PUBLIC_ORIGIN?: string }>;

@@ -35,6 +35,8 @@ const OTHER_PROJECT = process.env.QUORATE_WORKER_PROJECT;
 interface PlatformOptions
   extends Partial<Pick<DeploymentOptions, "controllerCount" | "properties">> {
   readonly bootstrapToken?: string;
+  /** The origin that the Worker sees. On loopback, `quorate doctor` leaves out some checks. */
+  readonly publicOrigin?: string;
 }
 
 export type Platform = Awaited<ReturnType<typeof startPlatform>>;
@@ -140,6 +142,7 @@ function configOf(options: PlatformOptions, controlPort: number, isolatePorts: r
     CONTROLLER_IDS: smallIds(options.controllerCount ?? 3),
     ...(options.properties && { CONTROLLER_PROPERTIES: options.properties }),
     BOOTSTRAP_TOKEN: options.bootstrapToken,
+    ...(options.publicOrigin && { PUBLIC_ORIGIN: options.publicOrigin }),
     KV_BINDINGS: (wrangler.kv_namespaces ?? []).map(({ binding }) => binding),
   };
   const objects = wrangler.durable_objects?.bindings ?? [];

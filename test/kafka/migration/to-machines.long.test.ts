@@ -3,7 +3,14 @@
  * `quorate migrate check` prints.
  */
 
-import { appendFileSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
@@ -197,8 +204,10 @@ async function startCluster(layout: Layout) {
       );
       symlinkSync(controller.file, join(folder.path, `controller-${controller.id}.properties`));
     },
-    async restart(node: Broker, { properties }: PrintedStep): Promise<void> {
+    async restart(node: Broker, { sentence, properties }: PrintedStep): Promise<void> {
       await node.stop(180_000);
+      const [, obsoleteFile] = /delete its file (\S+)\./.exec(sentence) ?? [];
+      if (obsoleteFile !== undefined) rmSync(join(node.dataFolder, obsoleteFile));
       const listeners = `PLAINTEXT://${node.bootstrap}`;
       if (properties["process.roles"] === "broker")
         node.configure({ listeners, "advertised.listeners": listeners });

@@ -105,7 +105,7 @@ test("combined nodes get voters with free ids and ports, and the cluster id is q
            kafka-metadata-quorum.sh --bootstrap-controller 127.0.0.1:29091,127.0.0.1:29092,127.0.0.1:29093 --command-config controller-3002.properties add-controller
       4. Restart the nodes 11, 12, 13, 3 one at a time, without controller.quorum.voters and with this property.
            controller.quorum.bootstrap.servers=127.0.0.1:29094,127.0.0.1:29095,127.0.0.1:29096
-      5. Remove voter 1. Then restart the node with these properties, without controller.quorum.voters, and without CONTROLLER in listeners and advertised.listeners. Continue when no partition is under-replicated.
+      5. Remove voter 1. Then restart the node with these properties, without controller.quorum.voters, and without CONTROLLER in listeners and advertised.listeners. Before a node starts, delete its file __cluster_metadata-0/quorum-state. Continue when no partition is under-replicated.
            kafka-metadata-quorum.sh --bootstrap-controller 127.0.0.1:29094,127.0.0.1:29095,127.0.0.1:29096 remove-controller --controller-id 1 --controller-directory-id=gsFJBQJ4SU6Q3TuzknC-FA
            process.roles=broker
            controller.quorum.bootstrap.servers=127.0.0.1:29094,127.0.0.1:29095,127.0.0.1:29096

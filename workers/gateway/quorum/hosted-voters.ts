@@ -66,7 +66,8 @@ export class HostedVoters {
     if (directoryOf(quorum, id) !== undefined) return null;
     await this.#checkNew(wanted, quorum);
     const document = await this.#documentFor(wanted, quorum);
-    const create = () => this.#send(id, this.#host.create(id, document, region));
+    const failure = `Controller ${id} could not be created, and is not a voter. Retry, or use another ID.`;
+    const create = () => this.#send(this.#host.create(id, document, region), failure);
     let reply = await create();
     const isMisplaced = ({ port: own }: JoiningController): boolean =>
       own !== (port ?? own) || quorum.endpoints.some((voter) => voter.port === own);
@@ -114,7 +115,8 @@ export class HostedVoters {
   }
 
   async #delete(id: number, directoryId: Uuid | undefined): Promise<boolean> {
-    const reply = await this.#send(id, this.#host.delete(id, directoryId));
+    const failure = `Controller ${id} is not a voter now, but its storage could not be deleted. Remove it again once it responds. If the quorum is short of a voter, add one with another ID.`;
+    const reply = await this.#send(this.#host.delete(id, directoryId), failure);
     if (reply.kind === "deleted") return reply.hadStorage;
     throw notPossibleYet(
       `Controller ${id} cannot be deleted yet, because a request has tried to add it in the last 10 s. Retry later.`,
@@ -158,13 +160,11 @@ export class HostedVoters {
     return joiningDocument(source, joining, voters);
   }
 
-  async #send(id: number, sent: Promise<LifecycleReply>): Promise<LifecycleReply> {
+  /** Throws 503 with the text `failure` if the controller cannot be reached. */
+  async #send(sent: Promise<LifecycleReply>, failure: string): Promise<LifecycleReply> {
     const reply = await withDeadline(this.#client.timers, HOST_TIMEOUT_MS, sent).catch(
       (error: Error) => {
-        throw unavailable(
-          `Could not create or delete controller ${id}: ${error.message}. It is not a voter at the moment. Repeat the request.`,
-          error,
-        );
+        throw unavailable(`${failure} (${error.message})`, error);
       },
     );
     if (reply.kind === "refused") throw badRequest(reply.message);

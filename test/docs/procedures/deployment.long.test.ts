@@ -1,0 +1,84 @@
+/** Procedures in prose for a deployment without brokers, under Miniflare. */
+
+import { globSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { testFolder } from "../../support/command.ts";
+import { freeTriple } from "../../support/free-triple.ts";
+import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
+import { shellIn } from "../guide-shell.ts";
+import { PATIENCE, procedureOf } from "./procedure.ts";
+
+async function startCluster() {
+  const deployment = await deploy();
+  const { token, client } = await deployment.create("default");
+  const shell = await shellIn(testFolder());
+  await shell.run(`export QUORATE_URL=${deployment.url} QUORATE_TOKEN=${token}`);
+  return { ...deployment, client, shell };
+}
+
+test("a new token ends a 401, a role ends a 403, and waiting ends a 429", async () => {
+  const { url, shell } = await startCluster();
+  const page = procedureOf(shell, "troubleshooting", "Requests fail");
+  const read = (token: string) => new QuorateClient({ url, token, maxTries: 1 }).quorum.get();
+  await expect(read(DEPLOYMENT_TOKEN)).rejects.toMatchObject({ status: 401 });
+  const token = await shell.run(`${page.code("token create", "User:bob")} 2>/dev/null`);
+  const message = expect.stringContaining("DESCRIBE");
+  await expect(read(token)).rejects.toMatchObject({ status: 403, message });
+  await page.run("acl allow");
+  expect(await page.run("acl list")).toMatch(/^User:bob .*DESCRIBE/m);
+  expect((await read(token)).value.voters).toHaveLength(3);
+
+  const listClusters = async (secret: string) => {
+    const init = { headers: { Authorization: `Bearer ${secret}` } };
+    const response = await fetch(`${url}/registry/clusters`, init);
+    const wait = response.headers.get(page.code("Retry-After"));
+    return { status: response.status, wait, text: await response.text() };
+  };
+  await expect
+    .poll(() => listClusters("wrong"), { ...PATIENCE, interval: 1 })
+    .toEqual({
+      status: 429,
+      wait: expect.stringMatching(/^\d+$/),
+      text: expect.stringContaining("failed authentications"),
+    });
+  await expect.poll(() => listClusters(DEPLOYMENT_TOKEN), PATIENCE).toMatchObject({ status: 200 });
+});
+
+test("a controller that has lost its storage is reported as empty, and is replaced", async () => {
+  const { folder, shell, close } = await startCluster();
+  const acls = await shell.run("quorate acl allow User:bob --monitor");
+  await close();
+  const databases = globSync("**/*ControllerObject/*.sqlite", { cwd: folder });
+  const lost = databases.find((path) => /\w{64}\./.test(path));
+  for (const path of globSync(`${lost}*`, { cwd: folder })) rmSync(join(folder, path));
+  await shell.run(`QUORATE_URL=${(await deploy({ folder })).url}`);
+
+  const page = procedureOf(shell, "troubleshooting", "A controller is empty");
+  await page.poll("quorate status").toMatch(/^Leader +controller.*controller-empty/ms);
+  const [, id] = /Controller (\d): controller-empty/.exec(await shell.run("! quorate status"))!;
+  await page.confirm("voter replace", id!);
+  await expect.poll(() => page.run("quorate status"), PATIENCE).not.toContain("controller-empty");
+  expect(await shell.run("quorate acl list")).toBe(acls);
+});
+
+test("a second cluster is created, changed, deleted, brought back and purged", async () => {
+  const { url, owner } = await deploy();
+  const shell = await shellIn(testFolder());
+  await shell.run(`export BOOTSTRAP_TOKEN=${DEPLOYMENT_TOKEN}`);
+  const replacements = { "https://<your worker>": url, 9193: await freeTriple() };
+  const use = procedureOf(shell, "clusters", "Create and use a cluster", replacements);
+  for (const words of ["export QUORATE_URL", "cluster create"]) await use.run(words);
+  await shell.run(`${use.code("quorate bridge")} >bridge.log 2>&1 &`);
+  await expect.poll(() => shell.run("cat bridge.log"), PATIENCE).toContain("Press Ctrl-C");
+
+  const { code } = procedureOf(shell, "clusters", "Change and delete clusters");
+  await shell.run(`quorate cluster ${code("--expires-in", "staging", 86_400)}`);
+  await shell.run(`quorate cluster ${code("delete <", "staging")} --yes`);
+  expect(await shell.run(`quorate cluster ${code("list")}`)).toMatch(/^staging .*deleted/m);
+  await shell.run(`quorate cluster ${code("undelete", "staging")}`);
+  await use.poll("quorate status").toMatch(/^Leader +controller/m);
+  await shell.run(`quorate cluster ${code("--purge", "staging")} --yes`);
+  expect(await owner.registry.list().all()).toEqual([]);
+});

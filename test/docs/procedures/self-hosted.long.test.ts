@@ -1,0 +1,94 @@
+/** Procedures in prose, on the three machines of docs/operating/machines.md. */
+
+import { expect, test } from "vitest";
+import { newWorkstation } from "../workstation.ts";
+import { PATIENCE, procedureOf } from "./procedure.ts";
+
+const TEST_TIMEOUT_MS = 1_800_000;
+
+async function startMachines() {
+  const workstation = await newWorkstation();
+  await workstation.runThrough("Format and start");
+  const { shell } = workstation;
+  const urls = (await shell.run("echo $QUORATE_URL")).split(",");
+  return {
+    ...workstation,
+    urlOf: (id: number) => urls[id - 3000]!,
+    poll: (command: string) => expect.poll(() => shell.run(`${command} || true`), PATIENCE),
+    async systemctl(action: "start" | "stop", ...ids: number[]): Promise<void> {
+      for (const id of ids) await shell.run(`on ${id} 'systemctl ${action} quorate-controller'`);
+    },
+  };
+}
+
+test(
+  "a stopped majority is found and started, and the quorum then moves to another certificate authority",
+  async () => {
+    const { shell, systemctl, urlOf, poll } = await startMachines();
+    const page = procedureOf(shell, "troubleshooting", "There is no active controller");
+    await systemctl("stop", 3000, 3001);
+    await poll(`${page.code("quorate status")} ${page.code("--url")} ${urlOf(3002)}`).toMatch(
+      new RegExp(`^3000 .*${page.code("no response")}.*\n3001 .*no response`, "m"),
+    );
+    await systemctl("start", 3000, 3001);
+    await page.poll("quorate status").toMatch(/^Leader +controller 300/m);
+
+    const change = procedureOf(shell, "tls", "Change the authority");
+    await shell.run(`mv ca.crt old.crt &&
+      openssl req -x509 $KEY -subj /${change.code("CN=")} -keyout ca.key -out ca.crt`);
+    const trust = (files: string) =>
+      shell.run(`cat ${files} >trusted.crt && NODE_EXTRA_CA_CERTS=$PWD/trusted.crt &&
+        each 'put $n trusted.crt /etc/quorate/ca.crt'`);
+    const restart = async (id: number) => {
+      await systemctl("stop", id);
+      await systemctl("start", id);
+      expect(await shell.run("healthy")).toContain("All controllers are intact");
+    };
+    await trust("old.crt ca.crt");
+    for (const id of [3000, 3001, 3002]) {
+      await shell.run(`issue controller-${id} ${new URL(urlOf(id)).hostname} &&
+        put ${id} controller-${id}.pem /etc/quorate/keystore.pem`);
+      await restart(id);
+    }
+    await trust("ca.crt");
+    await restart(3000);
+    await change.poll("quorate status").toMatch(/^Leader +controller 300/m);
+  },
+  TEST_TIMEOUT_MS,
+);
+
+test.each([
+  { kept: "old", keptId: 3001, otherIds: [3000], change: "voter replace" },
+  { kept: "new", keptId: 3000, otherIds: [3001, 3002], change: "voter add" },
+])(
+  "of two quorums, the operator keeps the $kept one with all its changes",
+  async ({ kept, keptId, otherIds, change }) => {
+    const { shell, systemctl, runSection, urlOf, poll } = await startMachines();
+    const makeChange = (side: string, id: number) =>
+      poll(`quorate acl allow User:${side} --monitor --url ${urlOf(id)}`).toContain("DESCRIBE");
+    await runSection("docs/operating/recovery-self-hosted.md", "Set up the shell");
+    // Stopping the other side stands in for a broken network.
+    await systemctl("stop", 3000, 3001, 3002);
+    await shell.run(`on 3000 "quorate recover --config $CONFIG --accept unverified --execute"`);
+    await systemctl("start", 3001, 3002);
+    await makeChange("old", 3001);
+    await systemctl("start", 3000);
+    await makeChange("new", 3000);
+
+    const page = procedureOf(shell, "recovery-self-hosted", "Two quorums");
+    await page.poll("status --url", urlOf(3000)).toContain("belongs to the former quorum");
+    await page.poll("status --url", urlOf(3001)).toMatch(/lacks the committed offsets \d+ to \d+/);
+    expect(await page.run("quorate log", urlOf(3000))).toContain("User:new");
+    expect(await page.run("quorate log", urlOf(3001))).toContain("User:old");
+    await page.run("export QUORATE_URL", urlOf(keptId));
+    await systemctl("stop", ...otherIds);
+    for (const id of otherIds) await page.run("fresh", id);
+    for (const id of otherIds) await page.run(change, id);
+    await shell.run("healthy");
+    expect(await page.run("voter list")).toContain("Voters: 3000, 3001, 3002.");
+    await expect.poll(() => shell.run("quorate status"), PATIENCE).not.toContain("conflict");
+    const principals = (await shell.run("quorate acl list")).match(/User:(old|new)/g);
+    expect(new Set(principals)).toEqual(new Set([`User:${kept}`]));
+  },
+  TEST_TIMEOUT_MS,
+);
