@@ -6,7 +6,13 @@ import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { MetadataVersion } from "../features/metadata-version.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
-import type { BrokerState, MetadataView, PartitionAt } from "../model/metadata-view.ts";
+import type {
+  BrokerState,
+  MetadataView,
+  PartitionAt,
+  PartitionState,
+} from "../model/metadata-view.ts";
+import { electsSurvivors } from "../model/survivors.ts";
 import { recordsForLostReplicas } from "./broker-removal.ts";
 import { isDirectoryOf, LOST_DIR } from "./leader-election.ts";
 import { partitionAfter } from "./partition-after.ts";
@@ -21,6 +27,7 @@ import { TopicRuleCache } from "./topic-rules.ts";
  * comes from a process that is not registered, and has read another process's epoch from the log.
  * That may be a duplicate, which must not take the real broker's replicas offline. But it may also
  * be the broker's successor on a new disk, so the error makes it retry until it has registered.
+ * For the same reason, some moves between registered directories must wait (`mayHideLostDisk`).
  */
 export function decideAssignReplicasToDirs(
   request: RequestOf<"assignReplicasToDirs">,
@@ -69,6 +76,25 @@ function isForeign(broker: BrokerState, dir: Uuid): boolean {
   return !isDirectoryOf(broker, dir) && dir !== LOST_DIR && !broker.failedLogDirs.includes(dir);
 }
 
+/**
+ * A successor that has lost one of several disks recreates those replicas on its other disks. Under
+ * the old registration, that looks like a move, and the empty replica could then be elected. So a
+ * replica that may lead cannot move while its broker is fenced. The retry succeeds as soon as the
+ * broker has registered without the old directory, or has become active with it.
+ */
+function mayHideLostDisk(
+  { view, broker }: Assignment,
+  partition: PartitionState,
+  to: Uuid,
+): boolean {
+  const { brokerId, fenced, logDirs } = broker;
+  if (!fenced || !electsSurvivors(view.node)) return false;
+  const { replicas, directories, isr, elr, lastKnownElr } = partition;
+  const from = directories[replicas.indexOf(brokerId)] ?? to;
+  const isMove = from !== to && logDirs.includes(from) && logDirs.includes(to);
+  return isMove && replicas.length > 1 && [...isr, ...elr, ...lastKnownElr].includes(brokerId);
+}
+
 interface Assignment {
   readonly view: MetadataView;
   readonly broker: BrokerState;
@@ -85,7 +111,8 @@ function assign(assignment: Assignment, dir: Uuid, topicId: Uuid, partitionIndex
   const partition = view.partition(topicId, partitionIndex);
   if (partition === null) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   if (!partition.replicas.includes(brokerId)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
-  if (isForeign(broker, dir)) return ErrorCode.STALE_BROKER_EPOCH;
+  if (isForeign(broker, dir) || mayHideLostDisk(assignment, partition, dir))
+    return ErrorCode.STALE_BROKER_EPOCH;
   const isOnline = isDirectoryOf(broker, dir);
   const directories = partition.directories.map((known, i) =>
     partition.replicas[i] === brokerId ? dir : known,

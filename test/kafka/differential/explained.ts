@@ -104,6 +104,17 @@ export const EXPLAINED: readonly Explained[] = [
       (kind === "answer" || hasMorePartitionChanges(apache, ours)),
   },
   {
+    name: "moves between the directories of a fenced broker",
+    isRare: true,
+    row: "a fenced broker that moves a replica in the ISR or ELR",
+    reason: "The request may come from a new process that has lost the old directory.",
+    matches: ({ api, kind, apache, ours, deviations }) =>
+      api === "assignReplicasToDirs" &&
+      errorCodesOf(ours.answer).includes(STALE_BROKER_EPOCH) &&
+      hasMorePartitionChanges(apache, ours) &&
+      (kind === "records" || deviations.every(({ path }) => path.includes(".partitions["))),
+  },
+  {
     name: "elections when a replica returns from a failed directory",
     isRare: true,
     row: "a partition without a leader whose replica returns from a failed directory",
