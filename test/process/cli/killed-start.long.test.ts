@@ -29,7 +29,10 @@ test("quorate start ends when the shell of its npm script has ended", async () =
   }
   expect(controllerCount(data)).toBe(1);
   shell.kill("SIGTERM");
-  await expect.poll(() => controllerCount(data)).toBe(0);
+  // The command still writes to the databases after its controllers have exited.
+  await expect
+    .poll(() => runningProcesses().filter(({ command }) => command.includes(data)))
+    .toEqual([]);
 });
 
 /** Runs the command until it has printed the cluster id. */
