@@ -73,9 +73,9 @@ test(
     await twin.kill();
 
     const conflict = procedureOf(shell, "faults", "broker-id-conflict");
-    await conflict.run("voter lead", 3000);
     const namesake = await startBroker(3000);
-    await expectLogged(namesake, "IllegalStateException");
+    const logUnderNamesake = () => conflict.run("voter lead", 3000).then(() => namesake.logText());
+    await expect.poll(logUnderNamesake, PATIENCE).toContain(page.code("IllegalStateException"));
     await namesake.kill();
     await conflict.run("voter lead", 3001);
     await conflict.confirm("voter replace", 3000, 3003);

@@ -1,13 +1,15 @@
 /** Procedures in prose for a deployment without brokers, under Miniflare. */
 
-import { globSync, rmSync } from "node:fs";
+import { globSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
-import { testFolder } from "../../support/command.ts";
+import { buildBridge } from "../../../tools/build/package.ts";
+import { ROOT, testFolder } from "../../support/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
-import { shellIn } from "../guide-shell.ts";
+import { shellIn, textOf } from "../guide-shell.ts";
+import { addKafkaScripts } from "../kafka-scripts.ts";
 import { PATIENCE, procedureOf } from "./procedure.ts";
 
 async function startCluster() {
@@ -36,13 +38,15 @@ test("a new token ends a 401, a role ends a 403, and waiting ends a 429", async 
     const wait = response.headers.get(page.code("Retry-After"));
     return { status: response.status, wait, text: await response.text() };
   };
-  await expect
-    .poll(() => listClusters("wrong"), { ...PATIENCE, interval: 1 })
-    .toEqual({
-      status: 429,
-      wait: expect.stringMatching(/^\d+$/),
-      text: expect.stringContaining("failed authentications"),
-    });
+  const afterFailures = async () => {
+    await Promise.all(Array.from({ length: 20 }, () => listClusters("wrong")));
+    return await listClusters(DEPLOYMENT_TOKEN);
+  };
+  await expect.poll(afterFailures, { ...PATIENCE, interval: 1 }).toEqual({
+    status: 429,
+    wait: expect.stringMatching(/^\d+$/),
+    text: expect.stringContaining("failed authentications"),
+  });
   await expect.poll(() => listClusters(DEPLOYMENT_TOKEN), PATIENCE).toMatchObject({ status: 200 });
 });
 
@@ -75,10 +79,44 @@ test("a second cluster is created, changed, deleted, brought back and purged", a
 
   const { code } = procedureOf(shell, "clusters", "Change and delete clusters");
   await shell.run(`quorate cluster ${code("--expires-in", "staging", 86_400)}`);
+  expect((await owner.registry.get("staging")).value.expiry_timestamp_ms).toBeGreaterThan(
+    Date.now(),
+  );
   await shell.run(`quorate cluster ${code("delete <", "staging")} --yes`);
   expect(await shell.run(`quorate cluster ${code("list")}`)).toMatch(/^staging .*deleted/m);
   await shell.run(`quorate cluster ${code("undelete", "staging")}`);
   await use.poll("quorate status").toMatch(/^Leader +controller/m);
   await shell.run(`quorate cluster ${code("--purge", "staging")} --yes`);
   expect(await owner.registry.list().all()).toEqual([]);
+});
+
+test("the installed unit runs the bridge, which takes a new token without a restart", async () => {
+  const { url, create } = await deploy();
+  const port = await freeTriple();
+  const { token } = await create("default", { first_port: port });
+  const root = testFolder();
+  const shell = await shellIn(root);
+  await addKafkaScripts(shell);
+  await buildBridge(join(root, "quorate-bridge.cjs"));
+  const paths = { "/etc/": `${root}/etc/`, "/usr/local/": `${root}/usr/local/` };
+  writeFileSync(join(root, "quorate-bridge.service"), textOf("ops/quorate-bridge.service", paths));
+  const replacements = { ...paths, "https://<your worker>": url, " -o quorate": "", 9093: port };
+  const page = procedureOf(
+    shell,
+    "cloudflare-production",
+    "Run the bridge as a service",
+    replacements,
+  );
+  await shell.run(`. ${ROOT}/test/docs/service-commands.sh; MACHINE=${root} UNIT=quorate-bridge
+    export QUORATE_URL=${url} QUORATE_TOKEN=${token}; mkdir -p etc/default etc/systemd/system
+    ${page.code("token create")} >bridge.token`);
+  for (const words of ["useradd", "-m 644", "-m 600", "echo ", "cp ", "systemctl"])
+    await page.run(words);
+  await expect.poll(() => shell.run("journalctl"), PATIENCE).toContain("Press Ctrl-C");
+
+  await shell.run(`${page.code("token create")} >etc/quorate/bridge.token`);
+  await shell.run("quorate token revoke --yes -- $(cut -c 4-15 bridge.token)");
+  const describe = `kafka-metadata-quorum.sh ${page.code("--bootstrap-controller")} describe --status`;
+  expect(await shell.run(describe)).toMatch(/^LeaderId:\s+[123]$/m);
+  await shell.run("systemctl stop quorate-bridge");
 });

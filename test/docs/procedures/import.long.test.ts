@@ -119,7 +119,7 @@ async function moveToCloudflare({ shell, apache, broker, ports }: Cluster): Prom
   const { quorum } = new QuorateClient({ url: `http://127.0.0.1:${followerPort}` });
   const active = apache.controller((await quorum.get()).value.leader_id);
   await Promise.all(apache.controllers.filter((one) => one !== active).map((one) => one.stop()));
-  // The page says to wait a second. In that time, the leader appends two records that it cannot commit.
+  // The page says to wait a second, in which the leader appends two records that it cannot commit.
   const countUncommitted = async () => {
     const { state } = (await quorum.listMembers().all())[0]!;
     return state!.log_end_offset - state!.high_watermark;

@@ -1,10 +1,15 @@
-/** Procedures in prose, on the three machines of docs/operating/machines.md. */
+/** Procedures in prose for self-hosted controllers, mostly on the three machines of machines.md. */
 
-import { expect, test } from "vitest";
+import { readFileSync, writeFileSync } from "node:fs";
+import { expect, onTestFinished, test } from "vitest";
+import { formatControllers } from "../../harness/controllers.ts";
+import { testFolder } from "../../support/command.ts";
+import { shellIn } from "../guide-shell.ts";
 import { newWorkstation } from "../workstation.ts";
 import { PATIENCE, procedureOf } from "./procedure.ts";
 
 const TEST_TIMEOUT_MS = 1_800_000;
+const REQUIRED = "quorate.http.authentication.required";
 
 async function startMachines() {
   const workstation = await newWorkstation();
@@ -75,6 +80,8 @@ test.each([
     await systemctl("start", 3000);
     await makeChange("new", 3000);
 
+    const alert = procedureOf(shell, "troubleshooting", "Two controllers are active");
+    await alert.poll("quorate doctor").toContain("quorum-conflict");
     const page = procedureOf(shell, "recovery-self-hosted", "Two quorums");
     await page.poll("status --url", urlOf(3000)).toContain("belongs to the former quorum");
     await page.poll("status --url", urlOf(3001)).toMatch(/lacks the committed offsets \d+ to \d+/);
@@ -91,4 +98,38 @@ test.each([
     expect(new Set(principals)).toEqual(new Set([`User:${kept}`]));
   },
   TEST_TIMEOUT_MS,
+);
+
+test.each([
+  ["migration", "Protect the HTTP API", ""],
+  ["lost-token", "You have lost the administrator token", `${REQUIRED}=false`],
+])(
+  "the steps of %s.md create a token in a quorum that refuses everyone",
+  async (name, heading, line) => {
+    const folder = testFolder();
+    const shell = await shellIn(folder);
+    const { controllers, close } = await formatControllers({ folder, ids: [1, 2, 3] });
+    onTestFinished(close);
+    const restartWith = async (setting: string) => {
+      for (const one of controllers) {
+        const others = readFileSync(one.file, "utf8").replace(new RegExp(`${REQUIRED}=.*`), "");
+        await one.stop();
+        writeFileSync(one.file, `${others}\n${setting}\n`);
+        await one.start();
+      }
+    };
+    await shell.run(`export QUORATE_URL=${controllers[0].baseUrl}`);
+    await restartWith(`${REQUIRED}=true`);
+    await restartWith(line);
+    await expect.poll(() => shell.run("quorate status"), PATIENCE).toMatch(/^Leader/m);
+    await shell.run(
+      `${procedureOf(shell, name, heading).code("--principal User:admin")} >admin.token`,
+    );
+    await restartWith(`${REQUIRED}=true`);
+    const grant = "quorate acl allow User:bob --monitor";
+    await expect
+      .poll(() => shell.run(`${grant} --token-file admin.token`), PATIENCE)
+      .toContain("DESCRIBE");
+    await expect(shell.run(grant)).rejects.toThrow("An access token is required");
+  },
 );

@@ -1,5 +1,5 @@
 /**
- * The git commands of docs/operating/updating.md, in a small repository with the real wrangler.toml.
+ * The git commands of docs/operating/updating.md, in a small repository with our wrangler.toml.
  * test/production/maintenance.long.test.ts runs the page's other commands.
  */
 

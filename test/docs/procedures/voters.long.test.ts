@@ -1,4 +1,4 @@
-/** The procedures of docs/operating/voters.md that need other settings than those of machines.md. */
+/** The procedures of docs/operating/voters.md that need other settings than machines.md. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
