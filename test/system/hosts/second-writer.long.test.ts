@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
 import { isLocked } from "../../../host/storage/data/kernel-lock.ts";
+import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
 import { signalAll, workerdProcessesIn } from "../../harness/controller-process.ts";
 import { startControllers } from "../../harness/controllers.ts";
 import { MAIN, runUntil, startArguments, testFolder } from "../../support/command.ts";
@@ -35,6 +36,9 @@ test("a workerd process that outlives its host keeps the folder locked", async (
   const { child } = await runUntil(args, "Press Ctrl-C");
   const workerd = workerdProcessesIn(data);
   onTestFinished(() => signalAll(workerdProcessesIn(data), "SIGKILL"));
+  // The watchdog would kill workerd as soon as the host has gone.
+  const name = `quorate-watchdog ${workerd[0]}`;
+  process.kill(runningProcesses().find(({ command }) => command.endsWith(name))!.pid, "SIGKILL");
   child.kill("SIGKILL");
   await once(child, "exit");
   expect(isLocked(data)).toBe(true);
