@@ -27,6 +27,7 @@ test("a decommission keeps each event within the work budget, and other changes 
   const change = { what: "start", operationId: "OperationAAAAAAAAAAAAA", goal } as const;
   const operation = () => cluster.view().operation()!;
   let mostMoves = 0;
+  let mostOfOneLeader = 0;
   const { work, largestBatchBytes } = cluster.measure(() => {
     cluster.api({ kind: "change-operation", sender: null, change });
     for (let i = 0; i < 5; i++) cluster.tick();
@@ -37,13 +38,14 @@ test("a decommission keeps each event within the work budget, and other changes 
       const view = cluster.view();
       const requests = markedPartitions(view, "reassigning").map((at) => isrRequest(view, at));
       mostMoves = Math.max(mostMoves, requests.length);
+      for (const own of Map.groupBy(requests, ({ brokerId }) => brokerId).values())
+        mostOfOneLeader = Math.max(mostOfOneLeader, own.length);
       for (const request of requests) cluster.call("alterPartition", request);
     }
   });
   expect(operation()).toMatchObject({ state: "completed", finishedMoves: replicas });
-  // With striped placement, three brokers lead all partitions of one broker. Each sends five
-  // copies.
-  expect(mostMoves).toBe(15);
+  // Many brokers lead the partitions of broker 1, so the operation reaches both of its limits.
+  expect({ mostMoves, mostOfOneLeader }).toEqual({ mostMoves: 50, mostOfOneLeader: 5 });
   expect(work).toBeLessThanOrEqual(DEFAULT_UNITS + MAX_STEP);
   expect(largestBatchBytes).toBeLessThan(65_536);
 });
