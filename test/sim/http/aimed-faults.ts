@@ -10,6 +10,12 @@ import { type Fate, MAX_LATE_MS, type Message } from "./platform/network.ts";
 import type { HttpWorld } from "./world.ts";
 
 const WAIT_MS = 12_000;
+const CREATE_TOKEN = "POST /access-tokens";
+
+/** The fate of a message that never arrives. */
+function lost(): Fate {
+  return { heldUntil: new Promise(() => {}) };
+}
 
 /** Gives the next matching message a fate. Resolves when that has happened; false without one. */
 async function trap(world: HttpWorld, matches: (message: Message) => boolean, fate: Fate) {
@@ -54,17 +60,20 @@ async function maybeFailOver(world: HttpWorld): Promise<void> {
 
 export const AIMED_FAULTS = {
   /**
-   * The leader misses the restart of a broker, and all other changes from then on. It returns to
-   * the gateways when one of them has to repeat a call.
+   * The leader misses the restart of a broker or the creation of a token, and all other changes
+   * from then on. It returns to the gateways when one of them has to repeat a call.
    */
   async "replaced-leader"(target: Target) {
     const { world, fleet } = target;
     const { controllers, gateways } = world.deployment;
     await shutDown(target);
+    const api = pick(world.prng, ["alterPartition", "brokerHeartbeat", "authenticate"]);
+    // The old leader can wrongly refuse only a token that is created after the cut. When a creation
+    // is lost, the administrator's next request is another one.
+    if (api === "authenticate") await trap(world, ({ name }) => name === CREATE_TOKEN, lost());
     const leader = leaderOf(world);
     const healVoters = cut(world, leader, controllers, false);
     const healClients = cut(world, leader, [...gateways, ...fleet.brokers], false);
-    const api = pick(world.prng, ["alterPartition", "brokerHeartbeat", "authenticate"]);
     await trap(world, ({ name, to }) => name === api && to === leaderOf(world), "reply-lost");
     healClients();
     await sleep(3000);
@@ -111,8 +120,7 @@ export const AIMED_FAULTS = {
     const isProposal = ({ name }: Message) => name.endsWith("isr-changes");
     await shutDown(target);
     await hold(world, isProposal, async () => {
-      const drop = (one: Message) =>
-        isProposal(one) ? { heldUntil: new Promise(() => {}) } : null;
+      const drop = (one: Message) => (isProposal(one) ? lost() : null);
       const heal = cutFromQuorum(target);
       network.traps.add(drop);
       await clock.until(() => registrationOf(target).fenced, WAIT_MS);
