@@ -49,7 +49,7 @@ const PARTS: readonly [suite: Suite, name: string, queue: Part["queue"], pattern
   ["all", "production", "shared", /^production\//],
   ["all", "unit", "shared", /^unit\//],
   ["all", "browser", "shared", /^browser\//],
-  // The three files that are left out take about an hour each, and have their own nightly jobs.
+  // The three files that are left out take up to an hour each, and have their own nightly jobs.
   ["all", "sim", "background", /^sim\/(?!runs\/(http-seeds|mutants|seeds)\.)/],
 ];
 
