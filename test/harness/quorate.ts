@@ -1,6 +1,6 @@
 /** A running quorum for tests and benchmarks with three controllers on loopback. */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { QuorateError } from "../../client/http/quorate-error.ts";
@@ -183,6 +183,15 @@ export class Quorate {
   /** The database file of a `quorate controller`. */
   databaseOf(id: number): string {
     return databaseOf(processFolder(join(this.dataPath, `controller-${id}`, "data")), id);
+  }
+
+  /** Gives a property its default value from the next start of each `quorate controller` on. */
+  removeProperty(name: string): void {
+    for (const { id } of this.controllers) {
+      const file = join(this.dataPath, `controller-${id}`, "controller.properties");
+      const lines = readFileSync(file, "utf8").split("\n");
+      writeFileSync(file, lines.filter((line) => !line.startsWith(`${name}=`)).join("\n"));
+    }
   }
 
   get controllers(): readonly ControllerProcess[] {

@@ -11,6 +11,8 @@ const CLEANING_PROPERTIES = {
   "quorate.cleaning.interval.ms": "2000",
 };
 
+const FETCH_TIMEOUT = "controller.quorum.fetch.timeout.ms";
+
 async function killFollower(quorum: LargeQuorum): Promise<void> {
   const [follower] = await quorum.followers();
   await follower?.kill();
@@ -40,6 +42,7 @@ async function replaceLeader(quorum: LargeQuorum): Promise<void> {
   });
   await leader.kill();
   await failed;
+  quorum.side.removeProperty(FETCH_TIMEOUT);
   await Promise.all(followers.map((follower) => follower.start()));
 }
 
@@ -66,6 +69,9 @@ export const CONTROLLER_STATES: Readonly<Record<string, QuorumState>> = {
     happens: startKilled,
   },
   "a replaced leader removes 20,000 records that were not committed": {
+    // By default, a leader without followers resigns after 3 s, and a slow machine needs longer to
+    // append the records. All controllers restart with the default before the measurement.
+    properties: { [FETCH_TIMEOUT]: "120000" },
     prepare: replaceLeader,
     happens: startKilled,
   },

@@ -15,7 +15,7 @@ export type QuorateSideOptions = Pick<
   "release" | "properties" | "inspectorPorts" | "onLine" | "votersLogIn"
 >;
 
-export type QuorateSide = KafkaSide & Pick<Quorate, "client">;
+export type QuorateSide = KafkaSide & Pick<Quorate, "client" | "removeProperty">;
 
 export async function startQuorate(options: QuorateSideOptions = {}): Promise<QuorateSide> {
   return quorateSide(await Quorate.start({ release: RELEASE, ...options }));
@@ -45,6 +45,7 @@ export function quorateSide(quorate: Quorate): QuorateSide {
       return port;
     },
     client: (id) => quorate.client(id),
+    removeProperty: (name) => quorate.removeProperty(name),
     close: () => quorate.close(),
   };
 }
