@@ -9,6 +9,7 @@ import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { freePorts, LOOPBACK } from "../../host/ports.ts";
 import { databaseOf, processFolder } from "../../host/storage/databases/controller-databases.ts";
 import { startSingleProcess } from "../../host/workerd/single-process.ts";
+import { parseProperties, propertiesText } from "../../src/state/java/java-properties.ts";
 import {
   CommandProcess,
   type ControllerProcess,
@@ -189,8 +190,9 @@ export class Quorate {
   removeProperty(name: string): void {
     for (const { id } of this.controllers) {
       const file = join(this.dataPath, `controller-${id}`, "controller.properties");
-      const lines = readFileSync(file, "utf8").split("\n");
-      writeFileSync(file, lines.filter((line) => !line.startsWith(`${name}=`)).join("\n"));
+      const properties = parseProperties(readFileSync(file, "utf8"));
+      properties.delete(name);
+      writeFileSync(file, propertiesText(properties));
     }
   }
 
