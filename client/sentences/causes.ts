@@ -9,10 +9,8 @@ import { duration, type Severity } from "./words.ts";
 const BROKER_ACTIONS = {
   "session-expired": ["went silent and was fenced", "warning"],
   "connections-closed": ["closed its connections and was fenced", "warning"],
-  "fencing-deferred": [
-    "closed its connections and left the partitions that others can lead",
-    "warning",
-  ],
+  "crash-confirmed": ["did not return before its session expired", "info"],
+  "hold-began": ["went silent, and so did all others, so their fencing is postponed", "warning"],
   "hold-ended": [
     "went silent and was fenced after a delay, as no broker sent heartbeats",
     "warning",
@@ -111,7 +109,7 @@ export function requestReason(cause: Cause | undefined): string | null {
 
 /** Why the failure detector has removed a broker; null for other causes. */
 export function failureReason(cause: Cause | undefined): string | null {
-  if (cause?.reason === "connections-closed" || cause?.reason === "fencing-deferred")
+  if (cause?.reason === "connections-closed")
     return "its listeners refused connections, so its process had ended";
   if (cause?.reason !== "session-expired" && cause?.reason !== "hold-ended") return null;
   const silenceMs = cause.since_contact_ms;

@@ -93,7 +93,7 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     cause:
       "Brokers send heartbeats, but have stopped applying metadata. They do not learn when they become leaders.",
     remedy:
-      "Check their logs, and the proxies between them and the controllers. If the cause is in a broker, restart it. Stop no other broker until then.",
+      "Read their logs. A broker that is creating or deleting many partitions is only slow, so wait for it. Otherwise check the proxies between it and the controllers, and restart it only if its log shows errors or no progress. Stop no other broker until then.",
   },
   "broker-id-conflict": {
     cause:

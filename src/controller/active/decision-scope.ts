@@ -15,12 +15,13 @@ import type { LocalMetadata } from "../engine/metadata/local-metadata.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
 import type { QuorumClock } from "../quorum/peers/quorum-clock.ts";
 import type { CommitPipeline } from "./commit-pipeline.ts";
+import type { FailureLog } from "./inherited-failures.ts";
 import type { PolicyEnforcer } from "./policy-enforcer.ts";
 
 export interface DecisionScope {
   readonly settings: Settings;
   readonly metadata: Pick<LocalMetadata, "view" | "committedView" | "committedEndOffset"> & {
-    readonly log: Pick<ApplyingLog, "endOffset" | "changes" | "epochAt" | "counter">;
+    readonly log: Pick<ApplyingLog, "endOffset" | "changes" | "epochAt" | "counter"> & FailureLog;
   };
   readonly clock: Pick<QuorumClock, "latestTimeMs" | "mayDelete" | "timeMs">;
   readonly prng: Prng;

@@ -202,7 +202,7 @@ function fence(
 /** Begins a controlled shutdown, or begins it again at a new active controller. */
 function moveLeaderships(broker: BrokerState, view: MetadataView, draft: Draft): Transition {
   draft.sessionChanges.push({ kind: "shutdown-started", broker, nowMs: draft.nowMs });
-  const removal = { kind: "inactive" } as const;
+  const removal = { kind: "inactive", isAnnounced: true } as const;
   const begun = beginDeparture(view, broker, draft, { purpose: "shut-down", removal });
   const hasEarlier = draft.sessions.departures.find(broker.brokerId, "shut-down") !== null;
   const entering = broker.inControlledShutdown

@@ -117,6 +117,7 @@ export class FailureDetector {
 
   /**
    * Examines the suspects that are due. Returns an unfenced broker whose process is gone, or null.
+   * In case that is a mistake, the broker is awaited from now on (`awaited-brokers.ts`).
    */
   takeGoneBroker(view: MetadataView, nowMs: number): BrokerState | null {
     for (const [brokerId, suspicion] of [...this.#suspicions]) {
@@ -132,6 +133,7 @@ export class FailureDetector {
       this.#sessions.onGone(broker);
       if (broker.fenced) continue;
       this.#lastEarlyFencingMs = nowMs;
+      this.#await(broker);
       return broker;
     }
     return null;
@@ -191,7 +193,7 @@ export class FailureDetector {
     const expiryMs = contactMs + brokerSessionTimeoutMs;
     // When the link returns, it may deliver an old heartbeat, while the broker backs off for a
     // whole session before sending the next. So we also keep holding a broker that is fetching.
-    const isAwaited = this.#isSilentWithAll(broker) || this.#isFetching(broker, nowMs);
+    const isAwaited = this.isSilentWithAll(broker) || this.#isFetching(broker, nowMs);
     if (broker.fenced || !isAwaited || contactMs <= this.#releasedMs) return false;
     const endMs = Math.min(expiryMs + brokerSilenceHoldMs, this.#allSilentMs + RETURN_WAIT_MS);
     return expiryMs <= nowMs && nowMs < endMs;
@@ -203,7 +205,7 @@ export class FailureDetector {
    */
   expiryCause(broker: BrokerState, nowMs: number): ExpiryCause | null {
     if (this.isHeld(broker, nowMs) || nowMs === this.wokenMs) return null;
-    return this.#isSilentWithAll(broker) ? "hold-ended" : "session-expired";
+    return this.isSilentWithAll(broker) ? "hold-ended" : "session-expired";
   }
 
   /**
@@ -213,7 +215,13 @@ export class FailureDetector {
   isAllSilent(view: MetadataView): boolean {
     if (this.#allSilentMs <= this.wokenMs) return false;
     const unfenced = unfencedBrokers(view).filter((broker) => !this.#sessions.isGone(broker));
-    return unfenced.length > 0 && unfenced.every((broker) => this.#isSilentWithAll(broker));
+    return unfenced.length > 0 && unfenced.every((broker) => this.isSilentWithAll(broker));
+  }
+
+  /** Whether the broker has not been heard since all brokers were silent. */
+  isSilentWithAll(broker: BrokerState): boolean {
+    if (broker.fenced || this.#sessions.isGone(broker)) return false;
+    return this.#sessions.lastContactMs(broker) < this.#allSilentMs;
   }
 
   /** Ends the hold. A new broker process is registering, which shows that the network works. */
@@ -224,11 +232,6 @@ export class FailureDetector {
   #isFetching({ brokerId }: BrokerState, nowMs: number): boolean {
     const fetchMs = this.contacts.lastFetchMs(brokerId) ?? NEVER;
     return nowMs - fetchMs < this.#config.brokerSessionTimeoutMs / 2;
-  }
-
-  #isSilentWithAll(broker: BrokerState): boolean {
-    if (broker.fenced || this.#sessions.isGone(broker)) return false;
-    return this.#sessions.lastContactMs(broker) < this.#allSilentMs;
   }
 
   /** False once the suspect has reconnected, has sent a heartbeat over HTTP, or has no session. */
@@ -289,6 +292,15 @@ export class FailureDetector {
       suspicion.dueMs = Math.min(nowMs + Math.max(nowMs - sinceMs, POLL_MS), endMs);
       if (this.#suspicions.size <= MAX_CHECKED_SUSPECTS) this.#listeners.requestProof(view, broker);
     }
+  }
+
+  /** A broker that was leaving anyway would have given up its partitions in Kafka too. */
+  #await(broker: BrokerState): void {
+    const { departures } = this.#sessions;
+    const { brokerId } = broker;
+    if (broker.inControlledShutdown || departures.isBrokerDeparting(brokerId)) return;
+    const untilMs = this.#sessions.lastContactMs(broker) + this.#config.brokerSessionTimeoutMs;
+    departures.awaited.add({ brokerId, untilMs });
   }
 
   #hasFencedLately(nowMs: number): boolean {

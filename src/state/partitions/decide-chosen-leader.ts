@@ -20,7 +20,7 @@ import {
 import { OPTIONS } from "../model/operator-commands.ts";
 import { isEmptied, ranked } from "../model/survivors.ts";
 import type { PolicyGuard } from "../model/topic-policy.ts";
-import { findPartition, NOT_NEEDED } from "./decide-elect-leaders.ts";
+import { findPartition, NOT_NEEDED, waitRefusal } from "./decide-elect-leaders.ts";
 import { isActive, isDirectoryOnline } from "./leader-election.ts";
 import { brokersText } from "./obstacles.ts";
 import { type PartitionTarget, partitionChange } from "./partition-change.ts";
@@ -63,9 +63,9 @@ type Result = Omit<ChosenPartition, "logEnds"> & ReturnType<typeof errorFields>;
 
 /**
  * Error codes for a partition: UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED (it has a leader),
- * ELIGIBLE_LEADERS_NOT_AVAILABLE (the broker or its directory is offline), POLICY_VIOLATION (the
- * choice discards messages, and that is not accepted or the topic is protected),
- * INVALID_REPLICA_ASSIGNMENT.
+ * ELIGIBLE_LEADERS_NOT_AVAILABLE (the broker or its directory is offline, or the last in-sync
+ * replica is still awaited), POLICY_VIOLATION (the choice discards messages, and that is not
+ * accepted or the topic is protected), INVALID_REPLICA_ASSIGNMENT.
  */
 export function* decideChosenLeader(
   { leaderId, acceptsDataLoss, partitions }: LeaderChoice,
@@ -131,6 +131,8 @@ function targetOf(
 ): PartitionTarget | Refusal {
   const { replicas, removingReplicas } = partition;
   if (partition.leader !== NO_LEADER) return NOT_NEEDED;
+  const refusal = waitRefusal(view, partition);
+  if (refusal !== null) return refusal;
   if (!isActive(view, leaderId)) return unavailable(`Broker ${leaderId} is not active.`);
   const target = { topicId, partitionIndex };
   if (replicas.includes(leaderId)) {

@@ -24,6 +24,7 @@ import {
   type TopicState,
 } from "../model/metadata-view.ts";
 import { quotedTopicName } from "../model/topic-name.ts";
+import { awaitedReplica } from "./leader-election.ts";
 import { partitionChange } from "./partition-change.ts";
 import { TopicRuleCache } from "./topic-rules.ts";
 
@@ -88,12 +89,22 @@ const NOT_AVAILABLE: Readonly<Record<ElectionType, Refusal>> = {
   ),
 };
 
+/** Refuses an election while the partition waits for a broker that was fenced early. */
+export function waitRefusal(view: MetadataView, partition: PartitionState): Refusal | null {
+  const id = awaitedReplica(view, partition);
+  if (id === null) return null;
+  const message = `Broker ${id} was the last in-sync replica. It seems to have crashed, but no other replica is elected until its session has expired. Retry in a few seconds.`;
+  return new Refusal(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, message);
+}
+
 /** Elections of one type. */
 export class Elections {
+  readonly #view: MetadataView;
   readonly #type: ElectionType;
   readonly #rules: TopicRuleCache;
 
   constructor(view: MetadataView, type: ElectionType) {
+    this.#view = view;
     this.#type = type;
     this.#rules = new TopicRuleCache(view);
   }
@@ -104,6 +115,8 @@ export class Elections {
    */
   elect({ topicId, partitionIndex, partition }: PartitionAt): NewRecord | Refusal {
     if (!this.#isNeeded(partition)) return NOT_NEEDED;
+    const refusal = this.#type === "unclean" ? waitRefusal(this.#view, partition) : null;
+    if (refusal !== null) return refusal;
     const record = partitionChange(
       partition,
       { topicId, partitionIndex },

@@ -47,6 +47,12 @@ interface Election {
   isAcceptable(replica: number): boolean;
   /** These brokers lead only if no other replica is eligible. */
   readonly lastResortIds: readonly number[];
+  /**
+   * The last in-sync replica of an offline partition, which leads again if it is eligible. Kafka
+   * never has that choice. We do if a fencing is interrupted, or an unfencing takes several events,
+   * and another member of the ELR would then discard the broker's `acks=1` messages.
+   */
+  readonly firstChoice: number | null;
   readonly veto: Veto;
 }
 
@@ -79,13 +85,14 @@ type CanLead = (replica: number) => boolean;
 
 /** A member of the ISR, or of the ELR if the ISR is empty. */
 function eligibleLeader(election: Election, canLead: CanLead): number | undefined {
-  const { mode, replicas, isr, elr, currentLeader, lastResortIds } = election;
+  const { mode, replicas, isr, elr, currentLeader, lastResortIds, firstChoice } = election;
   const eligible = isr.length === 0 ? elr : isr;
   const preferred = mode === "preferred" ? replicas.slice(0, 1) : [];
   const candidates = [...preferred, currentLeader, ...replicas];
   const isValid = (id: number) => eligible.includes(id) && canLead(id);
-  const isFirstChoice = (id: number) => !lastResortIds.includes(id) && isValid(id);
-  return candidates.find(isFirstChoice) ?? candidates.find(isValid);
+  if (firstChoice !== null && isValid(firstChoice)) return firstChoice;
+  const isInService = (id: number) => !lastResortIds.includes(id) && isValid(id);
+  return candidates.find(isInService) ?? candidates.find(isValid);
 }
 
 /**
@@ -95,6 +102,24 @@ function lastKnownLeader(election: Election, canLead: CanLead): number | undefin
   const { elrEnabled, isr, elr, lastKnownElr } = election;
   const applies = elrEnabled && isr.length === 0 && elr.length === 0 && lastKnownElr.length === 1;
   return applies ? lastKnownElr.find(canLead) : undefined;
+}
+
+/**
+ * The only replica in the ISR, or the last leader if the ISR is empty (KIP-966). Otherwise null.
+ */
+export function lastInSync({ isr, lastKnownElr }: PartitionState): number | null {
+  const ids = isr.length > 0 ? isr : lastKnownElr;
+  return ids.length === 1 ? (ids[0] ?? null) : null;
+}
+
+/**
+ * The partition's last in-sync replica, if it was fenced early and may still be alive. No other
+ * replica may be elected meanwhile (`awaited-brokers.ts`). Otherwise null.
+ */
+export function awaitedReplica(view: MetadataView, partition: PartitionState): number | null {
+  const id = lastInSync(partition);
+  if (id === null || view.node.departures?.()?.awaited.has(id) !== true) return null;
+  return isDirectoryOnline(view, partition, id) ? id : null;
 }
 
 /**

@@ -10,7 +10,7 @@ import { prepareApacheTests } from "../../harness/kafka/apache-tests/prepare.ts"
 import { ApacheTestRunner } from "../../harness/kafka/apache-tests/test-runner.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { packagedCommand } from "../../support/tarball.ts";
-import { CLASSES, methodsOf, WITHOUT_EARLY_FENCING } from "./classes.ts";
+import { CLASSES, methodsOf } from "./classes.ts";
 import { KNOWN_FAILURES } from "./known-failures.ts";
 
 /** The largest class has more than 120 cases, each with its own cluster. */
@@ -31,14 +31,7 @@ beforeAll(async () => {
   for (let index = 0; index < JVM_COUNT; index++) {
     const own = join(folder.path, `jvm-${index}`);
     mkdirSync(own);
-    idleRunners.push(
-      new ApacheTestRunner({
-        classpath,
-        command,
-        folder: own,
-        withoutEarlyFencing: WITHOUT_EARLY_FENCING,
-      }),
-    );
+    idleRunners.push(new ApacheTestRunner({ classpath, command, folder: own }));
   }
 });
 

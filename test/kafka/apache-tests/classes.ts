@@ -121,14 +121,6 @@ const OMITTED_METHODS: Readonly<Record<string, Readonly<Record<string, string>>>
   [TIMED.className]: { [TIMED.methods]: "needs an idle machine" },
 };
 
-/**
- * These methods expect that a crashed broker is fenced once it has left an ISR. Their broker has
- * the only replica of a partition of the offsets topic, so early fencing takes it out of the other
- * ISRs first. DeleteRecords then waits for its timeout, as `fencing/last-in-sync.long.test.ts`
- * asserts.
- */
-export const WITHOUT_EARLY_FENCING = ["testReplicaCanFetchFromLogStartOffsetAfterDeleteRecords"];
-
 /** A regular expression for the names of the methods that run. */
 export function methodsOf(className: string): string {
   const omitted = Object.keys(OMITTED_METHODS[className] ?? {}).map((name) => `(?!${name}$)`);

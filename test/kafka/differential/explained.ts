@@ -4,6 +4,7 @@ import { newestLevel } from "../../support/kafka-fixtures.ts";
 import { type Difference, errorCodesOf } from "./compare.ts";
 import { FOREIGN_DIR_PREFIX } from "./generate/context.ts";
 import { partitionKey } from "./lost-disks.ts";
+import { NO_LEADER_CHANGE } from "./model.ts";
 import type { Json } from "./normalize.ts";
 import type { Outcome } from "./side.ts";
 
@@ -123,6 +124,20 @@ export const EXPLAINED: readonly Explained[] = [
       api === "assignReplicasToDirs" &&
       kind === "records" &&
       deviations.every(({ path }) => ELECTION_FIELDS.test(path)),
+  },
+  {
+    name: "new leader epochs after a failed directory",
+    isRare: true,
+    row: "a follower's log directory fails",
+    reason: "Without a new epoch, a stock leader keeps waiting for the failed replica.",
+    matches: ({ step, kind, deviations }) =>
+      step.kind === "request" &&
+      step.api === "brokerHeartbeat" &&
+      step.body.offlineLogDirs !== undefined &&
+      kind === "records" &&
+      deviations.every(
+        ({ path, apache }) => path.endsWith(".leader") && apache === NO_LEADER_CHANGE,
+      ),
   },
   {
     name: "configs that a controller does not apply",

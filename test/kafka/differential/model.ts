@@ -222,7 +222,7 @@ function partitionOf(data: Data): PartitionState {
   };
 }
 
-const NO_LEADER_CHANGE = -2;
+export const NO_LEADER_CHANGE = -2;
 
 function changed(before: PartitionState, data: Data): PartitionState {
   const leader = Number(data.leader);

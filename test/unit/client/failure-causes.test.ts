@@ -7,7 +7,8 @@ const GONE = "its listeners refused connections, so its process had ended";
 
 test.each([
   ["connections-closed", "closed its connections and was fenced", GONE],
-  ["fencing-deferred", "closed its connections and left the partitions that others can lead", GONE],
+  ["crash-confirmed", "did not return before its session expired", null],
+  ["hold-began", "went silent, and so did all others, so their fencing is postponed", null],
   [
     "hold-ended",
     "went silent and was fenced after a delay, as no broker sent heartbeats",

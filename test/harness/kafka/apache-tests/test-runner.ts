@@ -31,11 +31,6 @@ interface RunnerOptions {
   readonly command: string;
   /** Gets the data of brokers and controllers. */
   readonly folder: string;
-  /**
-   * The methods whose controllers fence a crashed broker only when its session expires, as Apache's
-   * do.
-   */
-  readonly withoutEarlyFencing: readonly string[];
 }
 
 interface Jvm {
@@ -117,7 +112,7 @@ export class ApacheTestRunner {
   }
 
   #start(): Jvm {
-    const { classpath, command, folder, withoutEarlyFencing } = this.#options;
+    const { classpath, command, folder } = this.#options;
     writeFileSync(join(folder, "hosts"), `127.0.0.1 localhost ${hostname()}\n`);
     writeFileSync(this.#logPath, "");
     const properties = {
@@ -128,7 +123,6 @@ export class ApacheTestRunner {
       controller: process.env.QUORATE_CONTROLLER ?? "quorate",
       node: process.execPath,
       quorate: command,
-      withoutEarlyFencing: withoutEarlyFencing.join(),
     };
     const flags = [
       ...FLAGS,

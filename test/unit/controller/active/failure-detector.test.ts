@@ -27,13 +27,6 @@ function canCheck({ cluster }: MonitoredBrokers): unknown {
   return reply.kind === "result" && reply.result.what === "heartbeats" && reply.result.canCheck;
 }
 
-/** The controller restarts, and no broker has reached it yet. */
-function restartController(brokers: MonitoredBrokers): void {
-  brokers.running.clear();
-  brokers.cluster.start(1);
-  brokers.cluster.runUntil(() => brokers.parts.leadership.isActive, "a controller is active");
-}
-
 describe("checks of listeners", () => {
   test("the host checks the registered addresses every 30 s, and more often after a failure", () => {
     const brokers = new MonitoredBrokers();
@@ -262,7 +255,7 @@ describe("closed connections", () => {
     const brokers = new MonitoredBrokers();
     brokers.createTopic("pair", [[101, 102]]);
     brokers.listeners.set(102, "failed");
-    restartController(brokers);
+    brokers.restartController();
     for (const id of [101, 103]) brokers.connect(id);
     brokers.pass(2500);
     brokers.crash(101);
@@ -289,7 +282,7 @@ describe("closed connections", () => {
 
   test("a new active controller fences a broker that has not reached it, on proof and when it has heard all others", () => {
     const brokers = new MonitoredBrokers({}, BRIDGED);
-    restartController(brokers);
+    brokers.restartController();
     brokers.report(101, "closed");
     brokers.connect(102);
     brokers.pass(1500);
@@ -311,20 +304,6 @@ describe("closed connections", () => {
     brokers.pass(SUSPECTED_MS);
     expect(brokers.verdicts).toEqual([verdict]);
   });
-
-  test.each([2000, 1])(
-    "a crashed broker keeps only the partitions without another leader until its session ends (work budget %i)",
-    (workBudget) => {
-      const brokers = new MonitoredBrokers({ workBudget });
-      brokers.createTopic("solo", [[101]]);
-      brokers.crash(101);
-      brokers.pass(1500);
-      expect([brokers.leaders(), brokers.leaders("solo")]).toEqual([[102, 102, 103], [101]]);
-      brokers.pass(9000);
-      expect(brokers.verdicts).toEqual(["101 last-in-sync", "101 session-expired"]);
-      expect(brokers.leaders("solo")).toEqual([-1]);
-    },
-  );
 
   test("the next process registers at once after a controlled shutdown", () => {
     const brokers = new MonitoredBrokers();
@@ -349,13 +328,17 @@ describe("closed connections", () => {
 
 describe("the silence of all brokers", () => {
   /** The last heartbeats are those of 102, 103 and 101, in this order. */
-  function silenced(properties: Record<string, string>, workBudget = 2000): MonitoredBrokers {
+  function silenced(
+    properties: Record<string, string>,
+    workBudget = 2000,
+    silenceMs = 15_000,
+  ): MonitoredBrokers {
     const brokers = new MonitoredBrokers({ properties, workBudget });
     for (const id of [102, 103, 101]) {
       brokers.running.delete(id);
       brokers.pass(100);
     }
-    brokers.pass(15_000);
+    brokers.pass(silenceMs);
     return brokers;
   }
 
@@ -434,15 +417,73 @@ describe("the silence of all brokers", () => {
         elr: [101, 103],
         lastKnownElr: [101],
       });
-      for (const other of others) expect(held.topic().partitions).toEqual(other.topic().partitions);
+      // A removal that takes several batches brings further leader epochs.
+      const stateOf = (brokers: MonitoredBrokers) =>
+        brokers.topic().partitions.map(({ leaderEpoch: _, ...rest }) => rest);
+      for (const other of others) expect(stateOf(held)).toEqual(stateOf(other));
     },
   );
+
+  /** The controller fails over, and the brokers stay silent until their new sessions have expired. */
+  function failOver(brokers: MonitoredBrokers): void {
+    brokers.restartController();
+    brokers.pass(12_000);
+  }
+
+  test.each([1, 2])(
+    "after %i failovers during the hold, brokers are still fenced in the order of their last heartbeats",
+    (failovers) => {
+      const brokers = silenced(HOLD);
+      for (let i = 0; i < failovers; i++) failOver(brokers);
+      expect(brokers.verdicts).toEqual([]);
+      expect(brokers.register(102)).toBe(ErrorCode.NONE);
+      expect(brokers.verdicts).toEqual(["102 hold-ended", "103 hold-ended", "101 hold-ended"]);
+      expect(brokers.topic().partitions[0]).toMatchObject({ elr: [101, 103], lastKnownElr: [101] });
+    },
+  );
+
+  test("a broker that was heard once more during the hold is fenced last after a failover", () => {
+    const brokers = silenced(HOLD);
+    brokers.sendHeartbeat(102);
+    brokers.pass(7000);
+    failOver(brokers);
+    brokers.register(103);
+    expect(brokers.verdicts).toEqual(["103 hold-ended", "101 hold-ended", "102 hold-ended"]);
+  });
+
+  test("the order outlasts a failover even if a broker had returned before the first session expired", () => {
+    const brokers = silenced(HOLD, 2000, 7000);
+    brokers.running.add(102);
+    brokers.pass(5000);
+    brokers.restartController();
+    brokers.connect(102);
+    brokers.pass(12_000);
+    expect(brokers.verdicts).toEqual(["103 session-expired", "101 session-expired"]);
+  });
+
+  test("each hold writes its order once, and a silence that no session outlasts writes nothing", () => {
+    const brokers = new MonitoredBrokers({ properties: HOLD });
+    const writtenDuring = (silenceMs: number): number => {
+      const { endOffset } = brokers.parts.log;
+      brokers.running.clear();
+      brokers.pass(silenceMs);
+      for (const id of BROKER_IDS) {
+        brokers.running.add(id);
+        brokers.pass(silenceMs > 9000 ? 3000 : 0);
+      }
+      brokers.pass(3000);
+      return brokers.parts.log.endOffset - endOffset;
+    };
+    // A record for each broker, and one with the cause.
+    expect([7000, 30_000, 30_000].map(writtenDuring)).toEqual([0, 4, 4]);
+    expect(brokers.verdicts).toEqual([]);
+  });
 
   test("after a mass fencing, leaders change a second time only at the periodic check", () => {
     const brokers = silenced({ "leader.imbalance.check.interval.seconds": "120" });
     for (const id of BROKER_IDS) brokers.connect(id);
     brokers.pass(3000);
-    brokers.fillIsrs();
+    brokers.reportIsr(BROKER_IDS);
     brokers.pass(5000);
     expect(brokers.leaders()).toEqual([101, 101, 101]);
     brokers.pass(120_000);

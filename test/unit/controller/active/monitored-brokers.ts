@@ -22,7 +22,7 @@ const FETCH_MS = 500;
 
 export class MonitoredBrokers {
   readonly cluster: Cluster;
-  readonly admin: Stream;
+  admin: Stream;
   /** The brokers that send requests while time passes. */
   readonly running = new Set<number>();
   /** By broker id, the outcome of a connection to its listener; by default it is accepted. */
@@ -78,12 +78,21 @@ export class MonitoredBrokers {
       .map(({ fields }) => `${fields.brokerId} ${fields.cause ?? fields.reason}`);
   }
 
-  createTopic(name: string, replicas: number[][]): void {
+  /** The controller restarts, and no broker has reached it yet. */
+  restartController(): void {
+    this.running.clear();
+    this.cluster.start(CONTROLLER_ID);
+    this.cluster.runUntil(() => this.parts.leadership.isActive, "a controller is active");
+    this.admin = this.cluster.connect(CONTROLLER_ID);
+  }
+
+  createTopic(name: string, replicas: number[][], settings: Record<string, string> = {}): void {
     const assignments = replicas.map((brokerIds, partitionIndex) => ({
       partitionIndex,
       brokerIds,
     }));
-    const configs = [{ name: "min.insync.replicas", value: "2" }];
+    const values = Object.entries({ "min.insync.replicas": "2", ...settings });
+    const configs = values.map(([key, value]) => ({ name: key, value }));
     const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs };
     this.admin.call("createTopics", { topics: [topic], timeoutMs: 5000 });
   }
@@ -102,11 +111,11 @@ export class MonitoredBrokers {
     return this.topic(name).partitions.map(({ leader }) => leader);
   }
 
-  /** Each leader of `orders` reports that all replicas are in sync. */
-  fillIsrs(): void {
-    const { topic, partitions } = this.topic();
+  /** Each leader of a topic reports this ISR. */
+  reportIsr(newIsr: number[], name?: string): void {
+    const { topic, partitions } = this.topic(name);
     for (const [partitionIndex, { leader, leaderEpoch, partitionEpoch }] of partitions.entries()) {
-      const partition = { partitionIndex, leaderEpoch, partitionEpoch, newIsr: BROKER_IDS };
+      const partition = { partitionIndex, leaderEpoch, partitionEpoch, newIsr };
       const topics = [{ topicId: topic!.topicId, partitions: [partition] }];
       this.admin.call(
         "alterPartition",

@@ -240,7 +240,10 @@ it("BrokerRegistration is refused until the previous incarnation is removed from
   expect(register()).toMatchObject({ records: [], response: refused });
   const context = { ...contextOf(state, sessions), budget: new WorkBudget(1) };
   const rest = sessions.apply(decideNextDeparture(state.view(), context));
-  expect(rest?.records).toMatchObject([{ type: "partitionChange", data: { partitionId: 1 } }]);
+  expect(rest?.records).toMatchObject([
+    { type: "partitionChange", data: { partitionId: 1 } },
+    { type: "brokerRegistrationChange", data: { fenced: 1 } },
+  ]);
   state.apply(...(rest?.records ?? []));
   expect(register().records).toMatchObject([{ type: "registerBroker", data: { fenced: true } }]);
 });

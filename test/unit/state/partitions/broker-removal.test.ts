@@ -190,7 +190,7 @@ it("an offline log directory removes exactly its replicas from the ISR", () => {
   );
   expect(
     dataOf(removalRecords(state.view(), 1, { kind: "offline-dirs", dirs: [uuid(50)] })),
-  ).toEqual([change(1, { isr: [2], leader: 2 }), change(2, { isr: [2] })]);
+  ).toEqual([change(1, { isr: [2], leader: 2 }), change(2, { isr: [2], leader: 2 })]);
 });
 
 it("a replica in an offline log directory is not elected as leader", () => {

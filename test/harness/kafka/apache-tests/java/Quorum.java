@@ -28,9 +28,6 @@ final class Quorum {
     /** The signal of setpriv comes when the thread that has started a process ends, so one thread starts all of them. */
     private static final ExecutorService LAUNCHER = Executors.newSingleThreadExecutor(task -> new Thread(task, "launcher"));
 
-    /** For the controllers of the current case. */
-    static volatile boolean hasEarlyFencing = true;
-
     final Map<Integer, ControllerServer> servers = new ConcurrentSkipListMap<>();
     /** By node id. Empty until the controllers are formatted. */
     final Map<Integer, Integer> ports = new ConcurrentSkipListMap<>();
@@ -178,7 +175,6 @@ final class Quorum {
         result.setProperty("listeners", listener + "://" + addressOf(config.nodeId()));
         result.setProperty("log.dirs", directoryOf(config.nodeId()).toString());
         result.setProperty("quorate.http.listener", "http://127.0.0.1:0");
-        if (!hasEarlyFencing) result.setProperty("quorate.broker.disconnect.grace.ms", "0");
         result.setProperty(isStatic() ? "controller.quorum.voters" : "controller.quorum.bootstrap.servers",
             ports.keySet().stream().map(id -> (isStatic() ? id + "@" : "") + addressOf(id)).collect(Collectors.joining(",")));
         return result;

@@ -50,11 +50,6 @@ public final class Runner implements TestExecutionListener {
             .configurationParameter("junit.jupiter.execution.timeout.default", "300s").build();
     }
 
-    @Override public void executionStarted(TestIdentifier test) {
-        if (test.getSource().orElse(null) instanceof MethodSource source)
-            Quorum.hasEarlyFencing = !List.of(System.getProperty("withoutEarlyFencing").split(",")).contains(source.getMethodName());
-    }
-
     @Override public void executionFinished(TestIdentifier test, TestExecutionResult result) {
         Throwable error = result.getThrowable().orElse(null);
         if (!test.isTest() && error == null) return;

@@ -1,0 +1,44 @@
+/**
+ * A broker that is fenced early may still be alive, for example behind a proxy that restarts. Where
+ * it was the last in-sync replica, electing another replica would discard its messages. So these
+ * partitions stay offline until its session would have expired, which is when Kafka would give up
+ * on it too. Until then we call the broker "awaited".
+ *
+ * The wait ends sooner if the broker sends a heartbeat, registers again or is unregistered.
+ */
+
+import { SeededMap } from "../../base/seeded-keys.ts";
+
+export interface BrokerWait {
+  readonly brokerId: number;
+  readonly untilMs: number;
+  /** A new active controller also waits if it cannot tell whether the broker was fenced early. */
+  readonly isPrecaution?: boolean;
+}
+
+export class AwaitedBrokers {
+  readonly #waits = new SeededMap<number, BrokerWait>();
+
+  add(wait: BrokerWait): void {
+    this.#waits.set(wait.brokerId, wait);
+  }
+
+  has(brokerId: number): boolean {
+    return this.#waits.has(brokerId);
+  }
+
+  /** Returns whether the broker was awaited. */
+  delete(brokerId: number): boolean {
+    return this.#waits.delete(brokerId);
+  }
+
+  /** Lets all waits last until this time, because the controller may have missed heartbeats. */
+  renew(untilMs: number): void {
+    for (const wait of [...this.#waits.values()]) this.add({ ...wait, untilMs });
+  }
+
+  /** The waits whose time is up. */
+  expired(nowMs: number): BrokerWait[] {
+    return [...this.#waits.values()].filter(({ untilMs }) => untilMs <= nowMs);
+  }
+}
