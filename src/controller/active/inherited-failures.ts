@@ -1,11 +1,10 @@
 /**
  * Sessions live only in memory, but two facts about failed brokers must outlast a failover: which
  * brokers are still awaited after an early fencing, and in which order the brokers fell silent
- * before a hold. A new active controller finds both in the newest batch about each broker.
+ * before a hold. A new active controller finds both from the last record about each broker.
  */
 
-import { decodeRecord } from "../../protocol/metadata-record.ts";
-import { type Batch, readRecords } from "../../protocol/record-batch.ts";
+import { readRecords } from "../../protocol/record-batch.ts";
 import type { BrokerWait } from "../../state/brokers/awaited-brokers.ts";
 import type { BrokerState, MetadataView } from "../../state/model/metadata-view.ts";
 import { onlyKey, RowKeys } from "../../state/table/rows/row-key.ts";
@@ -20,15 +19,11 @@ const MAX_EXAMINED_BROKERS = 16;
 export class InheritedFailures {
   readonly #view: MetadataView;
   readonly #log: FailureLog;
-  readonly #lastChangeOffset: (broker: BrokerState) => number;
 
   /** `view` is the state at the end of the log. */
   constructor(view: MetadataView, log: FailureLog) {
-    const { reader } = log.view(view.offset, null);
     this.#view = view;
     this.#log = log;
-    this.#lastChangeOffset = ({ brokerId }) =>
-      reader.lastWriteOffset(onlyKey(RowKeys.broker(brokerId)));
   }
 
   /**
@@ -37,35 +32,36 @@ export class InheritedFailures {
    */
   waits(sessionMs: number, nowMs: number): BrokerWait[] {
     if (this.#view.markedCounts().offlinePartitions === 0) return [];
-    const newest = this.#view
-      .brokers()
-      .filter(({ fenced, inControlledShutdown }) => fenced && !inControlledShutdown)
-      .map((broker) => ({ broker, offset: this.#lastChangeOffset(broker) }))
+    const failed = this.#view.brokers().filter((one) => one.fenced && !one.inControlledShutdown);
+    const newest = this.withLastOffsets(failed)
       .sort((a, b) => b.offset - a.offset)
       .slice(0, MAX_EXAMINED_BROKERS);
     return newest.flatMap(({ broker: { brokerId, maintenance }, offset }): BrokerWait[] => {
       const wait = { brokerId, untilMs: nowMs + sessionMs };
       const batch = this.#log.batchAt(offset);
-      if (hasReason(batch, "connections-closed")) return [wait];
+      const cause = batch && causeOf(batch, readRecords(batch));
+      if (cause?.reason === "connections-closed") return [wait];
       // A snapshot may have just replaced the fencing, or a maintenance may have followed it.
       const isHidden = batch === null ? this.#spanMs() < sessionMs : maintenance !== undefined;
       return isHidden ? [{ ...wait, isPrecaution: true }] : [];
     });
   }
 
-  /** The broker IDs that `decideSilenceOrder` has recorded. Empty if the log has none. */
+  /**
+   * The IDs of the unfenced brokers by their last records. During a hold, that is the order in which
+   * they fell silent (`decideSilenceOrder`).
+   */
   silenceOrder(): number[] {
-    const unfenced = this.#view.brokers().filter(({ fenced }) => !fenced);
-    const offsets = unfenced.slice(0, MAX_EXAMINED_BROKERS).map(this.#lastChangeOffset);
-    for (const offset of new Set(offsets.sort((a, b) => b - a))) {
-      const batch = this.#log.batchAt(offset);
-      if (batch === null || !hasReason(batch, "hold-began")) continue;
-      return readRecords(batch).flatMap(({ value }) => {
-        const { type, data } = decodeRecord(value);
-        return type === "brokerRegistrationChange" ? data.brokerId : [];
-      });
-    }
-    return [];
+    return this.withLastOffsets(this.#view.brokers().filter(({ fenced }) => !fenced))
+      .sort((a, b) => a.offset - b.offset)
+      .map(({ broker }) => broker.brokerId);
+  }
+
+  /** Adds the offset of each broker's last batch, which the state keeps when the log is cleaned. */
+  withLastOffsets(brokers: readonly BrokerState[]): { broker: BrokerState; offset: number }[] {
+    const { reader } = this.#log.view(this.#view.offset, null);
+    const offsetOf = (id: number) => reader.lastWriteOffset(onlyKey(RowKeys.broker(id)));
+    return brokers.map((broker) => ({ broker, offset: offsetOf(broker.brokerId) }));
   }
 
   /** The time between the first and the last batch that earlier leaders have left in the log. */
@@ -76,8 +72,4 @@ export class InheritedFailures {
     const last = log.batchAt((log.batchAt(log.endOffset - 1)?.baseOffset ?? 0) - 1);
     return first && last ? last.timestampMs - first.timestampMs : 0;
   }
-}
-
-function hasReason(batch: Batch | null, reason: string): boolean {
-  return batch !== null && causeOf(batch, readRecords(batch))?.reason === reason;
 }

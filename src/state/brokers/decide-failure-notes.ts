@@ -4,9 +4,8 @@
  * changes nothing, so brokers, Apache's controllers and older builds of Quorate ignore it.
  */
 
-import { SeededSet } from "../../base/seeded-keys.ts";
+import type { Decision } from "../model/decision.ts";
 import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
-import { isSameList } from "../partitions/partition-change.ts";
 import { FENCE } from "./broker-writer.ts";
 import { type DepartureContext, registrationChange } from "./decide-broker-departure.ts";
 import type { BrokerDecision } from "./session-change.ts";
@@ -40,26 +39,19 @@ export function decideEndOfWait(
 }
 
 /**
- * Records the order in which the unfenced brokers fell silent, or returns null if the log already
- * has it for those that are still silent. Kafka would have fenced them in that order. In any other,
- * a broker that lost its power first could end up as the last in-sync replica, and make the others
- * discard messages.
+ * Records the order in which the brokers fell silent. Kafka would have fenced them in that order.
+ * In any other, a broker that lost its power first could end up as the last in-sync replica, and
+ * make the others discard messages.
+ *
+ * `silent` has that order, and gives the offset of each broker's last record. Returns a batch
+ * for each broker whose last record has to come later, so none if both orders agree.
  */
 export function decideSilenceOrder(
-  view: MetadataView,
-  { sessions }: DepartureContext,
-  isSilent: (broker: BrokerState) => boolean,
-): BrokerDecision<null> | null {
-  const unfenced = sessions.byLastContact(view.brokers().filter(({ fenced }) => !fenced));
-  const silentIds = new SeededSet(unfenced.filter(isSilent).map(({ brokerId }) => brokerId));
-  const recorded = sessions.silenceOrder.filter((id) => silentIds.has(id));
-  if (isSameList([...silentIds], recorded)) return null;
-  const brokerIds = unfenced.map(({ brokerId }) => brokerId);
-  return {
-    records: unfenced.map((broker) => registrationChange(broker, "fenced", UNCHANGED)),
-    sessionChanges: [{ kind: "silence-recorded", brokerIds }],
-    atomic: false,
-    response: null,
-    cause: { reason: "hold-began", brokerId: brokerIds[0] ?? -1 },
-  };
+  silent: readonly { readonly broker: BrokerState; readonly offset: number }[],
+): Pick<Decision<null>, "records" | "cause">[] {
+  const first = silent.findIndex(({ offset }, i) => offset <= (silent[i - 1]?.offset ?? -Infinity));
+  return (first < 0 ? [] : silent.slice(first)).map(({ broker }) => ({
+    records: [registrationChange(broker, "fenced", UNCHANGED)],
+    cause: { reason: "hold-began", brokerId: broker.brokerId },
+  }));
 }

@@ -8,14 +8,9 @@ import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { complete } from "../../../../src/base/steps.ts";
 import { decideChosenLeader } from "../../../../src/state/partitions/decide-chosen-leader.ts";
 import type { ClusterOptions } from "../../../harness/controller/cluster-options.ts";
-import { MonitoredBrokers } from "./monitored-brokers.ts";
+import { MonitoredBrokers, TRIMMED_LOG } from "./monitored-brokers.ts";
 
 const UNCLEAN = { "min.insync.replicas": "1", "unclean.leader.election.enable": "true" };
-const TRIMMED = {
-  "metadata.log.max.record.bytes.between.snapshots": "1",
-  "metadata.max.retention.bytes": "1",
-  "quorate.cleaning.interval.ms": "100",
-};
 const [WAITING, GIVEN_UP, RETURNED] = [-1, 102, 101].map((leader) => [leader, leader]);
 /** Just short of a session. The sessions are checked every 1,125 ms. */
 const [BEFORE_EXPIRY_MS, UNTIL_CHECK_MS] = [8000, 2200];
@@ -229,7 +224,7 @@ describe("a new active controller", () => {
   });
 
   test("waits although a snapshot has replaced the fencing", () => {
-    const brokers = crashed({ properties: TRIMMED });
+    const brokers = crashed({ properties: TRIMMED_LOG });
     const { endOffset } = brokers.parts.log;
     brokers.createTopic("later", [[102]]);
     brokers.pass(1000);

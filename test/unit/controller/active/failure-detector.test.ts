@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import { ownFormat } from "../../../harness/controller/cluster-options.ts";
-import { BROKER_IDS, MonitoredBrokers } from "./monitored-brokers.ts";
+import { BROKER_IDS, MonitoredBrokers, TRIMMED_LOG } from "./monitored-brokers.ts";
 
 const DUPLICATE = ErrorCode.DUPLICATE_BROKER_REGISTRATION;
 const HOLD = { "quorate.broker.silence.hold.ms": "60000" };
@@ -461,22 +461,21 @@ describe("the silence of all brokers", () => {
     expect(brokers.verdicts).toEqual(["103 session-expired", "101 session-expired"]);
   });
 
-  test("each hold writes its order once, and a silence that no session outlasts writes nothing", () => {
-    const brokers = new MonitoredBrokers({ properties: HOLD });
-    const writtenDuring = (silenceMs: number): number => {
-      const { endOffset } = brokers.parts.log;
-      brokers.running.clear();
-      brokers.pass(silenceMs);
-      for (const id of BROKER_IDS) {
-        brokers.running.add(id);
-        brokers.pass(silenceMs > 9000 ? 3000 : 0);
-      }
-      brokers.pass(3000);
-      return brokers.parts.log.endOffset - endOffset;
-    };
-    // A record for each broker, and one with the cause.
-    expect([7000, 30_000, 30_000].map(writtenDuring)).toEqual([0, 4, 4]);
-    expect(brokers.verdicts).toEqual([]);
+  test("the order outlasts the cleaning of the log", () => {
+    const brokers = silenced({ ...HOLD, ...TRIMMED_LOG });
+    expect(brokers.parts.log.startOffset).toBe(brokers.parts.log.endOffset);
+    failOver(brokers);
+    brokers.register(102);
+    expect(brokers.verdicts).toEqual(["102 hold-ended", "103 hold-ended", "101 hold-ended"]);
+  });
+
+  test("a hold writes the order once, and a silence that no session outlasts writes nothing", () => {
+    const brokers = silenced(HOLD, 2000, 7000);
+    const { endOffset } = brokers.parts.log;
+    expect(new MonitoredBrokers({ properties: HOLD }).parts.log.endOffset).toBe(endOffset);
+    brokers.pass(30_000);
+    // Only the last record of broker 101 has to come later. Another record gives the cause.
+    expect(brokers.parts.log.endOffset).toBe(endOffset + 2);
   });
 
   test("after a mass fencing, leaders change a second time only at the periodic check", () => {

@@ -17,6 +17,12 @@ import type { Stream } from "../../../harness/controller/stream.ts";
 import { fetchFrom, heartbeat, registration } from "../kafka/requests.ts";
 
 export const BROKER_IDS = [101, 102, 103];
+/** With these properties, a snapshot soon replaces each change in the log. */
+export const TRIMMED_LOG = {
+  "metadata.log.max.record.bytes.between.snapshots": "1",
+  "metadata.max.retention.bytes": "1",
+  "quorate.cleaning.interval.ms": "100",
+};
 const CONTROLLER_ID = 1;
 const FETCH_MS = 500;
 
