@@ -4,12 +4,12 @@
  * before a hold. A new active controller finds both from the last record about each broker.
  */
 
+import { decodeCause } from "../../protocol/metadata-record.ts";
 import { readRecords } from "../../protocol/record-batch.ts";
 import type { BrokerWait } from "../../state/brokers/awaited-brokers.ts";
 import type { BrokerState, MetadataView } from "../../state/model/metadata-view.ts";
 import { onlyKey, RowKeys } from "../../state/table/rows/row-key.ts";
 import type { ApplyingLog } from "../engine/metadata/applying-log.ts";
-import { causeOf } from "../requests/queries/record-json.ts";
 
 export type FailureLog = Pick<ApplyingLog, "batchAt" | "endOffset" | "startOffset" | "view">;
 
@@ -39,8 +39,8 @@ export class InheritedFailures {
     return newest.flatMap(({ broker: { brokerId, maintenance }, offset }): BrokerWait[] => {
       const wait = { brokerId, untilMs: nowMs + sessionMs };
       const batch = this.#log.batchAt(offset);
-      const cause = batch && causeOf(batch, readRecords(batch));
-      if (cause?.reason === "connections-closed") return [wait];
+      const last = batch?.control === false ? readRecords(batch).at(-1) : undefined;
+      if (last && decodeCause(last.value)?.reason === "connections-closed") return [wait];
       // A snapshot may have just replaced the fencing, or a maintenance may have followed it.
       const isHidden = batch === null ? this.#spanMs() < sessionMs : maintenance !== undefined;
       return isHidden ? [{ ...wait, isPrecaution: true }] : [];
@@ -48,8 +48,8 @@ export class InheritedFailures {
   }
 
   /**
-   * The IDs of the unfenced brokers by their last records. During a hold, that is the order in which
-   * they fell silent (`decideSilenceOrder`).
+   * The IDs of the unfenced brokers by their last records. During a hold, that is the order in
+   * which they fell silent (`decideSilenceOrder`).
    */
   silenceOrder(): number[] {
     return this.withLastOffsets(this.#view.brokers().filter(({ fenced }) => !fenced))

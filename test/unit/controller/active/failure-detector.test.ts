@@ -424,7 +424,7 @@ describe("the silence of all brokers", () => {
     },
   );
 
-  /** The controller fails over, and the brokers stay silent until their new sessions have expired. */
+  /** The controller fails over, and the brokers stay silent beyond their new sessions. */
   function failOver(brokers: MonitoredBrokers): void {
     brokers.restartController();
     brokers.pass(12_000);
