@@ -138,6 +138,16 @@ test("a replica that returns during the wait is not elected either", () => {
   ]);
 });
 
+test("a last leader that may have lost messages does not come before the ELR", () => {
+  const brokers = withLastInSync();
+  brokers.running.delete(102);
+  brokers.pass(11_000);
+  crash(brokers);
+  brokers.register(101);
+  comeBack(brokers);
+  expect(brokers.topic("eligible").partitions).toMatchObject([{ leader: -1, elr: [102] }]);
+});
+
 test("partitions that lose another last in-sync replica meanwhile do not wait", () => {
   const brokers = new MonitoredBrokers();
   brokers.createTopic("other", [[103, 102, 101]], UNCLEAN);
@@ -188,6 +198,17 @@ test("a pause of the controller does not count as waiting", () => {
   expect(leaders(brokers)).toEqual(GIVEN_UP);
 });
 
+test("a controller that wakes after the session reads a waiting heartbeat before it gives up", () => {
+  const brokers = crashed();
+  const { cluster, parts } = brokers;
+  cluster.nowMs += 9500;
+  parts.leadership.active!.brokers.onSleepEnd(cluster.nowMs);
+  cluster.deliver(1, { kind: "tick" });
+  cluster.run(10);
+  comeBack(brokers);
+  expect(leaders(brokers)).toEqual(RETURNED);
+});
+
 describe("a new active controller", () => {
   test("waits for a full session, however long the quorum was down, and then gives up", () => {
     const brokers = crashed();
@@ -208,6 +229,15 @@ describe("a new active controller", () => {
     brokers.pass(3000);
     comeBack(brokers);
     expect(leaders(brokers)).toEqual(RETURNED);
+  });
+
+  test("waits for the latest crash, however many brokers were fenced before it", () => {
+    const brokers = withLastInSync();
+    for (let id = 1001; id <= 1020; id++) brokers.register(id);
+    crash(brokers);
+    failOver(brokers);
+    brokers.pass(BEFORE_EXPIRY_MS);
+    expect(leaders(brokers)).toEqual(WAITING);
   });
 
   test("waits although the broker has been put into maintenance since", () => {

@@ -73,6 +73,12 @@ describe.each(REMOVALS)("after %s", (_, remove) => {
   );
 });
 
+test("a transaction coordinator of the crashed broker moves without waiting for the last batch", () => {
+  const { crash, all, view } = cluster(Array(60).fill(LED), SMALL_BUDGET, TRANSACTIONS);
+  crash();
+  expect([all()[0]!.leader, view().broker(1)!.fenced]).toEqual([2, false]);
+});
+
 test("the partitions of transaction coordinators get new epochs if they are too many for one batch", () => {
   const counts = shrinkings(({ crash }) => crash(), 500, TRANSACTIONS, Array(1001).fill(FOLLOWED));
   expect(Object.keys(counts)).toEqual(["withEpoch", "withFencing"]);
