@@ -4,7 +4,7 @@
  * before a hold. A new active controller finds both from the last record about each broker.
  */
 
-import { decodeCause } from "../../protocol/metadata-record.ts";
+import { decodeCause, decodeRecord } from "../../protocol/metadata-record.ts";
 import { readRecords } from "../../protocol/record-batch.ts";
 import type { BrokerWait } from "../../state/brokers/awaited-brokers.ts";
 import type { BrokerState, MetadataView } from "../../state/model/metadata-view.ts";
@@ -36,13 +36,16 @@ export class InheritedFailures {
     const newest = this.withLastOffsets(failed)
       .sort((a, b) => b.offset - a.offset)
       .slice(0, MAX_EXAMINED_BROKERS);
-    return newest.flatMap(({ broker: { brokerId, maintenance }, offset }): BrokerWait[] => {
+    return newest.flatMap(({ broker: { brokerId }, offset }): BrokerWait[] => {
       const wait = { brokerId, untilMs: nowMs + sessionMs };
       const batch = this.#log.batchAt(offset);
-      const last = batch?.control === false ? readRecords(batch).at(-1) : undefined;
+      const records = batch?.control === false ? readRecords(batch) : [];
+      const [first, last] = [records[0], records.at(-1)];
       if (last && decodeCause(last.value)?.reason === "connections-closed") return [wait];
       // A snapshot may have just replaced the fencing, or a maintenance may have followed it.
-      const isHidden = batch === null ? this.#spanMs() < sessionMs : maintenance !== undefined;
+      const isHidden = first
+        ? decodeRecord(first.value).type === "brokerMaintenance"
+        : this.#spanMs() < sessionMs;
       return isHidden ? [{ ...wait, isPrecaution: true }] : [];
     });
   }

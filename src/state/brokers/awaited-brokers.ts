@@ -19,6 +19,10 @@ export interface BrokerWait {
 export class AwaitedBrokers {
   readonly #waits = new SeededMap<number, BrokerWait>();
 
+  get isEmpty(): boolean {
+    return this.#waits.size === 0;
+  }
+
   add(wait: BrokerWait): void {
     this.#waits.set(wait.brokerId, wait);
   }

@@ -66,8 +66,9 @@ export function decideBrokerHeartbeat(
     return refusal({ errorCode: ErrorCode.STALE_BROKER_EPOCH });
   }
   // A new incarnation is waiting to register; it is accepted once this one is removed from its
-  // partitions.
-  if (sessions.departures.find(request.brokerId, "register") !== null) {
+  // partitions. It may never ask again, though, so after the removal this one may return.
+  const replacement = sessions.departures.find(request.brokerId, "register");
+  if (replacement !== null && replacement.next !== null) {
     return refusal({ errorCode: ErrorCode.STALE_BROKER_EPOCH });
   }
   const { brokerId, epoch } = broker;
@@ -75,6 +76,8 @@ export function decideBrokerHeartbeat(
   const draft = newDraft(context);
   const { sessionChanges } = draft;
   sessionChanges.push({ kind: "heartbeat", broker, metadataOffset, nowMs });
+  if (replacement !== null)
+    sessionChanges.push({ kind: "departure-removed", departure: replacement });
 
   const moved = transition(request, broker, view, draft);
   const { next, cause } = moved;

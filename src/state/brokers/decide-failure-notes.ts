@@ -22,13 +22,14 @@ export function decideEndOfWait(
   view: MetadataView,
   { sessions: { departures }, nowMs }: DepartureContext,
 ): BrokerDecision<null> | null {
+  // A broker that is still unfenced is being removed from its partitions.
   const wait = departures.awaited
     .expired(nowMs)
-    .find(({ brokerId }) => !departures.isBrokerDeparting(brokerId));
+    .find(({ brokerId }) => view.broker(brokerId)?.fenced !== false);
   if (wait === undefined) return null;
   const { brokerId, isPrecaution } = wait;
   const broker = view.broker(brokerId);
-  const isConfirmed = broker?.fenced === true && isPrecaution !== true;
+  const isConfirmed = broker !== null && isPrecaution !== true;
   return {
     records: isConfirmed ? [registrationChange(broker, "fenced", FENCE)] : [],
     sessionChanges: [{ kind: "wait-expired", brokerId }],

@@ -165,6 +165,7 @@ export class FailureDetector {
    */
   canSleep(view: MetadataView, nowMs: number): boolean {
     if (this.#config.brokerSilenceHoldMs < MAX_SLEEP_MS || this.#suspicions.size > 0) return false;
+    if (!this.#sessions.departures.awaited.isEmpty) return false;
     const unfenced = unfencedBrokers(view);
     const isHealthy = (broker: BrokerState): boolean =>
       this.contacts.hasFetchedSince(broker.brokerId, nowMs - MAX_FETCH_GAP_MS) &&

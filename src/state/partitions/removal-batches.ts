@@ -14,6 +14,7 @@
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { type MetadataView, NO_LEADER, type TopicState } from "../model/metadata-view.ts";
 import type { PartitionChange } from "./partition-change.ts";
+import { TopicRuleCache } from "./topic-rules.ts";
 
 const TRANSACTIONS_TOPIC = "__transaction_state";
 /** The topic has 50 partitions by default. More than this would not fit into one event. */
@@ -28,8 +29,9 @@ export function postponedTopic(view: MetadataView): TopicState | null {
 /** The records of a batch after which the broker is still unfenced, and that is not the last. */
 export function aheadOfFencing(view: MetadataView, records: readonly NewRecord[]): NewRecord[] {
   const postponedId = postponedTopic(view)?.topicId;
+  const rules = new TopicRuleCache(view);
   return records.flatMap((record) => {
-    const renewed = withNewLeaderEpoch(view, record);
+    const renewed = withNewLeaderEpoch(view, rules, record);
     if (renewed === null) return record;
     return renewed.data.topicId === postponedId ? [] : renewed;
   });
@@ -38,17 +40,26 @@ export function aheadOfFencing(view: MetadataView, records: readonly NewRecord[]
 /** The records for replicas in a failed directory. Transaction coordinators get Kafka's records. */
 export function withoutFencing(view: MetadataView, records: readonly NewRecord[]): NewRecord[] {
   const transactionsId = view.topicByName(TRANSACTIONS_TOPIC)?.topicId;
+  const rules = new TopicRuleCache(view);
   return records.map((record) => {
-    const renewed = withNewLeaderEpoch(view, record);
+    const renewed = withNewLeaderEpoch(view, rules, record);
     return renewed === null || renewed.data.topicId === transactionsId ? record : renewed;
   });
 }
 
-/** Null unless the record changes an ISR under a leader that stays. */
-function withNewLeaderEpoch(view: MetadataView, record: NewRecord): PartitionChange | null {
+/** Null unless the record changes an ISR under a leader that stays, and can still commit. */
+function withNewLeaderEpoch(
+  view: MetadataView,
+  rules: TopicRuleCache,
+  record: NewRecord,
+): PartitionChange | null {
   if (record.type !== "partitionChange") return null;
   const { data } = record;
   if (data.isr === undefined || data.leader !== undefined) return null;
-  const leader = view.partition(data.topicId ?? "", data.partitionId ?? 0)?.leader ?? NO_LEADER;
+  const { topicId = "" } = data;
+  // Below the minimum, the high watermark could not reach the start of the new epoch, and until it
+  // does, the leader refuses to list offsets.
+  if (data.isr.length < rules.rulesOf(topicId).minInsyncReplicas) return null;
+  const leader = view.partition(topicId, data.partitionId ?? 0)?.leader ?? NO_LEADER;
   return leader === NO_LEADER ? null : { ...record, data: { ...data, leader } };
 }

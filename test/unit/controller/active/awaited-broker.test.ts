@@ -198,15 +198,20 @@ test("a pause of the controller does not count as waiting", () => {
   expect(leaders(brokers)).toEqual(GIVEN_UP);
 });
 
-test("a controller that wakes after the session reads a waiting heartbeat before it gives up", () => {
-  const brokers = crashed();
-  const { cluster, parts } = brokers;
-  cluster.nowMs += 9500;
-  parts.leadership.active!.brokers.onSleepEnd(cluster.nowMs);
-  cluster.deliver(1, { kind: "tick" });
-  cluster.run(10);
-  comeBack(brokers);
-  expect(leaders(brokers)).toEqual(RETURNED);
+test("a sole voter stays awake during the wait, because only its timer can end it", () => {
+  const brokers = crashed({ properties: { "quorate.broker.silence.hold.ms": "60000" } });
+  const canSleep = () => brokers.parts.leadership.active!.brokers.canSleep(brokers.cluster.nowMs);
+  brokers.pass(BEFORE_EXPIRY_MS);
+  expect(canSleep()).toBe(false);
+  brokers.pass(UNTIL_CHECK_MS);
+  expect(canSleep()).toBe(true);
+});
+
+test("the wait ends on time if the next process asks to register only once, and is told to retry", () => {
+  const brokers = crashed({ workBudget: 1 });
+  expect(brokers.register(101)).toBe(ErrorCode.DUPLICATE_BROKER_REGISTRATION);
+  brokers.pass(BEFORE_EXPIRY_MS + UNTIL_CHECK_MS);
+  expect(leaders(brokers)).toEqual(GIVEN_UP);
 });
 
 describe("a new active controller", () => {
@@ -240,18 +245,21 @@ describe("a new active controller", () => {
     expect(leaders(brokers)).toEqual(WAITING);
   });
 
-  test("waits although the broker has been put into maintenance since", () => {
-    const brokers = crashed();
-    const data = { brokerId: 101, state: "drained", holder: "ops" };
-    const records = [{ type: "brokerMaintenance", version: 0, data } as const];
-    brokers.parts.leadership.active!.pipeline.append({ records, atomic: true });
-    brokers.pass(100);
-    failOver(brokers);
-    brokers.pass(BEFORE_EXPIRY_MS);
-    expect(leaders(brokers)).toEqual(WAITING);
-    brokers.pass(UNTIL_CHECK_MS);
-    expect(leaders(brokers)).toEqual(GIVEN_UP);
-  });
+  test.each(["drained", "ended"])(
+    "waits although the broker's maintenance has been %s since",
+    (state) => {
+      const brokers = crashed();
+      const data = { brokerId: 101, state, holder: "ops" };
+      const records = [{ type: "brokerMaintenance", version: 0, data } as const];
+      brokers.parts.leadership.active!.pipeline.append({ records, atomic: true });
+      brokers.pass(100);
+      failOver(brokers);
+      brokers.pass(BEFORE_EXPIRY_MS);
+      expect(leaders(brokers)).toEqual(WAITING);
+      brokers.pass(UNTIL_CHECK_MS);
+      expect(leaders(brokers)).toEqual(GIVEN_UP);
+    },
+  );
 
   test("waits although a snapshot has replaced the fencing", () => {
     const brokers = crashed({ properties: TRIMMED_LOG });

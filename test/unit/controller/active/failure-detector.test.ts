@@ -461,6 +461,15 @@ describe("the silence of all brokers", () => {
     expect(brokers.verdicts).toEqual(["103 session-expired", "101 session-expired"]);
   });
 
+  test("the order outlasts a pause of the controller that renews all sessions", () => {
+    const brokers = silenced(HOLD);
+    brokers.cluster.setClock(1, 40_000);
+    brokers.pass(12_000);
+    failOver(brokers);
+    brokers.register(102);
+    expect(brokers.verdicts).toEqual(["102 hold-ended", "103 hold-ended", "101 hold-ended"]);
+  });
+
   test("the order outlasts the cleaning of the log", () => {
     const brokers = silenced({ ...HOLD, ...TRIMMED_LOG });
     expect(brokers.parts.log.startOffset).toBe(brokers.parts.log.endOffset);

@@ -44,11 +44,15 @@ export const SHUT_DOWN = { wantShutDown: true };
 export function cluster(
   partitions: Parameters<typeof addTopic>[2][] = [LED, LED, LED],
   budgetUnits = 0,
-  name = "t",
+  { name = "t", minIsr = 2 } = {},
 ) {
   const brokers = [{ id: 1, logDirs: [dirOf(1), uuid(50)] }, { id: 2 }, { id: 3, fenced: true }];
   const state = clusterState(brokers, { elr: true });
-  addTopic(state, { name, topicId, configs: { "min.insync.replicas": "2" } }, ...partitions);
+  addTopic(
+    state,
+    { name, topicId, configs: { "min.insync.replicas": `${minIsr}` } },
+    ...partitions,
+  );
   let sessions = new BrokerSessions(9000);
   const node = { ...NO_NODE_CONFIG, departures: () => sessions.departures };
   const view = () => new MetadataReader(state.store, state.endOffset - 1, null, node);

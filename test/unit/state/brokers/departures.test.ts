@@ -62,6 +62,14 @@ test.each([
   expect(all()).toMatchObject(Array(3).fill({ isr: [2], elr }));
 });
 
+test("a broker returns if the process that claimed its ID does not register after the removal", () => {
+  const { view, all, beat, register, finish } = cluster();
+  register(-1n);
+  finish();
+  expect([view().broker(1)?.fenced, beat(1).isFenced]).toEqual([true, false]);
+  expect(new TopicRuleCache(view()).changeRules(topicId, all()[0]!).isAcceptable(1)).toBe(true);
+});
+
 test("the unfinished fencing of a broker does not reach its next process", () => {
   const { state, view, beat, finish } = cluster();
   beat(1, { wantFence: true });

@@ -31,7 +31,7 @@ function shrinkings(
   name = "t",
   partitions = Array(60).fill(FOLLOWED),
 ) {
-  const one = cluster(partitions, budgetUnits, name);
+  const one = cluster(partitions, budgetUnits, { name, minIsr: 1 });
   let before = one.view();
   const { epoch } = before.broker(1)!;
   remove(one);
@@ -74,7 +74,7 @@ describe.each(REMOVALS)("after %s", (_, remove) => {
 });
 
 test("a transaction coordinator of the crashed broker moves without waiting for the last batch", () => {
-  const { crash, all, view } = cluster(Array(60).fill(LED), SMALL_BUDGET, TRANSACTIONS);
+  const { crash, all, view } = cluster(Array(60).fill(LED), SMALL_BUDGET, { name: TRANSACTIONS });
   crash();
   expect([all()[0]!.leader, view().broker(1)!.fenced]).toEqual([2, false]);
 });
@@ -92,6 +92,20 @@ test.each([SMALL_BUDGET, LARGE_BUDGET])(
 test("a failed directory leaves the epochs of transaction coordinators as they are in Kafka", () => {
   expect(shrinkings(failDirectory, SMALL_BUDGET, TRANSACTIONS)).toEqual({ stalling: 60 });
 });
+
+test.each<[string, Removal]>([
+  ["a crash", ({ crash }) => crash()],
+  ["a failed directory", failDirectory],
+])(
+  "after %s, a partition below its min ISR keeps its epoch, and so can still list offsets",
+  (_, remove) => {
+    const one = cluster(Array(60).fill(FOLLOWED), SMALL_BUDGET, { minIsr: 2 });
+    const { leaderEpoch } = one.all()[0]!;
+    remove(one);
+    one.finish();
+    expect(one.all()).toMatchObject(Array(60).fill({ isr: [2], leaderEpoch }));
+  },
+);
 
 test("a controlled shutdown is announced in its first batch, and needs no new epochs", () => {
   const partitions = [LED, ...Array(60).fill(FOLLOWED)];
