@@ -15,6 +15,7 @@ import { diffLines, explainPartition } from "../../../cli/inspection/history.ts"
 import { logLines } from "../../../cli/inspection/log.ts";
 import { readPastStatus, readStatus } from "../../../cli/inspection/status.ts";
 import { statusScreens } from "../../../cli/inspection/status-screens.ts";
+import { withCause } from "../../../src/protocol/batch-cause.ts";
 import { ownFormat, type VoterSource } from "../../harness/controller/cluster-options.ts";
 import { NO_RETENTION } from "../controller/storage/snapshot-cluster.ts";
 import { type Incident, incident } from "../gateway/history/incident.ts";
@@ -51,6 +52,32 @@ test("quorate log prints one sentence for each event, also with --follow and as 
     topic: "solo",
     lastOffset: live.healthy,
   });
+});
+
+test.each([
+  [
+    "has a new leader epoch, but the same leader",
+    { leader: 102 },
+    "log-dirs-failed",
+    "broker 101 lost a log directory: ",
+  ],
+  ["has a cause that only earlier builds wrote", {}, "fencing-deferred", ""],
+])("quorate log shows a change of the ISR that %s", async (_, epoch, reason, prefix) => {
+  const { client, healthy } = await incident(async ({ cluster }) => {
+    const { metadata, leadership } = cluster.parts(cluster.leader());
+    const { topicId } = metadata.view().topicByName("orders")!;
+    const data = { topicId, partitionId: 1, isr: [102], ...epoch };
+    const change = {
+      records: [{ type: "partitionChange", version: 2, data } as const],
+      atomic: true,
+    };
+    leadership.active!.pipeline.append(withCause(change, { reason, brokerId: 101 }));
+    cluster.run(100);
+  });
+  const range = { from: healthy - 1, follow: false };
+  expect(await textOf(logLines(client, range), 1)).toBe(
+    `${healthy} <time> ${prefix}the ISR of orders/1 is now 102`,
+  );
 });
 
 test("quorate why names the failed broker as the cause of the new leader", async () => {
