@@ -26,12 +26,15 @@ const MAX_WAIT_MS = 500;
 const REQUEST_TIMEOUT_MS = 4000;
 const RETRY_MS = 50;
 const SNAPSHOT_PART_BYTES = 3000;
+/** The types of the records that matter to the leader of a partition. */
+const LEADERS_READ = /broker|partitionChange|clearElr/i;
 
 export class BrokerImage {
   readonly #world: World;
   readonly #brokerId: number;
   readonly #version: number;
   readonly #directory: LeaderHint;
+  readonly #onApplied: () => void;
   #snapshots = new Snapshots(new MemorySnapshotStore());
   #store = new MemoryVersionedStore();
   #log = this.#emptyLog();
@@ -44,7 +47,15 @@ export class BrokerImage {
   /** No fetch is sent before this time. */
   silentUntilMs = 0;
 
-  constructor(world: World, brokerId: number, version: number, directory: LeaderHint) {
+  /** `onApplied` is called after each snapshot, and each batch about brokers or partitions. */
+  constructor(
+    world: World,
+    brokerId: number,
+    version: number,
+    directory: LeaderHint,
+    onApplied: () => void,
+  ) {
+    this.#onApplied = onApplied;
     this.#world = world;
     this.#brokerId = brokerId;
     this.#version = version;
@@ -155,6 +166,7 @@ export class BrokerImage {
     this.#log.apply();
     this.#highWatermark = this.#log.endOffset;
     this.#world.coverage.count("snapshot: loaded by a broker");
+    this.#onApplied();
   }
 
   #request(): RequestInit<"fetch"> {
@@ -216,9 +228,17 @@ export class BrokerImage {
       if (batch.lastOffset < this.#log.endOffset) continue;
       this.#world.checker.served(entryOf(batch), this.#brokerId);
       this.#log.append(batch);
+      // A stock broker can publish its metadata at the end of any batch.
+      this.#commitUpTo(Number(highWatermark));
+      const entry = this.#world.checker.committedHistory.entryAt(batch.baseOffset);
+      if (entry?.records.some(({ type }) => LEADERS_READ.test(type))) this.#onApplied();
     }
-    const committed = Math.min(this.#log.endOffset, Number(highWatermark));
-    this.#highWatermark = Math.max(this.#highWatermark, committed);
+    this.#commitUpTo(Number(highWatermark));
     return true;
+  }
+
+  #commitUpTo(highWatermark: number): void {
+    const committed = Math.min(this.#log.endOffset, highWatermark);
+    this.#highWatermark = Math.max(this.#highWatermark, committed);
   }
 }

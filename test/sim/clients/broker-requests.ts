@@ -39,6 +39,17 @@ export class BrokerRequests {
     this.#next(incarnation);
   }
 
+  reportDirectories(): void {
+    this.#reportDirectories(this.#own(this.#broker.image.view()));
+  }
+
+  /** Asks to be the only member of the ISRs of all partitions that it leads. */
+  shrinkIsrs(): void {
+    const { id, epoch, image } = this.#broker;
+    const led = this.#own(image.view()).filter(({ partition }) => partition.leader === id);
+    this.#propose(led.map((at) => ({ at, members: [{ brokerId: id, brokerEpoch: epoch }] })));
+  }
+
   #next(incarnation: number): void {
     const { prng } = this.#broker;
     this.#broker.later(incarnation, 50 + prng.below(2 * PAUSE_MS), () => {
@@ -113,11 +124,13 @@ export class BrokerRequests {
   }
 
   #alterPartitions(): void {
-    const { id, epoch, prng, image, replication } = this.#broker;
-    const proposals = this.#lead(image.view());
-    if (proposals.length === 0) return;
-    // Some requests are invalid.
-    const invalidKind = prng.below(30);
+    const proposals = this.#lead(this.#broker.image.view());
+    if (proposals.length > 0) this.#propose(proposals, this.#broker.prng.below(30));
+  }
+
+  /** The request is invalid if `invalidKind` is 0 or 1. */
+  #propose(proposals: readonly Proposal[], invalidKind = -1): void {
+    const { id, epoch, replication } = this.#broker;
     const topics = proposals.map(({ at, members }) => {
       const { topicId, partitionIndex, partition } = at;
       replication.propose(

@@ -33,14 +33,17 @@ export class Broker {
   readonly prng: Prng;
   readonly disks: BrokerDisks;
   readonly replication: Replication;
+  readonly duties: BrokerRequests;
   readonly #world: World;
   readonly #directory: LeaderHint;
-  readonly #duties: BrokerRequests;
   #link: KafkaLink | null = null;
   #incarnationId = "";
   /** -1 while it is not registered. */
   epoch = -1n;
   #previousEpoch = -1n;
+  #hasLostPower = false;
+  /** When it sent the last heartbeat that was accepted. */
+  lastHeartbeatMs = 0;
   isFenced = true;
   /** How long it stays down after a controlled shutdown; null when none is in progress. */
   #shutDownForMs: number | null = null;
@@ -60,8 +63,10 @@ export class Broker {
     this.prng = prng;
     this.#directory = new LeaderHint(world.plan.controllers, prng);
     const version = [16, 17, 18][id % 3] ?? 18;
-    this.image = new BrokerImage(world, id, version, this.#directory);
-    this.#duties = new BrokerRequests(world, this);
+    this.image = new BrokerImage(world, id, version, this.#directory, () =>
+      this.replication.onMetadata(),
+    );
+    this.duties = new BrokerRequests(world, this);
     this.disks = new BrokerDisks(prng);
     this.replication = new Replication(world, this);
   }
@@ -72,7 +77,7 @@ export class Broker {
 
   /** The log directories that it reports as offline. */
   get failedDirs(): readonly string[] {
-    return this.#duties.failedDirs;
+    return this.duties.failedDirs;
   }
 
   /** Starts a new incarnation. */
@@ -84,7 +89,7 @@ export class Broker {
     this.#shutDownForMs = null;
     this.image.start();
     this.#register(this.#incarnation);
-    this.#duties.start(this.#incarnation);
+    this.duties.start(this.#incarnation);
   }
 
   /** Stops without a controlled shutdown. */
@@ -95,6 +100,13 @@ export class Broker {
     this.image.wipe();
     this.#previousEpoch = -1n;
     if (this.#world.plan.replacesDisks) this.#replaceDisks();
+  }
+
+  /** Crashes, loses its unflushed messages, and reports an unclean shutdown when it returns. */
+  losePower(): void {
+    this.crash(false);
+    this.#previousEpoch = -1n;
+    this.#hasLostPower = true;
   }
 
   /** Starts a controlled shutdown, and restarts `downMs` after the controller has granted it. */
@@ -195,6 +207,9 @@ export class Broker {
         this.later(incarnation, RETRY_MS, () => this.#register(incarnation));
         return;
       }
+      // The loss shows only now, because it does no harm if the dead process is elected.
+      if (this.#hasLostPower) this.disks.loseUnflushed();
+      this.#hasLostPower = false;
       this.epoch = response.brokerEpoch;
       this.#previousEpoch = response.brokerEpoch;
       this.#heartbeat(incarnation);
@@ -218,6 +233,7 @@ export class Broker {
       wantShutDown: this.#shutDownForMs !== null,
       offlineLogDirs: this.failedDirs,
     };
+    const sentMs = this.#world.scheduler.nowMs;
     this.call("brokerHeartbeat", body, (response) => {
       if (response?.errorCode === ErrorCode.STALE_BROKER_EPOCH) {
         // It was unregistered or replaced by another incarnation: a real broker exits here.
@@ -229,6 +245,7 @@ export class Broker {
         this.later(incarnation, RETRY_MS, () => this.#heartbeat(incarnation));
         return;
       }
+      this.lastHeartbeatMs = sentMs;
       this.isFenced = response.isFenced;
       this.#isListening ||= !response.isFenced;
       const downMs = this.#shutDownForMs;
@@ -264,6 +281,7 @@ export class Broker {
     this.#incarnation += 1;
     this.epoch = -1n;
     this.isFenced = true;
+    this.replication.forget();
     this.image.stop();
     this.#link?.close();
     this.#link = null;

@@ -4,21 +4,30 @@
  */
 
 import { ROUTINE_MS } from "../../../src/state/brokers/listener-history.ts";
-import type { MetadataView, PartitionAt } from "../../../src/state/model/metadata-view.ts";
+import type { PartitionAt } from "../../../src/state/model/metadata-view.ts";
 import { type Broker, PORTS } from "../clients/broker.ts";
-import { canLead } from "../clients/broker-views.ts";
 import type { World } from "../world/world.ts";
+import {
+  EARLY_MS,
+  epochOfLeader,
+  FAILOVER_MS,
+  partitionsOf,
+  pass,
+  SESSION_END_MS,
+  viewOf,
+} from "./episode-steps.ts";
 import { HOLD_MS } from "./fencing-plan.ts";
+import {
+  crashLastInSync,
+  crashLastInSyncAndController,
+  createTopics,
+  failDirectory,
+  freezeOne,
+  losePowerBeforeLink,
+  produceOnce,
+  unregisterFrozen,
+} from "./message-episodes.ts";
 
-/** A session, the interval of its checks, and a margin. */
-const SESSION_END_MS = 11_000;
-/** Some round trips of the slowest network, and the removal in the smallest steps. */
-const EARLY_MS = 3000;
-/**
- * An election, a heartbeat of each other broker, and the removal. Below the session that the next
- * controller grants.
- */
-const FAILOVER_MS = 8000;
 const PROXY_DOWN_MS = 1500;
 const OWN_PORTS = [PORTS.clients, PORTS.replication];
 
@@ -40,6 +49,12 @@ export const EPISODES = [
   crashBesideRestarted,
   crashTwo,
   crashWithController,
+  crashLastInSync,
+  crashLastInSyncAndController,
+  losePowerBeforeLink,
+  freezeOne,
+  unregisterFrozen,
+  failDirectory,
 ];
 
 export function runFencing(world: World): void {
@@ -47,6 +62,7 @@ export function runFencing(world: World): void {
   const { fencingEpisode: only } = world.plan;
   const anyOf = <T>(items: readonly T[]): T => items[world.network.below(items.length)]!;
   const episodes = EPISODES.filter(({ name }) => only === undefined || name === only);
+  createTopics(world);
   for (let i = 0; i < (only === undefined ? EPISODES_PER_RUN : 1); i++) {
     // An episode shows the removal of a broker only in the ISRs that have it.
     world.expandsIsrs = true;
@@ -149,16 +165,14 @@ function restartSidecarTwice(world: World, broker: Broker): void {
   const refuse = (): void => {
     for (const port of OWN_PORTS) broker.intercepted.set(port, "refused");
   };
-  const epochOfLeader = () => world.leader?.disk.election?.leaderEpoch;
-  const epoch = epochOfLeader();
+  const epoch = epochOfLeader(world);
   world.checker.brokerEnded(broker.id, broker.epoch);
   refuse();
   const wasRemoved = disconnect(world, broker);
   endInterception(world, broker);
   if (wasRemoved) {
     refuse();
-    // A leader with a skewed clock hands over once a minute, also after the faults.
-    if (disconnect(world, broker) && epochOfLeader() === epoch)
+    if (disconnect(world, broker) && epochOfLeader(world) === epoch)
       world.stop("live-broker-stays", `broker ${broker.id} is mistaken for crashed twice`);
     endInterception(world, broker);
   }
@@ -232,25 +246,17 @@ function isGone(world: World, { id }: Broker): boolean {
 
 function crashOne(world: World, broker: Broker, crashController?: () => void): void {
   const { id } = broker;
-  const offlineCount = () =>
-    partitionsOf(world, broker).filter(({ partition }) => partition.leader < 0).length;
-  const offlineBefore = offlineCount();
   const withinMs = crashController === undefined ? EARLY_MS : FAILOVER_MS;
   crashController?.();
   broker.crash(false);
+  produceOnce(world);
   pass(world, withinMs);
-  if (offlineCount() > offlineBefore)
-    world.stop("no-partition-offline-early", `a partition of broker ${id} has lost its leader`);
   // No proof is possible then, so the session decides.
   const lacksProof = world.listenerHosts.hasFailedRoutinely(world.leader?.id ?? -1, id);
   if (lacksProof) pass(world, SESSION_END_MS);
-  const kept = partitionsOf(world, broker).filter(({ partition }) => partition.isr.includes(id));
-  const isFenced = viewOf(world).broker(id)?.fenced === true;
-  const hasSuccessor = ({ partition }: PartitionAt): boolean =>
-    partition.isr.some((other) => other !== id && canLead(viewOf(world), partition, other));
-  if (kept.some(hasSuccessor) || (kept.length === 0 && !isFenced))
+  if (viewOf(world).broker(id)?.fenced !== true)
     world.stop("crash-is-detected", `broker ${id} is in service ${withinMs} ms after its crash`);
-  if (!lacksProof) world.coverage.count(`fencing: ${isFenced ? "early" : "deferred"}`);
+  if (!lacksProof) world.coverage.count("fencing: early");
   broker.start();
 }
 
@@ -295,23 +301,4 @@ function fencedSince(world: World, offset: number): number[] {
     }
   }
   return fenced;
-}
-
-function partitionsOf(world: World, { id }: Broker): PartitionAt[] {
-  return [...viewOf(world).partitionsOfBroker(id)];
-}
-
-function viewOf(world: World): MetadataView {
-  return (
-    world.leader?.instance?.node.parts?.metadata.view() ??
-    world.stop("idle-is-stable", "there is no leader")
-  );
-}
-
-function pass({ scheduler }: World, forMs: number): void {
-  let isOver = false;
-  scheduler.after(forMs, () => {
-    isOver = true;
-  });
-  while (!isOver) scheduler.step();
 }

@@ -60,6 +60,14 @@ export class BrokerDisks {
     return log;
   }
 
+  flush(): void {
+    for (const log of this.logs.values()) log.flushedOffset = log.endOffset;
+  }
+
+  loseUnflushed(): void {
+    for (const { messages, flushedOffset } of this.logs.values()) messages.splice(flushedOffset);
+  }
+
   /** Destroys both disks, and mounts empty ones. */
   replace(): void {
     this.isReplaced = true;

@@ -11,6 +11,8 @@ export class ReplicaLog {
   /** The id of the log directory that holds it. */
   directory: string;
   readonly messages: Message[] = [];
+  /** A power failure loses the messages from this offset on. */
+  flushedOffset = 0;
 
   constructor(directory: string) {
     this.directory = directory;

@@ -13,38 +13,19 @@ import type { Broker } from "../clients/broker.ts";
 import { pick } from "../pick.ts";
 import type { World } from "../world/world.ts";
 import { partitionKey, UNKNOWN_DIRS } from "./broker-disks.ts";
+import { Leadership } from "./leadership.ts";
 import type { ReplicaLog } from "./replica-log.ts";
 
-const TOPIC = 2;
-const BROKER = 4;
-const MIN_ISR = "min.insync.replicas";
 const ALL = Number.MAX_SAFE_INTEGER;
 /** How many messages a follower copies with one fetch, until the clients have ended. */
 const COPIED = [0, 1, ALL];
 /** The same for a follower that lags. */
 const COPIED_SLOWLY = [...Array<number>(9).fill(0), 1, 1, ALL];
 
-/** What a leader keeps in memory for one leader epoch. */
-interface Leadership {
-  readonly leaderEpoch: number;
-  readonly log: ReplicaLog;
-  /** The end of the log at the election. */
-  readonly startOffset: number;
-  /** The messages from `startOffset` up to this offset are acknowledged. */
-  highWatermark: number;
-  /** By follower: the end of its log, and its broker epoch, at its last fetch. */
-  readonly fetches: Map<number, { readonly endOffset: number; readonly brokerEpoch: bigint }>;
-}
-
 export class Replication {
   readonly #world: World;
   readonly #broker: Broker;
   readonly #leaderships = new Map<string, Leadership>();
-  /**
-   * The controller may accept a proposed ISR until the partition epoch changes, so its members
-   * count as in sync.
-   */
-  readonly #proposals = new Map<string, { partitionEpoch: number; members: readonly number[] }>();
 
   constructor(world: World, broker: Broker) {
     this.#world = world;
@@ -71,50 +52,71 @@ export class Replication {
   }
 
   /**
-   * As the leader of a partition: appends messages, lets the followers fetch, and acknowledges what
-   * the whole ISR has, as for `acks=all`. Returns the broker epochs of the followers that may join
-   * the ISR.
+   * As the leader of a partition: may append a message, lets the followers fetch, and acknowledges
+   * messages as for `acks=all`. Returns the broker epochs of the followers that may join the ISR.
    */
-  lead(view: MetadataView, at: PartitionAt): Map<number, bigint> {
+  lead(view: MetadataView, at: PartitionAt, mustAppend = false): Map<number, bigint> {
     const { id, prng, disks } = this.#broker;
-    const { replicas, directories, leaderEpoch } = at.partition;
-    const caughtUp = new Map<number, bigint>();
+    const { replicas, directories } = at.partition;
     const assigned = directories[replicas.indexOf(id)]!;
-    if (!UNKNOWN_DIRS.includes(assigned) && !disks.directories.includes(assigned)) return caughtUp;
+    if (!UNKNOWN_DIRS.includes(assigned) && !disks.directories.includes(assigned)) return new Map();
     const key = partitionKey(at.topicId, at.partitionIndex);
-    const leadership = this.#leadershipOf(key, leaderEpoch, disks.open(key, assigned));
-    const { log, fetches } = leadership;
-    if (!this.#world.areBrokersIdle && prng.below(2) === 0) log.append(leaderEpoch);
+    const leadership = this.#leadershipOf(key, at, disks.open(key, assigned));
+    if (mustAppend || (!this.#world.areBrokersIdle && prng.below(2) === 0)) leadership.append();
     for (const follower of this.#world.brokers) {
       if (follower.id === id || !replicas.includes(follower.id)) continue;
-      const endOffset = follower.replication.#fetch(at, log);
-      if (endOffset !== null) fetches.set(follower.id, { endOffset, brokerEpoch: follower.epoch });
+      const endOffset = follower.replication.#fetch(at, leadership.log);
+      if (endOffset !== null)
+        leadership.onFetch(follower.id, { endOffset, brokerEpoch: follower.epoch });
     }
-    this.#acknowledge(view, at, leadership);
-    for (const [followerId, { endOffset, brokerEpoch }] of fetches)
-      if (endOffset >= leadership.highWatermark) caughtUp.set(followerId, brokerEpoch);
-    return caughtUp;
+    this.#acknowledge(view, key, leadership);
+    return leadership.caughtUp();
+  }
+
+  /** Appends one message to each of the wanted partitions that it leads. */
+  produce(isWanted: (at: PartitionAt) => boolean): void {
+    const { id } = this.#broker;
+    const view = this.currentView();
+    if (view === null) return;
+    for (const at of view.partitionsOfBroker(id))
+      if (at.partition.leader === id && isWanted(at)) this.lead(view, at, true);
   }
 
   /** The leader is about to send this ISR to the controller. */
-  propose({ topicId, partitionIndex, partition }: PartitionAt, isr: readonly number[]): void {
-    const key = partitionKey(topicId, partitionIndex);
-    const { partitionEpoch } = partition;
-    const members = [...new Set([...this.#proposed(key, partitionEpoch), ...isr])];
-    this.#proposals.set(key, { partitionEpoch, members });
+  propose({ topicId, partitionIndex }: PartitionAt, isr: readonly number[]): void {
+    this.#leaderships.get(partitionKey(topicId, partitionIndex))?.propose(isr);
   }
 
-  #proposed(key: string, partitionEpoch: number): readonly number[] {
-    const proposal = this.#proposals.get(key);
-    return proposal?.partitionEpoch === partitionEpoch ? proposal.members : [];
+  /** The broker has applied a batch or a snapshot. Checks that it leaves no producer blocked. */
+  onMetadata(): void {
+    const { id, image } = this.#broker;
+    for (const [key, known] of this.#leaderships) {
+      const view = image.view();
+      const partition = view.partition(known.at.topicId, known.at.partitionIndex);
+      if (partition?.leader !== id) {
+        this.#leaderships.delete(key);
+        continue;
+      }
+      const leadership = this.#leadershipOf(key, { ...known.at, partition }, known.log);
+      this.#acknowledge(view, key, leadership);
+      const followerId = leadership.takeAwaitedInVain(view);
+      if (followerId === undefined) continue;
+      const fact = `leader ${id} of partition ${key} still waits for broker ${followerId}, whose removal is complete at offset ${image.appliedOffset}`;
+      this.#world.stop("producers-continue", fact);
+    }
   }
 
-  #leadershipOf(key: string, leaderEpoch: number, log: ReplicaLog): Leadership {
+  /** The process has ended. */
+  forget(): void {
+    this.#leaderships.clear();
+  }
+
+  #leadershipOf(key: string, at: PartitionAt, log: ReplicaLog): Leadership {
     const known = this.#leaderships.get(key);
-    if (known?.leaderEpoch === leaderEpoch && known.log === log) return known;
-    const { endOffset } = log;
-    const offsets = { startOffset: endOffset, highWatermark: endOffset };
-    const leadership = { leaderEpoch, log, ...offsets, fetches: new Map() };
+    const isSame =
+      known?.at.partition.leaderEpoch === at.partition.leaderEpoch && known.log === log;
+    const leadership = isSame ? known : new Leadership(at, log, known);
+    leadership.update(at);
     this.#leaderships.set(key, leadership);
     return leadership;
   }
@@ -146,26 +148,8 @@ export class Replication {
     return this.#world.plan.replacesDisks === true && !isr.includes(id) && !disks.isReplaced;
   }
 
-  #acknowledge(view: MetadataView, at: PartitionAt, leadership: Leadership): void {
-    const { isr, replicas, partitionEpoch } = at.partition;
-    const { log, fetches, highWatermark } = leadership;
-    if (highWatermark === log.endOffset) return;
-    if (isr.length < Math.min(minIsrOf(view, at.topicId), replicas.length)) return;
-    const key = partitionKey(at.topicId, at.partitionIndex);
-    const followers = [...isr, ...this.#proposed(key, partitionEpoch)].filter(
-      (id) => id !== this.#broker.id,
-    );
-    const endOffset = Math.min(
-      log.endOffset,
-      ...followers.map((id) => fetches.get(id)?.endOffset ?? 0),
-    );
-    if (endOffset <= highWatermark) return;
-    leadership.highWatermark = endOffset;
-    this.#world.checker.messagesAcknowledged(key, log.messages.slice(highWatermark, endOffset));
+  #acknowledge(view: MetadataView, key: string, leadership: Leadership): void {
+    const messages = leadership.acknowledge(view);
+    if (messages.length > 0) this.#world.checker.messagesAcknowledged(key, messages);
   }
-}
-
-function minIsrOf(view: MetadataView, topicId: string): number {
-  const ofTopic = view.configs(TOPIC, view.topicById(topicId)?.name ?? "").get(MIN_ISR);
-  return Number(ofTopic ?? view.configs(BROKER, "").get(MIN_ISR) ?? 1);
 }

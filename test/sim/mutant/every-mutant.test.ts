@@ -23,14 +23,16 @@ test("planted bugs have unique names", () => {
 
 test("every invariant has a planted bug that it must detect", () => {
   const named = new Set(everyMutant.flatMap(({ detectedBy }) => detectedBy ?? []));
-  // The simulated storage and the files in `damage/`, `fencing/`, `parking/` and `restore/` check
+  // The simulated storage and the files in `damage/`, `fencing/`, `messages/`, `parking/` and `restore/` check
   // these rules themselves.
   const rules = [
     "reads-verified",
     "live-broker-stays",
     "crash-is-detected",
     "one-failure-at-a-time",
-    "no-partition-offline-early",
+    "last-replica-awaited",
+    "wait-for-replica-ends",
+    "producers-continue",
     "silence-is-held",
     "hold-ends",
     "progress-or-reason",

@@ -15,6 +15,11 @@ function inEpisode(fencingEpisode: string): (plan: Plan) => Plan {
   });
 }
 
+/** The same with a budget so small that each removal takes several batches. */
+function inSmallSteps(fencingEpisode: string): (plan: Plan) => Plan {
+  return (plan) => ({ ...inEpisode(fencingEpisode)(plan), work: { accessMs: 0.01, budget: 3 } });
+}
+
 export const FENCING_MUTANTS: readonly Mutant[] = [
   {
     name: "closed-connections-ignored",
@@ -45,7 +50,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
   {
     name: "stale-proof-counts",
     favour: inEpisode("rejectBriefly"),
-    detectedBy: "live-broker-stays",
+    detectedBy: "heartbeats-keep-sessions",
     description: "a proof counts although the listeners accept connections again",
     patches: [
       {
@@ -186,15 +191,94 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "last-leader-fenced-early",
-    detectedBy: "no-partition-offline-early",
-    description: "a crashed broker also leaves the partitions that no other broker can lead",
-    favour: inEpisode("crashOne"),
+    name: "last-replica-not-awaited",
+    detectedBy: "last-replica-awaited",
+    description: "another replica is elected as soon as the last in-sync replica is fenced early",
+    favour: inEpisode("crashLastInSync"),
+    patches: [
+      {
+        file: "src/state/brokers/failure-detector.ts",
+        find: "this.#await(broker);",
+        replace: "",
+      },
+    ],
+  },
+  {
+    name: "failover-ends-wait",
+    detectedBy: "last-replica-awaited",
+    description: "a new active controller does not wait for a broker that was fenced early",
+    favour: inEpisode("crashLastInSyncAndController"),
+    patches: [
+      {
+        file: "src/controller/active/broker-monitor.ts",
+        find: "this.#sessions.departures.awaited.add(wait);",
+        replace: "void wait;",
+      },
+    ],
+  },
+  {
+    name: "no-election-after-wait",
+    detectedBy: "wait-for-replica-ends",
+    description: "the partitions stay offline when the wait for their last in-sync replica ends",
+    favour: inEpisode("crashLastInSync"),
+    patches: [
+      {
+        file: "src/state/brokers/broker-sessions.ts",
+        find: "if (this.departures.awaited.delete(brokerId)) this.leaderless.restart(FIRST_PARTITION);",
+        replace: "this.departures.awaited.delete(brokerId);",
+      },
+    ],
+  },
+  {
+    name: "fencing-keeps-leader-epochs",
+    detectedBy: "producers-continue",
+    description: "the early batches of a fencing shrink ISRs without new leader epochs",
+    favour: inSmallSteps("freezeOne"),
     patches: [
       {
         file: "src/state/partitions/broker-removal.ts",
-        find: "!hasOtherLeader(view, at.partition, brokerId)",
-        replace: "false",
+        find: "aheadOfFencing(view, records)",
+        replace: "records",
+      },
+    ],
+  },
+  {
+    name: "unregistration-keeps-epochs",
+    detectedBy: "producers-continue",
+    description: "the early batches of an unregistration shrink ISRs without new leader epochs",
+    favour: inSmallSteps("unregisterFrozen"),
+    patches: [
+      {
+        file: "src/state/partitions/broker-removal.ts",
+        find: "aheadOfFencing(view, records)",
+        replace: 'removal.kind === "unregistered" ? records : aheadOfFencing(view, records)',
+      },
+    ],
+  },
+  {
+    name: "lost-directory-keeps-epochs",
+    detectedBy: "producers-continue",
+    description: "a failed log directory shrinks ISRs without new leader epochs",
+    favour: inEpisode("failDirectory"),
+    patches: [
+      {
+        file: "src/state/partitions/broker-removal.ts",
+        find: "withoutFencing(view, records)",
+        replace: "records",
+      },
+    ],
+  },
+  {
+    name: "failover-forgets-order",
+    detectedBy: "messages-kept",
+    description:
+      "a new active controller does not know in which order the held brokers fell silent",
+    favour: inEpisode("losePowerBeforeLink"),
+    patches: [
+      {
+        file: "src/controller/active/broker-monitor.ts",
+        find: "inherited.silenceOrder()",
+        replace: "[]",
       },
     ],
   },

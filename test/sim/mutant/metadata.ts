@@ -171,7 +171,7 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/partitions/broker-removal.ts",
-        find: "partitionStep(view.searchBroker(brokerId, from), ",
+        find: "partitionStep(view.searchBroker(change.brokerId, from), ",
         replace: "partitionStep(view.searchBroker(-2, from), ",
       },
     ],
@@ -223,8 +223,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/controller/active/broker-monitor.ts",
-        find: "    this.#sessions.activate(scope.metadata.view().brokers(), nowMs);\n    // Finishes",
-        replace: "    // Finishes",
+        find: "    this.#sessions.activate(scope.metadata.view().brokers(), nowMs);\n",
+        replace: "",
       },
     ],
   },

@@ -22,7 +22,7 @@ export const FEATURE_EVENTS: Readonly<Record<FeatureName, readonly string[]>> = 
     ...named("policy", ["set", "delete", "protect", "unprotect"]),
   ],
   earlyFencing: named("fencing", [
-    ...["ISRs watched", "early", "deferred"],
+    ...["ISRs watched", "early", "wait for the last replica ends"],
     ...["hold ends at its limit", "hold ends with a registration"],
     ...new Set(EPISODES.map(({ name }) => `episode ${name}`)),
   ]),

@@ -114,6 +114,9 @@ export class LoggedPartitions {
 }
 
 /** The directory of a replica in the metadata. */
-export function directoryOf({ replicas, directories }: LoggedPartition, brokerId: number): string {
+export function directoryOf(
+  { replicas, directories }: Pick<LoggedPartition, "replicas" | "directories">,
+  brokerId: number,
+): string {
   return directories[replicas.indexOf(brokerId)] ?? "";
 }
