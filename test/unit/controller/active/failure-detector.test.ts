@@ -442,6 +442,19 @@ describe("the silence of all brokers", () => {
     },
   );
 
+  test("an order that takes several events is complete long before the next check of the sessions", () => {
+    const brokers = new MonitoredBrokers({ properties: HOLD, workBudget: 1 });
+    for (const id of [103, 102, 101]) {
+      brokers.running.delete(id);
+      brokers.pass(100);
+    }
+    brokers.cluster.runUntil(() => brokers.parts.faults.has("brokers-silent"), "the hold begins");
+    brokers.pass(200);
+    failOver(brokers);
+    brokers.cluster.runUntil(() => brokers.register(102) === ErrorCode.NONE, "102 is registered");
+    expect(brokers.verdicts).toEqual(["103 hold-ended", "102 hold-ended", "101 hold-ended"]);
+  });
+
   test("a broker that was heard once more during the hold is fenced last after a failover", () => {
     const brokers = silenced(HOLD);
     brokers.sendHeartbeat(102);
