@@ -169,13 +169,15 @@ describe.each(CASES)("brokers $version, ELR $elr", ({ version, elr, orders }) =>
     await replaceDisk(broker);
     await expect.poll(only.partition, POLL).toMatchObject({ leader_id: -1 });
 
-    const { value } = await cluster.client.elections.elect({
-      election_type: "UNCLEAN",
-      partitions: [{ topic_name: only.topic, partition_id: 0 }],
-      leader_id: other.nodeId,
-      accept_data_loss: true,
-    });
-    expect(value.data).toMatchObject([{ error: null }]);
+    const elect = () =>
+      cluster.client.elections.elect({
+        election_type: "UNCLEAN",
+        partitions: [{ topic_name: only.topic, partition_id: 0 }],
+        leader_id: other.nodeId,
+        accept_data_loss: true,
+      });
+    // The controller refuses until the session of the crashed broker would have expired.
+    await expect.poll(elect, POLL).toMatchObject({ value: { data: [{ error: null }] } });
     await cluster.recover();
     await only.expectOnly();
     await healthy.expectOnly("old");
