@@ -4,7 +4,7 @@
  */
 
 import { parseArgs } from "node:util";
-import { FAULT_NAMES } from "./applications/results.ts";
+import { COLUMNS, FAULT_NAMES } from "./applications/results.ts";
 import type { Case } from "./case/case.ts";
 import { EVERY_CASE } from "./case/every-case.ts";
 import { FULL, type Plan, SMOKE } from "./plan.ts";
@@ -22,6 +22,7 @@ ${EVERY_CASE.map(({ id, title, isOnRequest }) => `  ${id.padEnd(17)} ${title}${i
   --states <text>   of the states in which "large-clusters" counts leader changes, only those with this text in their name
   --partitions <n>  partitions of the cluster of "most-partitions" (2000000)
   --faults <f,...>  of "applications" only these faults, such as crash,controllerAndBroker,lostLinks
+  --controllers <c,...> of "applications" only these controllers (machines,miniflare,apache)
   --json <file>     path of the JSON file (test/bench/results/<time>.json)
   --against <a,...> the systems to compare with (apache,apache-without-linger,etcd)
   --ours            only Quorate
@@ -29,6 +30,7 @@ ${EVERY_CASE.map(({ id, title, isOnRequest }) => `  ${id.padEnd(17)} ${title}${i
 "growth" uses the results of "restart" and "fencing", so include these. "network" and "idle-elections" need root.`;
 
 const OTHER_SYSTEMS = ["apache", "apache-without-linger", "etcd"];
+const CONTROLLERS = COLUMNS.map(({ controllers }) => controllers);
 
 export interface Options {
   readonly cases: readonly Case[];
@@ -55,6 +57,7 @@ export function readOptions(args: readonly string[]): Options {
       only: { type: "string" },
       states: { type: "string" },
       faults: { type: "string" },
+      controllers: { type: "string" },
       json: { type: "string" },
     },
   });
@@ -72,10 +75,17 @@ export function readOptions(args: readonly string[]): Options {
         largest: { ...base.largest, partitions: count("--partitions", values.partitions) },
       }),
       ...withoutOtherParts(values.only),
-      ...(values.faults === undefined ? {} : { faults: faultsOf(values.faults) }),
+      ...(values.faults !== undefined && {
+        faults: namesOf("--faults", values.faults, FAULT_NAMES),
+      }),
+      ...(values.controllers !== undefined && {
+        controllers: namesOf("--controllers", values.controllers, CONTROLLERS),
+      }),
     },
     jsonPath: values.json ?? new URL(`results/${time}.json`, import.meta.url).pathname,
-    against: values.ours ? [] : systemsOf(values.against),
+    against: values.ours
+      ? []
+      : namesOf("--against", values.against ?? OTHER_SYSTEMS.join(), OTHER_SYSTEMS),
   };
 }
 
@@ -94,16 +104,10 @@ function casesOf(names: readonly string[]): readonly Case[] {
   return EVERY_CASE.filter(({ id }) => wanted.has(id));
 }
 
-function systemsOf(text: string | undefined): readonly string[] {
-  const names = text?.split(",") ?? OTHER_SYSTEMS;
-  if (names.every((name) => OTHER_SYSTEMS.includes(name))) return names;
-  throw new Error(`--against takes ${OTHER_SYSTEMS.join(", ")}, not ${text}`);
-}
-
-function faultsOf(text: string): readonly string[] {
+function namesOf(option: string, text: string, known: readonly string[]): readonly string[] {
   const names = text.split(",");
-  if (names.every((name) => FAULT_NAMES.some((known) => known === name))) return names;
-  throw new Error(`--faults takes ${FAULT_NAMES.join(", ")}, not ${text}`);
+  if (names.every((name) => known.includes(name))) return names;
+  throw new Error(`${option} takes ${known.join(", ")}, not ${text}`);
 }
 
 /** A cluster only grows, and `fencing` adds its brokers' own partitions at the first two sizes. */

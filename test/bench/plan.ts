@@ -30,8 +30,10 @@ export interface Plan {
   readonly stability: { readonly states: readonly string[]; readonly topics: number };
   /** The cluster of `most-partitions`. */
   readonly largest: { readonly partitions: number; readonly brokers: number };
-  /** Restricts `applications` to these faults, and to Apache's default session. */
+  /** Restricts `applications` to these faults, each of which then occurs in every round. */
   readonly faults?: readonly string[];
+  /** Restricts `applications` to these kinds of controllers. */
+  readonly controllers?: readonly string[];
   readonly smoke: boolean;
 }
 

@@ -6,12 +6,6 @@
  */
 export const WITHOUT_LINGER = "apache, linger 0" as const;
 
-/**
- * Apache's controllers with broker.session.timeout.ms=2000, and brokers that send a heartbeat every
- * 500 ms.
- */
-export const SHORT_SESSION = "apache, session 2 s" as const;
-
 /** Quorate under Miniflare, which brokers reach through bridges. */
 export const WITH_BRIDGES = "quorate, bridges" as const;
 
@@ -19,13 +13,7 @@ export const WITH_BRIDGES = "quorate, bridges" as const;
 export type KafkaSideName = "quorate" | "apache" | typeof WITHOUT_LINGER;
 
 /** The measured side; "floor" is the machine itself, "bare" the minimal Worker. */
-export type SideName =
-  | KafkaSideName
-  | typeof SHORT_SESSION
-  | typeof WITH_BRIDGES
-  | "etcd"
-  | "floor"
-  | "bare";
+export type SideName = KafkaSideName | typeof WITH_BRIDGES | "etcd" | "floor" | "bare";
 
 export interface Sample {
   readonly case: string;

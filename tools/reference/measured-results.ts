@@ -14,12 +14,16 @@ export function withMeasuredResults(readme: string, performancePage: string): st
 
 function rowsOf(page: string): string[][] {
   // The performance page has the same order of columns, but some of its tables lack the Worker.
-  const withWorker = (label: string) => cellsOf(page, label).slice(0, 3);
+  const withWorker = (label: string) => cellsOf(page, label);
   const withoutWorker = (label: string) => cellsOf(page, label).slice(0, 2).toSpliced(1, 0, "–");
   return [
     [
-      "How long a producer waits after a broker crash",
-      ...withWorker("A broker crashes").map((wait) => `${wait} s`),
+      "Longest wait of any producer after a broker crash",
+      ...withWorker("A broker crashes (").map((wait) => `${wait} s`),
+    ],
+    [
+      "The same, if the broker is restarted at once",
+      ...withWorker("A broker crashes, and is restarted").map((wait) => `${wait} s`),
     ],
     [
       "Topics created per second by one Admin client, through a broker",

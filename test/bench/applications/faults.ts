@@ -8,8 +8,8 @@ import type { FaultName } from "./results.ts";
  * Long enough for a message to each broker, and for a returning broker to learn that it was fenced.
  */
 const AFTERMATH_MS = 2000;
-/** Long enough for a session of 2 s to expire at a new active controller. */
-const NEW_CONTROLLER_MS = 3000;
+/** Long enough for a session to expire, and for the brokers to act on that. */
+const SESSION_END_MS = 12_000;
 
 /**
  * Resolves when no further message can be affected, with the ids of the brokers that may rightly be
@@ -40,18 +40,26 @@ export const FAULTS: Readonly<Record<FaultName, Fault>> = {
     return [];
   },
   async none() {
-    await sleep(NEW_CONTROLLER_MS);
+    await sleep(SESSION_END_MS);
     return [];
   },
   async controller(cluster) {
     await (await cluster.activeController()).kill();
     await cluster.activeController();
-    await sleep(NEW_CONTROLLER_MS);
+    await sleep(SESSION_END_MS);
     return [];
   },
   async crash(cluster) {
     await cluster.broker(12).kill();
-    await sleep(AFTERMATH_MS);
+    await sleep(SESSION_END_MS);
+    return [12];
+  },
+  async quickRestart(cluster) {
+    const broker = cluster.broker(12);
+    await broker.kill();
+    await broker.start();
+    await broker.waitRunning();
+    await cluster.untilInSync();
     return [12];
   },
   async rollingRestart(cluster) {
@@ -66,7 +74,7 @@ export const FAULTS: Readonly<Record<FaultName, Fault>> = {
   async controllerAndBroker(cluster) {
     const active = await cluster.activeController();
     await Promise.all([active.kill(), cluster.broker(11).kill()]);
-    await sleep(AFTERMATH_MS);
+    await sleep(SESSION_END_MS);
     return [11];
   },
 };

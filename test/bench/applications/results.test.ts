@@ -1,4 +1,4 @@
-/** The first three tables of the performance page, and the list below them. */
+/** The first four tables of the performance page, and the list below them. */
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -21,6 +21,8 @@ function pageOf(sides: Partial<Record<SideName, Outcomes>>): string {
       return [
         { ...sample, metric: faultMetric(fault, "producer, ms"), value: waitMs },
         { ...sample, metric: faultMetric(fault, "consumer, ms"), value: waitMs + 100 },
+        { ...sample, metric: faultMetric(fault, "offset commit, ms"), value: waitMs + 200 },
+        { ...sample, metric: faultMetric(fault, "transaction, ms"), value: waitMs + 300 },
         { ...sample, metric: faultMetric(fault, "wrong fencings"), value: fencings },
       ];
     }),
@@ -34,11 +36,12 @@ test("a run of the case applications replaces only its tables and their list, an
   expect(
     page.split("\n").filter((line) => line.startsWith("| A broker crashes (`kill -9`)")),
   ).toEqual([
-    "| A broker crashes (`kill -9`) | 0.60 | – | 9.0 | – |",
-    "| A broker crashes (`kill -9`) | 0.70 | – | 9.1 | – |",
-    "| A broker crashes (`kill -9`) | 0 | – | 1 | – |",
+    "| A broker crashes (`kill -9`) | 0.60 | – | 9.0 |",
+    "| A broker crashes (`kill -9`) | 0.70 | – | 9.1 |",
+    "| A broker crashes (`kill -9`) | 0.80 / 0.90 | – / – | 9.2 / 9.3 |",
+    "| A broker crashes (`kill -9`) | 0 | – | 1 |",
   ]);
   const before = PAGE.split("\n\n");
-  expect(page.split("\n\n").filter((block, index) => block !== before[index])).toHaveLength(4);
+  expect(page.split("\n\n").filter((block, index) => block !== before[index])).toHaveLength(5);
   expect(pageOf({})).toBe(PAGE);
 });

@@ -1,73 +1,64 @@
-/** How long a default producer and a default consumer of stock brokers wait during faults. */
+/** How long the default clients of an ordinary cluster of stock brokers wait during faults. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
-import { SHORT_SESSION, type SideName, WITH_BRIDGES } from "../../harness/sample.ts";
-import { StockCluster, type StockClusterOptions } from "../../harness/stock/stock-cluster.ts";
+import type { SideName } from "../../harness/sample.ts";
+import { StockCluster } from "../../harness/stock/stock-cluster.ts";
 import { FAULTS } from "../applications/faults.ts";
 import {
-  FAILED_SENDS,
+  CLUSTER,
+  type Clients,
+  type Felt,
+  IDLE_TOPICS,
+  populate,
+} from "../applications/ordinary-cluster.ts";
+import {
+  COLUMNS,
+  FAILURES,
   FAULT_NAMES,
   type FaultName,
   faultMetric,
   LOST_MESSAGES,
+  REBALANCES,
+  WAIT_NAMES,
 } from "../applications/results.ts";
+import type { Plan } from "../plan.ts";
 import type { Case, Measuring, RowSpec } from "./case.ts";
 
-const BROKERS = Array.from({ length: 3 }, () => ({ version: NEWEST_VERSION }));
-const INTERVAL_MS = 20;
 /**
  * Quorate's share of the producer's wait. Brokers and clients need the rest to change the leaders.
  */
 const FENCING_TIME = "time from the crash of a broker to its fencing, ms";
-/** The time for clients to find the preferred leaders, which must not count for the next fault. */
-const SETTLE_MS = 1000;
+/** A cluster is calm if no client has waited longer than `waitMs` in a period. */
+const CALM = { periodMs: 2000, waitMs: 500, maxPeriods: 10 };
+/** The other faults occur once, so that a whole run takes about half an hour. */
+const REPEATED: readonly FaultName[] = ["crash", "quickRestart", "controllerAndBroker"];
 /** How many times as long a producer should wait with Apache's controllers. */
 const TARGET_TIMES: Partial<Record<FaultName, number>> = {
-  crash: 20,
+  crash: 10,
   controllerAndBroker: 5,
 };
-
-const SIDES: readonly (readonly [SideName, Omit<StockClusterOptions, "brokers" | "partitions">])[] =
-  [
-    ["quorate", { controllers: "machines" }],
-    ["apache", { controllers: "apache" }],
-    [
-      SHORT_SESSION,
-      {
-        controllers: "apache",
-        controllerProperties: {
-          "broker.session.timeout.ms": "2000",
-          "broker.heartbeat.interval.ms": "500",
-        },
-        brokerProperties: { "broker.heartbeat.interval.ms": "500" },
-      },
-    ],
-    [WITH_BRIDGES, { controllers: "miniflare" }],
-  ];
 
 export const applications: Case = {
   id: "applications",
   title: "waits of applications during faults",
   isOnRequest: true,
   rows: () =>
-    FAULT_NAMES.flatMap((fault) =>
-      (["apache", SHORT_SESSION] as const).map(
-        (against): RowSpec => ({
-          metric: faultMetric(fault, "producer, ms"),
-          against,
-          better: "less",
-          goal: against === "apache" ? goalOf(fault) : null,
-        }),
-      ),
+    FAULT_NAMES.map(
+      (fault): RowSpec => ({
+        metric: faultMetric(fault, "producer, ms"),
+        against: "apache",
+        better: "less",
+        goal: goalOf(fault),
+      }),
     ),
   async alone(measuring) {
+    // A cluster takes minutes to fill, so each one serves all rounds.
+    if (measuring.round > 0) return;
     const { against, plan, recorder } = measuring;
-    const load = { brokers: BROKERS, partitions: plan.smoke ? 12 : 300, intervalMs: INTERVAL_MS };
-    for (const [side, options] of SIDES) {
-      if (options.controllers === "apache" && !against.includes("apache")) continue;
-      if (side === SHORT_SESSION && plan.faults !== undefined) continue;
-      const cluster = new StockCluster({ ...options, ...load });
+    for (const { side, controllers } of COLUMNS) {
+      if (side === "apache" && !against.includes("apache")) continue;
+      if (plan.controllers?.includes(controllers) === false) continue;
+      const cluster = new StockCluster({ ...CLUSTER, controllers });
       await recorder.attempt(`applications, ${side}`, () => measure(cluster, side, measuring));
       await cluster.close();
     }
@@ -79,42 +70,70 @@ function goalOf(fault: FaultName): RowSpec["goal"] {
   return atLeast === undefined ? null : { kind: "times", atLeast };
 }
 
+function roundsOf(fault: FaultName, { faults, rounds }: Plan): number {
+  if (faults !== undefined) return faults.includes(fault) ? rounds : 0;
+  return REPEATED.includes(fault) ? rounds : 1;
+}
+
 async function measure(
   cluster: StockCluster,
   side: SideName,
-  { samples, recorder, round, plan }: Measuring,
+  { samples, recorder, plan }: Measuring,
 ): Promise<void> {
-  const add = (metric: string, value: number, unit = ""): void =>
+  const add = (metric: string, value: number, round = 0): void => {
+    const unit = metric.endsWith(", ms") ? "ms" : "";
     samples.add({ case: "applications", metric, side, round, value, unit });
+  };
   await cluster.start();
+  const clients = await populate(cluster, plan.smoke ? 1 : IDLE_TOPICS);
   recorder.progress(`${side} has started`);
-  const { image, traffic } = cluster;
+  const takeWaits = async (): Promise<Felt> => {
+    const felt = await clients.takeWaits();
+    for (const failure of felt.failures) recorder.progress(`${side}: ${failure}`);
+    add(FAILURES, felt.failures.length);
+    add(REBALANCES, felt.rebalances);
+    return felt;
+  };
   for (const fault of Object.keys(FAULTS) as FaultName[]) {
-    if (plan.faults?.includes(fault) === false) continue;
-    await cluster.recover();
-    await sleep(SETTLE_MS);
-    // Shortly after another fault Quorate fences no broker early, neither rightly nor wrongly.
-    if (cluster.quorum.name === "quorate") await cluster.untilMonitored();
-    add(FAILED_SENDS, (await traffic.takeWaits()).failedSends.length);
-    await image.catchUp();
-    const earlierFencings = image.fencings.length;
-    const startMs = Date.now();
-    const failedIds = await FAULTS[fault](cluster);
-    const { producerWaitMs, consumerWaitMs, failedSends } = await traffic.takeWaits();
-    await image.catchUp();
-    const fencedIds = image.fencings.slice(earlierFencings);
-    const wrongFencings =
-      fencedIds.length - failedIds.filter((id) => fencedIds.includes(id)).length;
-    add(faultMetric(fault, "producer, ms"), producerWaitMs, "ms");
-    add(faultMetric(fault, "consumer, ms"), consumerWaitMs, "ms");
-    add(faultMetric(fault, "wrong fencings"), wrongFencings);
-    add(FAILED_SENDS, failedSends.length);
-    const fencing = cluster.events("broker-fenced").at(-1);
-    if (fault === "crash" && fencing !== undefined)
-      add(FENCING_TIME, Date.parse(String(fencing.time)) - startMs, "ms");
-    recorder.progress(
-      `${side}, ${fault}: ${producerWaitMs} / ${consumerWaitMs} ms (${wrongFencings})`,
-    );
+    for (let round = 0; round < roundsOf(fault, plan); round++) {
+      await calmDown(cluster, takeWaits);
+      const startMs = Date.now();
+      const { longestMs, wrongFencings } = await suffer(cluster, fault, takeWaits);
+      for (const name of WAIT_NAMES) add(faultMetric(fault, `${name}, ms`), longestMs[name], round);
+      add(faultMetric(fault, "wrong fencings"), wrongFencings, round);
+      const fencing = cluster.events("broker-fenced").at(-1);
+      if (fault === "crash" && fencing !== undefined)
+        add(FENCING_TIME, Date.parse(String(fencing.time)) - startMs, round);
+      const waits = WAIT_NAMES.map((name) => longestMs[name]).join(" / ");
+      recorder.progress(`${side}, ${fault}: ${waits} ms (${wrongFencings})`);
+    }
   }
-  add(LOST_MESSAGES, await traffic.countLost());
+  add(LOST_MESSAGES, await clients.countLost());
+}
+
+/** Recovers from the previous fault, whose waits must not count for the next one. */
+async function calmDown(cluster: StockCluster, takeWaits: Clients["takeWaits"]): Promise<void> {
+  await cluster.recover();
+  // Shortly after another fault Quorate fences no broker early, neither rightly nor wrongly.
+  if (cluster.quorum.name === "quorate") await cluster.untilMonitored();
+  await cluster.image.catchUp();
+  for (let period = 0; period < CALM.maxPeriods; period++) {
+    await sleep(CALM.periodMs);
+    if (Math.max(...Object.values((await takeWaits()).longestMs)) <= CALM.waitMs) return;
+  }
+}
+
+async function suffer(
+  cluster: StockCluster,
+  fault: FaultName,
+  takeWaits: Clients["takeWaits"],
+): Promise<Felt & { readonly wrongFencings: number }> {
+  const { image } = cluster;
+  const earlierFencings = image.fencings.length;
+  const failedIds = await FAULTS[fault](cluster);
+  const felt = await takeWaits();
+  await image.catchUp();
+  const fencedIds = image.fencings.slice(earlierFencings);
+  const rightFencings = failedIds.filter((id) => fencedIds.includes(id)).length;
+  return { ...felt, wrongFencings: fencedIds.length - rightFencings };
 }

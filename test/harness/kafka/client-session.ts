@@ -67,8 +67,8 @@ export interface Waits {
 }
 
 /**
- * A producer and a consumer in a group, both with Kafka's defaults, which include acks=all. They
- * end with the session.
+ * Producers and a consumer in a group, all with Kafka's defaults, which include acks=all. They end
+ * with the session.
  */
 export interface Traffic {
   /**
@@ -80,6 +80,18 @@ export interface Traffic {
    * Reads the topic from its start, and returns the number of acknowledged messages that it lacks.
    */
   countLost(): Promise<number>;
+}
+
+/** What the clients that need a coordinator have felt in one period. */
+export interface CommitWaits {
+  /** The longest offset commit of each group. */
+  readonly offsetWaitsMs: readonly number[];
+  /** The longest transaction of each producer. */
+  readonly transactionWaitsMs: readonly number[];
+  /** How often a consumer had to give up its partitions. */
+  readonly rebalances: number;
+  /** The error of each failed offset commit or transaction. */
+  readonly failures: readonly string[];
 }
 
 const TRAFFIC_TIMEOUT_MS = 300_000;
@@ -109,11 +121,10 @@ export class ClientSession {
   /** Creates a topic; rejects with a message that starts with the broker's error name. */
   async createTopic(
     topic: string,
-    options: {
-      readonly partitions: number;
-      readonly replicationFactor: number;
-      readonly configs?: Readonly<Record<string, string>>;
-    },
+    options: (
+      | { readonly partitions: number; readonly replicationFactor: number }
+      | { readonly assignments: readonly (readonly number[])[] }
+    ) & { readonly configs?: Readonly<Record<string, string>> },
   ): Promise<void> {
     await this.ask("create", { topic, ...options });
   }
@@ -121,14 +132,6 @@ export class ClientSession {
   /** Deletes a topic. */
   async deleteTopic(topic: string): Promise<void> {
     await this.ask("delete", { topic });
-  }
-
-  /**
-   * Deletes the committed messages of partition 0. Rejects with a TimeoutException if an unfenced
-   * replica keeps them.
-   */
-  async deleteRecords(topic: string, timeoutMs: number): Promise<void> {
-    await this.ask("delete-records", { topic, timeoutMs }, timeoutMs + ANSWER_MARGIN_MS);
   }
 
   /** The names of all topics except internal ones, sorted. */
@@ -246,8 +249,8 @@ export class ClientSession {
   }
 
   /**
-   * Sends a message every `intervalMs` to the partitions in turn, and consumes them. A session has
-   * at most one such load.
+   * Sends a message every `intervalMs` to the partitions in turn, and consumes them. The producers
+   * also take turns. A topic has at most one such load.
    */
   async startTraffic(
     topic: string,
@@ -255,14 +258,31 @@ export class ClientSession {
       readonly partitions: number;
       readonly intervalMs: number;
       readonly acks?: "1" | "all";
+      /** One by default. */
+      readonly producers?: number;
     },
   ): Promise<Traffic> {
     await this.ask("start-traffic", { topic, ...options }, TRAFFIC_TIMEOUT_MS);
-    const ask = (command: string) => this.ask(command, {}, TRAFFIC_TIMEOUT_MS);
+    const ask = (command: string) => this.ask(command, { topic }, TRAFFIC_TIMEOUT_MS);
     return {
       takeWaits: async () => ((await ask("take-waits")) as { waits: Waits }).waits,
       countLost: async () => ((await ask("count-lost")) as { lost: number }).lost,
     };
+  }
+
+  /**
+   * Starts a transactional producer and a consumer group for each partition, which commit with
+   * pauses of `intervalMs`. The returned function waits for the next commit of each client, and
+   * reports on the time since its previous call. A session has at most one such load.
+   */
+  async startCommits(
+    topic: string,
+    options: { readonly partitions: number; readonly intervalMs: number },
+  ): Promise<() => Promise<CommitWaits>> {
+    await this.ask("start-commits", { topic, ...options }, TRAFFIC_TIMEOUT_MS);
+    return async () =>
+      ((await this.ask("take-commit-waits", {}, TRAFFIC_TIMEOUT_MS)) as { waits: CommitWaits })
+        .waits;
   }
 
   /** Moves the leadership of each partition to its preferred replica, if that is in sync. */

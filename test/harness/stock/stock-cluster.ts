@@ -44,6 +44,8 @@ export interface StockClusterOptions {
   readonly partitions: number;
   /** The time between two messages; 50 by default. */
   readonly intervalMs?: number;
+  /** How many producers take turns; one by default. */
+  readonly producers?: number;
   /** Of the producer; `all` by default. */
   readonly acks?: "1" | "all";
   readonly controllerProperties?: Properties;
@@ -105,8 +107,9 @@ export class StockCluster {
     });
     const configs = { "min.insync.replicas": "2" };
     await this.session.createTopic(TRAFFIC_TOPIC, { partitions, replicationFactor: 3, configs });
-    const { intervalMs = 50, acks = "all" } = this.#options;
-    this.traffic = await this.session.startTraffic(TRAFFIC_TOPIC, { partitions, intervalMs, acks });
+    const { intervalMs = 50, acks = "all", producers = 1 } = this.#options;
+    const load = { partitions, intervalMs, acks, producers };
+    this.traffic = await this.session.startTraffic(TRAFFIC_TOPIC, load);
     await this.traffic.takeWaits();
     await this.untilInSync();
     await this.traffic.takeWaits();

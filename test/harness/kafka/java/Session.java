@@ -30,18 +30,20 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DeleteRecordsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
-import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -55,9 +57,10 @@ public final class Session {
     private final String controllers;
     private final Map<Long, Thread> jobs = new ConcurrentHashMap<>();
     private final Map<String, KafkaProducer<String, String>> openProducers = new ConcurrentHashMap<>();
+    private final Map<String, Traffic> traffic = new ConcurrentHashMap<>();
     private Admin brokerAdmin;
     private Admin controllerAdmin;
-    private volatile Traffic traffic;
+    private volatile Commits commits;
 
     private Session(String brokers, String controllers) {
         this.brokers = brokers;
@@ -111,9 +114,6 @@ public final class Session {
             case "create-until-stopped" -> createUntilStopped(command, answer);
             case "time-creation" -> timeCreation(command, answer);
             case "delete" -> admin(command).deleteTopics(List.of(command.get("topic").asText())).all().get();
-            case "delete-records" -> admin(command).deleteRecords(
-                Map.of(new TopicPartition(command.get("topic").asText(), 0), RecordsToDelete.beforeOffset(-1)),
-                new DeleteRecordsOptions().timeoutMs(command.get("timeoutMs").asInt())).all().get();
             case "topics" -> admin(command).listTopics().names().get().stream().sorted()
                 .forEach(answer.putArray("topics")::add);
             case "describe" -> describe(command, answer);
@@ -123,9 +123,11 @@ public final class Session {
             case "consume" -> consume(command, answer);
             case "transact" -> transact(command, answer);
             case "elect-preferred" -> admin(command).electLeaders(ElectionType.PREFERRED, null).partitions().get();
-            case "start-traffic" -> traffic = new Traffic(brokers, command).start();
-            case "take-waits" -> traffic.takeWaits(answer.putObject("waits"));
-            case "count-lost" -> answer.put("lost", traffic.countLost());
+            case "start-traffic" -> traffic.put(command.get("topic").asText(), new Traffic(brokers, command).start());
+            case "take-waits" -> traffic.get(command.get("topic").asText()).takeWaits(answer.putObject("waits"));
+            case "count-lost" -> answer.put("lost", traffic.get(command.get("topic").asText()).countLost());
+            case "start-commits" -> commits = new Commits(brokers, command);
+            case "take-commit-waits" -> commits.takeWaits(answer.putObject("waits"));
             case "stop" -> {
                 synchronized (jobs) {
                     Thread job = jobs.get(command.get("job").asLong());
@@ -141,8 +143,11 @@ public final class Session {
     private void create(JsonNode command, String topic) throws Exception {
         Map<String, String> configs = new HashMap<>();
         command.path("configs").properties().forEach(e -> configs.put(e.getKey(), e.getValue().asText()));
-        short replicas = (short) command.get("replicationFactor").asInt();
-        NewTopic topicToCreate = new NewTopic(topic, command.get("partitions").asInt(), replicas);
+        Map<Integer, List<Integer>> assignments = new HashMap<>();
+        command.path("assignments").forEach(ids -> assignments.put(assignments.size(), List.of(JSON.convertValue(ids, Integer[].class))));
+        NewTopic topicToCreate = assignments.isEmpty()
+            ? new NewTopic(topic, command.get("partitions").asInt(), (short) command.get("replicationFactor").asInt())
+            : new NewTopic(topic, assignments);
         admin(command).createTopics(List.of(topicToCreate.configs(configs))).all().get();
     }
 
@@ -432,7 +437,7 @@ public final class Session {
     }
 }
 
-/** A producer and a consumer with Kafka's defaults, and the times of each message. The value of a message is its index. */
+/** Producers and a consumer with Kafka's defaults, and the times of each message. The value of a message is its index. */
 final class Traffic {
     private record Message(long sentMs, CompletableFuture<Result> result, CompletableFuture<Long> consumedMs) {}
 
@@ -444,6 +449,8 @@ final class Traffic {
     private final int partitions;
     private final long intervalMs;
     private final String acks;
+    private final int producerCount;
+    private final List<KafkaProducer<String, String>> producers = new ArrayList<>();
     private final Map<Integer, Message> messages = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> crash = new CompletableFuture<>();
     private final CompletableFuture<Void> assigned = new CompletableFuture<>();
@@ -455,24 +462,25 @@ final class Traffic {
         partitions = command.get("partitions").asInt();
         intervalMs = command.get("intervalMs").asLong();
         acks = command.path("acks").asText("all");
+        producerCount = command.path("producers").asInt(1);
     }
 
     Traffic start() throws Exception {
         Executors.newSingleThreadExecutor().execute(reportingCrash(this::consume));
         // Brokers create the logs of the topic before those of the group. Earlier messages would only be retried.
         await(assigned);
-        var producer = new KafkaProducer<>(
-            Map.<String, Object>of("bootstrap.servers", brokers, "acks", acks),
-            new StringSerializer(),
-            new StringSerializer());
+        Map<String, Object> config = Map.of("bootstrap.servers", brokers, "acks", acks);
+        while (producers.size() < producerCount) {
+            producers.add(new KafkaProducer<>(config, new StringSerializer(), new StringSerializer()));
+        }
         // A partition that does not know the producer accepts any sequence number. If a fault lets the second batch overtake
         // the first one, the first one is refused until it expires.
-        for (int partition = 0; partition < partitions; partition++) {
-            send(producer);
+        while (messages.size() < partitions * producerCount) {
+            send();
         }
-        producer.flush();
+        producers.forEach(KafkaProducer::flush);
         Executors.newSingleThreadScheduledExecutor()
-            .scheduleWithFixedDelay(reportingCrash(() -> send(producer)), 0, intervalMs, TimeUnit.MILLISECONDS);
+            .scheduleWithFixedDelay(reportingCrash(this::send), 0, intervalMs, TimeUnit.MILLISECONDS);
         return this;
     }
 
@@ -515,11 +523,11 @@ final class Traffic {
         return missing.size();
     }
 
-    private void send(KafkaProducer<String, String> producer) {
+    private void send() {
         int index = messages.size();
         var message = new Message(nowMs(), new CompletableFuture<>(), new CompletableFuture<>());
         messages.put(index, message);
-        producer.send(
+        producers.get(index % producerCount).send(
             new ProducerRecord<>(topic, index % partitions, null, String.valueOf(index)),
             (metadata, error) -> message.result().complete(new Result(nowMs(), error)));
     }
@@ -562,5 +570,106 @@ final class Traffic {
 
     private static long nowMs() {
         return System.nanoTime() / 1_000_000;
+    }
+}
+
+/** Clients that need a coordinator. Each partition of a topic has a transactional producer, and a group that commits its offsets. */
+final class Commits {
+    /** Repeats one call on its own thread, and keeps the longest duration. */
+    private final class Client {
+        final AtomicLong longestMs = new AtomicLong();
+        volatile CompletableFuture<Void> nextResult = new CompletableFuture<>();
+
+        Client(Runnable prepare, Runnable call, Runnable recover) {
+            Executors.newSingleThreadScheduledExecutor().scheduleWithFixedDelay(() -> {
+                try {
+                    prepare.run();
+                    time(call, recover);
+                } catch (RuntimeException error) {
+                    nextResult.completeExceptionally(error);
+                    throw error;
+                }
+                var result = nextResult;
+                nextResult = new CompletableFuture<>();
+                result.complete(null);
+            }, 0, intervalMs, TimeUnit.MILLISECONDS);
+        }
+
+        private void time(Runnable call, Runnable recover) {
+            long startNs = System.nanoTime();
+            try {
+                call.run();
+            } catch (KafkaException error) {
+                failures.add(error.toString());
+                recover.run();
+            }
+            longestMs.accumulateAndGet((System.nanoTime() - startNs) / 1_000_000, Math::max);
+        }
+    }
+
+    private final long intervalMs;
+    private final List<Client> groups = new ArrayList<>();
+    private final List<Client> transactions = new ArrayList<>();
+    private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger rebalances = new AtomicInteger();
+
+    Commits(String brokers, JsonNode command) {
+        String topic = command.get("topic").asText();
+        intervalMs = command.get("intervalMs").asLong();
+        for (int partition = 0; partition < command.get("partitions").asInt(); partition++) {
+            transactions.add(transact(brokers, topic, partition));
+            groups.add(commitOffsets(brokers, topic, topic + "-" + partition));
+        }
+    }
+
+    synchronized void takeWaits(ObjectNode waits) throws Exception {
+        var clients = Stream.concat(groups.stream(), transactions.stream());
+        for (var result : clients.map(client -> client.nextResult).toList()) {
+            result.get();
+        }
+        ArrayNode offsetWaits = waits.putArray("offsetWaitsMs");
+        groups.forEach(client -> offsetWaits.add(client.longestMs.getAndSet(0)));
+        ArrayNode transactionWaits = waits.putArray("transactionWaitsMs");
+        transactions.forEach(client -> transactionWaits.add(client.longestMs.getAndSet(0)));
+        ArrayNode failed = waits.put("rebalances", rebalances.getAndSet(0)).putArray("failures");
+        while (!failures.isEmpty()) {
+            failed.add(failures.poll());
+        }
+    }
+
+    private Client transact(String brokers, String topic, int partition) {
+        Map<String, Object> config = Map.of("bootstrap.servers", brokers, "transactional.id", topic + "-" + partition);
+        var producer = new AtomicReference<KafkaProducer<String, String>>();
+        Runnable open = () -> {
+            producer.set(new KafkaProducer<>(config, new StringSerializer(), new StringSerializer()));
+            producer.get().initTransactions();
+        };
+        open.run();
+        return new Client(() -> producer.get().beginTransaction(), () -> {
+            producer.get().send(new ProducerRecord<>(topic, partition, null, "message"));
+            producer.get().commitTransaction();
+        }, () -> {
+            // Some errors are fatal for a producer, so an application replaces it.
+            producer.get().close(Duration.ZERO);
+            open.run();
+        });
+    }
+
+    private Client commitOffsets(String brokers, String topic, String group) {
+        Map<String, Object> config = Map.of("bootstrap.servers", brokers, "group.id", group, "enable.auto.commit", false);
+        var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+        consumer.subscribe(List.of(topic), new ConsumerRebalanceListener() {
+            public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+                rebalances.incrementAndGet();
+            }
+
+            public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
+        });
+        return new Client(() -> {
+            // Without partitions, a commit would return at once.
+            do {
+                consumer.poll(Duration.ofMillis(10));
+            } while (consumer.assignment().isEmpty());
+        }, consumer::commitSync, () -> {});
     }
 }
