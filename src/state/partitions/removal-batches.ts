@@ -55,7 +55,7 @@ function withNewLeaderEpoch(
 ): PartitionChange | null {
   if (record.type !== "partitionChange") return null;
   const { data } = record;
-  if (data.isr === undefined || data.leader !== undefined) return null;
+  if (!data.isr || data.leader !== undefined) return null;
   const { topicId = "" } = data;
   // Below the minimum, the high watermark could not reach the start of the new epoch, and until it
   // does, the leader refuses to list offsets.
