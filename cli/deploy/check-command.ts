@@ -4,6 +4,7 @@
 
 import type { Command } from "commander";
 import { reportIgnoredProperties } from "../../host/output/ignored-properties.ts";
+import { readVariable } from "../../workers/bindings/variables.ts";
 import { note, report, show } from "../command/output.ts";
 import { backupWarnings, requireValidConfig } from "./config-mistakes.ts";
 import { requireNoQuorateDev } from "./dev-data.ts";
@@ -35,7 +36,9 @@ function checkDeployment(given: readonly string[]): void {
     requireValidConfig(path, config);
     for (const warning of backupWarnings(path, config)) note(warning);
     const environments = [config, ...Object.values(config.env ?? {})];
-    return environments.flatMap(({ vars }) => Object.entries(vars?.CONTROLLER_PROPERTIES ?? {}));
+    return environments.flatMap(({ vars = {} }) =>
+      Object.entries(readVariable(vars, "CONTROLLER_PROPERTIES")),
+    );
   });
   requireNoQuorateDev();
   reportIgnoredProperties(new Map(properties), null, report);

@@ -8,26 +8,20 @@ import { ADMIN_PRINCIPAL, superUsersProblem } from "../../src/controller/config/
 import { controllerConfig } from "../../src/controller/config/controller-config.ts";
 import { ignoredProperties } from "../../src/controller/config/properties/ignored-properties.ts";
 import { protectiveProperties } from "../../src/controller/config/protective-properties.ts";
-import { basePathProblem } from "../../workers/bindings/binding-check.ts";
+import type { Env } from "../../workers/bindings/env.ts";
 import {
-  BACKUP_COUNT_PATTERN,
-  type Env,
-  GRACE_SECONDS_PATTERN,
-} from "../../workers/bindings/env.ts";
-import { deploymentProblem } from "../../workers/bindings/placement.ts";
+  readVariable,
+  VARIABLE_NAMES,
+  variableProblems,
+} from "../../workers/bindings/variables.ts";
 import { misspelledVariable } from "./misspelled-variables.ts";
 import type { Environment, WranglerConfig } from "./wrangler-config.ts";
 
 const PROPERTIES = "CONTROLLER_PROPERTIES";
-const VARIABLES: readonly string[] = [
-  PROPERTIES,
-  "CONTROLLER_COUNT",
-  "CONTROLLER_IDS",
-  "CONTROLLER_LOCATIONS",
-  "BACKUP_COUNT",
-  "DELETION_GRACE_SECONDS",
-  "QUORATE_BASE_PATH",
-] satisfies (keyof Env)[];
+/** The names that belong in `vars`. */
+const VARIABLES: readonly string[] = VARIABLE_NAMES.filter(
+  (name) => !["BACKUPS", "BOOTSTRAP_TOKEN", "DELEGATION_TOKEN_SECRET_KEY"].includes(name),
+);
 /** The edit distance up to which a name counts as misspelled. It covers CONTROLLER_PROPERTY. */
 const MAX_TYPOS = 3;
 
@@ -40,8 +34,8 @@ export function requireValidConfig(path: string, config: WranglerConfig): void {
     const { vars = {} } = environment;
     const problem =
       misplacedSetting(environment, []) ??
+      invalidVariable(environment) ??
       misspelledVariable(vars, VARIABLES) ??
-      invalidVariable(vars) ??
       invalidProperty(vars) ??
       objectsProblem(environment, top) ??
       addressProblem({ ...top, ...environment }) ??
@@ -113,23 +107,24 @@ function placeOf(parents: readonly string[]): string {
   return parents.length === 0 ? "at the top level" : `in ${parents.join(".")}`;
 }
 
-function invalidVariable(vars: Env): string | null {
-  const {
-    BACKUP_COUNT: count,
-    DELETION_GRACE_SECONDS: grace,
-    [PROPERTIES]: properties = {},
-  } = vars;
-  if (count !== undefined && !BACKUP_COUNT_PATTERN.test(count))
-    return `Invalid BACKUP_COUNT=${count}: expected 1 to 999`;
-  if (grace !== undefined && !GRACE_SECONDS_PATTERN.test(grace))
-    return `Invalid DELETION_GRACE_SECONDS=${grace}: expected 0 to 999999999 seconds, without a unit`;
-  if (typeof properties !== "object" || Array.isArray(properties))
-    return `Invalid ${PROPERTIES}: expected a table of names and values`;
-  return basePathProblem(vars) ?? deploymentProblem(vars);
+/** Checks the variables, and any other binding that has the name of one, as the Worker does. */
+function invalidVariable({
+  vars,
+  r2_buckets: buckets = [],
+  ...others
+}: Environment): string | null {
+  const settings: readonly unknown[] = Object.values(others).flat();
+  // Like a real binding, a Map is neither text nor a table.
+  const standIns = [
+    ...settings.map((one) => [Object(one).binding, new Map()]),
+    ...buckets.map(({ binding }) => [binding, Object.assign(new Map(), { head: () => null })]),
+  ];
+  return variableProblems({ ...vars, ...Object.fromEntries(standIns) })[0] ?? null;
 }
 
-function invalidProperty({ [PROPERTIES]: given }: Env): string | null {
-  const [unknown] = ignoredProperties(new Map(Object.entries(given ?? {})), null).unknown;
+function invalidProperty(vars: Env): string | null {
+  const given = readVariable(vars, PROPERTIES);
+  const [unknown] = ignoredProperties(new Map(Object.entries(given)), null).unknown;
   if (unknown !== undefined) return unknownPropertyMessage(unknown);
   return superUsersProblem(controllerConfig(given), ADMIN_PRINCIPAL);
 }
@@ -159,10 +154,9 @@ function inheritedRoutes(own: Environment, { route, routes = [] }: Environment):
 }
 
 /** Finds protective properties that the top level sets and an environment forgets to repeat. */
-function omittedProtection(
-  { [PROPERTIES]: own = {} }: Env,
-  { [PROPERTIES]: top = {} }: Env,
-): string | null {
+function omittedProtection(vars: Env, topVars: Env): string | null {
+  const own = readVariable(vars, PROPERTIES);
+  const top = readVariable(topVars, PROPERTIES);
   const ownEffects = protectiveProperties(controllerConfig(own));
   const omitted = [...protectiveProperties(controllerConfig(top))]
     .filter(([name, effect]) => !isDeepStrictEqual(effect, ownEffects.get(name)))

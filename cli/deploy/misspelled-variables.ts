@@ -5,6 +5,7 @@ import { distance } from "fastest-levenshtein";
 import { controllerConfig } from "../../src/controller/config/controller-config.ts";
 import { protectiveProperties } from "../../src/controller/config/protective-properties.ts";
 import type { Env } from "../../workers/bindings/env.ts";
+import { readVariable } from "../../workers/bindings/variables.ts";
 
 const SECRET_KEY = "DELEGATION_TOKEN_SECRET_KEY" satisfies keyof Env;
 
@@ -17,7 +18,7 @@ export function misspelledVariable(vars: Env, known: readonly string[]): string 
     const meant = known.find((one) => isTypo(name, one));
     if (meant !== undefined) return `${name} has no effect. Did you mean ${meant}?`;
     const property = containerProperty(name);
-    if (property !== null && vars.CONTROLLER_PROPERTIES?.[property] === undefined)
+    if (property !== null && !(property in readVariable(vars, "CONTROLLER_PROPERTIES")))
       return `${name} has no effect, because only containers read it. Set "${property}" in vars.CONTROLLER_PROPERTIES.`;
   }
   return null;

@@ -144,7 +144,11 @@ export function checkAccess(facts: MeasuredFacts): Outcome {
   const { is_authentication_required: isRequired, has_authorizer, host } = facts.diagnostics;
   return {
     observed: `tokens ${isRequired ? "required" : "not required"}, ${has_authorizer ? "with" : "no"} authorizer`,
-    findings: host === "emulator" ? [] : [...httpFindings(facts), ...listenerFindings(facts)],
+    findings: [
+      // An older gateway does not send this field.
+      ...(facts.diagnostics.configuration_warnings ?? []).map(warning),
+      ...(host === "emulator" ? [] : [...httpFindings(facts), ...listenerFindings(facts)]),
+    ],
   };
 }
 

@@ -12,7 +12,7 @@ import { wranglerPath } from "../../cli/deploy/wrangler.ts";
 import { OFFLINE, project } from "../support/dev-project.ts";
 
 test.each([
-  ['"num.partitions" = "none"', "Invalid num.partitions=none"],
+  ['"num.partitions" = "none"', "Invalid CONTROLLER_PROPERTIES: num.partitions: expected"],
   [
     '"authorizer.class.name" = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"',
     "it must include the administrator",

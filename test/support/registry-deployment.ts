@@ -18,11 +18,13 @@ interface Options {
   readonly script?: string;
   /** The controllers get small IDs, unless CONTROLLER_COUNT asks for the default ones. */
   readonly vars?: Readonly<Record<string, string | Record<string, string>>>;
+  /** Other options of Miniflare, which replace ours. */
+  readonly worker?: object;
 }
 
 type LogLine = Readonly<Record<string, unknown>>;
 
-export async function deploy({ folder = testFolder(), script, vars }: Options = {}) {
+export async function deploy({ folder = testFolder(), script, vars, worker }: Options = {}) {
   const lines: LogLine[] = [];
   const miniflare = new Miniflare({
     ...convertV4MiniflareOptions({
@@ -33,6 +35,7 @@ export async function deploy({ folder = testFolder(), script, vars }: Options = 
         ...(vars?.CONTROLLER_COUNT === undefined && { CONTROLLER_IDS: smallIds(3) }),
         ...vars,
       },
+      ...worker,
       handleStructuredLogs: ({ message }: { readonly message: string }) =>
         void lines.push(message.startsWith("{") ? JSON.parse(message) : { event: "text", message }),
     }),

@@ -2,6 +2,7 @@
 // missing binding, and describes how to fix them.
 
 import type { Env } from "./env.ts";
+import { variableProblems } from "./variables.ts";
 
 // An old compatibility date has no WeakRef. `workers/index.ts` imports this file first, so that the
 // user sees this message instead of a ReferenceError from a later module.
@@ -9,8 +10,6 @@ if (typeof WeakRef === "undefined")
   throw new Error("Quorate needs a compatibility_date of 2025-05-05 or later.");
 
 const CLASSES = { CONTROLLER: "ControllerObject", REGISTRY: "RegistryObject" } as const;
-/** The length is limited because every link in a response repeats the base path. */
-const BASE_PATH = /^(?:\/[\w-]{1,63}){0,8}$/;
 
 type ObjectBinding = keyof typeof CLASSES;
 
@@ -20,13 +19,8 @@ type ObjectBinding = keyof typeof CLASSES;
 export function bindingProblem(env: Env): string | null {
   if (!isNamespace(env.REGISTRY)) return missing("REGISTRY");
   if (!isNamespace(env.CONTROLLER)) return missing("CONTROLLER");
-  return basePathProblem(env);
-}
-
-/** The error message for an invalid QUORATE_BASE_PATH; null if it is valid or absent. */
-export function basePathProblem(env: Env): string | null {
-  if (BASE_PATH.test(env.QUORATE_BASE_PATH ?? "")) return null;
-  return `Invalid QUORATE_BASE_PATH=${env.QUORATE_BASE_PATH}: expected a path such as /quorate, without a slash at its end.`;
+  // Every request depends on these two, because the properties say how it is authenticated.
+  return variableProblems(env, ["QUORATE_BASE_PATH", "CONTROLLER_PROPERTIES"])[0] ?? null;
 }
 
 /**

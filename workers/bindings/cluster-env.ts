@@ -3,12 +3,7 @@
 // settings, and the stubs created from it lead only to that cluster's controllers. This file builds
 // that copy, and also creates the stubs for the registry.
 
-import {
-  type ClusterRecord,
-  DEFAULT_CLUSTER,
-  type RegistryCopyRpc,
-  type RegistryRpc,
-} from "./cluster-record.ts";
+import type { ClusterRecord, RegistryCopyRpc, RegistryRpc } from "./cluster-record.ts";
 import type { Env } from "./env.ts";
 import { controllerIds, stubOptions } from "./placement.ts";
 import { realTimers, withDeadline } from "./timers.ts";
@@ -26,20 +21,11 @@ const REGISTRY_TIMEOUT_MS = 9000;
 export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
   const CLUSTER = { deployment, record, isStale: false };
   if (record === null) return { ...deployment, CLUSTER };
-  // A cluster's brokers know its delegation token secret, so clusters must not share that secret.
-  // Only the default cluster inherits it from the deployment.
-  const { DELEGATION_TOKEN_SECRET_KEY: _, ...shared } = deployment;
-  const isDefault = record.name === DEFAULT_CLUSTER;
   return {
-    ...(isDefault ? deployment : shared),
+    ...deployment,
     CLUSTER,
     CONTROLLER_IDS: record.controllerIds.join(),
     CONTROLLER_LOCATIONS: record.regions.join(),
-    CONTROLLER_PROPERTIES: {
-      ...deployment.CONTROLLER_PROPERTIES,
-      ...(isDefault ? {} : { "delegation.token.secret.key": "" }),
-      ...record.properties,
-    },
   };
 }
 

@@ -91,7 +91,8 @@ export type RegistryChange =
   | { readonly kind: "set-voters"; readonly key: string; readonly voters: ClusterRecord["voters"] };
 
 export interface RegistryRefusal {
-  readonly status: 400 | 404 | 409 | 503;
+  /** 500 means that a variable of the deployment is invalid. */
+  readonly status: 400 | 404 | 409 | 500 | 503;
   readonly message: string;
 }
 

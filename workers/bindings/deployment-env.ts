@@ -3,24 +3,13 @@
 // values of its own.
 
 import type { Env } from "./env.ts";
+import { isTable, VARIABLE_NAMES } from "./variables.ts";
 
-/** The bindings that the gateway reads on Cloudflare. The compiler keeps this list complete. */
-const NAMES = Object.keys({
-  BACKUP_COUNT: true,
-  BACKUPS: true,
-  BOOTSTRAP_TOKEN: true,
-  CONTROLLER: true,
-  CONTROLLER_COUNT: true,
-  CONTROLLER_IDS: true,
-  CONTROLLER_LOCATIONS: true,
-  CONTROLLER_PROPERTIES: true,
-  DELEGATION_TOKEN_SECRET_KEY: true,
-  DELETION_GRACE_SECONDS: true,
-  IS_QUORATE_DEV: true,
-  QUORATE_BASE_PATH: true,
-  REGISTRY: true,
-  SECRET_PROPERTIES: true,
-} satisfies Record<Exclude<keyof Env, "CLUSTER"> | "IS_QUORATE_DEV", true>) as (keyof Env)[];
+/** The bindings that the gateway reads on Cloudflare. */
+const NAMES = [
+  ...VARIABLE_NAMES,
+  ...["CONTROLLER", "REGISTRY", "IS_QUORATE_DEV", "SECRET_PROPERTIES"],
+] as (keyof Env)[];
 
 /**
  * Copies Quorate's own bindings. The copy contains only what `isSameDeployment` compares, so a
@@ -29,8 +18,8 @@ const NAMES = Object.keys({
 export function deploymentEnv(env: Env): Env {
   const entries = NAMES.map((name) => [name, env[name]]);
   const copy: Env = Object.fromEntries(entries.filter(([, value]) => value !== undefined));
-  if (typeof copy.CONTROLLER_PROPERTIES === "object")
-    copy.CONTROLLER_PROPERTIES &&= { ...copy.CONTROLLER_PROPERTIES };
+  if (isTable(copy.CONTROLLER_PROPERTIES))
+    copy.CONTROLLER_PROPERTIES = { ...copy.CONTROLLER_PROPERTIES };
   return copy;
 }
 

@@ -3,7 +3,6 @@
 
 import type { ClusterRecord, RegistryCopyRpc, RegistryRpc } from "./cluster-record.ts";
 import type { ControllerObjectRpc } from "./controller-rpc.ts";
-import { isCloudflare, isDev } from "./host.ts";
 import type { QuorateEnv } from "./worker.d.ts";
 
 /** The cluster to which bindings are restricted (`cluster-env.ts`). */
@@ -35,11 +34,6 @@ export interface Env extends Partial<Omit<QuorateEnv, "CONTROLLER" | "REGISTRY">
   SECRET_PROPERTIES?: string;
 }
 
-/** A valid BACKUP_COUNT is 1 to 999, because one page of R2's list has up to 1,000 keys. */
-export const BACKUP_COUNT_PATTERN = /^[1-9]\d{0,2}$/;
-/** A valid DELETION_GRACE_SECONDS. */
-export const GRACE_SECONDS_PATTERN = /^\d{1,9}$/;
-
 /**
  * The props of a socket for Kafka connections. They come from the configuration of workerd, so no
  * client can set them.
@@ -67,23 +61,4 @@ export function clusterField(env: Env): { readonly cluster?: string } {
 /** Whether a number is a node id: a non-negative int32. */
 export function isControllerId(value: number): boolean {
   return Number.isInteger(value) && value >= 0 && value < 2 ** 31;
-}
-
-/**
- * Brokers reach Cloudflare over the internet. If they all go quiet at once, the network is the
- * likely cause, so we wait 15 minutes before fencing them. This does not apply to `quorate dev`,
- * which runs locally.
- */
-const CLOUDFLARE_DEFAULTS = { "quorate.broker.silence.hold.ms": "900000" };
-
-/** The Kafka properties of a controller, including secrets. */
-export function controllerProperties(env: Env): Record<string, string> {
-  const secret = env.DELEGATION_TOKEN_SECRET_KEY;
-  const properties = {
-    ...(isCloudflare(env) && !isDev(env) && CLOUDFLARE_DEFAULTS),
-    ...env.CONTROLLER_PROPERTIES,
-    ...JSON.parse(env.SECRET_PROPERTIES ?? "{}"),
-  };
-  if (secret === undefined) return properties;
-  return { ...properties, "delegation.token.secret.key": secret };
 }

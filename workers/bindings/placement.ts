@@ -2,7 +2,6 @@
 // The regions become location hints, which tell Cloudflare where to create each Durable Object.
 // Without a hint, an object is created near its first caller. Either way, it then stays there.
 
-import { controllerConfig } from "../../src/controller/config/controller-config.ts";
 import { type Env, isControllerId } from "./env.ts";
 
 /** The variables in wrangler.toml. */
@@ -46,7 +45,7 @@ export function parseControllerIds(text: string): number[] | null {
   return isDistinct && ids.length <= MAX_CONTROLLERS && ids.every(isControllerId) ? ids : null;
 }
 
-/** The IDs of the initial voters, in ascending order. Empty if CONTROLLER_IDS is invalid. */
+/** The IDs of the initial voters, in ascending order. Empty if their variable is invalid. */
 export function controllerIds(vars: DeploymentVars): number[] {
   return listedIds(vars).sort((a, b) => a - b);
 }
@@ -54,8 +53,8 @@ export function controllerIds(vars: DeploymentVars): number[] {
 /** The IDs of the initial voters in their configured order, which matches CONTROLLER_LOCATIONS. */
 export function listedIds({ CONTROLLER_IDS, CONTROLLER_COUNT }: DeploymentVars): number[] {
   if (CONTROLLER_IDS !== undefined) return parseControllerIds(String(CONTROLLER_IDS)) ?? [];
-  const count = Number(CONTROLLER_COUNT);
-  return defaultControllerIds(isCount(count) ? count : DEFAULT_COUNT);
+  const count = Number(CONTROLLER_COUNT ?? DEFAULT_COUNT);
+  return isCount(count) ? defaultControllerIds(count) : [];
 }
 
 function isCount(count: number): boolean {
@@ -96,38 +95,7 @@ export function stubOptions(vars: DeploymentVars, controllerId: number, region?:
   return { ...placementOf(vars, controllerId, region), retry: { maxRetries: 0 } };
 }
 
-/** Validates the variables before a cluster is created. Returns an error message, or null. */
-export function deploymentProblem(vars: DeploymentVars): string | null {
-  if (!isCount(Number(vars.CONTROLLER_COUNT ?? DEFAULT_COUNT))) {
-    return `Invalid CONTROLLER_COUNT=${vars.CONTROLLER_COUNT}: expected 1 to ${MAX_CONTROLLERS}, usually 1, 3 or 5`;
-  }
-  const placements = listedIds(vars).map((id) => placementOf(vars, id));
-  if (placements.length === 0)
-    return `Invalid CONTROLLER_IDS=${vars.CONTROLLER_IDS}: expected ${ID_LIST}`;
-  if (locationsOf(vars).length > 0 && placements.includes(undefined)) {
-    return `Invalid CONTROLLER_LOCATIONS=${vars.CONTROLLER_LOCATIONS}: expected ${placements.length} of ${HINTS.join(", ")}, separated by commas`;
-  }
-  return propertiesProblem(vars.CONTROLLER_PROPERTIES ?? {});
-}
-
-export function locationsOf({ CONTROLLER_LOCATIONS: text }: DeploymentVars): readonly string[] {
-  return text
-    ? String(text)
-        .split(",")
-        .map((name) => name.trim())
-    : [];
-}
-
-function propertiesProblem(properties: Readonly<Record<string, string>>): string | null {
-  // Without quotes, TOML turns a name with dots into nested tables.
-  const unquoted = Object.keys(properties).find((name) => typeof properties[name] !== "string");
-  if (unquoted !== undefined)
-    return `Invalid property ${unquoted}: expected "name" = "value", both in quotes`;
-  try {
-    controllerConfig(properties);
-    return null;
-  } catch (error) {
-    if (error instanceof RangeError) return error.message;
-    throw error;
-  }
+export function locationsOf({ CONTROLLER_LOCATIONS = "" }: DeploymentVars): readonly string[] {
+  const text = String(CONTROLLER_LOCATIONS);
+  return text === "" ? [] : text.split(",").map((name) => name.trim());
 }

@@ -26,8 +26,8 @@ export type QuorateEnv = {
   CONTROLLER_IDS?: string;
   /** Cloudflare's location hints in the order of the controller ids, separated by commas. */
   CONTROLLER_LOCATIONS?: string;
-  /** Kafka properties (`server.properties`) for all controllers. */
-  CONTROLLER_PROPERTIES?: Record<string, string>;
+  /** Kafka properties (`server.properties`) for all controllers, as an object or as JSON text. */
+  CONTROLLER_PROPERTIES?: Record<string, string> | string;
   /** `delegation.token.secret.key`, as a secret of the Worker. */
   DELEGATION_TOKEN_SECRET_KEY?: string;
   /** For how long a deleted cluster can be brought back. Default: 7 days. */

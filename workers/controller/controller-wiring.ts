@@ -4,7 +4,7 @@
 import { controllerConfig } from "../../src/controller/config/controller-config.ts";
 import type { NodeEvent, NodeFactory } from "../../src/controller/node/node-event.ts";
 import type { LimitName } from "../../src/limits/limit-counts.ts";
-import { controllerProperties } from "../bindings/env.ts";
+import { controllerProperties } from "../bindings/cluster-properties.ts";
 import { isCloudflare } from "../bindings/host.ts";
 import { Connections } from "./connections/connections.ts";
 import { ListenerChecker } from "./connections/listener-checker.ts";

@@ -3,7 +3,7 @@
 // controller becomes the first leader.
 
 import { tokenText } from "../../../src/controller/call-data/access-token-text.ts";
-import { MIN_BOOTSTRAP_TOKEN_LENGTH } from "../../../workers/gateway/auth/access.ts";
+import { MIN_BOOTSTRAP_TOKEN_LENGTH } from "../../../workers/bindings/variables.ts";
 import { firstAccessToken } from "../../../workers/gateway/auth/bootstrap.ts";
 import { secretFromEnvironment } from "./secret-sources.ts";
 

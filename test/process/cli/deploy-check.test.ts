@@ -27,6 +27,10 @@ ${NO_DELETION}
 "unclean.leader.election.enable" = "false"
 "num.partitions" = "3"`;
 
+function stored(name: string): string {
+  return `secrets_store_secrets = [{ binding = "${name}", store_id = "1", secret_name = "a" }]`;
+}
+
 function checking(text: string): () => void {
   return () => requireValidConfig("wrangler.toml", parse(`${OBJECTS}\n${text}`));
 }
@@ -48,10 +52,14 @@ test.each([
   ["no effect in observability.logs.", `[observability.logs]\n${NO_DELETION}`],
   ["CONTROLLER_PROPERTIES has no effect at the top level.", "[CONTROLLER_PROPERTIES]"],
   ["BACKUP_COUNT has no effect in triggers.", '[triggers]\nBACKUP_COUNT = "24"'],
-  ["Invalid BACKUP_COUNT=1000", 'vars.BACKUP_COUNT = "1000"'],
-  ["Invalid DELETION_GRACE_SECONDS=30d", 'vars.DELETION_GRACE_SECONDS = "30d"'],
-  ["Invalid QUORATE_BASE_PATH=quorate/", 'vars.QUORATE_BASE_PATH = "quorate/"'],
+  ["Invalid BACKUP_COUNT: expected 1 to 999.", 'vars.BACKUP_COUNT = "1000"'],
+  ["Invalid DELETION_GRACE_SECONDS: expected", 'vars.DELETION_GRACE_SECONDS = "30d"'],
+  ["Invalid QUORATE_BASE_PATH: expected", 'vars.QUORATE_BASE_PATH = "quorate/"'],
   ["Invalid CONTROLLER_PROPERTIES", 'vars.CONTROLLER_PROPERTIES = "num.partitions=3"'],
+  ["Invalid BACKUPS: expected the binding of an R2", 'kv_namespaces = [{ binding = "BACKUPS" }]'],
+  ["Invalid BACKUP_COUNT", 'services = [{ binding = "BACKUP_COUNT" }]'],
+  ["put DELEGATION_TOKEN_SECRET_KEY", stored("DELEGATION_TOKEN_SECRET_KEY")],
+  ["Unknown", `vars.CONTROLLER_PROPERTIES = '{ "quorate.typo": "1" }'`],
   ["BACKUP_COUNTS has no effect. Did you mean BACKUP_COUNT?", 'vars.BACKUP_COUNTS = "720"'],
   ["BACKUP_CONUT has no effect. Did you mean BACKUP_COUNT?", 'vars.BACKUP_CONUT = "720"'],
   ["Did you mean DELETION_GRACE_SECONDS?", 'vars.DELETION_GRACE_SECOND = "60"'],
@@ -67,7 +75,7 @@ test.each([
 
 test("a Worker may have variables of its own, even with Kafka properties", () => {
   const own = '"site.name" = "x"\nTOPIC_PROPERTIES = { "min.insync.replicas" = "2" }';
-  expect(checking(`[vars]\nBACKUP_COUNT = 24\n${own}`)).not.toThrow();
+  expect(checking(`${stored("API_KEY")}\n[vars]\nBACKUP_COUNT = 24\n${own}`)).not.toThrow();
 });
 
 test.each([
@@ -126,7 +134,7 @@ test.each(["wrangler.toml", "examples/cloudflare/wrangler.toml"])(
 
 test.each([
   ["turns off the workers.dev address", `${OBJECTS}\n${ROUTES}`],
-  ["Invalid num.partitions=x", INVALID],
+  ["Invalid CONTROLLER_PROPERTIES: num.partitions: expected", INVALID],
   ["quorate.typo", `${OBJECTS}\nvars.CONTROLLER_PROPERTIES."quorate.typo" = "1"`],
   ["REGISTRY is missing", ""],
   ["do not inherit code_update_strategy", BINDINGS],
@@ -167,7 +175,9 @@ test("every configuration in the folder is checked, unless the command names one
   });
   expect(quorate(["deploy", "check"], { cwd })).toMatchObject({
     status: 1,
-    stderr: expect.stringMatching(/^wrangler.json: Invalid num.partitions=x/),
+    stderr: expect.stringMatching(
+      /^wrangler.json: Invalid CONTROLLER_PROPERTIES: num.partitions: expected/,
+    ),
   });
   expect(quorate(["deploy", "check", "wrangler.toml"], { cwd }).stdout).toBe(
     "Checked wrangler.toml.",
@@ -186,6 +196,8 @@ test("as a build command, it checks the file that Wrangler was given", () => {
     cwd,
     env: { ...process.env, ...OFFLINE },
   });
-  expect(output.join()).toContain("deploy/production.toml: Invalid num.partitions=x");
+  expect(output.join()).toContain(
+    "deploy/production.toml: Invalid CONTROLLER_PROPERTIES: num.partitions: expected",
+  );
   expect(status).toBe(1);
 });

@@ -71,7 +71,7 @@ test("an invalid base path is named", async () => {
   await expect(client.cluster.id()).rejects.toMatchObject({
     status: 500,
     message:
-      "Invalid QUORATE_BASE_PATH=/q/: expected a path such as /quorate, without a slash at its end.",
+      "Invalid QUORATE_BASE_PATH: expected a path such as /quorate, without a slash at its end.",
   });
 });
 

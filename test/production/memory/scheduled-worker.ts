@@ -12,6 +12,7 @@ export default {
   async fetch(request, env, ctx) {
     if (!request.url.endsWith("/cdn-cgi/scheduled")) return worker.fetch(request, env, ctx);
     const bucket = {
+      head: async () => null,
       list: async () => ({ objects: [] }),
       put: (key: string, body: ReadableStream) =>
         env.FILES.fetch(`http://files/${key.split("@")[0]}.backup`, { method: "PUT", body }),

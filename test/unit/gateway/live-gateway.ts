@@ -3,6 +3,7 @@
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { isBatchedRead, lacksOffset } from "../../../workers/bindings/batched-reads.ts";
+import { parseVariable } from "../../../workers/bindings/variables.ts";
 import { createApp } from "../../../workers/gateway/app.ts";
 import {
   type Access,
@@ -70,10 +71,13 @@ export class LiveGateway implements ControllerTransport {
     this.host = host;
     const all = { ...OPEN, ...properties };
     this.cluster = new Cluster({ seed, ...options, properties: all });
+    const env = bootstrapToken == null ? {} : { BOOTSTRAP_TOKEN: bootstrapToken };
+    const token = parseVariable(env, "BOOTSTRAP_TOKEN");
     const access: Access = {
       hasAuthorizer: "authorizer.class.name" in all,
       isRequired: isAuthenticationRequired(all),
-      bootstrapToken: bootstrapToken ?? null,
+      bootstrapToken: token.value ?? null,
+      bootstrapTokenProblem: token.problem,
       addressHeader: "CF-Connecting-IP",
     };
     const timers = new VirtualTimers(this.cluster.nowMs, (elapsedMs) =>

@@ -1,7 +1,8 @@
 /** The defaults that depend on the host of a controller. */
 
 import { expect, test } from "vitest";
-import { controllerProperties, type Env } from "../../../workers/bindings/env.ts";
+import { controllerProperties } from "../../../workers/bindings/cluster-properties.ts";
+import type { Env } from "../../../workers/bindings/env.ts";
 
 const HOLD = "quorate.broker.silence.hold.ms";
 

@@ -32,7 +32,7 @@ test.each<object>([
   { DELEGATION_TOKEN_SECRET_KEY: "key" },
   { CONTROLLER_PROPERTIES: { "super.users": "User:b" } },
 ])("an env with %o is another deployment, even if it was changed in place", (change) => {
-  const copy = { ...env, CONTROLLER_PROPERTIES: { ...env.CONTROLLER_PROPERTIES } };
+  const copy = { ...env, CONTROLLER_PROPERTIES: { "super.users": "User:a" } };
   const resolver = resolverOf(copy);
   expect(resolverOf(Object.assign(copy, change))).not.toBe(resolver);
   expect(resolverOf(env)).toBe(resolver);

@@ -57,15 +57,15 @@ test.each([
 test.each([
   [{ CONTROLLER_IDS: "1,1,2" }, "expected 1 to 9 distinct integers"],
   [{ CONTROLLER_IDS: "2147483648" }, "expected 1 to 9 distinct integers"],
-  [{ CONTROLLER_LOCATIONS: "weur,eeur" }, "expected 3 of wnam, enam"],
-  [{ CONTROLLER_LOCATIONS: "weur,eeur,mars" }, "expected 3 of wnam, enam"],
+  [{ CONTROLLER_LOCATIONS: "weur,eeur" }, "expected a region for each controller"],
+  [{ CONTROLLER_LOCATIONS: "weur,eeur,mars" }, "expected a region for each controller"],
   [{ CONTROLLER_COUNT: "three" }, "expected 1 to 9"],
   [{ CONTROLLER_PROPERTIES: { num: { partitions: 3 } } }, "both in quotes"],
-  [{ CONTROLLER_PROPERTIES: { "num.partitions": "0" } }, "Invalid num.partitions=0"],
+  [{ CONTROLLER_PROPERTIES: { "num.partitions": "0" } }, "num.partitions: expected an integer"],
 ])("no cluster is created with the variables %j", (vars, message) => {
   const scope = { env: vars as Env, name: "default", nowMs: 0, newKey: "key" };
   expect(decideChange(null, { kind: "register", settings: {} }, scope)).toEqual({
-    status: 400,
+    status: 500,
     message: expect.stringContaining(message),
   });
 });

@@ -8,8 +8,9 @@ import { controllerConfig } from "../../../src/controller/config/controller-conf
 import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
 import { sqlStores } from "../../../src/controller/storage/node-stores.ts";
+import { controllerProperties } from "../../bindings/cluster-properties.ts";
 import type { GatewayReply } from "../../bindings/controller-rpc.ts";
-import { controllerProperties, type Env } from "../../bindings/env.ts";
+import type { Env } from "../../bindings/env.ts";
 import { isCloudflare } from "../../bindings/host.ts";
 import type { WithView } from "../../bindings/voter-view.ts";
 import { durableSql } from "../platform/durable-sql.ts";

@@ -1,8 +1,10 @@
 /** The authentication settings of a deployment. */
 
 import { ACCESS_PROPERTIES } from "../../../src/controller/config/properties/definitions/client-properties.ts";
+import { configuredProperties } from "../../bindings/cluster-properties.ts";
 import { clusterField, clusterKeyOf, type Env } from "../../bindings/env.ts";
 import { hostOf } from "../../bindings/host.ts";
+import { parseVariable } from "../../bindings/variables.ts";
 import { NOT_LOCAL_CLIENT } from "../http/front-headers.ts";
 import { HttpError } from "../http/kafka-error.ts";
 import { hostnameOf, originOf } from "../http/origin.ts";
@@ -17,9 +19,12 @@ export interface Access {
   /** Whether the gateway serves the read-only copy of `quorate follow`; false when absent. */
   readonly isReadReplica?: boolean;
   /**
-   * The secret that authorizes creating and managing clusters; null when the deployment has none.
+   * The secret that authorizes creating and managing clusters; null when the deployment has no
+   * valid one.
    */
   readonly bootstrapToken: string | null;
+  /** Why the deployment's BOOTSTRAP_TOKEN is invalid, if it is. */
+  readonly bootstrapTokenProblem?: string | null;
   /**
    * Mixed into the first access token, so that two clusters with the same ID get different tokens.
    * Empty or absent on a host with only one cluster.
@@ -38,7 +43,6 @@ export const ADDRESS_HEADER = "quorate.http.client.address.header";
 /** Cloudflare overwrites this header, so clients cannot forge it. */
 export const CLOUDFLARE_ADDRESS_HEADER =
   ACCESS_PROPERTIES["quorate.http.client.address.header"].byDefault;
-export const MIN_BOOTSTRAP_TOKEN_LENGTH = 32;
 
 const LOOPBACK_NAMES = ["127.0.0.1", "[::1]", "localhost"];
 
@@ -101,15 +105,18 @@ function isCrossOrigin(url: string, headers: Headers): boolean {
   return headers.get("Sec-Fetch-Site") !== "same-origin";
 }
 
-/** The authentication settings of the deployment. */
+/** The authentication settings of the deployment. Throws if its properties are invalid. */
 export function accessOf(env: Env): Access {
   const host = hostOf(env);
+  const properties = configuredProperties(env);
+  const token = parseVariable(env, "BOOTSTRAP_TOKEN");
   return {
     ...(host.kind === "machine-gateway" && host.isReadReplica && { isReadReplica: true }),
-    hasAuthorizer: String(env.CONTROLLER_PROPERTIES?.["authorizer.class.name"] ?? "").trim() !== "",
-    isRequired: isAuthenticationRequired(env.CONTROLLER_PROPERTIES ?? {}),
-    addressHeader: addressHeaderIn(env.CONTROLLER_PROPERTIES ?? {}),
-    bootstrapToken: env.BOOTSTRAP_TOKEN ?? null,
+    hasAuthorizer: (properties["authorizer.class.name"] ?? "").trim() !== "",
+    isRequired: isAuthenticationRequired(properties),
+    addressHeader: addressHeaderIn(properties),
+    bootstrapToken: token.value ?? null,
+    bootstrapTokenProblem: token.problem,
     clusterKey: clusterKeyOf(env),
     clusterName: clusterField(env).cluster,
   };

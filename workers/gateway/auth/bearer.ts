@@ -7,15 +7,10 @@ import { parseToken } from "../../../src/controller/call-data/access-token-text.
 import type { Credentials } from "../../../src/controller/call-data/request-identity.ts";
 import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { SentRequest } from "../../bindings/controller-rpc.ts";
+import { BEARER_TOKEN } from "../../bindings/variables.ts";
 import { type ErrorReason, HttpError, reasonHeader } from "../http/kafka-error.ts";
 
-/** The syntax of a bearer token (RFC 6750). */
-const BEARER = /^Bearer +([A-Za-z0-9._~+/-]+=*) *$/i;
-
-/** Whether a text has the syntax of a bearer token. */
-export function isBearerText(text: string): boolean {
-  return BEARER.exec(`Bearer ${text}`)?.[1] === text;
-}
+const BEARER = new RegExp(`^Bearer +(${BEARER_TOKEN}) *$`, "i");
 
 /**
  * The password in an Authorization header with the scheme Basic (RFC 7617); null for any other

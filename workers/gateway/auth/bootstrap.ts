@@ -9,17 +9,19 @@ import { timingSafeEqual } from "hono/utils/buffer";
 import type { AccessToken } from "../../../src/controller/call-data/access-token-text.ts";
 import type { FirstAccessToken } from "../../../src/controller/call-data/access-tokens.ts";
 import { ADMIN_PRINCIPAL } from "../../../src/controller/config/administrator.ts";
+import { MIN_BOOTSTRAP_TOKEN_LENGTH } from "../../bindings/variables.ts";
 import type { HttpError } from "../http/kafka-error.ts";
-import { type Access, MIN_BOOTSTRAP_TOKEN_LENGTH } from "./access.ts";
-import { isBearerText, secretHash, unauthenticated } from "./bearer.ts";
+import type { Access } from "./access.ts";
+import { secretHash, unauthenticated } from "./bearer.ts";
 
 export const TOKEN_ID_BYTES = 9;
 const HMAC = { name: "HMAC", hash: "SHA-256" } as const;
 
 /** Whether a bearer token is the bootstrap token. */
 export async function isBootstrapToken(text: string, access: Access): Promise<boolean> {
-  const secret = usableToken(access);
-  return secret !== null && (await timingSafeEqual(text, secret));
+  const { bootstrapToken: secret } = access;
+  // `timingSafeEqual` would compare anything else by its JSON, which is "{}" for most bindings.
+  return typeof secret === "string" && (await timingSafeEqual(text, secret));
 }
 
 /**
@@ -42,15 +44,12 @@ function tokenError(access: Access, problem: string): HttpError {
   return unauthenticated(message, "bootstrap-token-required");
 }
 
-function secretProblem(access: Access): string | null {
-  const put = `npx wrangler secret put BOOTSTRAP_TOKEN (at least ${MIN_BOOTSTRAP_TOKEN_LENGTH} characters) for a deployed Worker. On this machine, use npm start, or put BOOTSTRAP_TOKEN=<secret> into the file .dev.vars`;
-  if (access.bootstrapToken === null)
-    return `The secret BOOTSTRAP_TOKEN is not set; it is required to create the cluster. Set it: ${put}.`;
-  if (usableToken(access) === null)
-    return `The secret BOOTSTRAP_TOKEN is too short. Set a longer one: ${put}.`;
-  if (!isBearerText(access.bootstrapToken))
-    return `The secret BOOTSTRAP_TOKEN has characters that are invalid in a bearer token. Set one of letters and digits: ${put}.`;
-  return null;
+function secretProblem({ bootstrapToken, bootstrapTokenProblem }: Access): string | null {
+  if (bootstrapToken !== null) return null;
+  return (
+    bootstrapTokenProblem ??
+    `The secret BOOTSTRAP_TOKEN is not set; it is required to create the cluster. Set it: npx wrangler secret put BOOTSTRAP_TOKEN (at least ${MIN_BOOTSTRAP_TOKEN_LENGTH} characters) for a deployed Worker. On this machine, use npm start, or put BOOTSTRAP_TOKEN=<secret> into the file .dev.vars.`
+  );
 }
 
 /** Derives the first access token of a cluster, and its record for the controllers. */
@@ -86,11 +85,6 @@ export function base64url(bytes: Uint8Array): string {
     .replaceAll("+", "-")
     .replaceAll("/", "_")
     .replaceAll("=", "");
-}
-
-function usableToken({ bootstrapToken }: Access): string | null {
-  if (bootstrapToken === null || bootstrapToken.length < MIN_BOOTSTRAP_TOKEN_LENGTH) return null;
-  return bootstrapToken;
 }
 
 async function hmac(key: string, text: string): Promise<Uint8Array> {

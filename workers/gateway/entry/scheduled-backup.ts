@@ -2,8 +2,9 @@
 // ones.
 
 import { clusterEnv, registryOf } from "../../bindings/cluster-env.ts";
-import { BACKUP_COUNT_PATTERN, clusterField, type Env } from "../../bindings/env.ts";
+import { clusterField, type Env } from "../../bindings/env.ts";
 import { realTimers as timers } from "../../bindings/timers.ts";
+import { readVariable } from "../../bindings/variables.ts";
 import type { WaitUntil } from "../../bindings/wait-until.ts";
 import { logLine } from "../../controller/platform/log.ts";
 import { accessOf } from "../auth/access.ts";
@@ -22,7 +23,6 @@ import { QuorumClient } from "../quorum/quorum-client.ts";
 import { RequestState } from "../quorum/request-state.ts";
 import { transportOf } from "../transport/durable-object-transport.ts";
 
-const DEFAULT_COUNT = "168";
 const PAGE_SIZE = 1000;
 const CONCURRENT_BACKUPS = 4;
 
@@ -64,10 +64,9 @@ async function clustersOf(env: Env): Promise<Env[]> {
  */
 async function storeBackup(scheduledTime: number, env: Env, waitUntil: WaitUntil): Promise<void> {
   try {
-    const { BACKUPS: bucket, BACKUP_COUNT: count = DEFAULT_COUNT } = env;
+    const bucket = readVariable(env, "BACKUPS");
     if (bucket === undefined) throw new Error("The R2 binding BACKUPS is missing");
-    if (!BACKUP_COUNT_PATTERN.test(count))
-      throw new Error(`Invalid BACKUP_COUNT=${count}. Allowed: 1 to 999`);
+    const count = readVariable(env, "BACKUP_COUNT");
     const quorumClient = quorumClientOf(env, waitUntil);
     const clusterId = await quorumClient.clusterId();
     if (clusterId === null) return;
@@ -94,7 +93,7 @@ async function storeBackup(scheduledTime: number, env: Env, waitUntil: WaitUntil
     }
     const backup = await openBackup(quorumClient);
     await upload(bucket, key, backup, protection);
-    const expired = [...new Set([...keys, key])].sort().slice(0, -Number(count));
+    const expired = [...new Set([...keys, key])].sort().slice(0, -count);
     const deletion = await deleteOldest(bucket, [...expired, ...markers]);
     const { sizeBytes } = backup;
     logLine("backup-stored", { key, sizeBytes, ...deletion, ...clusterField(env) });

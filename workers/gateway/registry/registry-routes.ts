@@ -18,7 +18,7 @@ import { HINTS, MAX_CONTROLLERS } from "../../bindings/placement.ts";
 import { realTimers, withDeadline } from "../../bindings/timers.ts";
 import { unauthenticated } from "../auth/bearer.ts";
 import { newestBackup } from "../backup/stored-backups.ts";
-import { checkClass } from "../http/binding-error.ts";
+import { bindingError, checkClass } from "../http/binding-error.ts";
 import { HttpError, notFound, unavailable } from "../http/kafka-error.ts";
 import { isStorageLost, LostStorageError } from "../quorum/lost-storage.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
@@ -111,6 +111,7 @@ export async function changeCluster(
   const env = context.env as Env;
   const result = await registryOf(env).change(name, change).catch(noResponse);
   if ("status" in result) {
+    if (result.status === 500) throw bindingError(result.message);
     if (result.status === 503) checkClass("CONTROLLER", result.message);
     const { status, message } = result;
     throw Object.assign(new HttpError(status, status, message), { cause: message });

@@ -68,6 +68,10 @@ export const DIAGNOSTICS_SCHEMAS = {
       "Whether the gateway and all running controllers have an authorizer, which applies ACLs to Kafka clients.",
     ),
     has_bootstrap_token: v.boolean(),
+    configuration_warnings: described(
+      v.array(v.string()),
+      "Mistakes in the Worker's configuration, such as an invalid variable or secret.",
+    ),
     backups: described(v.nullable(Backups), "The backups in R2. Null without a bucket."),
     voters: v.array(Voter),
   }),

@@ -7,6 +7,7 @@ import { localController } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";
 import { isCloudflare, isDev } from "../../bindings/host.ts";
 import type { LifecycleReply, LifecycleRequest } from "../../bindings/lifecycle.ts";
+import { parseVariable, variableProblems } from "../../bindings/variables.ts";
 import { newestView } from "../../bindings/voter-view.ts";
 import type { ControllerHost } from "../quorum/controller-transport.ts";
 
@@ -14,10 +15,11 @@ import type { ControllerHost } from "../quorum/controller-transport.ts";
 export function controllerHostOf(env: Env): ControllerHost | undefined {
   if (!isCloudflare(env)) return undefined;
   return {
-    backups: env.BACKUPS,
+    backups: parseVariable(env, "BACKUPS").value,
     backupFolder: backupFolderOf(env),
     // A development server never runs the Cron Trigger.
     backupsDueMs: isDev(env) ? undefined : env.CLUSTER?.record?.createdMs,
+    variableProblems: () => variableProblems(env.CLUSTER?.deployment ?? env),
     create: async (id, document, region) =>
       (await register(env, id, region)) ??
       sendToObject(env, id, { kind: "create", document, region }),

@@ -92,6 +92,7 @@ function factsOf(changes: Changes = {}): Facts {
       is_authentication_required: true,
       has_authorizer: true,
       has_bootstrap_token: false,
+      configuration_warnings: [],
       backups: { newest_timestamp_ms: NOW_MS - HOUR_MS, unchanged_timestamp_ms: null, error: null },
       voters: ids.map(voterOf),
       ...changes.diagnostics,
@@ -363,6 +364,7 @@ test("backups on other hosts are checked only with --backup, and a damaged file 
 test.each<[string, Changes]>([
   ["quorate.http.authentication.required", { diagnostics: { is_authentication_required: false } }],
   ["authorizer.class.name", { diagnostics: { has_authorizer: false } }],
+  ["Invalid BACKUPS", { diagnostics: { configuration_warnings: ["Invalid BACKUPS"] } }],
   ["Use https", { url: "http://quorate.example" }],
   [
     "Controller 2: Open.",

@@ -145,7 +145,7 @@ test("a bootstrap token with characters that are invalid in a header is reported
     const { status, body } = await create(unformatted(secret), BOOTSTRAP_TOKEN);
     expect([status, body.message]).toEqual([
       401,
-      expect.stringContaining("invalid in a bearer token"),
+      expect.stringContaining("Invalid BOOTSTRAP_TOKEN: expected at least 32 letters and digits"),
     ]);
   }
 });
@@ -208,7 +208,7 @@ test("without a cluster, a create request with an access token is told to use th
 
 test.each([
   [null, "The secret BOOTSTRAP_TOKEN is not set"],
-  ["x".repeat(31), "The secret BOOTSTRAP_TOKEN is too short"],
+  ["x".repeat(31), "Invalid BOOTSTRAP_TOKEN: expected at least 32 letters and digits"],
 ])(
   "with BOOTSTRAP_TOKEN %j creating the cluster fails with instructions to set it",
   async (secret, message) => {
@@ -218,10 +218,8 @@ test.each([
       expect(status).toBe(401);
       if (bearer !== null) continue;
       expect(body.message).toContain(message);
-      expect(body.message).toContain("npx wrangler secret put BOOTSTRAP_TOKEN (at least 32 char");
-      expect(body.message).toContain(
-        "use npm start, or put BOOTSTRAP_TOKEN=<secret> into the file .dev.vars",
-      );
+      expect(body.message).toContain("npx wrangler secret put BOOTSTRAP_TOKEN");
+      expect(body.message).toMatch(/at least 32.*\.dev\.vars/);
     }
     for (const id of gateway.cluster.ids) expect(gateway.cluster.status(id).document).toBe(null);
   },

@@ -9,6 +9,7 @@ import {
 import {
   AUTHENTICATION_REQUIRED,
   accessOf,
+  isAuthenticationRequired,
   requireLocalClient,
 } from "../../../../workers/gateway/auth/access.ts";
 import { bearerText } from "../../../../workers/gateway/auth/bearer.ts";
@@ -32,6 +33,14 @@ test("a missing or short bootstrap token accepts nothing, not even itself", asyn
       expect(await isBootstrapToken(text, accessOf(env)), text).toBe(false);
 });
 
+test("a bootstrap token that is not text does not accept its own JSON", async () => {
+  for (const BOOTSTRAP_TOKEN of [{}, 5, false, [SECRET], { length: 40 }] as never[]) {
+    const access = accessOf({ BOOTSTRAP_TOKEN });
+    for (const one of [access, { ...access, bootstrapToken: BOOTSTRAP_TOKEN }])
+      expect(await isBootstrapToken(JSON.stringify(BOOTSTRAP_TOKEN), one)).toBe(false);
+  }
+});
+
 test("the first token's secret depends on both inputs, and its public ID reveals none of it", async () => {
   const derive = async (secret: string, clusterId: string) =>
     (await firstAccessToken(secret, clusterId)).token;
@@ -43,7 +52,7 @@ test("the first token's secret depends on both inputs, and its public ID reveals
 
 test("a missing or misspelt setting leaves authentication on", () => {
   const isRequired = (value: string) =>
-    accessOf({ CONTROLLER_PROPERTIES: { [AUTHENTICATION_REQUIRED]: value } }).isRequired;
+    isAuthenticationRequired({ [AUTHENTICATION_REQUIRED]: value });
   expect(accessOf({}).isRequired).toBe(true);
   expect(["", "ture", "0", " False "].map(isRequired)).toEqual([true, true, true, false]);
 });

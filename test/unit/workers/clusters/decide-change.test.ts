@@ -35,12 +35,19 @@ test("a deleted cluster keeps its storage for seven days, even if it was about t
 test.each([
   ["60", 60_000],
   ["0", 0],
-  ["", WEEK_MS],
-  ["-1", WEEK_MS],
-  ["30d", WEEK_MS],
 ])("DELETION_GRACE_SECONDS=%s keeps the storage for %i ms", (DELETION_GRACE_SECONDS, graceMs) => {
   const deleted = decide(ACTIVE, DELETE, { DELETION_GRACE_SECONDS });
   expect(deleted).toMatchObject({ dueMs: NOW_MS + graceMs });
+});
+
+test.each(["", "-1", "30d"])("DELETION_GRACE_SECONDS=%s blocks only deletions", (given) => {
+  const env = { DELETION_GRACE_SECONDS: given };
+  expect(decide(ACTIVE, DELETE, env)).toEqual({
+    status: 500,
+    message: "Invalid DELETION_GRACE_SECONDS: expected 0 to 999999999, without a unit.",
+  });
+  expect(decide(null, REGISTER, env)).toMatchObject({ state: "active" });
+  expect(decide(ACTIVE, { ...DELETE, purges: true }, env)).toEqual(PURGED);
 });
 
 test("a retried deletion neither purges the cluster nor moves its purge", () => {

@@ -2,8 +2,9 @@
 
 import { expect, test } from "vitest";
 import { clusterEnv } from "../../../../workers/bindings/cluster-env.ts";
+import { controllerProperties } from "../../../../workers/bindings/cluster-properties.ts";
 import { deployedIds, localController } from "../../../../workers/bindings/controller-stub.ts";
-import { controllerProperties, type Env } from "../../../../workers/bindings/env.ts";
+import type { Env } from "../../../../workers/bindings/env.ts";
 import { hostFaultsOf } from "../../../../workers/bindings/host-faults.ts";
 import { learnVoters } from "../../../../workers/bindings/voter-view.ts";
 import { listOf } from "../../../../workers/controller/parking/added-controllers.ts";
@@ -32,6 +33,14 @@ test.each([
   const secretOf = (name: string) =>
     controllerProperties(clusterEnv(deployment, registered(name)))[SECRET_KEY];
   expect(["default", "a", "default2"].map(secretOf)).toEqual(["secret", "", ""]);
+});
+
+test("a delegation token secret that is not text turns the tokens off, and stops nothing", () => {
+  const deployment = {
+    DELEGATION_TOKEN_SECRET_KEY: {} as never,
+    CONTROLLER_PROPERTIES: { [SECRET_KEY]: "older" },
+  };
+  expect(controllerProperties(clusterEnv(deployment, registered("default")))[SECRET_KEY]).toBe("");
 });
 
 test("a cluster's properties override those of the deployment, and reach no other cluster", () => {

@@ -27,7 +27,7 @@ const A = "/registry/clusters/a";
 const gateway = createFetchHandler(() => null, { hasRegistry: true, waitUntil: () => {} });
 
 /** A deployment with the clusters "a", which has these settings, and "b". */
-async function deploy(settings = {}) {
+async function deploy(settings = {}, variables = {}) {
   muteLog();
   vi.useFakeTimers({ toFake: ["Date"] });
   onTestFinished(() => void vi.useRealTimers());
@@ -52,6 +52,7 @@ async function deploy(settings = {}) {
   const env = {
     BOOTSTRAP_TOKEN,
     CONTROLLER_IDS: "1,2,3",
+    ...variables,
     CONTROLLER: { getByName: controller },
     REGISTRY: { getByName: (name: string): object => (name === "registry" ? registry : copy) },
   } as unknown as Env;
@@ -82,7 +83,7 @@ async function deploy(settings = {}) {
     const own = (await registry.find("a"))?.state ?? "absent";
     return [...new Set([own, ...[1, 2, 3].map((id) => stateAt(`controller-${id}`))])].join(", ");
   }
-  return { registry, copy, first, outage, send, advance, state, stateAt };
+  return { env, object, registry, copy, first, outage, send, advance, state, stateAt };
 }
 
 const ID_OF_A = "/clusters/a/v1/metadata/id";
@@ -145,6 +146,15 @@ test.each(["created", "updated"])(
     expect(states).toEqual(["active", "deleted", "deleted", "absent, purged"]);
   },
 );
+
+test("an expired cluster waits for a valid grace period, without a busy alarm", async () => {
+  const invalid = { DELETION_GRACE_SECONDS: "30d" };
+  const { env, object, advance, state } = await deploy({ expires_in_seconds: 3600 }, invalid);
+  expect(await advance(2 * WEEK_MS).then(state)).toBe("active");
+  expect(object.alarmMs).toBe(Date.now() + 60_000);
+  env.DELETION_GRACE_SECONDS = "60";
+  expect(await advance(60_000).then(state)).toBe("deleted");
+});
 
 test("a cluster stays if its expiry is removed, or if it is undeleted", async () => {
   const { send, advance, state } = await deploy({ expires_in_seconds: 3600 });

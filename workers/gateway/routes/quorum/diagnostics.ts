@@ -61,6 +61,7 @@ const diagnostics = route({
       replied_timestamp_ms: timers.nowMs(),
       ...protection,
       has_bootstrap_token: access.bootstrapToken !== null,
+      configuration_warnings: transport.host?.variableProblems?.() ?? [],
       backups,
       voters: probed,
     });

@@ -1,0 +1,51 @@
+/** The Worker with the variables and bindings that reach it in other people's projects. */
+
+import { expect, test } from "vitest";
+import { requireValidConfig } from "../../../cli/deploy/config-mistakes.ts";
+import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
+
+/** Expects that `deploy check` and the log have the same message as the API. */
+async function expectEverywhere(message: string, config: object, lines: readonly object[]) {
+  expect(() => requireValidConfig("file", config)).toThrow(new Error(`file: ${message}`));
+  const warning = expect.objectContaining({ event: "configuration-warning", reason: message });
+  await expect.poll(() => lines).toContainEqual(warning);
+}
+
+test("a bootstrap token in the Secrets Store is refused, and its JSON is not a password", async () => {
+  const stored = { store_id: "store", secret_name: "quorate" };
+  const worker = { bindings: {}, secretsStoreSecrets: { BOOTSTRAP_TOKEN: stored } };
+  const { url, lines } = await deploy({ worker });
+  const message =
+    "Invalid BOOTSTRAP_TOKEN: expected text, and Quorate cannot read the Secrets Store. Remove the binding or variable, and run `npx wrangler secret put BOOTSTRAP_TOKEN`.";
+  for (const password of ["{}", DEPLOYMENT_TOKEN]) {
+    const headers = { Authorization: `Basic ${btoa(`user:${password}`)}` };
+    const response = await fetch(`${url}/registry/clusters`, { headers });
+    expect([response.status, await response.json()]).toMatchObject([401, { message }]);
+  }
+  const config = { secrets_store_secrets: [{ binding: "BOOTSTRAP_TOKEN", ...stored }] };
+  await expectEverywhere(message, config, lines);
+});
+
+test("properties in JSON text reach the controllers, and a bad grace period blocks only deletions", async () => {
+  const vars = {
+    CONTROLLER_COUNT: "1",
+    CONTROLLER_PROPERTIES: '{ "delete.topic.enable": "false" }',
+    DELETION_GRACE_SECONDS: "30d",
+  };
+  const { owner, create, lines } = await deploy({ vars });
+  const message = "Invalid DELETION_GRACE_SECONDS: expected 0 to 999999999, without a unit.";
+  const { client } = await create("one");
+  await expectEverywhere(message, { vars }, lines);
+  await expect(owner.registry.delete("one")).rejects.toMatchObject({ status: 500, message });
+  await expect(client.topics.delete("orders")).rejects.toThrow("TOPIC_DELETION_DISABLED");
+  expect((await client.quorum.diagnostics()).value.configuration_warnings).toEqual([message]);
+});
+
+test("nothing is served without the properties if they are invalid", async () => {
+  const vars = { CONTROLLER_PROPERTIES: "delete.topic.enable=false" };
+  const { create, lines } = await deploy({ vars });
+  const message =
+    "Invalid CONTROLLER_PROPERTIES: expected a table of names and values, or a JSON object.";
+  await expect(create("one")).rejects.toMatchObject({ status: 500, message });
+  await expectEverywhere(message, { vars }, lines);
+});
