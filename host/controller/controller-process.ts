@@ -7,6 +7,7 @@ import { type ClientRequest, request } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
+import { HOST_VARIABLE } from "../../workers/bindings/host.ts";
 import { RESIGN_PATH } from "../../workers/machine/host-paths.ts";
 import { dialerConfig } from "../network/dialer/dialer-config.ts";
 import { kafkaService, quoted, workerdConfig } from "../workerd/process-config.ts";
@@ -180,6 +181,7 @@ function configParts(
       socket("kafka", "tcp = ()", kafkaService({ controllerId: nodeId, isBehindFront: true })),
     ],
     bindings: [
+      `(name = "${HOST_VARIABLE}", text = "machine")`,
       dialer.binding,
       `(name = "CONTROLLER_ID", text = "${nodeId}")`,
       `(name = "NETWORK_WARNINGS", json = ${quoted(JSON.stringify(networkWarnings))})`,

@@ -3,6 +3,7 @@
 import type { ChildProcess } from "node:child_process";
 import { resolve } from "node:path";
 import { builtWorker } from "#worker";
+import { HOST_VARIABLE } from "../../workers/bindings/host.ts";
 import { LOOPBACK, wake } from "../ports.ts";
 import { localProperties } from "../storage/secrets/local-access.ts";
 import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "../storage/secrets/secret-sources.ts";
@@ -109,7 +110,7 @@ function configOf(options: SingleProcessOptions): string {
       ...kafkaSockets,
     ],
     bindings: [
-      '(name = "IS_SINGLE_PROCESS", text = "true")',
+      `(name = "${HOST_VARIABLE}", text = "single-process")`,
       `(name = "CONTROLLER_IDS", text = "${[...kafkaPorts.keys()].join()}")`,
       `(name = "CONTROLLER_PROPERTIES", json = ${quoted(JSON.stringify(Object.fromEntries(withoutSecrets)))})`,
     ],

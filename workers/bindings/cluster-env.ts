@@ -3,7 +3,12 @@
 // settings, and the stubs created from it lead only to that cluster's controllers. This file builds
 // that copy, and also creates the stubs for the registry.
 
-import type { ClusterRecord, RegistryCopyRpc, RegistryRpc } from "./cluster-record.ts";
+import {
+  type ClusterRecord,
+  type RegistryCopyRpc,
+  type RegistryRpc,
+  SCOPE,
+} from "./cluster-record.ts";
 import type { Env } from "./env.ts";
 import { controllerIds, stubOptions } from "./placement.ts";
 import { realTimers, withDeadline } from "./timers.ts";
@@ -19,11 +24,11 @@ const REGISTRY_TIMEOUT_MS = 9000;
  * the result cannot reach any controller.
  */
 export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
-  const CLUSTER = { deployment, record, isStale: false };
-  if (record === null) return { ...deployment, CLUSTER };
+  const scope = { deployment, record, isStale: false };
+  if (record === null) return { ...deployment, [SCOPE]: scope };
   return {
     ...deployment,
-    CLUSTER,
+    [SCOPE]: scope,
     CONTROLLER_IDS: record.controllerIds.join(),
     CONTROLLER_LOCATIONS: record.regions.join(),
   };
@@ -57,7 +62,7 @@ function registryObject(
   name: string,
   controllerIndex: number,
 ): RegistryRpc & RegistryCopyRpc {
-  const deployment = env.CLUSTER?.deployment ?? env;
+  const deployment = env[SCOPE]?.deployment ?? env;
   if (deployment.REGISTRY === undefined) throw new Error("Cannot call the registry: no binding");
   const ids = controllerIds(deployment);
   const options = stubOptions(deployment, ids[controllerIndex] ?? ids[0] ?? 0);

@@ -1,8 +1,8 @@
 // Combines a cluster's properties from the deployment's variables and the registry's record.
 
-import { DEFAULT_CLUSTER } from "./cluster-record.ts";
+import { DEFAULT_CLUSTER, SCOPE } from "./cluster-record.ts";
 import type { Env } from "./env.ts";
-import { isCloudflare, isDev } from "./host.ts";
+import { hostOf, isCloudflare, isDev } from "./host.ts";
 import { parseVariable, readVariable } from "./variables.ts";
 
 const SECRET_KEY = "delegation.token.secret.key";
@@ -20,16 +20,17 @@ const CLOUDFLARE_DEFAULTS = { "quorate.broker.silence.hold.ms": "900000" };
 export function configuredProperties(env: Env): Record<string, string> {
   // A local host has checked its properties before it started.
   if (!isCloudflare(env)) return { ...(env.CONTROLLER_PROPERTIES as object) };
-  return { ...readVariable(env, "CONTROLLER_PROPERTIES"), ...env.CLUSTER?.record?.properties };
+  return { ...readVariable(env, "CONTROLLER_PROPERTIES"), ...env[SCOPE]?.record?.properties };
 }
 
 /** The Kafka properties of a controller, including secrets. Throws like `configuredProperties`. */
 export function controllerProperties(env: Env): Record<string, string> {
   const secret = delegationSecret(env);
+  const host = hostOf(env);
   return {
-    ...(isCloudflare(env) && !isDev(env) && CLOUDFLARE_DEFAULTS),
+    ...(host.kind === "cloudflare" && !isDev() && CLOUDFLARE_DEFAULTS),
     ...configuredProperties(env),
-    ...JSON.parse(env.SECRET_PROPERTIES ?? "{}"),
+    ...(host.kind === "machine" && host.properties),
     ...(secret !== undefined && { [SECRET_KEY]: secret }),
   };
 }
@@ -37,7 +38,7 @@ export function controllerProperties(env: Env): Record<string, string> {
 /** An empty secret turns delegation tokens off. Undefined leaves the choice to the properties. */
 function delegationSecret(env: Env): string | undefined {
   // A cluster's brokers know its secret, so only the default cluster gets that of the deployment.
-  if ((env.CLUSTER?.record?.name ?? DEFAULT_CLUSTER) !== DEFAULT_CLUSTER) return "";
+  if ((env[SCOPE]?.record?.name ?? DEFAULT_CLUSTER) !== DEFAULT_CLUSTER) return "";
   const { value, problem } = parseVariable(env, "DELEGATION_TOKEN_SECRET_KEY");
   return problem === null ? value : "";
 }

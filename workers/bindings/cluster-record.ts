@@ -4,6 +4,9 @@
 
 import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 
+/** The key of a `ClusterScope` in `env`. It is a symbol, because any name could be a user's. */
+export const SCOPE = Symbol("cluster");
+
 /** The cluster at the gateway's base URL. Every cluster is also served under `/clusters/<name>`. */
 export const DEFAULT_CLUSTER = "default";
 export const CLUSTER_NAME_PATTERN = /^[a-z0-9][a-z0-9-]{0,62}$/;

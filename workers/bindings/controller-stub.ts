@@ -2,8 +2,8 @@
 
 import { logJson } from "../../src/base/log-json.ts";
 import { faultOfError } from "../../src/controller/call-data/faults.ts";
+import { SCOPE } from "./cluster-record.ts";
 import type { ControllerObjectRpc, ControllerStub } from "./controller-rpc.ts";
-
 import { clusterKeyOf, type Env, isControllerId, type ObjectNamespace } from "./env.ts";
 import { hostOf, isCloudflare } from "./host.ts";
 
@@ -31,7 +31,7 @@ export function clusterKeyOfName(name: string | undefined): string {
 
 /** The full name of one of the cluster's objects. Throws for bindings without a cluster. */
 export function objectName(env: Env, name: string): string {
-  if (env.CLUSTER?.record === null) throw new Error("Cannot name object: no cluster");
+  if (env[SCOPE]?.record === null) throw new Error("Cannot name object: no cluster");
   const key = clusterKeyOf(env);
   return key === "" ? name : `${key}/${name}`;
 }
@@ -50,7 +50,7 @@ export function localController(
 export function namespaceOf(env: Env): ObjectNamespace<ControllerObjectRpc> {
   const namespace = env.CONTROLLER;
   if (namespace === undefined) throw new Error("Cannot call a controller: no binding");
-  const jurisdiction = env.CLUSTER?.record?.jurisdiction;
+  const jurisdiction = env[SCOPE]?.record?.jurisdiction;
   return jurisdiction ? namespace.jurisdiction(jurisdiction) : namespace;
 }
 

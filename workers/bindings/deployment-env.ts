@@ -6,10 +6,7 @@ import type { Env } from "./env.ts";
 import { isTable, VARIABLE_NAMES } from "./variables.ts";
 
 /** The bindings that the gateway reads on Cloudflare. */
-const NAMES = [
-  ...VARIABLE_NAMES,
-  ...["CONTROLLER", "REGISTRY", "IS_QUORATE_DEV", "SECRET_PROPERTIES"],
-] as (keyof Env)[];
+const NAMES = [...VARIABLE_NAMES, "CONTROLLER", "REGISTRY"] as const;
 
 /**
  * Copies Quorate's own bindings. The copy contains only what `isSameDeployment` compares, so a

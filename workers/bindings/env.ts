@@ -1,7 +1,12 @@
 // The type of the Worker's `env`, and functions that read it. The public bindings are documented in
 // `worker.d.ts`. The variables that local hosts set are in `host.ts`.
 
-import type { ClusterRecord, RegistryCopyRpc, RegistryRpc } from "./cluster-record.ts";
+import {
+  type ClusterRecord,
+  type RegistryCopyRpc,
+  type RegistryRpc,
+  SCOPE,
+} from "./cluster-record.ts";
 import type { ControllerObjectRpc } from "./controller-rpc.ts";
 import type { QuorateEnv } from "./worker.d.ts";
 
@@ -29,9 +34,7 @@ export interface Env extends Partial<Omit<QuorateEnv, "CONTROLLER" | "REGISTRY">
   CONTROLLER?: ObjectNamespace<ControllerObjectRpc>;
   REGISTRY?: ObjectNamespace<RegistryRpc & RegistryCopyRpc>;
   /** Not a real binding. `clusterEnv` adds this field. */
-  CLUSTER?: ClusterScope;
-  /** More properties, as a JSON object that may contain secrets. The gateway does not read them. */
-  SECRET_PROPERTIES?: string;
+  [SCOPE]?: ClusterScope;
 }
 
 /**
@@ -49,12 +52,12 @@ export interface KafkaSocketProps {
 
 /** The prefix of the names of the cluster's objects. Empty on local hosts. */
 export function clusterKeyOf(env: Env): string {
-  return env.CLUSTER?.record?.key ?? "";
+  return env[SCOPE]?.record?.key ?? "";
 }
 
 /** The field that names the cluster in log lines; none without a registry. */
 export function clusterField(env: Env): { readonly cluster?: string } {
-  const name = env.CLUSTER?.record?.name;
+  const name = env[SCOPE]?.record?.name;
   return name === undefined ? {} : { cluster: name };
 }
 

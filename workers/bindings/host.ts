@@ -1,10 +1,19 @@
 // The host on which the Worker runs (docs/internals/hosts.md). The local hosts describe themselves
-// with variables, which only this file reads.
+// with variables, which only this file reads. On Cloudflare they are never read, because a Worker
+// that embeds Quorate may use the same names for its own bindings.
 
-import { assert } from "../../src/base/assert.ts";
+import { assert, present } from "../../src/base/assert.ts";
 import type { Damage } from "../../src/base/damage-error.ts";
 import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
 import type { Salvaged } from "../../src/controller/node/part-event.ts";
+
+/** The variable in which a local host names itself. No identifier can have this name. */
+export const HOST_VARIABLE = "quorate:host";
+/**
+ * The key, for `Symbol.for`, of a global that `quorate dev` sets. A variable would not do, because
+ * it could also be set on Cloudflare.
+ */
+export const DEV_GLOBAL = "quorate.dev";
 
 export type Host =
   /** Cloudflare, or Miniflare in its place. Only this host has a registry and parks controllers. */
@@ -19,6 +28,8 @@ export interface MachineHost {
   readonly kind: "machine";
   readonly controllerId: number;
   readonly storage: LocalStorage;
+  /** The controller's properties, which may contain secrets. */
+  readonly properties: Readonly<Record<string, string>>;
   /** Opens Kafka connections to the other controllers. */
   readonly dialer: Dialer;
   /** See `NodeOptions.document`. */
@@ -57,7 +68,7 @@ export interface LocalStorage {
  * bridges.
  */
 export function listenerCheckerOf(env: object): HostVariables["LISTENER_CHECKER"] {
-  return (env as HostVariables).LISTENER_CHECKER;
+  return isCloudflare(env) ? undefined : (env as HostVariables).LISTENER_CHECKER;
 }
 
 /** Connects to the host's dialer. workerd ignores `address`, and uses its configured socket. */
@@ -69,14 +80,15 @@ export interface Dialer {
  * The bindings that local hosts set. Structured values are JSON text. An unset binding can be null.
  */
 interface HostVariables {
-  readonly IS_QUORATE_DEV?: string;
-  readonly IS_SINGLE_PROCESS?: string;
+  readonly [HOST_VARIABLE]?: "single-process" | "machine" | "gateway" | "replica-gateway";
+  /** No local host has this binding. */
+  readonly REGISTRY?: unknown;
+  readonly SECRET_PROPERTIES?: string;
   readonly CONTROLLER_ID?: string;
   readonly DIALER?: Dialer;
   readonly LISTENER_CHECKER?: { fetch(url: string, init: RequestInit): Promise<Response> };
   readonly FORMAT_DOCUMENT?: string;
   readonly NETWORK_WARNINGS?: readonly string[];
-  readonly GATEWAY_OF?: "controller" | "follower";
   readonly LOST_STORAGE?: string | null;
   readonly SALVAGED?: string | null;
   readonly QUARANTINED_LOGS?: string | null;
@@ -97,8 +109,8 @@ export function isCloudflare(env: object): boolean {
 }
 
 /** Whether `quorate dev` runs the Worker. The kind of its host is "cloudflare". */
-export function isDev(env: object): boolean {
-  return (env as HostVariables).IS_QUORATE_DEV === "true";
+export function isDev(): boolean {
+  return Symbol.for(DEV_GLOBAL) in globalThis;
 }
 
 /** Like `hostOf`, but asserts that this is the workerd process of a self-hosted controller. */
@@ -115,22 +127,24 @@ export function localStorageOf(env: object): LocalStorage | undefined {
 }
 
 function parseHost(variables: HostVariables): Host {
-  const { GATEWAY_OF: owner, DIALER: dialer, FORMAT_DOCUMENT: document } = variables;
-  if (owner !== undefined) return { kind: "machine-gateway", isReadReplica: owner === "follower" };
-  if (dialer === undefined && variables.IS_SINGLE_PROCESS === undefined)
-    return { kind: "cloudflare" };
+  const kind = variables.REGISTRY === undefined ? variables[HOST_VARIABLE] : undefined;
+  if (kind === undefined) return { kind: "cloudflare" };
+  if (kind === "gateway" || kind === "replica-gateway")
+    return { kind: "machine-gateway", isReadReplica: kind === "replica-gateway" };
   const storage = {
     lost: JSON.parse(variables.LOST_STORAGE ?? "{}"),
     salvaged: JSON.parse(variables.SALVAGED ?? "{}"),
     quarantined: JSON.parse(variables.QUARANTINED_LOGS ?? "{}"),
     isComplete: variables.IS_STORAGE_COMPLETE === "true",
   };
-  if (dialer === undefined) return { kind: "single-process", storage };
+  if (kind === "single-process") return { kind, storage };
+  const { DIALER: dialer, FORMAT_DOCUMENT: document } = variables;
   return {
     kind: "machine",
     controllerId: Number(variables.CONTROLLER_ID),
     storage,
-    dialer,
+    properties: JSON.parse(variables.SECRET_PROPERTIES ?? "{}"),
+    dialer: present(dialer, "a machine has a dialer"),
     document: document === undefined ? undefined : JSON.parse(document),
     networkWarnings: variables.NETWORK_WARNINGS ?? [],
   };

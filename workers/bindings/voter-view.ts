@@ -6,7 +6,7 @@
 import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 import type { KnownQuorum } from "../../src/controller/node/part-event.ts";
 import { compareEnds, type EpochEnd } from "../../src/raft/storage/raft-log.ts";
-import type { ClusterRecord } from "./cluster-record.ts";
+import { type ClusterRecord, SCOPE } from "./cluster-record.ts";
 
 export interface VoterView {
   /** The voters and the leader, by ascending id. */
@@ -24,9 +24,9 @@ export interface WithView {
 
 type Known = { readonly view: VoterView; readonly ids: readonly number[] };
 /** The part of `Env` that identifies the cluster. */
-type Scope = { readonly CLUSTER?: { readonly record: Pick<ClusterRecord, "voters"> | null } };
+type Scope = { readonly [SCOPE]?: { readonly record: Pick<ClusterRecord, "voters"> | null } };
 
-/** Keyed by each cluster's `env.CLUSTER`, so that a view is freed together with those bindings. */
+/** Keyed by each cluster's `env[SCOPE]`, so that a view is freed together with those bindings. */
 const newest = new WeakMap<object, Known>();
 const ONLY_CLUSTER = {};
 
@@ -42,7 +42,7 @@ export function learnVoters(view: VoterView | undefined, env: Scope): void {
   if (view === undefined) return;
   const known = newestView(env);
   if (known !== undefined && compareEnds(view.logEnd, known.logEnd) < 0) return;
-  newest.set(env.CLUSTER ?? ONLY_CLUSTER, withIds(view));
+  newest.set(env[SCOPE] ?? ONLY_CLUSTER, withIds(view));
 }
 
 export function newestView(env: Scope): VoterView | undefined {
@@ -57,7 +57,7 @@ export function newestVoterIds(env: Scope): readonly number[] | undefined {
  * Returns the newest view. Until a controller has replied, it falls back on the voters in the
  * registry's record, which lists them only if they have ever changed.
  */
-function knownOf({ CLUSTER: cluster }: Scope): Known | undefined {
+function knownOf({ [SCOPE]: cluster }: Scope): Known | undefined {
   const known = newest.get(cluster ?? ONLY_CLUSTER);
   const endpoints = cluster?.record?.voters ?? [];
   if (known !== undefined || endpoints.length === 0) return known;

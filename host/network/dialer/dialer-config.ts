@@ -2,9 +2,8 @@
 // of the host.
 
 /**
- * Cap'n Proto text for the lists `services` and `bindings`. With the bindings `DIALER` and
- * `CONTROLLER_ID`, the Worker runs one controller that uses Kafka connections to the others. `path`
- * is the Unix socket of `startDialer`.
+ * Cap'n Proto text for the lists `services` and `bindings`. Through the binding `DIALER`, a
+ * controller opens Kafka connections to the others. `path` is the Unix socket of `startDialer`.
  */
 export function dialerConfig(path: string): { service: string; binding: string } {
   const address = JSON.stringify(`unix:${path}`);

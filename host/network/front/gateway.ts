@@ -4,6 +4,7 @@
 import { pbkdf2Sync } from "node:crypto";
 import { consoleFiles } from "#worker";
 import type { Env } from "../../../workers/bindings/env.ts";
+import { HOST_VARIABLE } from "../../../workers/bindings/host.ts";
 import type { Pbkdf2 } from "../../../workers/gateway/auth/password-hash.ts";
 import { createFetchHandler } from "../../../workers/gateway/entry/serve.ts";
 import { consoleOf } from "../../../workers/gateway/entry/serve-console.ts";
@@ -32,7 +33,7 @@ export async function openGateway(settings: GatewaySettings): Promise<Gateway> {
   const options = { ...linkedGateway(controllerId, new CallSocket(socketPath)), pbkdf2 };
   const serve = createFetchHandler(consoleOf(await consoleFiles()), options);
   const env = {
-    GATEWAY_OF: isReadReplica ? "follower" : "controller",
+    [HOST_VARIABLE]: isReadReplica ? "replica-gateway" : "gateway",
     CONTROLLER_PROPERTIES: properties,
   } as unknown as Env;
   return (request, abort) => serve(request, env, { abort } as unknown as ExecutionContext);

@@ -5,6 +5,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { wranglerPath } from "../../../cli/deploy/wrangler.ts";
+import { DEV_GLOBAL } from "../../../workers/bindings/host.ts";
 import { MAIN, quorate, runUntil, testFolder } from "../../support/command.ts";
 import { OFFLINE, project, startDev } from "../../support/dev-project.ts";
 import { freeTriple } from "../../support/free-triple.ts";
@@ -118,6 +119,13 @@ test("the Worker gets the secrets of .dev.vars that wrangler.toml does not requi
   writeFileSync(join(cwd, ".dev.vars"), "OPTIONAL=value\n", { mode: 0o600 });
   const { url } = await startDev([], cwd);
   expect(await (await fetch(`${url}/secret`)).text()).toBe("value");
+});
+
+test("the Worker knows that it runs under quorate dev", async () => {
+  const isDev = `String(Symbol.for("${DEV_GLOBAL}") in globalThis)`;
+  const cwd = projectWith(`if (pathname === "/dev") return new Response(${isDev});`);
+  const { url } = await startDev([], cwd);
+  expect(await (await fetch(`${url}/dev`)).text()).toBe("true");
 });
 
 test("a Worker with a further module is referred to wrangler dev", async () => {

@@ -49,3 +49,12 @@ test("nothing is served without the properties if they are invalid", async () =>
   await expect(create("one")).rejects.toMatchObject({ status: 500, message });
   await expectEverywhere(message, { vars }, lines);
 });
+
+test("a Worker may have its own bindings named CLUSTER and DIALER", async () => {
+  const service = () => new Response();
+  const worker = { serviceBindings: { CLUSTER: service, DIALER: service } };
+  const { owner, create } = await deploy({ vars: { CONTROLLER_COUNT: "1" }, worker });
+  const { client } = await create("one");
+  expect(await client.topics.list().all()).toEqual([]);
+  expect((await owner.registry.get("one")).value.state).toBe("active");
+});

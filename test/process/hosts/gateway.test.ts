@@ -4,12 +4,13 @@ import { expect, onTestFinished, test } from "vitest";
 import { CallSocket } from "../../../host/network/front/call-socket.ts";
 import { startHttpFront } from "../../../host/network/front/http-front.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
+import { HOST_VARIABLE } from "../../../workers/bindings/host.ts";
 import { createFetchHandler } from "../../../workers/gateway/entry/serve.ts";
 import { linkedGateway } from "../../../workers/machine/controller-link.ts";
 
 test("requests get 503 while workerd does not run", async () => {
   const serve = createFetchHandler(() => null, linkedGateway(1, new CallSocket("/missing")));
-  const env = { GATEWAY_OF: "controller" } as unknown as Env;
+  const env = { [HOST_VARIABLE]: "gateway" } as unknown as Env;
   const front = await startHttpFront({
     listener: "HTTP",
     host: "127.0.0.1",

@@ -26,6 +26,7 @@ import {
 import { Recoveries } from "../../../host/workerd/recoveries.ts";
 import { StorageGuard } from "../../../host/workerd/storage-guard.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
+import { HOST_VARIABLE } from "../../../workers/bindings/host.ts";
 import { needsQuarantine } from "../../../workers/controller/faults/log-quarantine.ts";
 import { testFolder } from "../../support/command.ts";
 
@@ -133,7 +134,10 @@ test("committed records are copied before the next start, which fails without th
 
 test("the same committed records are copied only once, also under another leader", () => {
   const copied = { 2: { detail: "of leader 1", lostOffsets: { firstOffset: 5, endOffset: 10 } } };
-  const env = { IS_SINGLE_PROCESS: "true", QUARANTINED_LOGS: JSON.stringify(copied) } as Env;
+  const env = {
+    [HOST_VARIABLE]: "single-process",
+    QUARANTINED_LOGS: JSON.stringify(copied),
+  } as Env;
   const needsCopy = (firstOffset: number, endOffset: number) =>
     needsQuarantine(env, 2, {
       part: "committed-records",

@@ -5,6 +5,7 @@ import { UNFORMATTED_MEMBER } from "../../../src/controller/call-data/controller
 import { WAKE } from "../../../src/controller/call-data/parked.ts";
 import { parkedStateOf } from "../../../src/controller/parking/idleness.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
+import { HOST_VARIABLE } from "../../../workers/bindings/host.ts";
 import type { LifecycleRequest } from "../../../workers/bindings/lifecycle.ts";
 import type { ControllerFactories } from "../../../workers/controller/controller-wiring.ts";
 import { ObjectLifecycle } from "../../../workers/controller/object-lifecycle.ts";
@@ -91,7 +92,7 @@ test("the summary is read from the storage for each call", async () => {
 });
 
 test("a summary is ignored outside Cloudflare", () => {
-  expect(parked({ variables: { IS_SINGLE_PROCESS: "true" } }).object.isParked).toBe(false);
+  expect(parked({ variables: { [HOST_VARIABLE]: "single-process" } }).object.isParked).toBe(false);
 });
 
 test("the list keeps each controller that was ever added", () => {
@@ -101,7 +102,9 @@ test("the list keeps each controller that was ever added", () => {
 });
 
 test("a controller is not created unless it could be added to the list", async () => {
-  const { ctx, env, values, addedIds } = parked({ variables: { IS_SINGLE_PROCESS: "true" } });
+  const { ctx, env, values, addedIds } = parked({
+    variables: { [HOST_VARIABLE]: "single-process" },
+  });
   values.clear();
   addedIds.mockRejectedValueOnce(new Error("lost"));
   const lifecycle = new ObjectLifecycle(ctx, env, {} as ControllerFactories);

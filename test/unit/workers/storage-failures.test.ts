@@ -4,6 +4,7 @@ import { beforeEach, expect, test, vi } from "vitest";
 import { DamageError } from "../../../src/base/damage-error.ts";
 import type { ControllerNode, NodeFactory } from "../../../src/controller/node/node-event.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
+import { HOST_VARIABLE } from "../../../workers/bindings/host.ts";
 import { HostFaults } from "../../../workers/bindings/host-faults.ts";
 import { abortObject } from "../../../workers/controller/faults/abort-object.ts";
 import { durableSql, writeProbe } from "../../../workers/controller/platform/durable-sql.ts";
@@ -11,7 +12,7 @@ import { MAX_DATABASE_BYTES } from "../../../workers/controller/platform/sql-lim
 import { startNode } from "../../../workers/controller/start-node.ts";
 import { muteLog, ObjectState } from "./object-state.ts";
 
-const LOCAL = { IS_SINGLE_PROCESS: "true" };
+const LOCAL = { [HOST_VARIABLE]: "single-process" };
 const LOST_OFFSETS = { firstOffset: 5, endOffset: 9 };
 const LOSS = new DamageError("committed-records", "the leader lacks them", LOST_OFFSETS);
 

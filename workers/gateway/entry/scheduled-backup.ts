@@ -2,6 +2,7 @@
 // ones.
 
 import { clusterEnv, registryOf } from "../../bindings/cluster-env.ts";
+import { SCOPE } from "../../bindings/cluster-record.ts";
 import { clusterField, type Env } from "../../bindings/env.ts";
 import { realTimers as timers } from "../../bindings/timers.ts";
 import { readVariable } from "../../bindings/variables.ts";
@@ -105,7 +106,7 @@ async function storeBackup(scheduledTime: number, env: Env, waitUntil: WaitUntil
 
 /** Completes a creation that ended just before it told the registry, and was never repeated. */
 async function markIfFormatted(env: Env, quorumClient: QuorumClient): Promise<void> {
-  const record = env.CLUSTER?.record;
+  const record = env[SCOPE]?.record;
   if (!record?.isUnformatted) return;
   const replies = await quorumClient.callEach({ kind: "status" });
   const isFormatted = (id: number): boolean => {

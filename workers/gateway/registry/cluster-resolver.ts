@@ -12,7 +12,7 @@ import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import { RATE } from "../../../src/limits/limits.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { clusterEnv, registryCopyOf, registryOf } from "../../bindings/cluster-env.ts";
-import type { ClusterRecord } from "../../bindings/cluster-record.ts";
+import { type ClusterRecord, SCOPE } from "../../bindings/cluster-record.ts";
 import { deploymentEnv, isSameDeployment } from "../../bindings/deployment-env.ts";
 import type { Env } from "../../bindings/env.ts";
 import { realTimers, type Timers, wait, withDeadline } from "../../bindings/timers.ts";
@@ -88,7 +88,7 @@ export class ClusterResolver {
       });
     }
     const nowMs = this.#timers.nowMs();
-    const isFresh = !known.env.CLUSTER?.isStale && Math.abs(nowMs - known.checkedMs) < FRESH_MS;
+    const isFresh = !known.env[SCOPE]?.isStale && Math.abs(nowMs - known.checkedMs) < FRESH_MS;
     if ((isFresh && !skipsCache) || this.#rate.take(name, nowMs) > 0) return known.env;
     known.checkedMs = nowMs;
     return keptAlive(
@@ -103,7 +103,7 @@ export class ClusterResolver {
   learn(record: ClusterRecord): Env {
     const known = this.#entries.get(record.name);
     if (known !== undefined && known.record.version >= record.version) {
-      if (known.env.CLUSTER !== undefined) known.env.CLUSTER.isStale = false;
+      if (known.env[SCOPE] !== undefined) known.env[SCOPE].isStale = false;
       return known.env;
     }
     if (record.state !== "active") {
@@ -188,7 +188,7 @@ let resolvers: readonly ClusterResolver[] = [];
  * cluster is tied to the bindings that the resolver returns.
  */
 export function resolverOf(env: Env): ClusterResolver {
-  const deployment = env.CLUSTER?.deployment ?? env;
+  const deployment = env[SCOPE]?.deployment ?? env;
   const resolver =
     resolvers.find((known) => isSameDeployment(known.deployment, deployment)) ??
     new ClusterResolver(deploymentEnv(deployment));

@@ -10,6 +10,7 @@ import {
   type ClusterRecord,
   type ClusterSettings,
   DEFAULT_CLUSTER,
+  SCOPE,
 } from "../../bindings/cluster-record.ts";
 import type { Env } from "../../bindings/env.ts";
 import { basePathOf, clusterNameOf } from "../http/base-path.ts";
@@ -126,7 +127,7 @@ function finishingAnyRestore(single: Route): Route {
     ...single,
     async handle(call) {
       const response = await single.handle(call);
-      await markFormatted(call.context, (call.context.env as Env).CLUSTER?.record);
+      await markFormatted(call.context, (call.context.env as Env)[SCOPE]?.record);
       return response;
     },
   };

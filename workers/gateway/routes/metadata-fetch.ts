@@ -120,7 +120,7 @@ const updates = route({
     call.request.isRoutine = Boolean(call.query.position) && call.query.wait_ms > 0;
     const headers: Record<string, string> = { "Content-Type": "application/json" };
     // Miniflare would compress the body on the controllers' thread, although the client is local.
-    if (isDev(call.context.env ?? {})) headers["Content-Encoding"] = "identity";
+    if (isDev()) headers["Content-Encoding"] = "identity";
     return new Response(responseBody(call.context, updatesJson(part)), { headers });
   },
 });

@@ -2,7 +2,7 @@
 // controller's Durable Object, and keeps the registry's list of the cluster's objects up to date.
 
 import { registryOf } from "../../bindings/cluster-env.ts";
-import type { ClusterRecord } from "../../bindings/cluster-record.ts";
+import { type ClusterRecord, SCOPE } from "../../bindings/cluster-record.ts";
 import { localController } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";
 import { isCloudflare, isDev } from "../../bindings/host.ts";
@@ -18,8 +18,8 @@ export function controllerHostOf(env: Env): ControllerHost | undefined {
     backups: parseVariable(env, "BACKUPS").value,
     backupFolder: backupFolderOf(env),
     // A development server never runs the Cron Trigger.
-    backupsDueMs: isDev(env) ? undefined : env.CLUSTER?.record?.createdMs,
-    variableProblems: () => variableProblems(env.CLUSTER?.deployment ?? env),
+    backupsDueMs: isDev() ? undefined : env[SCOPE]?.record?.createdMs,
+    variableProblems: () => variableProblems(env[SCOPE]?.deployment ?? env),
     create: async (id, document, region) =>
       (await register(env, id, region)) ??
       sendToObject(env, id, { kind: "create", document, region }),
@@ -44,7 +44,7 @@ export function controllerHostOf(env: Env): ControllerHost | undefined {
  * through removed controllers. This is only a hint, so we ignore a failure.
  */
 async function recordVoters(env: Env): Promise<void> {
-  const record = env.CLUSTER?.record;
+  const record = env[SCOPE]?.record;
   const voters = newestView(env)?.endpoints;
   if (!record || voters === undefined) return;
   await registryOf(env)
@@ -57,7 +57,7 @@ async function recordVoters(env: Env): Promise<void> {
  * collide with a folder named after a cluster ID, in which "@" is percent-encoded.
  */
 function backupFolderOf(env: Env): string | undefined {
-  const record = env.CLUSTER?.record;
+  const record = env[SCOPE]?.record;
   return record ? `${record.name}@${record.key}` : undefined;
 }
 
@@ -70,7 +70,7 @@ async function register(
   id: number,
   region: string | undefined,
 ): Promise<LifecycleReply | null> {
-  const record = env.CLUSTER?.record;
+  const record = env[SCOPE]?.record;
   if (!record) return null;
   const change = { kind: "add-controller", key: record.key, id, region } as const;
   const result = await registryOf(env).change(record.name, change);
@@ -84,7 +84,7 @@ async function register(
  * create an object. The metadata is not proof enough, since any broker can register an ID there.
  */
 async function mayHaveObject(env: Env, id: number): Promise<boolean> {
-  const record = env.CLUSTER?.record;
+  const record = env[SCOPE]?.record;
   if (!record || hasId(record, id)) return true;
   const newest = await registryOf(env).find(record.name);
   return newest?.key === record.key && hasId(newest, id);
@@ -99,7 +99,7 @@ function hasId({ controllerIds, addedIds }: ClusterRecord, id: number): boolean 
  * removed while the registry is down.
  */
 async function unregister(env: Env, id: number): Promise<void> {
-  const record = env.CLUSTER?.record;
+  const record = env[SCOPE]?.record;
   if (!record) return;
   const change = { kind: "remove-controller", key: record.key, id } as const;
   await registryOf(env)

@@ -8,6 +8,7 @@ import {
   lacksOffset,
   sharedQueryOf,
 } from "../../bindings/batched-reads.ts";
+import { SCOPE } from "../../bindings/cluster-record.ts";
 import type { ControllerRpc, GatewayReply } from "../../bindings/controller-rpc.ts";
 import { controllerStub, deployedIds } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";
@@ -74,7 +75,7 @@ export function transportOf(env: Env, waitUntil: WaitUntil): ControllerTransport
     return stub;
   };
   const send = batchingCalls(stubOf, waitUntil);
-  const record = env.CLUSTER?.record;
+  const record = env[SCOPE]?.record;
   const wasFormatted = record != null && !record.isUnformatted;
   // The controllers of a deleted cluster look empty too, and our record may be older than theirs.
   const deletedIds = new Set<number>();
@@ -84,12 +85,12 @@ export function transportOf(env: Env, waitUntil: WaitUntil): ControllerTransport
     isSingleProcess: hostOf(env).kind === "single-process",
     ids: () => deployedIds(env),
     call: async (id: number, request: ApiRequest): Promise<GatewayReply> => {
-      if (env.CLUSTER?.record === null) return { kind: "not-formatted" };
+      if (env[SCOPE]?.record === null) return { kind: "not-formatted" };
       // Never call an unknown ID, because that would create a Durable Object.
       if (!deployedIds(env).includes(id)) return { kind: "not-controller", leaderId: -1, epoch: 0 };
       const reply = await send(id, request);
       learnVoters(reply.view, env);
-      if (env.CLUSTER !== undefined && reply.isAbsent) env.CLUSTER.isStale = true;
+      if (env[SCOPE] !== undefined && reply.isAbsent) env[SCOPE].isStale = true;
       if (reply.isDeleted) deletedIds.add(id);
       else deletedIds.delete(id);
       return reply;

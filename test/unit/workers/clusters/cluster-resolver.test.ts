@@ -1,7 +1,7 @@
 /** How an isolate of the gateway finds a cluster by its name. */
 
 import { expect, test } from "vitest";
-import type { ClusterRecord } from "../../../../workers/bindings/cluster-record.ts";
+import { type ClusterRecord, SCOPE } from "../../../../workers/bindings/cluster-record.ts";
 import { clusterKeyOf, type Env } from "../../../../workers/bindings/env.ts";
 import { wait } from "../../../../workers/bindings/timers.ts";
 import { ClusterResolver } from "../../../../workers/gateway/registry/cluster-resolver.ts";
@@ -40,7 +40,7 @@ function isolate() {
     /** The name in the record that was found; null for none, and the status of an error. */
     resolve: (name: string) =>
       resolver.resolve(name, waitUntil).then(
-        ({ CLUSTER }) => CLUSTER?.record?.name ?? null,
+        (cluster) => cluster[SCOPE]?.record?.name ?? null,
         ({ status }) => status,
       ),
   };
@@ -110,7 +110,7 @@ test.each(["deleted", "purged"])("a %s cluster leaves the cache within a minute"
 test("a name is looked up again if its cluster is reported gone, or the caller insists", async () => {
   const { create, resolver, records } = isolate();
   create("a");
-  (await resolver.resolve("a", waitUntil)).CLUSTER!.isStale = true;
+  (await resolver.resolve("a", waitUntil))[SCOPE]!.isStale = true;
   records.set("a", { ...registered("a"), key: "second", version: 1 });
   expect(clusterKeyOf(await resolver.resolve("a", waitUntil))).toBe("second");
   records.set("a", { ...registered("a"), key: "third", version: 2 });
@@ -124,5 +124,5 @@ test("the cache takes a newer record of a cluster, and ignores a late one", asyn
   resolver.learn(newest);
   resolver.learn({ ...registered("a"), version: 3, state: "deleted" });
   resolver.learn({ ...registered("a"), version: 2, key: "earlier" });
-  expect((await resolver.resolve("a", waitUntil)).CLUSTER?.record).toEqual(newest);
+  expect((await resolver.resolve("a", waitUntil))[SCOPE]?.record).toEqual(newest);
 });
