@@ -6,7 +6,7 @@ import type { Command } from "commander";
 import { reportIgnoredProperties } from "../../host/output/ignored-properties.ts";
 import { readVariable } from "../../workers/bindings/variables.ts";
 import { note, report, show } from "../command/output.ts";
-import { backupWarnings, requireValidConfig } from "./config-mistakes.ts";
+import { configWarnings, requireValidConfig } from "./config-mistakes.ts";
 import { requireNoQuorateDev } from "./dev-data.ts";
 import { findConfigFiles, readConfigFile } from "./wrangler-config.ts";
 
@@ -34,7 +34,7 @@ function checkDeployment(given: readonly string[]): void {
   const properties = files.flatMap((path) => {
     const config = readConfigFile(path);
     requireValidConfig(path, config);
-    for (const warning of backupWarnings(path, config)) note(warning);
+    for (const warning of configWarnings(path, config)) note(warning);
     const environments = [config, ...Object.values(config.env ?? {})];
     return environments.flatMap(({ vars = {} }) =>
       Object.entries(readVariable(vars, "CONTROLLER_PROPERTIES")),

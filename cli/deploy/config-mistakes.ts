@@ -46,14 +46,24 @@ export function requireValidConfig(path: string, config: WranglerConfig): void {
 }
 
 /**
- * One warning for each environment whose cron trigger has no bucket for the backups. This is not a
- * mistake for certain, because a Worker that embeds Quorate may have a trigger of its own.
+ * Describes what is probably a mistake in each environment. We cannot be certain, because a Worker
+ * that embeds Quorate may have a trigger of its own, or want to compress its own WebSockets.
  */
-export function backupWarnings(path: string, config: WranglerConfig): string[] {
+export function configWarnings(path: string, config: WranglerConfig): string[] {
   return environmentsOf(path, config).flatMap(({ place, environment, top }) => {
-    const { triggers = top.triggers, r2_buckets: buckets = [] } = environment;
-    if (!triggers?.crons?.length || buckets.some(({ binding }) => binding === "BACKUPS")) return [];
-    return `Warning: ${place} has a cron trigger but no R2 binding named BACKUPS, so its clusters get no scheduled backups. See docs/operating/backup.md#back-up-to-r2.`;
+    const {
+      triggers = top.triggers,
+      compatibility_flags: flags = top.compatibility_flags ?? [],
+      r2_buckets: buckets = [],
+    } = environment;
+    const warnings = [
+      Boolean(triggers?.crons?.length) &&
+        !buckets.some(({ binding }) => binding === "BACKUPS") &&
+        "has a cron trigger but no R2 binding named BACKUPS, so its clusters get no scheduled backups. See docs/operating/backup.md#back-up-to-r2.",
+      !flags.includes("no_web_socket_compression") &&
+        'allows WebSocket compression, with which 30 KB from a broker can become a message of 30 MB. Add "no_web_socket_compression" to compatibility_flags.',
+    ];
+    return warnings.filter((text) => text !== false).map((text) => `Warning: ${place} ${text}`);
   });
 }
 
@@ -129,10 +139,13 @@ function invalidProperty(vars: Env): string | null {
   return superUsersProblem(controllerConfig(given), ADMIN_PRINCIPAL);
 }
 
-function objectsProblem({ durable_objects: own }: Environment, top: Environment): string | null {
+function objectsProblem(environment: Environment, top: Environment): string | null {
+  const { durable_objects: own, name: worker } = environment;
   for (const binding of ["REGISTRY", "CONTROLLER"]) {
-    if (!own?.bindings?.some(({ name }) => name === binding))
-      return `the Durable Object binding ${binding} is missing`;
+    const found = own?.bindings?.find(({ name }) => name === binding);
+    if (found === undefined) return `the Durable Object binding ${binding} is missing`;
+    if (found.script_name !== undefined && found.script_name !== worker)
+      return `the binding ${binding} has a script_name, so its objects would ignore this Worker's properties, such as the authorizer. Remove script_name, or run all of Quorate in the other Worker: see docs/getting-started/embedding.md#through-a-service-binding.`;
   }
   // Wrangler warns of other keys that an environment does not inherit, but not of this one.
   if (own?.code_update_strategy === undefined && top.durable_objects?.code_update_strategy)

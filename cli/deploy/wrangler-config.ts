@@ -9,6 +9,8 @@ import type { Env } from "../../workers/bindings/env.ts";
 
 /** The top level of a file, or a named environment, which inherits neither vars nor bindings. */
 export interface Environment {
+  readonly name?: string;
+  readonly compatibility_flags?: readonly string[];
   readonly workers_dev?: boolean;
   readonly route?: unknown;
   readonly routes?: readonly unknown[];
@@ -16,7 +18,7 @@ export interface Environment {
   readonly r2_buckets?: readonly { readonly binding: string }[];
   readonly vars?: Env;
   readonly durable_objects?: {
-    readonly bindings?: readonly { readonly name: string }[];
+    readonly bindings?: readonly { readonly name: string; readonly script_name?: string }[];
     readonly code_update_strategy?: object;
   };
 }

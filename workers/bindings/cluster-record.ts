@@ -19,8 +19,8 @@ export interface ClusterRecord {
   /** A random prefix for the names of the cluster's Durable Objects. */
   readonly key: string;
   /**
-   * Taken from a counter that grows with every change in the registry. A new cluster therefore has
-   * a higher version than an earlier cluster with the same name.
+   * Grows with every change, and is at least the time of the last change that a caller made. A new
+   * cluster has a higher version than an earlier cluster with the same name.
    */
   readonly version: number;
   /** A deleted cluster is stopped but keeps its storage. Purging it erases the storage too. */

@@ -5,7 +5,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parse } from "smol-toml";
 import { expect, test } from "vitest";
-import { requireValidConfig } from "../../../cli/deploy/config-mistakes.ts";
+import { configWarnings, requireValidConfig } from "../../../cli/deploy/config-mistakes.ts";
 import { wranglerPath } from "../../../cli/deploy/wrangler.ts";
 import { readConfigFile } from "../../../cli/deploy/wrangler-config.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
@@ -16,7 +16,8 @@ const BINDINGS = `durable_objects.bindings = [
   { name = "CONTROLLER", class_name = "ControllerObject" },
   { name = "REGISTRY", class_name = "RegistryObject" },
 ]`;
-const OBJECTS = `${BINDINGS}\ndurable_objects.code_update_strategy = { mode = "immediate" }`;
+const FLAGS = 'compatibility_flags = ["no_web_socket_compression"]';
+const OBJECTS = `${FLAGS}\n${BINDINGS}\ndurable_objects.code_update_strategy = { mode = "immediate" }`;
 const INVALID = `${OBJECTS}\nvars.CONTROLLER_PROPERTIES."num.partitions" = "x"`;
 const ROUTES = 'routes = [{ pattern = "quorate.example.com", custom_domain = true }]';
 const NO_DELETION = '"delete.topic.enable" = "false"';
@@ -127,6 +128,27 @@ test("a cron trigger without the bucket BACKUPS gets a warning, also in an envir
   ]);
 });
 
+test("WebSocket compression gets a warning, unless an environment inherits the flag", () => {
+  const config = parse(`${FLAGS}\n[env.inherits]\n[env.own]\ncompatibility_flags = []`);
+  expect(configWarnings("file", config)).toEqual([
+    expect.stringMatching(/^Warning: file, \[env.own\] allows WebSocket compression/),
+  ]);
+  expect(configWarnings("file", {})).toHaveLength(1);
+});
+
+test.each(["ControllerObject", "RegistryObject"])("%s must be in the same Worker", (name) => {
+  const inWorker = (worker: string) => () => {
+    const objects = OBJECTS.replace(`"${name}"`, `$&, script_name = "${worker}"`);
+    requireValidConfig("file", parse(`name = "app"\n${objects}`));
+  };
+  expect(inWorker("objects")).toThrow("has a script_name");
+  expect(inWorker("app")).not.toThrow();
+});
+
+test.each(["wrangler.toml", "examples/cloudflare/wrangler.toml"])("%s gets no warning", (path) => {
+  expect(configWarnings(path, readConfigFile(join(ROOT, path)))).toEqual([]);
+});
+
 test.each(["wrangler.toml", "examples/cloudflare/wrangler.toml"])(
   "%s keeps the workers.dev address when a route is added",
   (path) => expect(readConfigFile(join(ROOT, path)).workers_dev).toBe(true),
@@ -158,6 +180,7 @@ test("an environment may turn off the protection of the top level explicitly", (
 test("a valid wrangler.jsonc passes, and another Worker's file is left alone", () => {
   const jsonc = `\uFEFF{ // A "comment
     "vars": { "SITE": "https://example.com/*,]\\"", /* another, */ },
+    "compatibility_flags": ["no_web_socket_compression"],
     "durable_objects": ${JSON.stringify(parse(OBJECTS).durable_objects)},
   }`;
   const cwd = folderWith({ "wrangler.jsonc": jsonc, "wrangler.app.toml": 'name = "app"' });

@@ -1,7 +1,10 @@
 /** The Worker with the variables and bindings that reach it in other people's projects. */
 
 import { expect, test } from "vitest";
+import { builtWorker } from "#worker";
 import { requireValidConfig } from "../../../cli/deploy/config-mistakes.ts";
+import type { Diagnostics } from "../../../cli/doctor/facts.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
 
 /** Expects that `deploy check` and the log have the same message as the API. */
@@ -57,4 +60,63 @@ test("a Worker may have its own bindings named CLUSTER and DIALER", async () => 
   const { client } = await create("one");
   expect(await client.topics.list().all()).toEqual([]);
   expect((await owner.registry.get("one")).value.state).toBe("active");
+});
+
+/** Stands for a zone that can remove the address, and for a Worker that passes other properties. */
+async function deployBehindWorker() {
+  const front = `import quorate from "./quorate.js";
+    export * from "./quorate.js";
+    export default { fetch(received, env, ctx) {
+      const { url, headers } = received;
+      const request = headers.has("Local") ? new Request(url, { headers }) : new Request(received);
+      if (headers.has("Hidden")) request.headers.delete("CF-Connecting-IP");
+      return quorate.fetch(request, { ...env, CONTROLLER_PROPERTIES: {} }, ctx);
+    } };`;
+  const modules = [
+    { type: "ESModule", path: "front.js", contents: front },
+    { type: "ESModule", path: "quorate.js", contents: await builtWorker() },
+  ];
+  const properties = { "authorizer.class.name": STANDARD_AUTHORIZER, "super.users": "User:admin" };
+  const vars = { CONTROLLER_COUNT: "1", CONTROLLER_PROPERTIES: properties };
+  const { url, create, lines } = await deploy({ vars, worker: { script: undefined, modules } });
+  const { client, token: admin } = await create("default");
+  const get = (path: string, token: string, headers = {}) =>
+    fetch(`${url}/kafka/v3/clusters/same/${path}`, {
+      headers: { Authorization: `Bearer ${token}`, ...headers },
+    });
+  return { client, admin, get, lines };
+}
+
+test("a request from the internet without an address is not local, and is reported", async () => {
+  const { client, admin, get, lines } = await deployBehindWorker();
+  const principal = "User:inside";
+  await client.acls.create({
+    resource_type: "CLUSTER",
+    resource_name: "kafka-cluster",
+    pattern_type: "LITERAL",
+    operation: "DESCRIBE",
+    permission: "ALLOW",
+    principal,
+    host: "127.0.0.1",
+  });
+  const { access_token: token } = (await client.accessTokens.create({ principal })).value;
+  const report = async (headers: object) =>
+    ((await (await get("quorum/diagnostics", admin, headers)).json()) as Diagnostics)
+      .configuration_warnings;
+  const warnings = () => lines.filter(({ event }) => event === "configuration-warning");
+  expect((await get("quorum", token, { Hidden: "1", Local: "1" })).status).toBe(200);
+  expect([await report({}), warnings()]).toEqual([[], []]);
+
+  expect((await get("quorum", token, { Hidden: "1" })).status).toBe(403);
+  const reason = expect.stringContaining("lack the header CF-Connecting-IP");
+  expect(await report({ Hidden: "1" })).toEqual([reason]);
+  await expect.poll(warnings).toMatchObject([{ reason }]);
+});
+
+test("a backup and a copy record the controllers' authorizer, not the gateway's", async () => {
+  const { admin, get } = await deployBehindWorker();
+  for (const path of ["backup", "quorum/members/3000/copy"]) {
+    const [header = ""] = (await (await get(path, admin)).text()).split("\n");
+    expect(JSON.parse(header), path).toMatchObject({ has_authorizer: true });
+  }
 });

@@ -1,11 +1,15 @@
 /** The claimed identity of a request: its credentials and address. The controllers verify it. */
 
 import type { RequestIdentity } from "../../../src/controller/call-data/request-identity.ts";
-import { clientHost } from "../../../src/controller/requests/authorization/client-host.ts";
+import {
+  clientHost,
+  UNKNOWN_HOST,
+} from "../../../src/controller/requests/authorization/client-host.ts";
+import { isDev } from "../../bindings/host.ts";
 import type { Access } from "./access.ts";
 import { credentialsOf, missingToken } from "./bearer.ts";
 
-const LOOPBACK = "127.0.0.1";
+export const LOOPBACK = "127.0.0.1";
 
 /**
  * The client's address in the trusted header of the deployment; null when there is none. Other
@@ -19,9 +23,24 @@ export function clientAddress(
   return address === null ? null : clientHost(address);
 }
 
-/** The host for ACLs and logs. Requests without an address come from this machine. */
-export function hostOrLoopback(address: string | null): string {
-  return address ?? LOOPBACK;
+/**
+ * The host for ACLs and logs. A request without an address comes from this machine or from a
+ * service binding, unless Cloudflare has received it from the internet.
+ */
+export function requestHost(request: Request, access: Pick<Access, "addressHeader">): string {
+  return clientAddress(request.headers, access) ?? (isFromEdge(request) ? UNKNOWN_HOST : LOOPBACK);
+}
+
+/** Describes what is lost if a request from the internet lacks its address; otherwise null. */
+export function addressProblem(request: Request, { addressHeader }: Access): string | null {
+  if (addressHeader === null || request.headers.has(addressHeader) || !isFromEdge(request))
+    return null;
+  return `Requests from the internet lack the header ${addressHeader}. ACLs that allow or deny a single host do not match them, and failed logins are not limited. Turn off "Remove visitor IP headers" for this domain.`;
+}
+
+/** Cloudflare names the data centre that has received a request. Miniflare makes one up. */
+function isFromEdge(request: Request): boolean {
+  return !isDev() && (request as { cf?: { colo?: unknown } }).cf?.colo !== undefined;
 }
 
 /** The id and the host of a request. */

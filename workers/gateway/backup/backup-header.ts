@@ -2,7 +2,6 @@
 
 import * as v from "valibot";
 import { crc32c } from "../../../src/base/crc32c.ts";
-import type { Access } from "../auth/access.ts";
 import { count } from "../schemas/common-schemas.ts";
 
 /**
@@ -16,17 +15,9 @@ const MAX_TIMESTAMP_MS = 8.64e15;
 /** What backups and copies record about the settings that protected the cluster. */
 export const PROTECTION_FIELDS = {
   is_authentication_required: v.boolean(),
-  /** Absent if an earlier build or a read replica wrote the header. */
+  /** Absent if it was unknown, as it is to earlier builds and to a read replica. */
   has_authorizer: v.optional(v.boolean()),
 };
-
-/** The values of `PROTECTION_FIELDS`. A read replica does not know its quorum's properties. */
-export function protectionOf({ isRequired, hasAuthorizer = false, isReadReplica }: Access) {
-  return {
-    is_authentication_required: isRequired,
-    ...(!isReadReplica && { has_authorizer: hasAuthorizer }),
-  };
-}
 
 /**
  * Unknown fields are rejected. Otherwise a flipped bit in the name "checksum" would make a damaged

@@ -13,9 +13,10 @@ import { withDeadline } from "../../bindings/timers.ts";
 import { unavailable } from "../http/kafka-error.ts";
 import type { NextChunk } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
+import { readSourceProtection } from "../quorum/read-protection.ts";
 import { replyError } from "../quorum/reply-error.ts";
 import { count } from "../schemas/common-schemas.ts";
-import { PROTECTION_FIELDS, protectionOf } from "./backup-header.ts";
+import { PROTECTION_FIELDS } from "./backup-header.ts";
 
 export const COPY_HEADER = v.object({
   cluster_id: v.string(),
@@ -60,7 +61,7 @@ export async function openCopy(
       size_bytes: snapshot.sizeBytes,
     },
     bootstrap_servers: facts.bootstrapServers.map(({ host, port }) => ({ host, port })),
-    ...protectionOf(quorumClient.access),
+    ...(await readSourceProtection(quorumClient, controllerId)),
   };
   async function* chunks(): AsyncGenerator<Uint8Array, null> {
     yield new TextEncoder().encode(`${JSON.stringify(header)}\n`);

@@ -4,8 +4,9 @@ import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import { unavailable } from "../http/kafka-error.ts";
 import type { NextChunk } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
+import { readSourceProtection } from "../quorum/read-protection.ts";
 import { createSnapshot, snapshotStream } from "../streams/snapshot-stream.ts";
-import { encodeBackupHeader, protectionOf } from "./backup-header.ts";
+import { encodeBackupHeader } from "./backup-header.ts";
 
 export interface Backup {
   /** The size of the whole file. */
@@ -32,6 +33,7 @@ export async function openBackup(quorumClient: QuorumClient): Promise<Backup> {
     MAX_WAIT_MS,
   );
   if (id === null) throw unavailable(`The snapshot is not complete after ${MAX_WAIT_MS / 1000} s.`);
+  const protection = await readSourceProtection(quorumClient, quorumClient.leaderId);
   const { snapshot, nextChunk } = await snapshotStream(
     quorumClient.request.identity === null ? gateway : quorumClient,
     id,
@@ -42,7 +44,7 @@ export async function openBackup(quorumClient: QuorumClient): Promise<Backup> {
     epoch: snapshot.epoch,
     size_bytes: snapshot.sizeBytes,
     timestamp_ms: Date.now(),
-    ...protectionOf(quorumClient.access),
+    ...protection,
   });
   const unsent = [header];
   return {

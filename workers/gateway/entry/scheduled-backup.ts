@@ -9,7 +9,6 @@ import { readVariable } from "../../bindings/variables.ts";
 import type { WaitUntil } from "../../bindings/wait-until.ts";
 import { logLine } from "../../controller/platform/log.ts";
 import { accessOf } from "../auth/access.ts";
-import { protectionOf } from "../backup/backup-header.ts";
 import { type Backup, openBackup } from "../backup/open-backup.ts";
 import {
   backupFolder,
@@ -81,7 +80,9 @@ async function storeBackup(scheduledTime: number, env: Env, waitUntil: WaitUntil
     const stored = newest === undefined ? null : await bucket.head(newest);
     const logEnd = logEndText({ endOffset: offset + 1, epoch });
     // A parked cluster can get an authorizer without any change to its log.
-    const protection = JSON.stringify(protectionOf(quorumClient.access));
+    const { isRequired: is_authentication_required, hasAuthorizer: has_authorizer } =
+      quorumClient.access;
+    const protection = JSON.stringify({ is_authentication_required, has_authorizer });
     if (
       stored?.customMetadata?.logEnd === logEnd &&
       stored.customMetadata.protection === protection

@@ -4,15 +4,19 @@
  */
 
 import { parseToken } from "../../../src/controller/call-data/access-token-text.ts";
+import { logLine } from "../../controller/platform/log.ts";
+import type { Access } from "../auth/access.ts";
 import { bearerText } from "../auth/bearer.ts";
 import {
   bootstrapTokenError,
   isBootstrapToken,
   wrongBootstrapTokenError,
 } from "../auth/bootstrap.ts";
-import { hostOrLoopback, requestIdentity } from "../auth/request-identity.ts";
-import type { Middleware } from "../routing/gateway-context.ts";
-import { addressOf, type GatewayContext } from "../routing/gateway-context.ts";
+import { addressProblem, requestHost, requestIdentity } from "../auth/request-identity.ts";
+import type { GatewayContext, Middleware } from "../routing/gateway-context.ts";
+
+/** Each isolate warns of missing addresses once for each cluster. */
+const warned = new WeakSet<Access>();
 
 /**
  * Sets the identity that is sent to the controllers. Throws 401 for a malformed token, and for a
@@ -41,7 +45,12 @@ export const identifyWithBootstrapToken: Middleware = async (context, next) => {
 /** Sets and returns the claimed identity of the request. Throws 401. */
 export async function setIdentity(context: GatewayContext) {
   const { access, request } = context.get("quorumClient");
-  const source = { requestId: request.id, host: hostOrLoopback(addressOf(context)) };
+  const source = { requestId: request.id, host: requestHost(context.req.raw, access) };
+  const reason = warned.has(access) ? null : addressProblem(context.req.raw, access);
+  if (reason !== null) {
+    warned.add(access);
+    logLine("configuration-warning", { reason });
+  }
   request.identity = await requestIdentity(context.req.raw.headers, source, access);
   return request.identity;
 }

@@ -3,7 +3,10 @@
  * to tell, because the controllers may still be running an earlier deployment.
  */
 
+import { withDeadline } from "../../bindings/timers.ts";
 import type { QuorumClient } from "./quorum-client.ts";
+
+const TIMEOUT_MS = 5000;
 
 /**
  * Returns the two response fields. Each is true only if it holds for the gateway and for every
@@ -18,5 +21,23 @@ export async function readProtection(quorumClient: QuorumClient) {
   return {
     is_authentication_required: isRequired && all.every((one) => one.requiresToken),
     has_authorizer: hasAuthorizer && all.every((one) => one.hasAuthorizer),
+  };
+}
+
+/**
+ * Returns the `PROTECTION_FIELDS` for a backup or a copy from controller `id`. If that controller
+ * does not say whether it runs an authorizer, the gateway's own settings can only confirm one.
+ * Otherwise the field is absent, and a restore judges by the ACLs. A read replica does not know its
+ * quorum's properties.
+ */
+export async function readSourceProtection(quorumClient: QuorumClient, id: number | null) {
+  const { access, transport, timers } = quorumClient;
+  const call = id === null || access.isReadReplica ? null : transport.call(id, { kind: "status" });
+  const reply = call && (await withDeadline(timers, TIMEOUT_MS, call).catch(() => null));
+  const running = reply?.kind === "status" ? reply.status.protection : undefined;
+  return {
+    is_authentication_required: access.isRequired || running?.requiresToken === true,
+    ...(access.hasAuthorizer && !access.isReadReplica && { has_authorizer: true }),
+    ...(running && { has_authorizer: running.hasAuthorizer }),
   };
 }

@@ -4,7 +4,7 @@ import { BoundedCache } from "../../../base/bounded-cache.ts";
 import { canonicalIp } from "../../../base/ip-address.ts";
 
 /** Stands for a host that is not an IP address. Only ACLs for all hosts match it. */
-const UNKNOWN_HOST = "unknown";
+export const UNKNOWN_HOST = "unknown";
 
 /** The longest text that is cached: an IPv6 address with an embedded IPv4 address and a zone. */
 const MAX_ADDRESS_LENGTH = 64;

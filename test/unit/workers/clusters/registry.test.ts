@@ -33,6 +33,7 @@ async function deploy(settings = {}, variables = {}) {
   onTestFinished(() => void vi.useRealTimers());
   /** The last state that each object has received, by the object's name. */
   const received = new Map<string, string>();
+  const versions = new Map<string, number>();
   const outage = { suffix: "none" };
   const replyOf = (name: string) => {
     const { ctx, values } = new ObjectState(name);
@@ -44,8 +45,10 @@ async function deploy(settings = {}, variables = {}) {
   const controller = (name: string) => ({
     api: async () => replyOf(name),
     reads: async (reads: readonly unknown[]) => reads.map(() => replyOf(name)),
-    async configure({ state }: ClusterRecord) {
+    async configure({ state, version }: ClusterRecord) {
       if (name.endsWith(outage.suffix)) throw new Error("the object is down");
+      if (version <= (versions.get(name) ?? 0)) return;
+      versions.set(name, version);
       received.set(name, state);
     },
   });
@@ -101,7 +104,7 @@ test("empty controllers are lost once their own cluster has been formatted", asy
 test("empty controllers are lost if an earlier build has registered their cluster", async () => {
   const { registry, first, send } = await deploy();
   const { isUnformatted: _, ...earlier } = first;
-  await registry.copy({ ...earlier, version: 100 });
+  await registry.copy({ ...earlier, version: first.version + 100 });
   expect(await send("GET", ID_OF_A)).toBe(409);
 });
 
@@ -164,6 +167,41 @@ test("a cluster stays if its expiry is removed, or if it is undeleted", async ()
   await send("POST", `${A}/undelete`);
   expect(await advance(2 * WEEK_MS).then(state)).toBe("active");
 });
+
+test.each([
+  ["DELETE", `${A}?purge=true`, "absent, purged"],
+  ["POST", `${A}/undelete`, "active"],
+])("after a rollback of the registry, %s %s reaches the controllers", async (method, path, end) => {
+  const { object, registry, first, send, advance, state } = await deploy();
+  for (const seconds of [60, null]) await send("PATCH", A, { expires_in_seconds: seconds });
+  await send("DELETE", A);
+  await registry.copy(first);
+  object.values.set("version", first.version);
+  await advance(HOUR_MS);
+  expect([await send(method, path), await state()]).toEqual([200, end]);
+});
+
+test.each([
+  ["undeleted", "POST", `${A}/undelete`, undefined],
+  ["freed of its expiry", "PATCH", A, { expires_in_seconds: null }],
+])(
+  "a rolled-back registry does not erase a cluster that was %s",
+  async (how, method, path, body) => {
+    const { object, registry, send, advance, stateAt } = await deploy({ expires_in_seconds: 7200 });
+    if (how === "undeleted") await send("DELETE", A);
+    const [record, version] = [(await registry.find("a"))!, object.values.get("version")];
+    await advance(HOUR_MS);
+    expect(await send(method, path, body)).toBe(200);
+    const { sql } = object.ctx.storage;
+    const row = [JSON.stringify(record), record.dueMs];
+    sql.exec("UPDATE clusters SET record = ?, alarm_ms = ? WHERE name = 'a'", ...row);
+    object.values.set("version", version);
+    await advance(1000);
+    await send("PATCH", "/registry/clusters/b", { expires_in_seconds: null });
+    for (const _ of ["deletion", "purge"]) await advance(WEEK_MS);
+    expect([await registry.find("a"), stateAt("controller-1")]).toEqual([null, "active"]);
+  },
+);
 
 test("a deletion that misses a controller is retried, and the retries do not purge", async () => {
   const { send, advance, state, outage } = await deploy();

@@ -6,6 +6,7 @@ import { present } from "../../../../src/base/assert.ts";
 import { withDeadline } from "../../../bindings/timers.ts";
 import { errorText } from "../../../controller/platform/log.ts";
 import { isLoopbackName } from "../../auth/access.ts";
+import { addressProblem } from "../../auth/request-identity.ts";
 import { backupFolder, newestBackup } from "../../backup/stored-backups.ts";
 import { hostnameOf } from "../../http/origin.ts";
 import type { QuorumClient } from "../../quorum/quorum-client.ts";
@@ -61,7 +62,10 @@ const diagnostics = route({
       replied_timestamp_ms: timers.nowMs(),
       ...protection,
       has_bootstrap_token: access.bootstrapToken !== null,
-      configuration_warnings: transport.host?.variableProblems?.() ?? [],
+      configuration_warnings: [
+        ...(transport.host?.variableProblems?.() ?? []),
+        addressProblem(context.req.raw, access),
+      ].filter((problem) => problem !== null),
       backups,
       voters: probed,
     });

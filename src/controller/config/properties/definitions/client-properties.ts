@@ -24,7 +24,7 @@ export const ACCESS_PROPERTIES = {
   "quorate.http.client.address.header": {
     byDefault: "CF-Connecting-IP",
     note: "`quorate start`: none. `quorate controller`: one that it sets itself",
-    doc: "The HTTP header from which the gateway takes the address of a client, for ACLs, the log and the limit on failed authentications. Name only a header that your proxy always overwrites, such as `X-Real-IP`, or clients can forge their address. Without a header, every client has the address `127.0.0.1`, and the limit on failed authentications is off. `wrangler dev` is for local use only: it trusts what its clients send in this header.",
+    doc: "The HTTP header from which the gateway takes the address of a client, for ACLs, the log and the limit on failed authentications. Name only a header that your proxy always overwrites, such as `X-Real-IP`, or clients can forge their address. Without a header, every client has the address `127.0.0.1`, or `unknown` if it reaches Cloudflare from the internet, and the limit on failed authentications is off. `wrangler dev` is for local use only: it trusts what its clients send in this header.",
   },
   "delegation.token.secret.key": {
     byDefault: null,
