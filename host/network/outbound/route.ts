@@ -1,13 +1,11 @@
 // Decides whether the CLI or a bridge reaches a gateway directly or through a proxy. Requests and
-// WebSockets all use node:http, so they share the same proxy and trusted certificates on every
-// version of Node.
+// WebSockets all use node:http, so they share the same proxy and trusted certificates.
 
-import { type ClientRequest, Agent as HttpAgent } from "node:http";
+import { Agent as HttpAgent } from "node:http";
 import { Agent as HttpsAgent } from "node:https";
-import { HttpsProxyAgent } from "https-proxy-agent";
-import { getProxyForUrl } from "proxy-from-env";
 import { IDLE_CONNECTION_MS } from "../../../client/http/runtime-fetch.ts";
 import { SLOW_LINK } from "../slow-link.ts";
+import { TunnelAgent } from "./tunnel-agent.ts";
 
 /** Cloudflare's rules against bots can refuse a request without a User-Agent. */
 export const COMMON_HEADERS = { "user-agent": "quorate" };
@@ -25,27 +23,34 @@ const tlsAgent = new HttpsAgent(POOL);
 export function proxyFor(url: URL): URL | null {
   const text = process.env.https_proxy || process.env.HTTPS_PROXY;
   if (!text || !hasTls(url) || LOOPBACK_NAMES.includes(url.hostname)) return null;
-  if (getProxyForUrl(`https://${url.host}`) === "") return null;
+  if (isExempt(url)) return null;
   const complete = text.includes("://") ? text : `http://${text}`;
   if (/^https?:/i.test(complete) && URL.canParse(complete)) return new URL(complete);
   // Leave the value out of the message, because it can contain a password.
   throw new Error("HTTPS_PROXY is invalid. Allowed: an http:// or https:// URL");
 }
 
-/** The agent for one request or WebSocket. `signal` ends the wait for the tunnel of a proxy. */
+/**
+ * Whether NO_PROXY lists the host. An entry may have a port, and matches the end of a name if it
+ * begins with "." or "*". Node's own rules differ between its versions.
+ */
+function isExempt({ hostname, port }: URL): boolean {
+  const entries = (process.env.no_proxy || process.env.NO_PROXY || "").toLowerCase();
+  return entries.split(/[,\s]/).some((entry) => {
+    const [, name = "", ownPort] = /^(.*?)(?::(\d+))?$/.exec(entry) ?? [];
+    if (ownPort !== undefined && ownPort !== (port || "443")) return false;
+    return /^[.*]/.test(name) ? hostname.endsWith(name.replace(/^\*/, "")) : hostname === name;
+  });
+}
+
+/**
+ * The agent for one request or WebSocket. `signal` ends the wait for the tunnel of a proxy. Throws
+ * if HTTPS_PROXY is invalid, or if this version of Node cannot use it.
+ */
 export function agentFor(url: URL, signal: AbortSignal | null | undefined): HttpAgent {
   const proxy = proxyFor(url);
-  if (proxy === null) return hasTls(url) ? tlsAgent : plainAgent;
-  // A request has no socket until the proxy has answered, so its own abort would close nothing.
-  const connecting = new AbortController();
-  const abort = (): void => connecting.abort();
-  signal?.addEventListener("abort", abort);
-  const agent = new HttpsProxyAgent(proxy, { ...SLOW_LINK, signal: connecting.signal });
-  return agent.once("proxyConnect", ({ statusCode }, request: ClientRequest) => {
-    signal?.removeEventListener("abort", abort);
-    // Otherwise the proxy's error page would be mistaken for a response from the gateway.
-    if (statusCode !== 200) request.destroy(new Error(`no tunnel: status ${statusCode}`));
-  });
+  if (proxy !== null) return new TunnelAgent(proxy, signal);
+  return hasTls(url) ? tlsAgent : plainAgent;
 }
 
 function hasTls({ protocol }: URL): boolean {

@@ -12,10 +12,13 @@ export function certificateExpiryMs(url: URL, signal: AbortSignal): Promise<numb
   return new Promise((resolve, reject) => {
     const request = httpsRequest(url, { ...SLOW_LINK, agent, signal }).on("error", reject);
     request.once("socket", (socket) => {
-      socket.once("secureConnect", () => {
+      const read = (): void => {
         resolve(Date.parse((socket as TLSSocket).getPeerCertificate().valid_to));
         request.destroy();
-      });
+      };
+      // A tunnel has already completed its handshake.
+      if (agent === false) socket.once("secureConnect", read);
+      else read();
     });
   });
 }

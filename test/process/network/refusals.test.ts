@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { startBridge } from "../../../host/bridge/bridge.ts";
 import { gatewayClient, gatewayWebSocket } from "../../../host/network/outbound/gateway-client.ts";
-import { proxyFor } from "../../../host/network/outbound/route.ts";
+import { agentFor, proxyFor } from "../../../host/network/outbound/route.ts";
 import { certificateExpiryMs } from "../../../host/network/outbound/server-certificate.ts";
 import { freePorts } from "../../../host/ports.ts";
 import { type Deployment, deploy } from "../../harness/deployment/deployment.ts";
@@ -81,7 +81,7 @@ test("a command names the proxy that refuses a tunnel, without its password", as
     69,
     `Cannot reach ${REMOTE}: no tunnel: status 407 (through HTTPS_PROXY ${host}). Check the proxy, or add this host to NO_PROXY.`,
   ]);
-  expect(requests[0]).toContain(`Proxy-Authorization: Basic ${btoa("user:secret")}`);
+  expect(requests[0]).toContain(`proxy-authorization: Basic ${btoa("user:secret")}`);
 });
 
 test("doctor reads the certificate of a gateway through the proxy", async () => {
@@ -114,6 +114,34 @@ test("the proxy serves URLs with TLS, except for loopback and NO_PROXY", () => {
   expect([...proxied, ...direct].filter((url) => proxyFor(new URL(url)))).toEqual(proxied);
   useProxy("socks5://user:secret@proxy.invalid");
   expect(() => proxyFor(new URL(REMOTE))).toThrow(/^HTTPS_PROXY is invalid. Allowed: [^@]*$/);
+});
+
+test.each([
+  ["*", true],
+  ["other.invalid *WAY.invalid", true],
+  ["gateway.invalid:443", true],
+  ["gateway.invalid:8443", false],
+  ["invalid,,", false],
+  [".gateway.invalid", false],
+])("NO_PROXY=%s exempts gateway.invalid: %s", (exceptions, isExempt) => {
+  useProxy("proxy.invalid", exceptions);
+  expect(proxyFor(new URL(REMOTE)) === null).toBe(isExempt);
+});
+
+test("a Node that would bypass the proxy is refused, but only if the proxy applies", () => {
+  const real = Object.getOwnPropertyDescriptor(process.versions, "node")!;
+  onTestFinished(() => void Object.defineProperty(process.versions, "node", real));
+  const agentOn = (value: string, url: string) => () => {
+    Object.defineProperty(process.versions, "node", { value });
+    agentFor(new URL(url), null);
+  };
+  useProxy("proxy.invalid");
+  for (const version of ["20.21.0", "22.20.0", "23.21.0", "24.4.1"]) {
+    expect(agentOn(version, REMOTE)).toThrow(`24.5 or newer; this is Node ${version}`);
+    expect(agentOn(version, "https://localhost")).not.toThrow();
+  }
+  for (const version of ["22.21.0", "24.5.0", "25.0.0"])
+    expect(agentOn(version, REMOTE)).not.toThrow();
 });
 
 test("a bridge without a token file exits with 77 when the cluster refuses its token", async () => {
