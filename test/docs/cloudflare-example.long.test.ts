@@ -9,17 +9,21 @@ import { ROOT, runUntil, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 import { packTarball } from "../support/tarball.ts";
 
-const BIN = "node_modules/quorate/cli/bin.js";
+const BIN = "../node_modules/quorate/cli/bin.js";
 
 test("the example builds, serves the console and a cluster with a bridge, and refuses an invalid variable", async () => {
-  const cwd = testFolder();
+  // As a package of a workspace, the example has no node_modules of its own.
+  const root = testFolder();
+  const cwd = join(root, "app");
   const env = { ...process.env, WRANGLER_SEND_METRICS: "false" };
   const run = async (file: string, ...args: string[]) =>
     (await promisify(execFile)(file, args, { cwd, env })).stdout.trim();
   const quorate = (...args: string[]) => run(process.execPath, BIN, ...args);
   cpSync(join(ROOT, "examples/cloudflare"), cwd, { recursive: true });
   renameSync(await packTarball(testFolder()), join(cwd, "quorate.tgz"));
-  await run("npm", "install", "--prefix", cwd, "--prefer-offline", "--no-audit");
+  const { overrides } = JSON.parse(readFileSync(join(cwd, "package.json"), "utf8"));
+  writeFileSync(join(root, "package.json"), JSON.stringify({ workspaces: ["app"], overrides }));
+  await run("npm", "install", "--prefix", root, "--prefer-offline", "--no-audit");
   expect(await run("npx", "wrangler", "deploy", "--dry-run")).toContain(
     "env.CONTROLLER (ControllerObject)",
   );
