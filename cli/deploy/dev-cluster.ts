@@ -12,7 +12,7 @@ import { checkPortsFree, DEFAULT_KAFKA_PORT } from "../../host/ports.ts";
 import { writeDurableFile } from "../../host/storage/secrets/private-files.ts";
 import {
   bootstrapTokenIn,
-  DEV_VARS,
+  localSecretsFile,
   readSecretFile,
 } from "../../host/storage/secrets/secret-sources.ts";
 import { ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
@@ -72,7 +72,7 @@ export function ensureBrokerFile(data: string, quorum: KafkaQuorum): void {
  */
 export async function openCluster(options: ClusterOptions): Promise<DevCluster> {
   const { url, data, properties } = options;
-  const deployment = gatewayClient({ url, token: bootstrapTokenIn(DEV_VARS) });
+  const deployment = gatewayClient({ url, token: bootstrapTokenIn(localSecretsFile()) });
   const registered = (await unlessStatus(404, deployment.registry.get(DEFAULT_CLUSTER)))?.value;
   const isNew = registered === undefined || registered.state === "purged";
   const tokenFile = adminTokenFile(data);

@@ -1,0 +1,57 @@
+/** Which file of local secrets `quorate dev` uses. It must be one that Wrangler reads. */
+
+import { mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { expect, onTestFinished, test, vi } from "vitest";
+import {
+  deploymentTokenFor,
+  ensureBootstrapToken,
+  localSecretsFile,
+} from "../../../host/storage/secrets/secret-sources.ts";
+import { testFolder } from "../../support/command.ts";
+
+const TOKEN = "BOOTSTRAP_TOKEN=token";
+
+function enterProject(files: Record<string, string>, environment = ""): void {
+  const before = process.cwd();
+  process.chdir(testFolder());
+  vi.stubEnv("CLOUDFLARE_ENV", environment).stubEnv("BOOTSTRAP_TOKEN", "");
+  onTestFinished(() => {
+    process.chdir(before);
+    vi.unstubAllEnvs();
+  });
+  for (const [name, text] of Object.entries(files)) writeFileSync(name, text, { mode: 0o644 });
+}
+
+test.each([
+  [{}, "", ".dev.vars"],
+  [{ ".dev.vars": "", ".env": TOKEN }, "", ".dev.vars"],
+  [{ ".dev.vars": TOKEN, ".dev.vars.test": "" }, "test", ".dev.vars.test"],
+  [{ ".env": "API_KEY=1" }, "", ".env.local"],
+  [{ ".env": "BOOTSTRAP_TOKEN=" }, "", ".env.local"],
+  [{ ".env": TOKEN, ".env.local": "API_KEY=1", ".env.test": TOKEN }, "", ".env"],
+  [{ ".env.local": TOKEN, ".env.test": TOKEN }, "test", ".env.test"],
+])("with the files %j and the environment '%s', the token is in %s", (files, name, path) => {
+  enterProject(files, name);
+  expect(localSecretsFile()).toBe(path);
+});
+
+test("a folder named .env is no file of secrets", () => {
+  enterProject({});
+  mkdirSync(".env");
+  expect(localSecretsFile()).toBe(".dev.vars");
+});
+
+test("the commands use the token in .env, and leave that file alone", () => {
+  enterProject({ ".env": TOKEN });
+  const before = statSync(".env");
+  ensureBootstrapToken(localSecretsFile());
+  expect(statSync(".env").ctimeMs).toBe(before.ctimeMs);
+  expect(deploymentTokenFor("http://127.0.0.1:8787")).toBe("token");
+});
+
+test("a new token is added to the file that .env.local links to", () => {
+  enterProject({ shared: "API_KEY=1" });
+  symlinkSync("shared", ".env.local");
+  ensureBootstrapToken(localSecretsFile());
+  expect(readFileSync("shared", "utf8")).toMatch(/^API_KEY=1\nBOOTSTRAP_TOKEN=\S{32,}\n$/);
+});
