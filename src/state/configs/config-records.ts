@@ -25,8 +25,10 @@ export function configRecord(
   text: string | null,
 ): ConfigRecord {
   // For this config, brokers report " true" as true, but controllers treat it as false. Trim the
-  // value so that they agree.
-  const value = text !== null && name === UNCLEAN_ELECTION_CONFIG ? trimJava(text) : text;
+  // value so that they agree. A group's number with white space is valid too, but brokers of 4.3
+  // cannot apply it.
+  const isTrimmed = name === UNCLEAN_ELECTION_CONFIG || resourceType === ConfigResource.GROUP;
+  const value = text !== null && isTrimmed ? trimJava(text) : text;
   return { type: "config", version: 0, data: { resourceType, resourceName, name, value } };
 }
 

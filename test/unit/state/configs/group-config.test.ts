@@ -5,8 +5,10 @@
 
 import { describe, expect, it } from "vitest";
 import { clientMetricsRefusal } from "../../../../src/state/configs/client-metrics-config.ts";
+import { configRecord } from "../../../../src/state/configs/config-records.ts";
 import { GROUP_CONFIGS, groupConfigRefusal } from "../../../../src/state/configs/group-config.ts";
 import { isJavaPattern } from "../../../../src/state/java/java-pattern.ts";
+import { ConfigResource } from "../../../../src/state/model/metadata-view.ts";
 import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
 import { clusterState } from "../cluster-state.ts";
 
@@ -26,6 +28,13 @@ describe("group configs", () => {
     );
     expect(defaults).toHaveLength(26);
     expect(problem(Object.fromEntries(defaults))).toBeNull();
+  });
+
+  it("a group config is stored without white space, unlike a topic config", () => {
+    const stored = [ConfigResource.GROUP, ConfigResource.TOPIC].map(
+      (resourceType) => configRecord({ resourceType, resourceName: "a" }, "b", " 5\n").data.value,
+    );
+    expect(stored).toEqual(["5", " 5\n"]);
   });
 
   it("group configs are limited by the properties of the controller", () => {
