@@ -3,10 +3,12 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { distance } from "fastest-levenshtein";
-import { unknownPropertyMessage } from "../../host/output/ignored-properties.ts";
 import { ADMIN_PRINCIPAL, superUsersProblem } from "../../src/controller/config/administrator.ts";
 import { controllerConfig } from "../../src/controller/config/controller-config.ts";
-import { ignoredProperties } from "../../src/controller/config/properties/ignored-properties.ts";
+import {
+  ignoredProperties,
+  unknownPropertyMessage,
+} from "../../src/controller/config/properties/ignored-properties.ts";
 import { protectiveProperties } from "../../src/controller/config/protective-properties.ts";
 import type { Env } from "../../workers/bindings/env.ts";
 import {

@@ -1,14 +1,12 @@
 // Tells the operator at a start which properties have no effect.
 
-import { ignoredProperties } from "../../src/controller/config/properties/ignored-properties.ts";
+import {
+  ignoredProperties,
+  printableName,
+  unknownPropertyMessage,
+} from "../../src/controller/config/properties/ignored-properties.ts";
 import type { Properties } from "../../src/controller/config/properties/listeners.ts";
 import type { NodeConfig } from "../../src/controller/config/properties/node-config.ts";
-
-/**
- * Longer names without a dot are not printed. Such a "name" is probably a line of a private key,
- * after a line that lacks its trailing backslash.
- */
-const MAX_WORD_LENGTH = 20;
 
 /**
  * Prints the names of ignored properties, never their values. `node` is null except for `quorate
@@ -25,12 +23,5 @@ export function reportIgnoredProperties(
   if (withoutEffect.length > 0) {
     print(`These properties have no effect on this controller: ${withoutEffect.join(", ")}.`);
   }
-  for (const name of unknown) {
-    const isShown = name.includes(".") || name.length <= MAX_WORD_LENGTH;
-    print(`Unknown property ${isShown ? name : `of ${name.length} characters`} ignored.`);
-  }
-}
-
-export function unknownPropertyMessage(name: string): string {
-  return `Unknown property ${name}. docs/reference/properties.md lists the allowed ones.`;
+  for (const name of unknown) print(`Unknown property ${printableName(name)} ignored.`);
 }

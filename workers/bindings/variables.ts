@@ -6,6 +6,10 @@
 
 import * as v from "valibot";
 import { controllerConfig } from "../../src/controller/config/controller-config.ts";
+import {
+  ignoredProperties,
+  unknownPropertyMessage,
+} from "../../src/controller/config/properties/ignored-properties.ts";
 import type { Env } from "./env.ts";
 import {
   HINTS,
@@ -119,6 +123,16 @@ export function readVariable<Name extends VariableName>(env: Env, name: Name): V
 /** Describes each of the named variables that is invalid. */
 export function variableProblems(env: Env, names = VARIABLE_NAMES): string[] {
   return names.flatMap((name) => parseVariable(env, name).problem ?? []);
+}
+
+/**
+ * Describes each invalid variable, and each unknown property. A misspelled name loses its
+ * protection, but refusing it would stop a deployment that has been running with it.
+ */
+export function variableWarnings(env: Env): string[] {
+  const { value = {} } = parseVariable(env, "CONTROLLER_PROPERTIES");
+  const { unknown } = ignoredProperties(new Map(Object.entries<string>(value)), null);
+  return [...variableProblems(env), ...unknown.map(unknownPropertyMessage)];
 }
 
 function lacksRegions(env: Env, name: VariableName): boolean {

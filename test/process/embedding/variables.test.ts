@@ -44,6 +44,16 @@ test("properties in JSON text reach the controllers, and a bad grace period bloc
   expect((await client.quorum.diagnostics()).value.configuration_warnings).toEqual([message]);
 });
 
+test("a misspelled property is reported, and stops nothing", async () => {
+  const vars = { CONTROLLER_COUNT: "1", CONTROLLER_PROPERTIES: '{"delete.topics.enable":"false"}' };
+  const { create, lines } = await deploy({ vars });
+  const message =
+    "Unknown property delete.topics.enable. docs/reference/properties.md lists the allowed ones.";
+  const { client } = await create("one");
+  await expectEverywhere(message, { vars }, lines);
+  expect((await client.quorum.diagnostics()).value.configuration_warnings).toEqual([message]);
+});
+
 test("nothing is served without the properties if they are invalid", async () => {
   const vars = { CONTROLLER_PROPERTIES: "delete.topic.enable=false" };
   const { create, lines } = await deploy({ vars });

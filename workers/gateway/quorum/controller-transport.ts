@@ -13,8 +13,8 @@ export interface ControllerHost {
   readonly backupFolder?: string | undefined;
   /** Since when the cluster should have had backups, in ms since 1970, if there is a bucket. */
   readonly backupsDueMs?: number | undefined;
-  /** Describes each invalid variable of the deployment. */
-  readonly variableProblems?: () => readonly string[];
+  /** Describes each invalid variable and unknown property of the deployment. */
+  readonly variableWarnings?: () => readonly string[];
   create(id: number, document: FormatDocument, region: string | undefined): Promise<LifecycleReply>;
   delete(id: number, directoryId: string | undefined): Promise<LifecycleReply>;
   /** The location hint of a voter; null if it was created without one. */

@@ -16,7 +16,7 @@ import { type ClusterRecord, SCOPE } from "../../bindings/cluster-record.ts";
 import { deploymentEnv, isSameDeployment } from "../../bindings/deployment-env.ts";
 import type { Env } from "../../bindings/env.ts";
 import { realTimers, type Timers, wait, withDeadline } from "../../bindings/timers.ts";
-import { variableProblems } from "../../bindings/variables.ts";
+import { variableWarnings } from "../../bindings/variables.ts";
 import type { WaitUntil } from "../../bindings/wait-until.ts";
 import { logLine } from "../../controller/platform/log.ts";
 import { checkClass } from "../http/binding-error.ts";
@@ -71,7 +71,7 @@ export class ClusterResolver {
     this.vacant = clusterEnv(deployment, null);
     this.#timers = timers;
     // Some mistakes would otherwise show only much later, such as when a cluster is deleted.
-    for (const reason of variableProblems(deployment)) logLine("configuration-warning", { reason });
+    for (const reason of variableWarnings(deployment)) logLine("configuration-warning", { reason });
   }
 
   /**

@@ -7,7 +7,7 @@ import { localController } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";
 import { isCloudflare, isDev } from "../../bindings/host.ts";
 import type { LifecycleReply, LifecycleRequest } from "../../bindings/lifecycle.ts";
-import { parseVariable, variableProblems } from "../../bindings/variables.ts";
+import { parseVariable, variableWarnings } from "../../bindings/variables.ts";
 import { newestView } from "../../bindings/voter-view.ts";
 import type { ControllerHost } from "../quorum/controller-transport.ts";
 
@@ -19,7 +19,7 @@ export function controllerHostOf(env: Env): ControllerHost | undefined {
     backupFolder: backupFolderOf(env),
     // A development server never runs the Cron Trigger.
     backupsDueMs: isDev() ? undefined : env[SCOPE]?.record?.createdMs,
-    variableProblems: () => variableProblems(env[SCOPE]?.deployment ?? env),
+    variableWarnings: () => variableWarnings(env[SCOPE]?.deployment ?? env),
     create: async (id, document, region) =>
       (await register(env, id, region)) ??
       sendToObject(env, id, { kind: "create", document, region }),

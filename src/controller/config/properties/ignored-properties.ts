@@ -45,6 +45,12 @@ const REMOVED = new Set([
 ]);
 const REMOVED_GROUPS = /^(zookeeper|password\.encoder)\./;
 
+/**
+ * Longer names without a dot are not printed. Such a "name" is probably a line of a private key,
+ * after a line that lacks its trailing backslash.
+ */
+const MAX_WORD_LENGTH = 20;
+
 /** Pass a null `node` on hosts that do not take their listeners and folders from properties. */
 export function ignoredProperties(
   properties: Properties,
@@ -57,6 +63,17 @@ export function ignoredProperties(
     withoutEffect: ignored.filter(isDefined),
     unknown: ignored.filter((name) => !isDefined(name)),
   };
+}
+
+/** An unknown name as a message may show it. */
+export function printableName(name: string): string {
+  return name.includes(".") || name.length <= MAX_WORD_LENGTH
+    ? name
+    : `of ${name.length} characters`;
+}
+
+export function unknownPropertyMessage(name: string): string {
+  return `Unknown property ${printableName(name)}. docs/reference/properties.md lists the allowed ones.`;
 }
 
 /** Whether Quorate or a release of Kafka defines the name, with or without prefixes. */

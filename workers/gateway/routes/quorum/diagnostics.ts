@@ -63,7 +63,7 @@ const diagnostics = route({
       ...protection,
       has_bootstrap_token: access.bootstrapToken !== null,
       configuration_warnings: [
-        ...(transport.host?.variableProblems?.() ?? []),
+        ...(transport.host?.variableWarnings?.() ?? []),
         addressProblem(context.req.raw, access),
       ].filter((problem) => problem !== null),
       backups,
