@@ -1,4 +1,4 @@
-/** The episodes in which a wrong decision of the controller would lose messages, or block a producer. */
+/** The episodes in which a wrong decision would lose messages, or block a producer. */
 
 import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { PartitionAt } from "../../../src/state/model/metadata-view.ts";

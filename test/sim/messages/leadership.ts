@@ -90,7 +90,7 @@ export class Leadership {
     }
   }
 
-  /** Advances the high watermark if there is a reason to look, and returns the messages it passes. */
+  /** Advances the high watermark if there is reason to look. Returns the messages it passes. */
   acknowledge(view: MetadataView): Message[] {
     if (!this.#mustLook) return [];
     this.#mustLook = false;
