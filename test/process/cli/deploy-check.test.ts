@@ -167,6 +167,11 @@ test.each([
   );
 });
 
+test("an environment must also repeat a protection that the top level has as JSON text", () => {
+  const top = `vars.CONTROLLER_PROPERTIES = '{ "delete.topic.enable": "false" }'`;
+  expect(checking(`${top}\n[env.production]\n${OBJECTS}`)).toThrow("lacks delete.topic.enable.");
+});
+
 test("an environment may turn off the protection of the top level explicitly", () => {
   const staging = `[env.staging]
     ${OBJECTS}

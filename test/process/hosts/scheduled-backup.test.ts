@@ -112,3 +112,14 @@ test("a parked cluster is backed up again once it has an authorizer, although it
   await owner.registry.update("a", { properties });
   expect(await backUp(2)).toBe(true);
 });
+
+test("an invalid BACKUP_COUNT stops the backups instead of choosing how many to keep", async () => {
+  const vars = { CONTROLLER_COUNT: "1", BACKUP_COUNT: "30d" };
+  const { url, miniflare, create, lines } = await deploy({ vars });
+  const bucket = (await miniflare.getR2Bucket("BACKUPS")) as unknown as R2Bucket;
+  await create("a");
+  await (await fetch(`${url}/cdn-cgi/local/scheduled`)).text();
+  expect((await bucket.list()).objects.length).toBe(0);
+  const failure = { event: "backup-failed", reason: "Invalid BACKUP_COUNT: expected 1 to 999." };
+  await expect.poll(() => lines).toContainEqual(expect.objectContaining(failure));
+});

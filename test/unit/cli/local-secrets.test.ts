@@ -55,3 +55,9 @@ test("a new token is added to the file that .env.local links to", () => {
   ensureBootstrapToken(localSecretsFile());
   expect(readFileSync("shared", "utf8")).toMatch(/^API_KEY=1\nBOOTSTRAP_TOKEN=\S{32,}\n$/);
 });
+
+test("a new token joins the other secrets in .env.local", () => {
+  enterProject({ ".env.local": "API_KEY=1" });
+  ensureBootstrapToken(localSecretsFile());
+  expect(readFileSync(".env.local", "utf8")).toMatch(/^API_KEY=1\nBOOTSTRAP_TOKEN=\S{32,}\n$/);
+});

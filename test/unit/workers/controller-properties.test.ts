@@ -33,3 +33,9 @@ test.each([
   expect(controllerProperties(env as Env)).toEqual({ [HOLD]: "900000" });
   expect(listenerCheckerOf(env)).toBe(undefined);
 });
+
+test("a self-hosted controller gets the properties of its host", () => {
+  const properties = { "super.users": "User:a", "delegation.token.secret.key": "secret" };
+  const env = { ...MACHINE, SECRET_PROPERTIES: JSON.stringify(properties) };
+  expect(controllerProperties(env as Env)).toEqual(properties);
+});

@@ -258,6 +258,12 @@ test("the gateway overwrites a forged Quorate-Client-Host", async () => {
   expect(opened[0]?.headers.get("Quorate-Client-Host")).toBe("127.0.0.1");
 });
 
+test("a socket from the internet without an address is not local", async () => {
+  const request = new Request(`${BASE}/controllers/2/kafka`, { headers: UPGRADE });
+  await serve(Object.assign(request, { cf: { colo: "AMS" } }), OPEN, {} as ExecutionContext);
+  expect(opened[0]?.headers.get("Quorate-Client-Host")).toBe("unknown");
+});
+
 test("repeated failed authentications of one address get status 429, for WebSockets and the HTTP API", async () => {
   reply = { kind: "unauthenticated", message: "The token is invalid." };
   const headers = { Authorization: `Bearer ${TOKEN}`, "CF-Connecting-IP": "192.0.2.99" };

@@ -44,3 +44,15 @@ test.each<[string, (facts: CopyFacts) => Partial<CopyFacts>]>([
   };
   await expect(download(gateway)).rejects.toThrow("The log of controller 1 has changed.");
 });
+
+test("a copy does not call its source unprotected if the controller does not say", async () => {
+  const gateway = await LiveGateway.secured(11, { controllers: [1] });
+  gateway.intercept = (call) => {
+    const reply = call();
+    if (reply.kind !== "status") return reply;
+    const { protection: _, ...status } = reply.status;
+    return { ...reply, status };
+  };
+  const { header } = await download(gateway);
+  expect([header.is_authentication_required, header.has_authorizer]).toEqual([true, undefined]);
+});

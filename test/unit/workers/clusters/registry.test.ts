@@ -203,6 +203,18 @@ test.each([
   },
 );
 
+test("a deletion reaches the controllers after the registry has forgotten an undelete", async () => {
+  const { object, registry, send, advance, state } = await deploy();
+  await send("DELETE", A);
+  const deleted = (await registry.find("a"))!;
+  await send("POST", `${A}/undelete`);
+  await advance(HOUR_MS);
+  const rollBack = "UPDATE clusters SET record = ? WHERE name = 'a'";
+  object.ctx.storage.sql.exec(rollBack, JSON.stringify(deleted));
+  object.values.set("version", deleted.version);
+  expect([await send("DELETE", A), await state()]).toEqual([200, "deleted"]);
+});
+
 test("a deletion that misses a controller is retried, and the retries do not purge", async () => {
   const { send, advance, state, outage } = await deploy();
   outage.suffix = "controller-3";
