@@ -133,7 +133,7 @@ export class FailureDetector {
       this.#sessions.onGone(broker);
       if (broker.fenced) continue;
       this.#lastEarlyFencingMs = nowMs;
-      this.#await(broker);
+      this.#startWait(broker);
       return broker;
     }
     return null;
@@ -296,7 +296,7 @@ export class FailureDetector {
   }
 
   /** A broker that was leaving anyway would have given up its partitions in Kafka too. */
-  #await(broker: BrokerState): void {
+  #startWait(broker: BrokerState): void {
     const { departures } = this.#sessions;
     const { brokerId } = broker;
     if (broker.inControlledShutdown || departures.isBrokerDeparting(brokerId)) return;

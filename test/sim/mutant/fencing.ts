@@ -198,7 +198,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/brokers/failure-detector.ts",
-        find: "this.#await(broker);",
+        find: "this.#startWait(broker);",
         replace: "",
       },
     ],
