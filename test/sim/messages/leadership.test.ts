@@ -1,20 +1,23 @@
 /** A simulated leader waits for the same followers as a stock leader. */
 
 import { beforeEach, expect, test } from "vitest";
-import type { MetadataView, PartitionAt } from "../../../src/state/model/metadata-view.ts";
-import { UNKNOWN_DIRS } from "./broker-disks.ts";
+import type {
+  BrokerState,
+  MetadataView,
+  PartitionAt,
+} from "../../../src/state/model/metadata-view.ts";
 import { Leadership } from "./leadership.ts";
 import { ReplicaLog } from "./replica-log.ts";
 
 /** Broker 1 leads, and broker 2 follows. */
 function partitionWith(isr: number[], partitionEpoch: number, leaderEpoch = 0): PartitionAt {
-  const directories = UNKNOWN_DIRS;
+  const directories = ["first", "second"];
   const partition = { replicas: [1, 2], directories, leader: 1, isr, partitionEpoch, leaderEpoch };
   return { topicId: "", partitionIndex: 0, partition } as unknown as PartitionAt;
 }
 
-function viewWith(follower: { fenced?: boolean; inControlledShutdown?: boolean }): MetadataView {
-  const broker = () => ({ epoch: 7, ...follower });
+function viewWith(follower: Partial<BrokerState>): MetadataView {
+  const broker = () => ({ epoch: 7, logDirs: ["first", "second"], ...follower });
   return { broker, topicById: () => null, configs: () => new Map() } as unknown as MetadataView;
 }
 
@@ -58,4 +61,15 @@ test("the controller is not blamed for a follower that has fetched outside the I
   leadership.onFetch(2, { endOffset: 0, brokerEpoch: 7n });
   expect(leadership.acknowledge(HEALTHY)).toEqual([]);
   expect(leadership.takeAwaitedInVain(FENCED)).toBeUndefined();
+});
+
+test.each([
+  ["is blamed for a follower whose directory fails as it leaves the ISR", false, 2],
+  ["is not blamed for a follower that was in the ISR with a failed directory", true, undefined],
+])("the controller %s", (_, hasFailedBefore, blamed) => {
+  const failed = viewWith({ logDirs: ["first"] });
+  expect(leadership.takeAwaitedInVain(hasFailedBefore ? failed : HEALTHY)).toBeUndefined();
+  leadership.update(partitionWith([1], 1));
+  expect(leadership.acknowledge(failed)).toEqual([]);
+  expect(leadership.takeAwaitedInVain(failed)).toBe(blamed);
 });

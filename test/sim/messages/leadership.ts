@@ -115,11 +115,11 @@ export class Leadership {
    */
   takeAwaitedInVain(view: MetadataView): number | undefined {
     const { partition } = this.at;
-    const removed = [...this.#inSync].filter(
-      (id) => !partition.isr.includes(id) && !canLead(view, partition, id),
-    );
-    for (const id of removed) this.#inSync.delete(id);
-    return removed.find((id) => this.#blocking.includes(id));
+    const unusable = [...this.#inSync].filter((id) => !canLead(view, partition, id));
+    // Apache's controller too lets a replica in a failed directory join the ISR, and removes it
+    // without a new leader epoch if the broker assigns it to that directory again.
+    for (const id of unusable) this.#inSync.delete(id);
+    return unusable.find((id) => !partition.isr.includes(id) && this.#blocking.includes(id));
   }
 
   #onRecord(): void {

@@ -130,6 +130,16 @@ describe("allowed losses", () => {
     expect(counted).toEqual([]);
   });
 
+  test("the only replica may lose its disk before a removed one is deleted", () => {
+    change({ replicas: [1], directories: [directoryOf(1)], leader: 1 });
+    invariant.onBrokerDisksLeaving(1);
+    disks.get(1)!.replace();
+    change({ directories: [directoryOf(1)] });
+    change({ replicas: [1, 2], directories: [1, 2].map(directoryOf), addingReplicas: [2] });
+    invariant.onMessagesTruncated(KEY, 2, logOf(2).messages);
+    expect(counted).toEqual([]);
+  });
+
   const unclean = {
     resourceType: 2,
     resourceName: "orders",

@@ -46,6 +46,11 @@ export class MessagesKept implements Invariant {
   readonly #allowed = new Map<string, AllowedLoss[]>();
   /** The replicas, as "key broker", that have lost data in a way that the metadata cannot show. */
   readonly #unreported = new Set<string>();
+  /**
+   * The replicas that a reassignment has removed, until they join the ISR again. A stopped broker
+   * still has them, but their messages are given up.
+   */
+  readonly #removed = new Set<string>();
   #storage: MessageStorage = { disks: new Map(), count: () => {} };
 
   onMessageStorage(storage: MessageStorage): void {
@@ -82,11 +87,13 @@ export class MessagesKept implements Invariant {
       if (change === null) continue;
       this.#noteJoins(change);
       const removed = change.before.replicas.filter((id) => !change.after.replicas.includes(id));
+      for (const id of change.after.isr) this.#removed.delete(`${change.key} ${id}`);
       if (removed.length === 0 && !this.#hasNewLeaderLog(change)) continue;
       const reason = this.#reasonForLoss(change, removed, entry.baseOffset);
       if (reason !== null) this.#allowChange(change, reason);
       this.#checkRemoval(change, removed);
       this.#checkLeader(change);
+      for (const id of removed) this.#removed.add(`${change.key} ${id}`);
     }
   }
 
@@ -104,6 +111,7 @@ export class MessagesKept implements Invariant {
     this.#entries = this.#entries.filter(({ baseOffset }) => baseOffset < sourceEndOffset);
     this.#log = new LoggedPartitions();
     this.#consent = new UncleanConsent();
+    this.#removed.clear();
     for (const entry of this.#entries) {
       this.#consent.apply(entry);
       for (const record of entry.records) this.#log.apply(record);
@@ -133,10 +141,12 @@ export class MessagesKept implements Invariant {
     const { leader } = after;
     if (leader < 0 || this.#hasLostAssignedDisk(after, leader)) return;
     const ofLeader = new Set(this.#messagesOf(leader, key));
-    for (const message of this.#acknowledged.get(key) ?? []) {
-      const holder = ofLeader.has(message) ? undefined : this.#holderOf(key, message);
-      if (holder !== undefined)
-        this.#checkLoss(key, message, `broker ${holder} has it, and leader ${leader} does not`);
+    const acknowledged = this.#acknowledged.get(key) ?? new Set();
+    for (const message of acknowledged) {
+      if (ofLeader.has(message)) continue;
+      const holder = this.#holderOf(key, message);
+      if (holder === undefined) acknowledged.delete(message);
+      else this.#checkLoss(key, message, `broker ${holder} has it, and leader ${leader} does not`);
     }
   }
 
@@ -230,8 +240,10 @@ export class MessagesKept implements Invariant {
   }
 
   #holderOf(key: string, message: Message): number | undefined {
-    for (const [brokerId, disks] of this.#storage.disks)
+    for (const [brokerId, disks] of this.#storage.disks) {
+      if (this.#removed.has(`${key} ${brokerId}`)) continue;
       if (disks.copiesOf(key).some(({ messages }) => messages.includes(message))) return brokerId;
+    }
     return undefined;
   }
 
