@@ -194,8 +194,8 @@ export class FailureDetector {
     const expiryMs = contactMs + brokerSessionTimeoutMs;
     // When the link returns, it may deliver an old heartbeat, while the broker backs off for a
     // whole session before sending the next. So we also keep holding a broker that is fetching.
-    const isAwaited = this.isSilentWithAll(broker) || this.#isFetching(broker, nowMs);
-    if (broker.fenced || !isAwaited || contactMs <= this.#releasedMs) return false;
+    const mayReturn = this.isSilentWithAll(broker) || this.#isFetching(broker, nowMs);
+    if (broker.fenced || !mayReturn || contactMs <= this.#releasedMs) return false;
     const endMs = Math.min(expiryMs + brokerSilenceHoldMs, this.#allSilentMs + RETURN_WAIT_MS);
     return expiryMs <= nowMs && nowMs < endMs;
   }
