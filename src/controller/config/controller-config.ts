@@ -168,6 +168,10 @@ export const CLIENT_BUFFER_PROPERTY = "quorate.client.buffer.max.bytes";
 /** Read by the gateway only. */
 const ADDRESS_HEADER = "quorate.http.client.address.header";
 const NEVER = Number.POSITIVE_INFINITY;
+const SNAPSHOT_INTERVAL = "metadata.log.max.snapshot.interval.ms";
+/** As with the defaults: one for each hour of a week. */
+const SNAPSHOTS_PER_RETENTION = 168;
+const MAX_DERIVED_INTERVAL_MS = 86_400_000;
 export const STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 export const WITHOUT_AUTHORIZER =
   "Brokers do not authorize the changes that they forward, even if they have an authorizer. Without one on the controllers, every client can delete topics, and change configs, ACLs and passwords.";
@@ -223,7 +227,7 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     verifyIntervalMs: integer("quorate.verify.interval.ms") || NEVER,
     parkIdleMs: integer("quorate.park.idle.ms") || NEVER,
     startWaitMs: integer("quorate.start.wait.ms"),
-    snapshots: snapshotConfig(integer),
+    snapshots: snapshotConfig(properties),
     properties,
   };
 }
@@ -250,12 +254,13 @@ function connectionConfig(properties: ReadonlyMap<string, string>): ConnectionCo
   };
 }
 
-function snapshotConfig(integer: (name: IntegerName) => number): SnapshotConfig {
+function snapshotConfig(properties: ReadonlyMap<string, string>): SnapshotConfig {
+  const integer = (name: IntegerName): number => integerProperty(properties, name);
   // As in Kafka, every negative value switches a retention off.
   const limit = (name: IntegerName): number => (integer(name) < 0 ? NEVER : integer(name));
   return {
     bytesBetween: integer("metadata.log.max.record.bytes.between.snapshots"),
-    intervalMs: integer("metadata.log.max.snapshot.interval.ms") || NEVER,
+    intervalMs: snapshotIntervalMs(properties) || NEVER,
     retentionBytes: limit("metadata.max.retention.bytes"),
     retentionMs: limit("metadata.max.retention.ms"),
     cleaningIntervalMs: integer("quorate.cleaning.interval.ms"),
@@ -264,6 +269,18 @@ function snapshotConfig(integer: (name: IntegerName) => number): SnapshotConfig 
       limit("metadata.max.retention.ms") !== NEVER &&
       limit("quorate.history.records") <= integerProperty(new Map(), "quorate.history.records"),
   };
+}
+
+/**
+ * Unless the interval is set, it grows with the retention. A longer history then has no more
+ * snapshots than the default one, which would take the log's share of the size limit.
+ */
+function snapshotIntervalMs(properties: ReadonlyMap<string, string>): number {
+  const intervalMs = integerProperty(properties, SNAPSHOT_INTERVAL);
+  if (properties.has(SNAPSHOT_INTERVAL)) return intervalMs;
+  const retentionMs = integerProperty(properties, "metadata.max.retention.ms");
+  const derivedMs = Math.ceil(retentionMs / SNAPSHOTS_PER_RETENTION);
+  return Math.min(Math.max(derivedMs, intervalMs), MAX_DERIVED_INTERVAL_MS);
 }
 
 function authorizerEnabled(className: string): boolean {

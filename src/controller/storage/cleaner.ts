@@ -5,6 +5,7 @@
  * expired rows a few at a time.
  */
 
+import { present } from "../../base/assert.ts";
 import { spaceOf } from "../../base/sql.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import type { DeletionReason, Snapshot } from "../../raft/storage/snapshot-store.ts";
@@ -18,6 +19,8 @@ import type { StorageParts } from "./storage-parts.ts";
 
 /** We keep an entry for each snapshot in memory, so their number needs a limit. */
 const MAX_SNAPSHOTS = 500;
+/** That limit spares the newest snapshots, because brokers and backups may be reading them. */
+const SPARED_SNAPSHOTS = 20;
 /** After a read, a snapshot counts as in use for one cleaning interval, but at least this long. */
 const MIN_READ_LEASE_MS = 3000;
 /** Once a newer snapshot exists, readers can keep the old one alive for at most this long. */
@@ -145,6 +148,7 @@ export class Cleaner {
     const storedEndOffset = state.replayFrom ?? metadata.committedEndOffset;
     const expiredEndOffset = this.#expiredEndOffset(nowMs);
     const isLogDone = this.#cleanLog(expiredEndOffset, storedEndOffset, nowMs);
+    this.#limitSnapshotCount(nowMs);
     const isHistoryDone = this.#cleanHistory(
       Math.max(
         this.#historyStart(this.#scheduledEndOffset),
@@ -182,7 +186,6 @@ export class Cleaner {
       let reason: DeletionReason;
       if (exceedsRetention(this.#parts)) reason = "retention-bytes";
       else if (next.endOffset <= expiredEndOffset) reason = "retention-time";
-      else if (snapshots.live.length > MAX_SNAPSHOTS) reason = "count";
       else break;
       if (next.endOffset > storedEndOffset || this.#isInUse(oldest, next, nowMs)) return false;
       log.advanceStart(next.endOffset);
@@ -191,6 +194,23 @@ export class Cleaner {
       events.add("log-cleaned", { startOffset: next.endOffset, reason });
     }
     return true;
+  }
+
+  /**
+   * Deletes surplus snapshots from the middle, so that the log stays complete. Records expire from
+   * snapshot to snapshot, so we choose the one that leaves the shortest gap.
+   */
+  #limitSnapshotCount(nowMs: number): void {
+    const { snapshots } = this.#parts;
+    while (snapshots.live.length > MAX_SNAPSHOTS) {
+      const { live } = snapshots;
+      const timeMs = (index: number): number => live[index]?.lastTimestampMs ?? 0;
+      const [first] = live
+        .map((snapshot, index) => ({ snapshot, gapMs: timeMs(index + 1) - timeMs(index - 1) }))
+        .slice(1, -SPARED_SNAPSHOTS)
+        .sort((a, b) => a.gapMs - b.gapMs);
+      snapshots.delete(present(first, "not all snapshots are spared").snapshot, "count", nowMs);
+    }
   }
 
   /** Whether replicas may still read the oldest snapshot, or the log up to the next one. */
@@ -202,7 +222,7 @@ export class Cleaner {
     // snapshot.
     if (ageMs >= 0 && ageMs < cleaningIntervalMs) return true;
     const excessBytes = logBytes(this.#parts) + snapshots.sizeBytes - retentionBytes;
-    if (excessBytes > MAX_KEPT_BYTES || snapshots.live.length > MAX_SNAPSHOTS) return false;
+    if (excessBytes > MAX_KEPT_BYTES) return false;
     const leaseMs = Math.max(MIN_READ_LEASE_MS, cleaningIntervalMs);
     const isRead = oldest !== null && nowMs - snapshots.lastReadMs(oldest) < leaseMs;
     return isRead && Math.abs(ageMs) < MAX_KEPT_MS;

@@ -148,15 +148,21 @@ export class Snapshots {
 
   /** Deletes the snapshots that end before `endOffset`. */
   deleteBefore(endOffset: number, reason: DeletionReason, nowMs: number): void {
-    const count = this.#live.filter((live) => live.endOffset < endOffset).length;
-    for (const snapshot of this.#live.splice(0, count)) {
-      const deleted = { ...snapshot, deletion: { timestampMs: nowMs, reason } };
-      this.#store.putEntry(deleted);
-      this.#deleted.push(deleted);
-      this.#changed.push(deleted);
-      this.#garbage.push(snapshot.key);
-      this.#lastReadMs.delete(snapshot.key);
-    }
+    for (const snapshot of this.#live.filter((live) => live.endOffset < endOffset))
+      this.delete(snapshot, reason, nowMs);
+  }
+
+  /** Deletes a live snapshot. The caller must keep the one at which the log starts. */
+  delete(snapshot: Snapshot, reason: DeletionReason, nowMs: number): void {
+    const index = this.#live.indexOf(snapshot);
+    assert(index >= 0, `Cannot delete snapshot ${snapshot.endOffset}: it is not live`);
+    this.#live.splice(index, 1);
+    const deleted = { ...snapshot, deletion: { timestampMs: nowMs, reason } };
+    this.#store.putEntry(deleted);
+    this.#deleted.push(deleted);
+    this.#changed.push(deleted);
+    this.#garbage.push(snapshot.key);
+    this.#lastReadMs.delete(snapshot.key);
     for (const { key } of this.#deleted.splice(0, this.#deleted.length - MAX_DELETED))
       this.#store.deleteEntry(key);
   }

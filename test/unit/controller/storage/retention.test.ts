@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { controllerConfig } from "../../../../src/controller/config/controller-config.ts";
 import { MAX_HISTORY_BYTES } from "../../../../src/controller/storage/history-size.ts";
 import { STATE_LAYOUT } from "../../../../src/state/table/rows/layout.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
@@ -177,4 +178,41 @@ test("a rebuild for another layout does not count the bytes of the history twice
   // This stands for the bytes that the rebuild has written again.
   writeMostOfLimit();
   expect(cluster.parts(follower).state.oldestOffset).toBe(0);
+});
+
+test.each([
+  { retentionHours: null, interval: null, intervalHours: 1 },
+  { retentionHours: 24, interval: null, intervalHours: 1 },
+  { retentionHours: -1, interval: null, intervalHours: 1 },
+  { retentionHours: 84 * 24, interval: null, intervalHours: 12 },
+  { retentionHours: 3650 * 24, interval: null, intervalHours: 24 },
+  { retentionHours: 84 * 24, interval: "3600000", intervalHours: 1 },
+  { retentionHours: 84 * 24, interval: "0", intervalHours: Number.POSITIVE_INFINITY },
+])("the snapshot interval follows the retention unless it is set: %o", (row) => {
+  const { snapshots } = controllerConfig({
+    ...(row.retentionHours && { "metadata.max.retention.ms": `${row.retentionHours * 3_600_000}` }),
+    ...(row.interval && { "metadata.log.max.snapshot.interval.ms": row.interval }),
+  });
+  expect(snapshots.intervalMs / 3_600_000).toBe(row.intervalHours);
+});
+
+test("more than 500 snapshots, as from hourly backups, neither shorten the history nor prolong it", () => {
+  const retentionMs = 60_000;
+  const cluster = clusterWith({
+    "metadata.max.retention.ms": `${retentionMs}`,
+    "metadata.log.max.snapshot.interval.ms": "0",
+  });
+  const { active, stream } = cluster;
+  const startMs = cluster.nowMs;
+  const remains = deleteTopic(cluster, "orders");
+  for (let count = 0; count < 260; count++) {
+    stream.call("createTopics", creation("t"));
+    cluster.snapshot();
+    stream.call("deleteTopics", { topics: [{ name: "t" }], timeoutMs: 5000 });
+    cluster.snapshot();
+  }
+  cluster.run(startMs + retentionMs - 100 - cluster.nowMs);
+  expect([remains(), cluster.parts(active).snapshots.live.length]).toEqual([KEPT, 500]);
+  cluster.run(SOON_MS);
+  expect(remains()).toEqual(GONE);
 });

@@ -80,6 +80,7 @@ export const SNAPSHOT_PROPERTIES = {
   "metadata.log.max.snapshot.interval.ms": {
     byDefault: 3_600_000,
     min: 0,
+    note: "If `metadata.max.retention.ms` is more than 7 days: 1/168 of it, but at most a day",
     doc: "Time after a snapshot from which the next change causes a new one. `0` disables snapshots by time.",
   },
   "metadata.max.retention.bytes": {
