@@ -4,7 +4,7 @@
 // `selectSource` then picks the newest copy, as it does for a restore. A recovery adds two steps in
 // `assess`: it refuses to replace a quorum that still works, and it lists what will be lost.
 
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import { isClusterLost } from "../../client/http/verdict.ts";
@@ -60,8 +60,7 @@ export async function readRecoverySource(
       throw new Error(
         `${path} is not a file or directory. For a running controller, pass the URL of its HTTP listener, including http:// or https://.`,
       );
-    else if (!isSamePath(path, replaced))
-      found.push(unlessDamaged(path, () => readCopies(path, workspace)));
+    else if (!isSamePath(path, replaced)) found.push(readPath(path, workspace));
   }
   const errors = found.flatMap((one) => one.errors);
   const all = withoutDuplicates(found.flatMap(({ copies }) => copies));
@@ -99,6 +98,15 @@ export async function readRecoverySource(
     },
   };
   return await selectSource(candidates, all, workspace, { recovery, directories });
+}
+
+function readPath(path: string, workspace: Workspace): FoundCopies {
+  // Collecting the files of a dead broker leaves an empty folder.
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() && readdirSync(path).length === 0) {
+    const note = `${path} is empty. If that broker still has its disk, collect its files again.`;
+    return { copies: [], errors: [note] };
+  }
+  return unlessDamaged(path, () => readCopies(path, workspace));
 }
 
 function readReplaced(folder: string, workspace: Workspace): FoundCopies {

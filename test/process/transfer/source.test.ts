@@ -4,12 +4,14 @@ import { readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { requireSupported } from "../../../host/restore/checks.ts";
+import { readRecoverySource } from "../../../host/restore/recovery.ts";
 import type { ReplayedCopy } from "../../../host/restore/replay.ts";
 import { readSource, type Source } from "../../../host/restore/source.ts";
 import { Workspace } from "../../../host/restore/sources/workspace.ts";
 import { decodeRecord, type NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";
+import { testFolder } from "../../support/command.ts";
 import { newestLevel } from "../../support/kafka-fixtures.ts";
 import { recordedBytes } from "../../unit/state/recorded-log.ts";
 import {
@@ -383,3 +385,19 @@ test.each([{ timestamp_ms: 1e300 }, { end_offset: 2 ** 46 + 1 }])(
     );
   },
 );
+
+test("a recovery notes the empty folder of a dead broker, and has the same risks as without it", async () => {
+  const workspace = new Workspace();
+  onTestFinished(() => workspace.remove());
+  const recover = (...paths: string[]) =>
+    readRecoverySource(
+      { paths, replaced: null, file: null, clientOf: () => expect.unreachable() },
+      workspace,
+    );
+  const [broker, empty] = [kafkaDirectory(11), testFolder()];
+  const source = await recover(broker, empty);
+  expect(source.lines).toContain(
+    `Note: ${empty} is empty. If that broker still has its disk, collect its files again.`,
+  );
+  expect(risksOf(source)).toEqual(risksOf(await recover(broker)));
+});
