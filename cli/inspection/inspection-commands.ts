@@ -146,7 +146,7 @@ async function printLog(client: QuorateClient, options: LogOptions): Promise<voi
   const types = options.type?.map((name) => name.toUpperCase() as LogRecordType);
   const json = isJson();
   const filter = { types, topic, broker, principal };
-  const logOptions = { follow, records, json, from, ...filter, signal: stop.signal };
+  const logOptions = { follow, records, json, from, ...filter, signal: stop.signal, note };
   for (const text of await logStartNotes(client, options.from ?? (follow ? {} : undefined)))
     note(text);
   const check = topic === undefined ? null : noteUnknownTopic(client, topic, stop.signal);

@@ -6,6 +6,7 @@ import type { QuorateClient } from "../../client/quorate-client.ts";
 import { EventCollector, type LogEvent } from "../../client/sentences/events.ts";
 import { printable } from "../../host/output/table.ts";
 import { logJson } from "../../src/base/log-json.ts";
+import { ANONYMOUS } from "../../src/state/model/principal.ts";
 import { timeText } from "../command/moment.ts";
 
 interface LogRange extends LogFilter {
@@ -22,6 +23,8 @@ interface LogCommand extends LogRange {
   readonly json?: boolean | undefined;
   /** Selects the changes that this principal has made. */
   readonly principal?: string | undefined;
+  /** Receives remarks for the standard error. */
+  readonly note?: ((text: string) => void) | undefined;
 }
 
 /** Yields records in log order, and null whenever there are no more for now. */
@@ -34,12 +37,16 @@ const MAX_DISCONNECTED_MS = 300_000;
  */
 const IDLE_MS = 250;
 const RECENT_EVENTS = 5;
+const WITHOUT_AUTHOR =
+  "Some changes have no author, because the log does not record clients without authentication, such as those of a PLAINTEXT listener. The audit log shows them as User:ANONYMOUS.";
 
 export async function* logLines(
   client: QuorateClient,
-  { follow, records = false, json = false, principal, ...range }: LogCommand,
+  { follow, records = false, json = false, principal, note, ...range }: LogCommand,
 ): AsyncGenerator<string, void, undefined> {
   const collector = new EventCollector();
+  let lacksAuthor = false;
+  let isExplained = false;
   for await (const part of follow ? followed(client, range) : committed(client, range)) {
     const selected = (part ?? []).filter(
       ({ cause }) => principal === undefined || cause?.principal === principal,
@@ -49,9 +56,12 @@ export async function* logLines(
       continue;
     }
     for (const record of selected) collector.add(record);
-    yield* (part === null ? collector.takeAll() : collector.take())
-      .filter(changesMetadata)
-      .map((event) => (json ? logJson(event) : eventLine(event)));
+    const events = (part === null ? collector.takeAll() : collector.take()).filter(changesMetadata);
+    yield* events.map((event) => (json ? logJson(event) : eventLine(event)));
+    lacksAuthor ||= events.some(isAnonymous);
+    if (part !== null || !lacksAuthor || isExplained) continue;
+    note?.(WITHOUT_AUTHOR);
+    isExplained = true;
   }
 }
 
@@ -67,6 +77,11 @@ export async function recentEventLines(client: QuorateClient): Promise<string[]>
 
 function changesMetadata({ kind }: LogEvent): boolean {
   return kind !== "bookkeeping";
+}
+
+/** We look only at topics, because the controller changes other things by itself too. */
+function isAnonymous({ topicAction, principal }: LogEvent): boolean {
+  return topicAction !== null && (principal ?? ANONYMOUS) === ANONYMOUS;
 }
 
 async function* committed(client: QuorateClient, { from, ...rest }: LogRange): Parts {

@@ -4,8 +4,10 @@ import { expect, test } from "vitest";
 import { allowRoles, removeAllGrants } from "../../../cli/access/acl.ts";
 import { firstOffsetFrom } from "../../../cli/command/moment.ts";
 import { logLines } from "../../../cli/inspection/log.ts";
+import { creation } from "../controller/kafka/requests.ts";
 import { incident } from "../gateway/history/incident.ts";
 import { liveClient } from "./live-client.ts";
+import { RestartCluster } from "./restart-cluster.ts";
 
 /** A cluster, and a function that returns the sentences about its later changes. */
 async function watched() {
@@ -87,4 +89,17 @@ test("every batch of a change that takes several names its principal", async () 
   }
   expect(batches.size).toBeGreaterThan(1);
   expect(new Set(batches.values())).toEqual(new Set(["User:admin"]));
+});
+
+test("the log explains once why the changes of an anonymous client have no author", async () => {
+  const cluster = await RestartCluster.start({ controllers: [1] });
+  await cluster.command("log");
+  expect(cluster.notes).toEqual([]);
+  const stream = cluster.gateway.cluster.connect(1);
+  stream.call("createTopics", creation("a"));
+  stream.call("deleteTopics", { topics: [{ name: "a" }], timeoutMs: 5000 });
+  await cluster.command("log");
+  expect(cluster.notes).toEqual([
+    expect.stringMatching(/^Some changes have no author, .*ANONYMOUS/),
+  ]);
 });
