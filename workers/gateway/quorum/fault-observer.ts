@@ -12,7 +12,8 @@ import {
   type FaultName,
   faultOfError,
 } from "../../../src/controller/call-data/faults.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { GatewayReply } from "../../bindings/controller-rpc.ts";
 import { type Timers, withDeadline } from "../../bindings/timers.ts";
 import { errorText } from "../../controller/platform/log.ts";
 import { askVoters, type ControllerTransport } from "./controller-transport.ts";
@@ -21,7 +22,7 @@ import { callCheckingTimers } from "./stopped-timers.ts";
 export interface Observation {
   readonly controllerId: number;
   /** Null when the call has failed or timed out. */
-  readonly reply: ApiReply | null;
+  readonly reply: GatewayReply | null;
   readonly faults: readonly Fault[];
   /** Null without a reply. */
   readonly faultCounts: FaultCounts | null;
@@ -86,7 +87,7 @@ export class FaultObserver {
     return [...(await askVoters(transport, ask)).values()];
   }
 
-  #onReply(controllerId: number, reply: ApiReply, stoppedMs: number | null): Observation {
+  #onReply(controllerId: number, reply: GatewayReply, stoppedMs: number | null): Observation {
     const stopped = stoppedMs === null ? null : stoppedTimersFault(stoppedMs);
     this.#setFailure(controllerId, stopped);
     const { faults = [], faultCounts } = reply;

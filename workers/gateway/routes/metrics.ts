@@ -5,13 +5,17 @@
 
 import * as v from "valibot";
 import { parkedReplyOf } from "../../../src/controller/call-data/parked.ts";
+import { DEFAULT_CLUSTER } from "../../bindings/cluster-record.ts";
 import { backupFamily } from "../backup/backup-gauge.ts";
+import { clusterNameOf, rootPathOf } from "../http/base-path.ts";
+import { type HttpError, notFound } from "../http/kafka-error.ts";
 import { certificateFamily } from "../metrics/certificate-family.ts";
 import { metricsPage, type Scraped } from "../metrics/metrics-page.ts";
 import { TEXT_FORMAT } from "../metrics/text-format.ts";
 import type { Observation } from "../quorum/fault-observer.ts";
 import { isStorageLost, LostStorageError } from "../quorum/lost-storage.ts";
 import { replyError } from "../quorum/reply-error.ts";
+import type { GatewayContext } from "../routing/gateway-context.ts";
 import { DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
 
 /** Well below Prometheus' default scrape timeout of 10 s. */
@@ -36,6 +40,7 @@ const metrics = route({
       mediaType: "text/plain",
     },
   },
+  errors: { 404: "No cluster has the name in the URL, or that cluster is deleted." },
   permission: DESCRIBE_CLUSTER,
   async handle({ context, quorumClient }) {
     const request = { kind: "metrics", sender: quorumClient.request.identity } as const;
@@ -47,6 +52,8 @@ const metrics = route({
       (await isStorageLost(quorumClient.transport, quorumClient.timers))
     )
       throw new LostStorageError();
+    // Controllers that are waiting to be formatted do exist, so their operator still gets metrics.
+    if (observed.every(({ reply }) => reply?.isAbsent)) throw noCluster(context);
     const scraped = observed.map(scrapedOf);
     // Until a controller has authenticated the client, the response shows only which controllers
     // are up, and the names of their faults.
@@ -63,6 +70,13 @@ const metrics = route({
     return context.body(page + backup + own, 200, { "Content-Type": TEXT_FORMAT });
   },
 });
+
+function noCluster({ req, env }: GatewayContext): HttpError {
+  const name = clusterNameOf(req.url) ?? DEFAULT_CLUSTER;
+  return notFound(
+    `No cluster has the name ${name}. To scrape another cluster, use ${rootPathOf(env)}/clusters/<name>/metrics.`,
+  );
+}
 
 function hasNoRole({ reply }: Observation): boolean {
   if (reply?.kind === "metrics") return reply.facts.raft.role === "unformatted";

@@ -85,7 +85,7 @@ export function transportOf(env: Env, waitUntil: WaitUntil): ControllerTransport
     isSingleProcess: hostOf(env).kind === "single-process",
     ids: () => deployedIds(env),
     call: async (id: number, request: ApiRequest): Promise<GatewayReply> => {
-      if (env[SCOPE]?.record === null) return { kind: "not-formatted" };
+      if (env[SCOPE]?.record === null) return { kind: "not-formatted", isAbsent: true };
       // Never call an unknown ID, because that would create a Durable Object.
       if (!deployedIds(env).includes(id)) return { kind: "not-controller", leaderId: -1, epoch: 0 };
       const reply = await send(id, request);
