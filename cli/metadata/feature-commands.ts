@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 import type { KafkaFeature, QuorateClient } from "../../client/quorate-client.ts";
-import { defaultLevel, ELR_FEATURE, FEATURES } from "../../src/state/features/features.ts";
+import { belowDefault, ELR_FEATURE } from "../../src/state/features/features.ts";
 import {
   isLevel,
   levelName,
@@ -66,19 +66,18 @@ async function listFeatures(client: QuorateClient): Promise<Output> {
   return { ...output, notes: belowDefaultNotes(features) };
 }
 
-/**
- * Names the features that a new cluster with the same metadata.version would have at a higher
- * level. Raising metadata.version does not raise them.
- */
-function belowDefaultNotes(features: readonly KafkaFeature[]): string[] {
-  const finalized = (name: string): number =>
-    features.find(({ feature_name }) => feature_name === name)?.finalized_level ?? 0;
-  const version = finalized(METADATA_FEATURE);
-  const below = FEATURES.filter((one) => finalized(one.name) < defaultLevel(one, version));
+/** Names the features that stay below their defaults, if the levels in `changes` apply. */
+function belowDefaultNotes(
+  features: readonly KafkaFeature[],
+  changes: Readonly<Record<string, number>> = {},
+): string[] {
+  const finalized = features.map((one) => [one.feature_name, one.finalized_level] as const);
+  const levels = { ...Object.fromEntries(finalized), ...changes };
+  const below = belowDefault(levels);
   if (below.length === 0) return [];
   return [
-    `These features are still below the defaults of ${levelName(version)}. To raise them, run:`,
-    ...below.map((one) => `  quorate feature upgrade ${one.name} ${defaultLevel(one, version)}`),
+    `These features are still below the defaults of ${levelName(levels[METADATA_FEATURE] ?? 0)}. To raise them, run:`,
+    ...below.map(({ name, level }) => `  quorate feature upgrade ${name} ${level}`),
     ...(below.some(({ name }) => name === ELR_FEATURE) ? [ELR_CAVEAT] : []),
   ];
 }
@@ -97,14 +96,17 @@ async function updateFeature(
   const has = `${name} has level ${levelText(name, current)}.`;
   const result = async (message: string): Promise<Output> => {
     // The advice is optional, so a failed read must not make the upgrade look failed.
-    const all =
+    const notes =
       verb === "upgrade"
         ? await features
             .list()
             .all()
-            .catch(() => [])
+            .then(
+              (all) => belowDefaultNotes(all, { [name]: level }),
+              () => [],
+            )
         : [];
-    return { ...changeOutput(message, fields), notes: belowDefaultNotes(all) };
+    return { ...changeOutput(message, fields), notes };
   };
   if (level === current) return result(`${has} Nothing was changed.`);
   const needed = level > current ? "upgrade" : "downgrade";
@@ -114,7 +116,7 @@ async function updateFeature(
     // A gateway with an older build responds without a body.
     return [sentence, ...(value?.warnings ?? [])].join(" ");
   };
-  if (options.dryRun) return changeOutput(await send(true, `Would ${verb} ${change}.`), fields);
+  if (options.dryRun) return result(await send(true, `Would ${verb} ${change}.`));
   if (!options.yes) await confirm(options, await send(true, `This ${verb}s ${change}. ${risk}`));
   return result(await send(false, `${name} now has level ${levelText(name, level)}.`));
 }

@@ -15,6 +15,7 @@ const DAY_MS = 86_400_000;
 const registered = {
   kind: "RegisteredCluster",
   name: "staging",
+  key: "5f0c2a7e9b1d4c38a6e3d7b2f4a81c90",
   url: `${ORIGIN}/clusters/staging`,
   state: "active",
   controller_ids: [3000, 3001, 3002],

@@ -73,3 +73,15 @@ export const SUPPORTED_FEATURES: readonly FeatureRange[] = [
 export function defaultLevel({ defaults }: Feature, metadataVersion: number): number {
   return defaults.findLast(([from]) => from <= metadataVersion)?.[1] ?? 0;
 }
+
+/**
+ * The features that a new cluster with the same metadata.version would have at a higher level, each
+ * with that level. Raising metadata.version does not raise them.
+ */
+export function belowDefault(
+  levels: Readonly<Record<string, number>>,
+): { name: string; level: number }[] {
+  const version = levels[METADATA_FEATURE] ?? 0;
+  const defaults = FEATURES.map((one) => ({ name: one.name, level: defaultLevel(one, version) }));
+  return defaults.filter(({ name, level }) => (levels[name] ?? 0) < level);
+}

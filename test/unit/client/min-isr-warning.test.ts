@@ -96,3 +96,23 @@ test("an upgrade of metadata.version names the features below its defaults, and 
   ]);
   expect((await cluster.client.features.get(ELR_FEATURE)).value.finalized_level).toBe(0);
 });
+
+test("a dry run and the HTTP API name the same features as the upgrade", async () => {
+  const cluster = new RestartCluster(LiveGateway.formatted(1, { metadataVersion: 25 }));
+  const data = [
+    { feature_name: "metadata.version", level: 29 },
+    { feature_name: "share.version", level: 1 },
+  ];
+  const { value } = await cluster.client.features.update({ data, validate_only: true });
+  expect(value).toEqual({
+    warnings: [],
+    below_default: [
+      { feature_name: ELR_FEATURE, default_level: 1 },
+      { feature_name: "streams.version", default_level: 1 },
+    ],
+  });
+  await cluster.command("feature upgrade metadata.version 4.2 --dry-run");
+  const announced = [...cluster.notes];
+  await cluster.command("feature upgrade metadata.version 4.2 --yes");
+  expect(announced).toEqual(cluster.notes);
+});

@@ -12,7 +12,7 @@ import { joiningDocument } from "../../../src/controller/quorum/hosted-quorum.ts
 import { AclOperation, CLUSTER_NAME, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import type { LifecycleReply } from "../../bindings/lifecycle.ts";
 import { MAX_CONTROLLERS } from "../../bindings/placement.ts";
-import { withDeadline } from "../../bindings/timers.ts";
+import { type Timers, withDeadline } from "../../bindings/timers.ts";
 import { badRequest, HttpError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 import type { ControllerHost } from "./controller-transport.ts";
@@ -41,7 +41,8 @@ export function notPossibleYet(message: string): HttpError {
  * voter does not respond.
  */
 export async function regionOf(
-  { transport: { host }, timers }: QuorumClient,
+  host: ControllerHost | undefined,
+  timers: Timers,
   voterId: number,
 ): Promise<string | null | undefined> {
   if (host === undefined) return undefined;

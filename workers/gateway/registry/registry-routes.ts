@@ -20,6 +20,7 @@ import { unauthenticated } from "../auth/bearer.ts";
 import { newestBackup } from "../backup/stored-backups.ts";
 import { bindingError, checkClass } from "../http/binding-error.ts";
 import { HttpError, notFound, unavailable } from "../http/kafka-error.ts";
+import { regionOf } from "../quorum/hosted-voters.ts";
 import { isStorageLost, LostStorageError } from "../quorum/lost-storage.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { type GatewayContext, rootUrl } from "../routing/gateway-context.ts";
@@ -132,15 +133,41 @@ export function clusterUrl(context: GatewayContext, name: string): string {
   return `${rootUrl(context)}/clusters/${name}`;
 }
 
-function recordJson(context: GatewayContext, record: ClusterRecord) {
-  const { name, state, voters, regions, jurisdiction, properties, dueMs } = record;
+function voterIdsOf({ voters, controllerIds }: ClusterRecord): readonly number[] {
+  return voters.length > 0 ? voters.map(({ id }) => id) : controllerIds;
+}
+
+/** The region of each voter. The record has those of the initial voters, and `added` the others. */
+function regionsOf(record: ClusterRecord, added: ReadonlyMap<number, string | null>): string[] {
+  const regions = voterIdsOf(record).map(
+    (id) => record.regions[record.controllerIds.indexOf(id)] ?? added.get(id),
+  );
+  const hasRegions = record.regions.length > 0 || regions.some(Boolean);
+  return hasRegions ? regions.map((region) => region ?? "unknown") : [];
+}
+
+/** Asks the voters that were added later for their regions. This does not wake them. */
+async function findAddedRegions(env: Env, record: ClusterRecord) {
+  const host = record.state === "active" ? controllerHostOf(clusterEnv(env, record)) : undefined;
+  const ids = voterIdsOf(record).filter((id) => !record.controllerIds.includes(id));
+  const ask = async (id: number) => [id, (await regionOf(host, realTimers, id)) ?? null] as const;
+  return new Map(await Promise.all(ids.map(ask)));
+}
+
+function recordJson(
+  context: GatewayContext,
+  record: ClusterRecord,
+  addedRegions: ReadonlyMap<number, string | null> = new Map(),
+) {
+  const { name, key, state, jurisdiction, properties, dueMs } = record;
   return {
     kind: "RegisteredCluster" as const,
     name,
+    key,
     url: clusterUrl(context, name),
     state,
-    controller_ids: voters.length > 0 ? voters.map(({ id }) => id) : record.controllerIds,
-    regions,
+    controller_ids: voterIdsOf(record),
+    regions: regionsOf(record, addedRegions),
     jurisdiction,
     properties,
     created_timestamp_ms: record.createdMs,
@@ -243,11 +270,14 @@ const get = route({
     const registry = registryOf(context.env as Env);
     const record = await registry.find(name).catch(noResponse);
     if (record === null) throw notFound(unknownNameMessage(name));
-    const [lost, backup] = await Promise.all([
+    const [lost, backup, regions] = await Promise.all([
       findLostStorage(context, record),
       findNewestBackup(context.env as Env, record),
+      findAddedRegions(context.env as Env, record),
     ]);
-    return context.json({ ...recordJson(context, record), ...lost, ...backup });
+    // A controller without its storage would report the default region for its ID.
+    const described = recordJson(context, record, lost.storage_error ? undefined : regions);
+    return context.json({ ...described, ...lost, ...backup });
   },
 });
 

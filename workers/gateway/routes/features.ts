@@ -3,6 +3,8 @@
 import * as v from "valibot";
 import type { ReadResult } from "../../../src/controller/requests/gateway-calls/reads/read-table.ts";
 import { hasElr, minIsrWarning } from "../../../src/state/features/cluster-min-isr.ts";
+import { belowDefault } from "../../../src/state/features/features.ts";
+import { METADATA_FEATURE } from "../../../src/state/features/metadata-version.ts";
 import { notFound, requireNoError } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { areDistinct, boolean, fields, integer, listOf, oneOf, text } from "../routing/input.ts";
@@ -118,14 +120,23 @@ const update = route({
     }));
     // Read first, so that a failed read does not hide a successful update. Only a caller who may
     // make the update gets to see the value.
-    const before = hasElr(Object.fromEntries(data.map((one) => [one.feature_name, one.level])))
-      ? await call.quorumClient.readAsGateway({ what: "features" })
-      : null;
+    const levels = Object.fromEntries(data.map((one) => [one.feature_name, one.level]));
+    const setsVersion = METADATA_FEATURE in levels;
+    const before =
+      hasElr(levels) || setsVersion
+        ? await call.quorumClient.readAsGateway({ what: "features" })
+        : null;
     const request = { timeoutMs: TIMEOUT_MS, featureUpdates, validateOnly };
     const options = { idempotent: validateOnly };
     const response = await call.quorumClient.write("updateFeatures", request, options);
     requireNoError(response.errorCode, response.errorMessage);
-    return call.ok({ warnings: before === null ? [] : [minIsrWarning(before.minIsr)] });
+    const below_default = belowDefault({ ...before?.finalized, ...levels }).map(
+      ({ name, level }) => ({ feature_name: name, default_level: level }),
+    );
+    return call.ok({
+      warnings: hasElr(levels) ? [minIsrWarning(before?.minIsr)] : [],
+      ...(setsVersion && { below_default }),
+    });
   },
 });
 

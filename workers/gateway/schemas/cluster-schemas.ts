@@ -299,7 +299,22 @@ export const CLUSTER_SCHEMAS = {
   KafkaControllerList: list("KafkaControllerList", KafkaController),
   KafkaFeature,
   KafkaFeatureList: list("KafkaFeatureList", KafkaFeature),
-  FeatureUpdateResult: v.strictObject({ warnings: featureWarnings }),
+  FeatureUpdateResult: v.strictObject({
+    warnings: featureWarnings,
+    below_default: v.optional(
+      v.pipe(
+        v.array(
+          v.strictObject({
+            feature_name: v.string(),
+            default_level: v.pipe(int, v.description("The level that a new cluster would have.")),
+          }),
+        ),
+        v.description(
+          "The features that stay below their defaults, because raising metadata.version does not raise them. Present if the request names metadata.version.",
+        ),
+      ),
+    ),
+  }),
   QuorumReplica,
   ControllerFault,
   KafkaQuorum: item("KafkaQuorum", {
@@ -362,6 +377,14 @@ export const CLUSTER_SCHEMAS = {
     }),
     {
       majority: v.pipe(count, v.description("The number of voters that an election needs.")),
+      last_backup_timestamp_ms: v.optional(
+        v.pipe(
+          int,
+          v.description(
+            "When a scheduled backup was last stored or found up to date, or else when the cluster was created. 0 if the bucket cannot be listed. Absent without scheduled backups.",
+          ),
+        ),
+      ),
       follower: v.optional(
         v.pipe(
           v.strictObject({

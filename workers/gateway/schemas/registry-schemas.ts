@@ -9,10 +9,17 @@ const described = <S extends v.GenericSchema>(schema: S, text: string) =>
 const RegisteredCluster = v.strictObject({
   kind: v.literal("RegisteredCluster"),
   name: v.string(),
+  key: described(
+    v.string(),
+    "Identifies the cluster in Cloudflare's metrics, where its Durable Objects are named `<key>/controller-<id>`.",
+  ),
   url: described(v.string(), "The base URL of the cluster's API, for clients and bridges."),
   state: v.picklist(["active", "deleted", "purged"]),
   controller_ids: described(v.array(int), "The voters, as last reported to the registry."),
-  regions: described(v.array(v.string()), "The regions of the original voters."),
+  regions: described(
+    v.array(v.string()),
+    "The region of each of `controller_ids`, or an empty list if none has one. Only the controller itself knows the region of an added voter, so that is `unknown` unless you describe one cluster, and the voter responds.",
+  ),
   jurisdiction: v.nullable(v.string()),
   properties: v.record(v.string(), v.string()),
   created_timestamp_ms: int,

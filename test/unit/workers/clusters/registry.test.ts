@@ -45,6 +45,7 @@ async function deploy(settings = {}, variables = {}) {
   const controller = (name: string) => ({
     api: async () => replyOf(name),
     reads: async (reads: readonly unknown[]) => reads.map(() => replyOf(name)),
+    region: async () => (name.endsWith(outage.suffix) ? Promise.reject(new Error("down")) : "enam"),
     async configure({ state, version }: ClusterRecord) {
       if (name.endsWith(outage.suffix)) throw new Error("the object is down");
       if (version <= (versions.get(name) ?? 0)) return;
@@ -62,11 +63,14 @@ async function deploy(settings = {}, variables = {}) {
   const object = new ObjectState("registry");
   const registry = new RegistryObject(object.ctx, env);
   const copy = new RegistryObject(new ObjectState("registry-copy").ctx, env);
-  async function send(method: string, path: string, body?: object, token = BOOTSTRAP_TOKEN) {
+  async function respond(method: string, path: string, body?: object, token = BOOTSTRAP_TOKEN) {
     const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
     const init = { method, headers, body: JSON.stringify(body) };
     const request = new Request(`https://quorate.test${path}`, init);
-    const response = await gateway(request, env, {} as ExecutionContext);
+    return gateway(request, env, {} as ExecutionContext);
+  }
+  async function send(...request: Parameters<typeof respond>) {
+    const response = await respond(...request);
     await response.text();
     return response.status;
   }
@@ -86,7 +90,7 @@ async function deploy(settings = {}, variables = {}) {
     const own = (await registry.find("a"))?.state ?? "absent";
     return [...new Set([own, ...[1, 2, 3].map((id) => stateAt(`controller-${id}`))])].join(", ");
   }
-  return { env, object, registry, copy, first, outage, send, advance, state, stateAt };
+  return { env, object, registry, copy, first, outage, respond, send, advance, state, stateAt };
 }
 
 const ID_OF_A = "/clusters/a/v1/metadata/id";
@@ -99,6 +103,36 @@ test("empty controllers are lost once their own cluster has been formatted", asy
   expect(await send("GET", ID_OF_A)).toBe(404);
   await registry.change("a", { kind: "mark-formatted", key: first.key });
   expect(await send("GET", ID_OF_A)).toBe(409);
+});
+
+test("only a cluster that exists has metrics, even if it is empty, and the deployment stays alive", async () => {
+  const { registry, respond, send } = await deploy();
+  const get = (path: string) => send("GET", path, undefined, TOKEN);
+  expect(await (await respond("GET", "/metrics", undefined, TOKEN)).json()).toEqual({
+    error_code: 404,
+    message:
+      "No cluster has the name default. To scrape another cluster, use /clusters/<name>/metrics.",
+  });
+  expect([await get("/readyz"), await get("/livez")]).toEqual([503, 200]);
+  expect([await get("/clusters/a/metrics"), await get("/clusters/c/metrics")]).toEqual([200, 404]);
+  // The gateway still has the record of the active cluster.
+  await registry.change("a", { kind: "delete", purges: false });
+  expect(await get("/clusters/a/metrics")).toBe(404);
+});
+
+test("a described cluster has its key, and the regions of its current voters", async () => {
+  const { registry, first, outage, respond } = await deploy({ regions: ["weur", "eeur", "me"] });
+  const { key } = first;
+  for (const id of [4, 5])
+    await registry.change("a", { kind: "add-controller", key, id, region: "enam" });
+  const voters = [2, 4, 5].map((id) => ({ id, host: "127.0.0.1", port: 9090 + id }));
+  await registry.change("a", { kind: "set-voters", key, voters });
+  outage.suffix = "controller-5";
+  expect(await (await respond("GET", A)).json()).toMatchObject({
+    key,
+    controller_ids: [2, 4, 5],
+    regions: ["eeur", "enam", "unknown"],
+  });
 });
 
 test("empty controllers are lost if an earlier build has registered their cluster", async () => {

@@ -104,9 +104,10 @@ const voters = route({
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const { quorum } = await call.quorumClient.read({ what: "quorum" });
+    const { transport, timers } = call.quorumClient;
     const data = await Promise.all(
       quorum.voters.map(async (replica) => {
-        const region = await regionOf(call.quorumClient, replica.replicaId);
+        const region = await regionOf(transport.host, timers, replica.replicaId);
         return { ...replicaJson(replica, quorum), ...(region !== undefined && { region }) };
       }),
     );
@@ -121,7 +122,8 @@ const members = route({
   client: "quorum.listMembers",
   tag: "Quorum",
   summary: "Ask each voter for its own state and its faults",
-  description: "Works without a leader. Waits up to 1 s for each controller.",
+  description:
+    "Works without a leader. Waits up to 1 s for each controller, and up to 5 s for the bucket of the backups.",
   worksWithoutLeader: true,
   responses: { 200: { description: "The voters.", schema: CLUSTER_SCHEMAS.KafkaQuorumMemberList } },
   permission: DESCRIBE_CLUSTER,
@@ -141,9 +143,11 @@ const members = route({
       },
       faults: faults.map(({ name, detail, sinceMs }) => ({ name, detail, since_ms: sinceMs })),
     }));
+    const backupMs = await call.context.get("backupGauge").read(call.quorumClient.transport.host);
     return call.ok({
       ...call.links.list("KafkaQuorumMemberList", [], "quorum/members", data),
       majority: Math.floor(data.length / 2) + 1,
+      ...(backupMs !== null && { last_backup_timestamp_ms: backupMs }),
       ...(call.quorumClient.access.isReadReplica && { follower: readReplicaJson(call.request) }),
     });
   },
