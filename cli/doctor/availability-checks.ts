@@ -20,9 +20,10 @@ import {
 type Placement = readonly (readonly [id: number, place: string])[];
 
 export function checkQuorum(facts: Facts): Outcome {
-  const { leaderId, uptimesMs } = facts.quorum;
+  const { leaderId, uptimesMs, stall } = facts.quorum;
   const uptimes = [...uptimesMs].map(([id, ms]) => `${id}: ${duration(ms)}`);
-  const leader = leaderId === null ? "no leader" : `controller ${leaderId} leads`;
+  const withoutLeader = stall === null ? "the leader is unknown" : "no leader";
+  const leader = leaderId === null ? withoutLeader : `controller ${leaderId} leads`;
   return {
     observed: uptimes.length === 0 ? leader : `${leader}; uptime of ${uptimes.join(", ")}`,
     findings: healthFindings(facts, "controllers"),
@@ -41,7 +42,7 @@ export function checkLocations(facts: MeasuredFacts): Outcome {
   const { hosts } = facts.quorum;
   if (hosts.size === 0)
     return notChecked(
-      "The addresses of the voters are unknown, because there is no active controller.",
+      "The addresses of the voters are unknown, because no active controller has described the quorum.",
     );
   const placement = [...hosts].map(
     ([id, name]) => [id, isLoopbackName(name) ? "localhost" : name.toLowerCase()] as const,

@@ -5,8 +5,14 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { QuorateError } from "../../client/http/quorate-error.ts";
-import { unlessUnavailable, whyUnavailable } from "../../client/http/unavailable.ts";
-import { verdictOf } from "../../client/http/verdict.ts";
+import {
+  type FailedRead,
+  failureSentence,
+  noteFailure,
+  outageOf,
+  unlessUnavailable,
+} from "../../client/http/unavailable.ts";
+import { isAccountLimit, isTemporary, verdictOf } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { faultsOfMembers, faultsOfMetrics } from "../../client/sentences/faults.ts";
 import { certificateExpiryMs } from "../../host/network/outbound/server-certificate.ts";
@@ -49,8 +55,11 @@ const EXPIRY_SAMPLE =
 export async function collectFacts(gateway: Gateway, sources: Sources): Promise<Facts> {
   const { client, url } = gateway;
   const clusterId = await readClusterId(gateway);
-  const metrics = await metricsAfterWaking(client);
-  const quorum = await readQuorum(client, metrics);
+  const metrics = await metricsAfterWaking(client).catch((error: unknown) => {
+    if (!isTemporary(error) || isAccountLimit(error)) throw error;
+    return new Missing(`Cannot read the certificates in ${url}/metrics. ${failureSentence(error)}`);
+  });
+  const quorum = await readQuorum(client, metrics instanceof Missing ? "" : metrics);
   const sentMs = Date.now();
   const diagnostics = await readDiagnostics(client);
   const receivedMs = Date.now();
@@ -104,10 +113,13 @@ async function metricsAfterWaking(client: QuorateClient): Promise<string> {
 }
 
 async function readQuorum(client: QuorateClient, metrics: string): Promise<QuorumFacts> {
-  const members = await listMembers(client);
-  const stall = await whyUnavailable(client.gateway.isReady());
+  const failedReads: FailedRead[] = [];
+  const members = (await listMembers(client).catch(noteFailure(failedReads, "for faults"))) ?? null;
+  const stall = await outageOf(client.gateway.isReady(), failedReads);
+  const onFailure = noteFailure(failedReads, "the lag of the controllers");
   // Without a leader this request would wait for an election.
-  const described = stall === null ? await unlessUnavailable(client.quorum.get()) : null;
+  const described =
+    stall === null ? await unlessUnavailable(client.quorum.get()).catch(onFailure) : null;
   const quorum = described?.value;
   const uptimes = metricByController(metrics, "quorate_controller_uptime_seconds");
   const faults = members === null ? faultsOfMetrics(metrics) : faultsOfMembers(members);
@@ -115,10 +127,11 @@ async function readQuorum(client: QuorateClient, metrics: string): Promise<Quoru
     leaderId: quorum?.leader_id ?? null,
     hosts: new Map(quorum?.endpoints.map(({ controller_id: id, host }) => [id, host])),
     uptimesMs: new Map([...uptimes].map(([id, seconds]) => [id, Math.round(seconds * 1000)])),
-    stall: stall ?? (quorum === undefined ? "The active controller has stopped responding." : null),
+    stall: stall ?? (described === null ? "The active controller has stopped responding." : null),
     faults,
     members,
     description: quorum ?? null,
+    failedReads,
   };
 }
 
@@ -158,7 +171,7 @@ async function readBrokerTokens(client: QuorateClient): Promise<BrokerToken[]> {
 /** Turns a failed request into `Missing`, and rethrows any other error. */
 function missingOf(error: unknown): Missing {
   if (!(error instanceof QuorateError)) throw error;
-  return new Missing(error.message);
+  return new Missing(failureSentence(error));
 }
 
 async function readDiagnostics(client: QuorateClient): Promise<Diagnostics | Missing> {
@@ -186,11 +199,12 @@ async function readOtherCertificates(
 
 async function readCertificates(
   url: string,
-  metrics: string,
+  metrics: string | Missing,
   diagnostics: Diagnostics | Missing,
 ): Promise<CertificateFacts> {
   const id = diagnostics instanceof Missing ? null : diagnostics.gateway_controller_id;
-  const found: (Certificate | Missing)[] = [...metrics.matchAll(EXPIRY_SAMPLE)].map(
+  const text = metrics instanceof Missing ? "" : metrics;
+  const found: (Certificate | Missing)[] = [...text.matchAll(EXPIRY_SAMPLE)].map(
     ([, listener, store, seconds]) => ({
       name: `the ${store} of ${listener} at ${id === null ? url : `controller ${id}`}`,
       expiryMs: Number(seconds) * 1000,
@@ -198,8 +212,9 @@ async function readCertificates(
   );
   // The certificates are among the gateway's own metrics, which it omits unless a controller has
   // checked our token.
-  const isComplete = metrics.includes("quorate_controller_uptime_seconds{");
-  if (!isComplete)
+  const isComplete = text.includes("quorate_controller_uptime_seconds{");
+  if (metrics instanceof Missing) found.push(metrics);
+  else if (!isComplete)
     found.push(
       new Missing(
         `The certificates at ${url} cannot be read, because there is no active controller.`,

@@ -9,6 +9,7 @@ import type {
   KafkaQuorumMemberList,
   KafkaReplicaCounts,
 } from "../../client/generated/types.ts";
+import type { FailedRead } from "../../client/http/unavailable.ts";
 import type { NamedFault } from "../../client/sentences/faults.ts";
 import type { BrokerFacts, PartitionCounts } from "../../client/sentences/health.ts";
 
@@ -38,6 +39,7 @@ export interface QuorumFacts {
   readonly members: KafkaQuorumMemberList | null;
   /** Null without an active controller. */
   readonly description: KafkaQuorum | null;
+  readonly failedReads?: readonly FailedRead[];
 }
 
 export interface Certificate {

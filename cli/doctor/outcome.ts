@@ -38,11 +38,12 @@ export function notChecked(reason: string): Outcome {
  * The health findings about controllers or brokers, as `quorate status` and the console show them.
  */
 export function healthFindings(
-  { quorum: { stall, faults, members, description }, partitions }: Facts,
+  { quorum: { stall, faults, members, description, failedReads }, partitions }: Facts,
   scope: HealthFinding["scope"],
 ): Finding[] {
   const { findings } = judgeHealth({
     outage: stall,
+    failedReads,
     faults,
     members,
     quorum: description,

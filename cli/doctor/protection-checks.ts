@@ -1,5 +1,6 @@
 // Checks what protects a cluster: certificates, tokens, backups, access control and policies.
 
+import { UNLISTED_BUCKET } from "../../client/sentences/backups.ts";
 import { capitalized, duration } from "../../client/sentences/words.ts";
 import { AUTHENTICATION_REQUIRED, isLoopbackName } from "../../workers/gateway/auth/access.ts";
 import { type Certificate, type Facts, type MeasuredFacts, Missing } from "./facts.ts";
@@ -96,7 +97,10 @@ export function checkBackup(facts: MeasuredFacts): Outcome {
       "No R2 bucket is bound. Schedule backups (docs/operating/backup.md), or name your own with --backup.";
     return { observed: "no scheduled backups", findings: [warning(message)] };
   }
-  if (backups.error !== null) return notChecked(`The bucket cannot be listed: ${backups.error}`);
+  if (backups.error !== null) {
+    const { summary, remedy } = UNLISTED_BUCKET;
+    return { observed: "", findings: [warning(`${summary} ${remedy} (${backups.error})`)] };
+  }
   const remedy =
     "Check [triggers] in wrangler.toml, and search the Worker's log for backup-failed.";
   const { newest_timestamp_ms: newestMs, unchanged_timestamp_ms: unchangedMs } = backups;

@@ -183,6 +183,7 @@ export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, strin
   "quorate status": {
     2: "a controller, a broker or a partition needs attention",
     3: "a problem is critical: for example, partitions are offline, or changes cannot be committed",
+    4: "no problem was found, but something could not be checked",
   },
   "quorate doctor": {
     2: "a check has a warning",

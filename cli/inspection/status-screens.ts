@@ -3,7 +3,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { QuorateError } from "../../client/http/quorate-error.ts";
-import { isDenial, verdictOf } from "../../client/http/verdict.ts";
+import { failureSentence } from "../../client/http/unavailable.ts";
+import { isDenial, isTemporary, verdictOf } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { explain } from "../../host/output/explain.ts";
 import { recentEventLines } from "./log.ts";
@@ -21,6 +22,7 @@ export async function* statusScreens(
     recentEventLines(client).then(
       (lines) => ["", ...lines],
       (error: unknown) => {
+        if (isTemporary(error)) return ["", `Cannot read the events. ${failureSentence(error)}`];
         if (verdictOf(error) !== 403) throw error;
         // Stop asking. A token with only --monitor may not read the log, and every denial is
         // logged.

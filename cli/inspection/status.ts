@@ -8,10 +8,15 @@ import type {
   QuorumReplica,
 } from "../../client/generated/types.ts";
 import { QuorateError } from "../../client/http/quorate-error.ts";
-import { unlessUnavailable, whyUnavailable } from "../../client/http/unavailable.ts";
-import { isClusterLost, verdictOf } from "../../client/http/verdict.ts";
+import {
+  type FailedRead,
+  noteFailure,
+  outageOf,
+  unlessUnavailable,
+} from "../../client/http/unavailable.ts";
+import { isClusterLost } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
-import { backupAgeOfMetrics } from "../../client/sentences/backups.ts";
+import { backupAgeOf } from "../../client/sentences/backups.ts";
 import { brokerStateWithDisks } from "../../client/sentences/disks.ts";
 import { faultsOfMembers, faultsOfMetrics } from "../../client/sentences/faults.ts";
 import { type HealthFacts, judgeHealth, type Verdict } from "../../client/sentences/health.ts";
@@ -21,12 +26,13 @@ import { printable, tableLines } from "../../host/output/table.ts";
 import { type Moment, resolveMoment, timeText } from "../command/moment.ts";
 import { listOutput, type Output } from "../command/output.ts";
 
-/** As in `quorate doctor`, 2 means a warning and 3 a critical finding. */
+/** As in `quorate doctor`, 2 means a warning, 3 a critical finding, and 4 something unchecked. */
 export const EXIT_STATUS: Readonly<Record<Verdict, number>> = {
   healthy: 0,
   degraded: 2,
   critical: 3,
   unavailable: 3,
+  unknown: 4,
 };
 
 export interface Status {
@@ -60,51 +66,83 @@ export function readStatus(client: QuorateClient): Promise<Status> {
 }
 
 async function readStoredCluster(client: QuorateClient): Promise<Status> {
-  const members = await listMembers(client);
-  if (members === null) return statusWithoutMembers(client);
-  if (!canHaveLeader(members)) return statusWithoutLeader(members);
-  const described = await unlessUnavailable(
-    Promise.all([
-      client.quorum.get(),
-      client.brokers.list({ includeHeartbeatAge: true }).all(),
-      client.cluster.counts(),
-    ]),
-  );
+  const failedReads: FailedRead[] = [];
+  const onFailure = (subject: string) => noteFailure(failedReads, subject);
+  const first = await listMembers(client).catch((error: unknown) => {
+    // If the gateway does not respond at all, do not wait for the other reads too.
+    if (error instanceof QuorateError && error.status === null) throw error;
+    return onFailure("for faults and overdue backups")(error);
+  });
+  if (first === null) return statusWithoutMembers(client);
+  if (first && !canHaveLeader(first)) return statusWithoutLeader(first);
+  const [described, brokers, counts] = await Promise.all([
+    unlessUnavailable(client.quorum.get()).catch(onFailure("the lag of the controllers")),
+    client.brokers.list({ includeHeartbeatAge: true }).all().catch(onFailure("the brokers")),
+    client.cluster.counts().then(({ value }) => value, onFailure("the partitions")),
+  ]);
+  if (!first && !described) throw failedReads[0]?.error;
   // Ask again if anything is missing, because a busy or starting read replica can miss a single
   // deadline.
-  const isComplete = described !== null && members.data.every(({ state }) => state !== null);
-  const latest = isComplete ? members : ((await listMembers(client)) ?? members);
-  const { follower } = latest;
-  const copyLines = follower ? [`Read replica        ${copyText(follower)}`] : [];
-  if (described === null && follower)
-    return {
-      ...judged({ outage: copyText(follower) }),
-      responses: { members: latest },
-      lines: copyLines,
-    };
-  if (described === null) return statusWithoutLeader(latest);
-  const [{ value: quorum }, brokers, { value: counts }] = described;
-  const outage = await whyUnavailable(client.gateway.isReady());
-  const faults = faultsOfMembers(latest);
-  const metrics = await unlessUnavailable(client.gateway.metrics());
-  const backupAgeMs = metrics && backupAgeOfMetrics(metrics.value, Date.now());
-  const { health, problems } = judged({ outage, faults, quorum, brokers, counts, backupAgeMs });
-  const controllerIds = await registeredControllerIds(client, quorum, brokers);
-  const unregisteredIds = unregisteredNodeIds(quorum, counts, brokers, controllerIds);
-  const lines = [
+  const isIncomplete = first && (!described || first.data.some(({ state }) => state === null));
+  const members = (isIncomplete && (await listMembers(client).catch(() => null))) || first;
+  if (members && described === null)
+    return members.follower
+      ? {
+          ...judged({ outage: copyText(members.follower) }),
+          responses: { members },
+          lines: copyLines(members),
+        }
+      : statusWithoutLeader(members);
+  const outage = await outageOf(client.gateway.isReady(), failedReads);
+  const responses = { quorum: described?.value, members, counts, brokers };
+  const { health, problems } = judged({
+    ...responses,
+    outage,
+    failedReads,
+    faults: members && faultsOfMembers(members),
+    backupAgeMs: backupAgeOf(members, Date.now()),
+  });
+  return { health, problems, responses, lines: await statusLines(client, responses, problems) };
+}
+
+/** Each response is undefined if its request has failed. */
+interface Responses {
+  readonly quorum: KafkaQuorum | undefined;
+  readonly members: KafkaQuorumMemberList | undefined;
+  readonly counts: KafkaClusterCounts | undefined;
+  readonly brokers: readonly KafkaBroker[] | undefined;
+}
+
+async function statusLines(
+  client: QuorateClient,
+  { quorum, members, counts, brokers }: Responses,
+  problems: readonly string[],
+): Promise<string[]> {
+  const controllerIds =
+    quorum && brokers && (await registeredControllerIds(client, quorum, brokers));
+  const unregisteredIds =
+    controllerIds && counts ? unregisteredNodeIds(quorum, counts, brokers, controllerIds) : [];
+  return [
+    ...(quorum ? quorumLines(quorum, members) : []),
+    ...(counts ? countLines(counts) : []),
+    ...paragraph(quorum ? controllerLines(quorum, controllerIds ?? [], unregisteredIds) : []),
+    ...paragraph(brokers ? brokerTable(brokers).lines : []),
+    ...paragraph([...problems, ...unregisteredIds.map(unregisteredNodeLine)]),
+  ];
+}
+
+function quorumLines(quorum: KafkaQuorum, members: KafkaQuorumMemberList | undefined): string[] {
+  return [
     `Cluster             ${printable(quorum.cluster_id)}`,
-    ...copyLines,
+    ...copyLines(members),
     `Leader              controller ${quorum.leader_id}, epoch ${quorum.leader_epoch}`,
     ...leaderChangeLines(quorum),
     `High watermark      ${quorum.high_watermark}`,
-    ...countLines(counts),
-    "",
-    ...controllerLines(quorum, controllerIds, unregisteredIds),
-    "",
-    ...brokerTable(brokers).lines,
-    ...paragraph([...problems, ...unregisteredIds.map(unregisteredNodeLine)]),
   ];
-  return { health, problems, responses: { quorum, members: latest, counts, brokers }, lines };
+}
+
+function copyLines(members: KafkaQuorumMemberList | undefined): string[] {
+  return members?.follower ? [`Read replica        ${copyText(members.follower)}`] : [];
 }
 
 function judged(facts: HealthFacts): Pick<Status, "health" | "problems"> {
@@ -112,22 +150,9 @@ function judged(facts: HealthFacts): Pick<Status, "health" | "problems"> {
   return { health: verdict, problems: findings.map(({ message }) => message) };
 }
 
-/**
- * Null if no controller responds. Throws if the reason is a limit of the Cloudflare account,
- * because the advice for failed controllers would then mislead.
- */
+/** Null if no controller responds. */
 export async function listMembers(client: QuorateClient): Promise<KafkaQuorumMemberList | null> {
-  try {
-    return (await client.quorum.listMembers().first()).value;
-  } catch (error) {
-    if (
-      error instanceof QuorateError &&
-      verdictOf(error) === 503 &&
-      error.reason !== "account-limit"
-    )
-      return null;
-    throw error;
-  }
+  return (await unlessUnavailable(client.quorum.listMembers().first()))?.value ?? null;
 }
 
 /**
@@ -160,10 +185,12 @@ function statusWithoutLeader(members: KafkaQuorumMemberList): Status {
 }
 
 async function statusWithoutMembers(client: QuorateClient): Promise<Status> {
-  const faults = faultsOfMetrics((await client.gateway.metrics()).value);
+  const failedReads: FailedRead[] = [];
+  const metrics = await client.gateway.metrics().catch(noteFailure(failedReads, "for faults"));
+  const faults = faultsOfMetrics(metrics?.value ?? "");
   const outage =
     "No active controller. Every controller is unreachable, or has not loaded its metadata yet.";
-  const { health, problems } = judged({ outage, faults });
+  const { health, problems } = judged({ outage, faults, failedReads });
   return { health, problems, lines: [outage, AFTER_503, ...paragraph(problems.slice(1))] };
 }
 
@@ -220,17 +247,21 @@ function leaderChangeLines({ last_leader_change: change }: KafkaQuorum): string[
 }
 
 /**
- * The IDs of registered controllers, for labelling observers. Empty if all observers are brokers.
+ * The IDs of registered controllers, for labelling observers. Empty if all observers are brokers,
+ * and undefined if they cannot be read.
  */
 async function registeredControllerIds(
   client: QuorateClient,
   { observers }: KafkaQuorum,
   brokers: readonly KafkaBroker[],
-): Promise<number[]> {
+): Promise<number[] | undefined> {
   const brokerIds = new Set(brokers.map(({ broker_id: id }) => id));
   if (observers.every(({ replica_id: id }) => brokerIds.has(id))) return [];
-  const controllers = (await unlessUnavailable(client.controllers.list().all())) ?? [];
-  return controllers.map(({ controller_id: id }) => id).filter((id) => !brokerIds.has(id));
+  const controllers = await client.controllers
+    .list()
+    .all()
+    .catch(() => undefined);
+  return controllers?.map(({ controller_id: id }) => id).filter((id) => !brokerIds.has(id));
 }
 
 /**

@@ -47,11 +47,17 @@ export function isClusterLost(error: unknown): error is QuorateError {
   return error instanceof QuorateError && error.reason === "cluster-lost";
 }
 
+/** Whether the request has failed because of a limit of the Cloudflare account. */
+export function isAccountLimit(error: unknown): boolean {
+  return error instanceof QuorateError && error.reason === "account-limit";
+}
+
 /**
  * Whether something other than a gateway answered, without reporting a failure or an overload. Such
  * an error counts as temporary, but on a program's first request a wrong URL is more likely.
  */
 export function suggestsWrongUrl(error: unknown): boolean {
   if (!(error instanceof QuorateError) || verdictOf(error) !== null) return false;
+  if (isAccountLimit(error)) return false;
   return error.status !== null && error.status < 500 && error.status !== 429;
 }

@@ -13,7 +13,8 @@ import type {
   KafkaReplicaCounts,
   QuorumReplica,
 } from "../generated/types.ts";
-import { MAX_BACKUP_AGE_HOURS } from "./backups.ts";
+import { type FailedRead, failureSentence } from "../http/unavailable.ts";
+import { MAX_BACKUP_AGE_HOURS, UNLISTED_BUCKET } from "./backups.ts";
 import { brokerDiskSentences } from "./disks.ts";
 import { faultSentence, faultSeverity, type NamedFault } from "./faults.ts";
 import { awaitsReplacement } from "./voters.ts";
@@ -37,21 +38,24 @@ export type PartitionCounts = Pick<
 
 /** The facts that the caller was able to read. Checks whose facts are missing are skipped. */
 export interface HealthFacts {
+  /** The facts that the caller has tried to read, in vain. With any, the cluster is not healthy. */
+  readonly failedReads?: readonly FailedRead[] | undefined;
   /** A sentence that says why changes cannot be committed, or why a read replica is out of date. */
   readonly outage?: string | null;
-  readonly faults?: readonly NamedFault[];
-  readonly members?: KafkaQuorumMemberList | null;
-  readonly quorum?: KafkaQuorum | null;
-  readonly brokers?: readonly BrokerFacts[];
-  readonly counts?: PartitionCounts;
+  readonly faults?: readonly NamedFault[] | undefined;
+  readonly members?: KafkaQuorumMemberList | null | undefined;
+  readonly quorum?: KafkaQuorum | null | undefined;
+  readonly brokers?: readonly BrokerFacts[] | undefined;
+  readonly counts?: PartitionCounts | undefined;
   /** Adds the replicas on lost disks. The controller reads every partition for these counts. */
   readonly replicaCounts?: KafkaReplicaCounts["brokers"];
-  /** See `backupAgeOfMetrics`. */
-  readonly backupAgeMs?: number | null | undefined;
+  /** See `backupAgeOf`. */
+  readonly backupAgeMs?: number | "unlisted" | null;
 }
 
 export interface HealthFinding {
-  readonly severity: "warning" | "critical";
+  /** `unknown` means that something could not be checked. */
+  readonly severity: "unknown" | "warning" | "critical";
   /**
    * Partition problems count as `brokers`. Findings in that scope must not hold up a controller
    * restart.
@@ -67,8 +71,11 @@ export interface HealthFinding {
   readonly voter?: { readonly id: number; readonly state: string };
 }
 
-/** `unavailable` is critical too, and means that the facts have an `outage`. */
-export type Verdict = "healthy" | "degraded" | "critical" | "unavailable";
+/**
+ * `unknown` means that we have found no problem, but could not check everything. `unavailable` is
+ * critical too, and means that the facts have an `outage`.
+ */
+export type Verdict = "healthy" | "unknown" | "degraded" | "critical" | "unavailable";
 
 export interface Health {
   readonly verdict: Verdict;
@@ -139,6 +146,9 @@ export function judgeHealth(facts: HealthFacts): Health {
     ...controllerFindings(facts),
     ...brokerFindings(facts),
     ...backupFindings(facts),
+    ...(facts.failedReads ?? []).map(({ subject, error }) =>
+      finding("unknown", "controllers", `Cannot check ${subject}.`, failureSentence(error)),
+    ),
   ];
   if (facts.outage) {
     const outage = finding("critical", "controllers", facts.outage);
@@ -146,7 +156,9 @@ export function judgeHealth(facts: HealthFacts): Health {
   }
   if (findings.some(({ severity }) => severity === "critical"))
     return { verdict: "critical", findings };
-  return { verdict: findings.length > 0 ? "degraded" : "healthy", findings };
+  if (findings.some(({ severity }) => severity === "warning"))
+    return { verdict: "degraded", findings };
+  return { verdict: findings.length > 0 ? "unknown" : "healthy", findings };
 }
 
 function finding(
@@ -268,6 +280,8 @@ function maintenanceFinding({ broker_id: id, maintenance }: BrokerFacts): Health
 }
 
 function backupFindings({ backupAgeMs: ageMs }: HealthFacts): HealthFinding[] {
+  if (ageMs === "unlisted")
+    return [finding("warning", "backups", UNLISTED_BUCKET.summary, UNLISTED_BUCKET.remedy)];
   if (!ageMs || ageMs <= MAX_BACKUP_AGE_HOURS * 3_600_000) return [];
   const summary = `No scheduled backup has succeeded for ${duration(ageMs)}.`;
   const remedy =

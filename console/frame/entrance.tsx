@@ -5,8 +5,8 @@ import { Command, quorate, quoted } from "../parts/commands.tsx";
 import { Heading, submitting } from "../parts/layout.tsx";
 import { ListLink, State } from "../parts/text.tsx";
 import { clusterName, hasRegistry, isList } from "../state/location.ts";
-import { phase, signIn, signInProblem } from "../state/session.ts";
-import { LostNotice } from "./notices.tsx";
+import { accountLimit, phase, signIn, signInProblem } from "../state/session.ts";
+import { AccountLimitNotice, LostNotice } from "./notices.tsx";
 
 const NAME = clusterName ?? "default";
 /** Whether this could be the local cluster that `npm start` creates. */
@@ -51,8 +51,12 @@ export function Entrance() {
         <div class="entrance">
           <Heading
             title="The controllers do not respond"
-            about="Check that a majority of them is running. This page keeps trying."
+            about={
+              accountLimit.value === null &&
+              "Check that a majority of them is running. This page keeps trying."
+            }
           />
+          {accountLimit.value !== null && <AccountLimitNotice />}
         </div>
       );
     default:

@@ -5,6 +5,7 @@
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
+import { LIMITS_PAGE } from "../../client/http/quorate-error.ts";
 import { faultSeverity, faultText } from "../../client/sentences/faults.ts";
 import { copyText } from "../../client/sentences/read-replica.ts";
 import { withholdSentences } from "../../client/sentences/withheld-votes.ts";
@@ -14,7 +15,7 @@ import { State, Time } from "../parts/text.tsx";
 import { atOffset, here, href, navigate } from "../state/location.ts";
 import { findMoment, historyStart, shownBatch } from "../state/moment.ts";
 import { useQuery } from "../state/query.ts";
-import { newestOffset } from "../state/session.ts";
+import { accountLimit, newestOffset } from "../state/session.ts";
 import { faults, follower, lastAvailableMs, members, outage } from "../state/voters.ts";
 
 export function ReadReplicaNotice() {
@@ -53,8 +54,22 @@ export function LostNotice() {
   );
 }
 
+export function AccountLimitNotice() {
+  return (
+    <div class="outage">
+      <Verdict tone="critical" title="Cloudflare has stopped the cluster at a limit.">
+        <p>{accountLimit.value}</p>
+        <p>
+          This page keeps trying. See <code>{LIMITS_PAGE}</code>.
+        </p>
+      </Verdict>
+    </div>
+  );
+}
+
 export function OutageNotice() {
   if (outage.value === "lost") return <LostNotice />;
+  if (outage.value === "account-limit") return <AccountLimitNotice />;
   if (outage.value === null || outage.value === "stale-copy") return null;
   const { data = [], majority } = members.value ?? {};
   const ids = data.filter(({ state }) => state !== null).map((one) => one.controller_id);

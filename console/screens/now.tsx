@@ -1,8 +1,8 @@
 /** The first screen: is the cluster healthy, which controller leads, and what has just happened? */
 
-import { whyUnavailable } from "../../client/http/unavailable.ts";
+import { type FailedRead, outageOf } from "../../client/http/unavailable.ts";
 import type { KafkaBroker, KafkaClusterCounts } from "../../client/quorate-client.ts";
-import { backupAgeOfMetrics } from "../../client/sentences/backups.ts";
+import { backupAgeOf } from "../../client/sentences/backups.ts";
 import { replicaDiskSentences } from "../../client/sentences/disks.ts";
 import { type Health, judgeHealth } from "../../client/sentences/health.ts";
 import { explainLeader } from "../../client/sentences/history.ts";
@@ -21,7 +21,7 @@ import { atOffset, href } from "../state/location.ts";
 import { useEvents } from "../state/log-window.ts";
 import { firstRows, isQuorumDown, type Read, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
-import { faults } from "../state/voters.ts";
+import { faults, members, membersError } from "../state/voters.ts";
 import {
   BrokerTable,
   ControllerTable,
@@ -35,6 +35,7 @@ const HEADLINE_SENTENCES = 2;
 const MAX_FINDINGS = 8;
 const TONES = {
   healthy: "good",
+  unknown: "warning",
   degraded: "warning",
   critical: "critical",
   unavailable: "critical",
@@ -56,11 +57,13 @@ async function loadQuorum(read: Read): Promise<QuorumView> {
       voterIds: (sets.rows[0] ?? last)?.voter_ids ?? [],
       live: null,
       outage: null,
+      failedReads: [],
     };
   }
   const { value: live } = await api().quorum.get(read);
   await whenActive(read.signal);
-  const outage = await whyUnavailable(api().gateway.isReady({ signal: read.signal }));
+  const failedReads: FailedRead[] = [];
+  const outage = await outageOf(api().gateway.isReady({ signal: read.signal }), failedReads);
   const election =
     live.elections.find((one) => one.leader_epoch === live.leader_epoch) ?? live.last_leader_change;
   return {
@@ -70,6 +73,7 @@ async function loadQuorum(read: Read): Promise<QuorumView> {
     voterIds: live.voters.map((one) => one.replica_id),
     live,
     outage,
+    failedReads,
   };
 }
 
@@ -94,10 +98,17 @@ export function NowScreen() {
     isLoading: quorum.isLoading || metadata.isLoading,
   };
   const at = atOffset.value;
+  const failedReads = [
+    { subject: "the controllers", error: quorum.error },
+    { subject: "the brokers and partitions", error: metadata.error },
+    { subject: "for faults and overdue backups", error: at === undefined && membersError.value },
+  ].filter(({ error }) => error);
   return (
     <div class="now">
       <h1 class="unseen">Cluster status</h1>
-      <Loaded query={cluster}>{(value) => <Overview {...value} />}</Loaded>
+      <Loaded query={cluster}>
+        {(value) => <Overview {...value} failedReads={failedReads} />}
+      </Loaded>
       <OperationSummary />
       <Section
         title={at === undefined ? "What just happened" : "What led up to this moment"}
@@ -143,22 +154,9 @@ interface Cluster {
   counts: KafkaClusterCounts;
 }
 
-/** Backups leave no trace in the log, so we poll for them, and know nothing about their past. */
-function useBackupAgeMs(): number | null | undefined {
-  return useQuery(
-    [],
-    async ({ atOffset: at, signal }) =>
-      at === undefined
-        ? backupAgeOfMetrics((await api().gateway.metrics({ signal })).value, Date.now())
-        : null,
-    { reloadOn: "timer", pauseMs: 60_000 },
-  ).value;
-}
-
-function Overview(cluster: Cluster) {
+function Overview({ failedReads, ...cluster }: Cluster & { failedReads: readonly FailedRead[] }) {
   const { quorum, counts } = cluster;
   const brokers = useHeartbeats(quorum, cluster.brokers);
-  const backupAgeMs = useBackupAgeMs();
   const activeCount = brokers.filter(
     (one) => !one.is_fenced && !one.is_silent && !one.is_in_controlled_shutdown,
   ).length;
@@ -166,12 +164,13 @@ function Overview(cluster: Cluster) {
   if (isQuorumDown.value && quorum.live !== null) return <Counts counts={counts} />;
   const health = judgeHealth({
     outage: quorum.outage,
-    // The log does not record faults.
+    failedReads: [...quorum.failedReads, ...failedReads],
+    // The log records neither faults nor backups.
     faults: quorum.live === null ? [] : faults.value,
+    backupAgeMs: quorum.live && backupAgeOf(members.value, Date.now()),
     quorum: quorum.live,
     brokers,
     counts,
-    backupAgeMs: quorum.live && backupAgeMs,
   });
   return (
     <>
@@ -203,7 +202,7 @@ function Overview(cluster: Cluster) {
 /** Summarizes the cluster's health, starting with the worst finding. */
 function statementOf({ quorum, brokers }: Cluster, health: Health): string {
   const findings = health.findings.toSorted(
-    (a, b) => Number(a.severity === "warning") - Number(b.severity === "warning"),
+    (a, b) => Number(b.severity === "critical") - Number(a.severity === "critical"),
   );
   // Faults have their own notice, and are mentioned only if nothing else explains the colour.
   const [worst] = findings;

@@ -1,5 +1,6 @@
 /** The status screen's tables of controllers and brokers, with their lag in the metadata log. */
 
+import type { FailedRead } from "../../client/http/unavailable.ts";
 import type { KafkaBroker, KafkaQuorum, QuorumReplica } from "../../client/quorate-client.ts";
 import type { HealthFinding } from "../../client/sentences/health.ts";
 import { joiningNodes } from "../../client/sentences/voters.ts";
@@ -30,6 +31,7 @@ export interface QuorumView {
   readonly live: KafkaQuorum | null;
   /** Why the leader commits no changes, although it answers reads. */
   readonly outage: string | null;
+  readonly failedReads: readonly FailedRead[];
 }
 
 type Progress = Pick<QuorumNode, "lag" | "fetchAgeMs">;

@@ -6,8 +6,8 @@
 
 import { signal } from "@preact/signals";
 import { sleep } from "../../client/http/backoff.ts";
-import { errorOf } from "../../client/http/quorate-error.ts";
-import { isClusterLost, isDenial, verdictOf } from "../../client/http/verdict.ts";
+import { errorOf, messageOf } from "../../client/http/quorate-error.ts";
+import { isAccountLimit, isClusterLost, isDenial, verdictOf } from "../../client/http/verdict.ts";
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { whenActive } from "./activity.ts";
 import { baseUrl, isList } from "./location.ts";
@@ -31,6 +31,8 @@ export const clusterId = signal<string | null>(null);
 export const principal = signal<string | null>(null);
 /** Why the sign-in is shown again. */
 export const signInProblem = signal<string | null>(null);
+/** Names the limit of the Cloudflare account that stops the cluster; null if none does. */
+export const accountLimit = signal<string | null>(null);
 /** The last committed offset that this tab knows of; -1 at first. */
 export const newestOffset = signal(-1);
 
@@ -60,6 +62,10 @@ export function noteOffset(offset: number | null): void {
   newestOffset.value = Math.max(newestOffset.peek(), offset ?? -1);
 }
 
+export function noteAccountLimit(error: unknown): void {
+  accountLimit.value = isAccountLimit(error) ? messageOf(error) : null;
+}
+
 /** Waits until the cluster exists, then signs in with the token from the link or from storage. */
 export async function connect(): Promise<void> {
   const linkedToken = takeLinkedToken();
@@ -67,7 +73,9 @@ export async function connect(): Promise<void> {
     await whenActive();
     try {
       clusterId.value = await api().cluster.id();
+      noteAccountLimit(undefined);
     } catch (error) {
+      noteAccountLimit(error);
       if (isClusterLost(error)) phase.value = "lost";
       else phase.value = verdictOf(error) === 404 ? "no-cluster" : "unreachable";
       await sleep(RETRY_MS);

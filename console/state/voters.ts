@@ -13,13 +13,15 @@ import { whenActive } from "./activity.ts";
 import { path } from "./location.ts";
 import { isLogFollowed } from "./log-end.ts";
 import { isQuorumDown } from "./query.ts";
-import { api, noteOffset } from "./session.ts";
+import { accountLimit, api, noteAccountLimit, noteOffset } from "./session.ts";
 
 const FAST_POLL_MS = 1000;
 const SLOW_POLL_MS = 4000;
 
 export const members = signal<KafkaQuorumMemberList | null>(null);
 export const faults = signal<readonly NamedFault[]>([]);
+/** Why the last poll has failed; undefined if it has succeeded. */
+export const membersError = signal<unknown>(undefined);
 const isUnreachable = signal(false);
 const isLost = signal(false);
 /** When the quorum last had a leader; null if this tab has not seen one. */
@@ -30,6 +32,7 @@ export const follower = computed(() => members.value?.follower);
 
 export const outage = computed(() => {
   if (isLost.value) return "lost";
+  if (accountLimit.value !== null) return "account-limit";
   if (isUnreachable.value) return "unreachable";
   if (members.value === null) return null;
   if (follower.value !== undefined) return follower.value.is_current ? null : "stale-copy";
@@ -56,6 +59,8 @@ async function poll(signal: AbortSignal): Promise<void> {
   for (await whenActive(signal); !signal.aborted; await whenActive(signal)) {
     try {
       members.value = (await api().quorum.listMembers({ signal }).first()).value;
+      membersError.value = undefined;
+      noteAccountLimit(undefined);
       isUnreachable.value = false;
       isLost.value = false;
       faults.value = faultsOfMembers(members.value);
@@ -64,9 +69,13 @@ async function poll(signal: AbortSignal): Promise<void> {
       // Another cluster runs at this address now, so all offsets are void.
       if (verdictOf(error) === 404) location.reload();
       members.value = null;
+      membersError.value = signal.aborted ? undefined : error;
+      noteAccountLimit(error);
       isLost.value = isClusterLost(error);
       isUnreachable.value = !signal.aborted && (verdictOf(error) ?? 500) >= 500;
-      faults.value = verdictOf(error) === 503 ? await faultsWithoutMembers(signal) : [];
+      // At a limit, every controller would be reported as down, with a remedy that does not help.
+      const mayHaveFaults = verdictOf(error) === 503 && accountLimit.value === null;
+      faults.value = mayHaveFaults ? await faultsWithoutMembers(signal) : [];
     }
     isQuorumDown.value = outage.value !== null;
     if (outage.value === null) lastAvailableMs.value = Date.now();

@@ -6,8 +6,8 @@
 
 import type { IncomingMessage } from "node:http";
 import WebSocket from "ws";
-import { errorOf } from "../../client/http/quorate-error.ts";
-import { verdictOf } from "../../client/http/verdict.ts";
+import { errorOf, LIMITS_PAGE } from "../../client/http/quorate-error.ts";
+import { isAccountLimit, verdictOf } from "../../client/http/verdict.ts";
 import { WAKE, WAKE_HEADER } from "../../workers/controller/connections/hibernation.ts";
 import {
   CHECK_PREFIX,
@@ -266,11 +266,13 @@ export class Link {
     const verdict = verdictOf(error);
     if (verdict === 404) this.#recheckVoters();
     const message = error.message.replaceAll(/\s+/g, " ").slice(0, MAX_MESSAGE_LENGTH);
-    const problem =
-      verdict === null
-        ? `is unreachable: ${this.#url.href}: ${message} This response is not from Quorate. ${TRIES_AGAIN}`
-        : `refused the connection: ${this.#url.href}: ${verdict} ${message} ${ADVICE[verdict] ?? TRIES_AGAIN}`;
-    this.#report(`${error.status} ${error.errorCode}`, problem);
+    const { href } = this.#url;
+    let problem = `is unreachable: ${href}: ${message} This response is not from Quorate. ${TRIES_AGAIN}`;
+    if (isAccountLimit(error))
+      problem = `is unreachable: ${href}: ${message} See ${LIMITS_PAGE}. ${TRIES_AGAIN}`;
+    else if (verdict !== null)
+      problem = `refused the connection: ${href}: ${verdict} ${message} ${ADVICE[verdict] ?? TRIES_AGAIN}`;
+    this.#report(`${error.status} ${error.errorCode} ${isAccountLimit(error)}`, problem);
     this.#token.onError(token, error);
   }
 

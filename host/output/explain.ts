@@ -1,7 +1,12 @@
 // Formats the error of a request to the HTTP API as one line, with advice.
 
-import { messageOf, NOT_SERVED, QuorateError } from "../../client/http/quorate-error.ts";
-import { suggestsWrongUrl, verdictOf } from "../../client/http/verdict.ts";
+import {
+  LIMITS_PAGE,
+  messageOf,
+  NOT_SERVED,
+  QuorateError,
+} from "../../client/http/quorate-error.ts";
+import { isAccountLimit, suggestsWrongUrl, verdictOf } from "../../client/http/verdict.ts";
 import { isBrokerPrincipal } from "../../src/controller/requests/authorization/broker-principal.ts";
 import { NOT_LOCAL_CLIENT } from "../../workers/gateway/http/front-headers.ts";
 import { NO_USABLE_BROKER } from "../../workers/gateway/http/kafka-error.ts";
@@ -55,6 +60,7 @@ function adviceWithoutVerdict(error: QuorateError): string {
 
 function adviceFor(error: QuorateError, principal: string): string | null {
   const { errorCode, reason, retryAfterMs, message } = error;
+  if (isAccountLimit(error)) return `See ${LIMITS_PAGE}.`;
   switch (verdictOf(error)) {
     case null:
       return adviceWithoutVerdict(error);
@@ -79,7 +85,7 @@ function adviceFor(error: QuorateError, principal: string): string | null {
     case 429:
       return `Retry in ${Math.ceil((retryAfterMs ?? 1000) / 1000)} s.`;
     case 503:
-      if (errorCode === NOT_SERVED || reason === "account-limit") return null;
+      if (errorCode === NOT_SERVED) return null;
       return "Check that a majority of the controllers is running, then retry.";
     default:
       return null;

@@ -187,6 +187,33 @@ test("the console warns when scheduled backups have stopped", async () => {
   expect(await page.locator(".verdict").getAttribute("class")).toBe("verdict warning");
 });
 
+test("the console says what it cannot check, and names a limit of the account", async () => {
+  // The requests of the console advance the virtual time, in which no broker sends heartbeats.
+  const properties = { "broker.session.timeout.ms": "2000000000" };
+  const cluster = await RestartCluster.start({ controllers: [1], properties });
+  const page = await browser.newPage();
+  onTestFinished(() => page.close());
+  let failure: [RegExp, Parameters<Route["fulfill"]>[0]] = [/readyz|metrics/, { status: 403 }];
+  await page.route("**", (route) =>
+    failure[0].test(route.request().url()) ? route.fulfill(failure[1]) : respond(cluster, route),
+  );
+  await page.goto("http://127.0.0.1:8080/");
+  const statements = () => page.locator(".statement").allInnerTexts();
+  await expect.poll(statements).toEqual(["Cannot check whether changes can be committed."]);
+  expect(await page.locator(".verdict").getAttribute("class")).toBe("verdict warning");
+
+  failure = [/members/, { status: 429, json: { error_code: 42902, message: "Too many." } }];
+  await expect.poll(statements).toEqual(["Cannot check for faults and overdue backups."]);
+
+  failure = [/\/kafka\/|\/v1\//, { status: 429, body: "error code: 1027" }];
+  const notice = () => page.locator(".outage").allInnerTexts();
+  await expect.poll(notice).toEqual([expect.stringContaining("Free plan's daily requests")]);
+  await page.reload();
+  await expect.poll(notice).toEqual([expect.stringContaining("Free plan's daily requests")]);
+  failure = [/^$/, {}];
+  await expect.poll(statements).toEqual(["The cluster is healthy."]);
+});
+
 test("status and the console mark silent brokers during the hold, until they return", async () => {
   const properties = {
     "quorate.broker.silence.hold.ms": "900000",

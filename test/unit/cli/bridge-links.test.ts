@@ -64,7 +64,7 @@ async function start() {
     onTestFinished(() => void stream.destroy());
     const accept = () =>
       new Promise<WebSocket>((resolve) => server.handleUpgrade(request, stream, head, resolve));
-    return { socket, accept };
+    return { socket, stream, accept };
   };
   /** Returns a connection whose request waits at the controller. */
   const open = async (to = port) => {
@@ -194,4 +194,17 @@ test("the bridge waits for a slow response while the controller answers its empt
   }
   remote.send(frameOf("response"));
   expect(await once(socket, "data")).toEqual([Buffer.from(frameOf("response"))]);
+});
+
+test("the bridge names a limit of the Cloudflare account", async () => {
+  const { lines, begin } = await start();
+  const { socket, stream } = await begin("request");
+  const body = "error code: 1027";
+  stream.end(`HTTP/1.1 429 Too Many Requests\r\nContent-Length: ${body.length}\r\n\r\n${body}`);
+  await once(socket, "close");
+  await expect
+    .poll(() => lines.at(-1))
+    .toMatch(
+      / Free plan's daily requests .* See \S+#when-you-reach-a-limit\. The bridge keeps trying/,
+    );
 });

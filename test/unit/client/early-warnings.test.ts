@@ -42,17 +42,33 @@ test.each([
   );
 });
 
-test("the bucket is listed once in 5 minutes, and its last time outlasts a failure of R2", async () => {
+test("status and the metrics show that the bucket cannot be listed, however recent its backup is", async () => {
+  const bucket = new MemoryBucket();
+  bucket.uploadedMs.set(backupKey("f", Date.now()), Date.now());
+  bucket.isDown = true;
+  const gateway = LiveGateway.formatted(7, {
+    controllers: [1],
+    host: bucket.hostSince(Date.now()),
+  });
+  const { health, problems } = await readStatus(liveClient(gateway).client);
+  expect([health, ...problems.map((text) => text.split(".")[0])]).toEqual([
+    "degraded",
+    "The bucket of the backups cannot be listed",
+  ]);
+  expect(await samplesOf(gateway, BACKUP)).toMatchObject([{ value: 0 }]);
+});
+
+test("the bucket is listed once in 5 minutes, and a failure of R2 gives the time 0 for a minute", async () => {
   const bucket = new MemoryBucket();
   const gauge = new BackupGauge({ nowMs: () => bucket.nowMs, after: () => () => {} });
   const results = [];
-  for (const minute of [1, 5, 6, 11, 12, 16]) {
+  for (const minute of [1, 5, 6, 11, 11.5, 12, 16]) {
     bucket.nowMs = minute * 60_000;
     bucket.isDown = minute === 11;
     await bucket.put(backupKey("f", bucket.nowMs));
     results.push((await gauge.read(bucket.hostSince(0)))! / 60_000);
   }
-  expect([results, bucket.listCount]).toEqual([[1, 1, 6, 6, 6, 16], 4]);
+  expect([results, bucket.listCount]).toEqual([[1, 1, 6, 0, 0, 12, 12], 4]);
 });
 
 test("scrapes share one listing, and show the backup time of a parked cluster, but not of a stopped one", async () => {

@@ -344,7 +344,7 @@ test.each([
   ["newer than the last skipped run", "ok", inR2(HOUR_MS, 27 * HOUR_MS)],
   ["missing", "warning", inR2(null, HOUR_MS)],
   ["not scheduled", "warning", null],
-  ["unreadable", "unknown", { ...inR2(null), error: "Internal error." }],
+  ["unreadable", "warning", { ...inR2(null), error: "Internal error." }],
 ])("backups in R2 that are %s give the status %s", (_, status, backups) => {
   expect(check("backup", { diagnostics: { backups } })[0]).toBe(status);
 });
