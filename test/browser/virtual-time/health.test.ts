@@ -229,12 +229,14 @@ test("status and the console mark silent brokers during the hold, until they ret
   const page = await browser.newPage();
   onTestFinished(() => page.close());
   await page.route("**", (route) => respond(cluster, route));
+  // Each wait for new records would advance the virtual time by 20 s, and soon end the sessions.
+  await page.route(/wait_ms=/, (route) => route.abort());
   await page.goto("http://127.0.0.1:8080/");
   const headline = () => page.locator(".statement").textContent();
   await expect.poll(headline).toBe("No broker is active. Broker 11 is fenced.");
   expect(await page.getByRole("row", { name: /^broker 1[23].*silent/ }).count()).toBe(2);
   await page.getByText("0 of 3 active").waitFor();
-  await cluster.runSeconds(0);
+  await cluster.runSeconds(40);
   await expect.poll(headline).toBe("Broker 11 is fenced. 2 partitions are at min ISR.");
 });
 
