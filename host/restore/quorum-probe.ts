@@ -107,7 +107,7 @@ function hasMajority(first: Quorum | undefined, second: Quorum): boolean {
 
 export function workingQuorum(leaderId: number, epoch: number): Error {
   return new Error(
-    `The quorum works: controller ${leaderId} leads a majority in epoch ${epoch}. Nothing was changed. To replace a single controller, see docs/operating/voters.md.`,
+    `The quorum works: controller ${leaderId} leads a majority in epoch ${epoch}. Nothing was changed. To replace a single controller, see docs/operating/troubleshooting.md#a-controller-is-empty.`,
   );
 }
 

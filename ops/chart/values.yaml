@@ -1,4 +1,4 @@
-# The values of the Quorate chart. See docs/operating/kubernetes.md for the installation.
+# The values of the Quorate chart. See docs/operating/containers.md#kubernetes for the installation.
 
 # Required. The id of the Kafka cluster, which the brokers also use. `quorate random-uuid` prints a new one.
 clusterId: ""

@@ -7,7 +7,7 @@
 import { int32, schema, string } from "./schema/schema.ts";
 
 export interface BatchCause {
-  /** For example "session-expired". docs/operating/history.md lists the reasons. */
+  /** For example "session-expired". docs/reference/http-api.md#causes lists the reasons. */
   readonly reason: string;
   readonly brokerId?: number;
   /** The time since the last message of the broker, or of the previous leader. */

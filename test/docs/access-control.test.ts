@@ -1,4 +1,7 @@
-/** The commands of docs/operating/access-control.md, under `npm start`. */
+/**
+ * The commands of docs/operating/access-control.md, under `npm start`. lost-token.long.test.ts
+ * runs those for lost and leaked tokens.
+ */
 
 import { expect, test } from "vitest";
 import { startDev } from "../support/dev-project.ts";
@@ -14,7 +17,7 @@ test("the access control guide gives a team its roles, replaces tokens, takes ac
     "<token ID>": "$(cat payments.token)",
     "<old token ID>": "$(cat bridge-old.token)",
     "<issued token ID>": "$(cat backup.token)",
-  });
+  }).filter(({ section }) => section !== "Lost or leaked tokens");
   expect(examples).toHaveLength(11);
   const leaving = examples.splice(7);
   const takeAway = examples.pop()!;

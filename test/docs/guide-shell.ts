@@ -70,12 +70,20 @@ export function stepsOf(
 export function examplesOf(
   document: string,
   replacements?: Readonly<Record<string, string | number>>,
-): Example[] {
-  const blocks = textOf(document, replacements).matchAll(
-    /^```sh\n(.*?)\n```$(?:\n\n```(?:text|json)\n(.*?)\n```$)?/gms,
-  );
-  return [...blocks].map(([, command = "", output = ""]) => ({ command, output }));
+): (Example & Pick<Step, "section">)[] {
+  const text = textOf(document, replacements);
+  const blocks = text.matchAll(/^```sh\n(.*?)\n```$(?:\n\n```(?:text|json)\n(.*?)\n```$)?/gms);
+  return [...blocks].map(({ 1: command = "", 2: output = "", index }) => {
+    const headings = text.slice(0, index).match(/(?<=^## ).*/gm);
+    return { section: headings?.at(-1) ?? "", command, output };
+  });
 }
+
+/** Every kind of recovery collects its sources with the commands of this section. */
+export const COLLECTION = [
+  "docs/operating/recovery.md",
+  "3. Collect the brokers' metadata",
+] as const;
 
 /** Commands that only read, so that they can be retried until a change has taken effect. */
 const READS = /^(cat|quorate (status|broker list|topic describe))\b[^\n]*$/;

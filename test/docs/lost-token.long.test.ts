@@ -1,4 +1,4 @@
-/** The procedures of docs/operating/lost-token.md. */
+/** The procedures under "Lost or leaked tokens" in docs/operating/access-control.md. */
 
 import { expect, test } from "vitest";
 import { QuorateClient } from "../../client/quorate-client.ts";
@@ -18,12 +18,12 @@ test("an owner regains a lost administrator token, and locks out thieves of an a
     ln -s deployment.env .dev.vars
     echo ${await tokenOf("User:bob")} >bob.token
     echo ${await tokenOf("Broker:bridge")} >bridge.token`);
-  const examples = examplesOf("docs/operating/lost-token.md", {
+  const examples = examplesOf("docs/operating/access-control.md", {
     "https://<your worker>": leaked.url,
     kQ4ob5rhkdWz: tokenId,
     VU9MdtTzseJz: await shell.run("cut -c 4-15 bob.token"),
     "npx wrangler": "true",
-  });
+  }).filter(({ section }) => section === "Lost or leaked tokens");
   const [setUp, printAgain, promote, backUp] = examples.splice(0, 4);
   const replaceAccessToken = examples.splice(0, 3);
   const [prepare, replaceSecret, ...lockOut] = examples;

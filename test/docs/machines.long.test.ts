@@ -1,6 +1,6 @@
 /**
- * The commands of docs/operating/machines.md, and the self-hosted steps of voters.md, with the
- * installed package. The machines are folders and loopback addresses.
+ * The commands of docs/operating/machines.md, and the voter changes of recovery-self-hosted.md,
+ * with the installed package. The machines are folders and loopback addresses.
  */
 
 import { expect, test } from "vitest";
@@ -14,7 +14,8 @@ test("every command of the guide for three machines works", async () => {
     "An access token is required",
   );
   await runThrough("Replace a disk");
-  expect(steps).toEqual([]);
+  // operations.long.test.ts runs the sections about one machine.
+  expect(steps.filter(({ section }) => !section.endsWith("on one machine"))).toEqual([]);
   await shell.run(`each 'on $n "systemctl stop quorate-controller"'`);
 
   const directories = "127.0.0.1[012]/var/lib/quorate/metadata";
@@ -32,7 +33,11 @@ test("every command of the guide for three machines works", async () => {
 test("the self-hosted steps add, remove, replace and move a voter", async () => {
   const { shell, runThrough, runSection } = await newWorkstation();
   await runThrough("Format and start");
-  const [start, add, remove, replace] = examplesOf("docs/operating/voters.md").slice(-4);
+  const examples = examplesOf("docs/operating/recovery-self-hosted.md").filter(
+    ({ section }) => section === "Change the voters",
+  );
+  expect(examples).toHaveLength(4);
+  const [start, add, remove, replace] = examples;
 
   const principal = "User:CN=controller-3003";
   await shell.run(`sed -i -e 's/^super.users=/&${principal};/' \\

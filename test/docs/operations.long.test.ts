@@ -1,5 +1,5 @@
 /**
- * The commands of docs/operating/one-machine.md and backup.md for a service on one machine, with
+ * The commands of docs/operating/machines.md and backup.md for a service on one machine, with
  * nginx and a stock broker.
  */
 
@@ -11,7 +11,7 @@ import WebSocket from "ws";
 import { testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 import { packTarball } from "../support/tarball.ts";
-import { GuideShell, replaced, stepsOf } from "./guide-shell.ts";
+import { COLLECTION, GuideShell, replaced, stepsOf } from "./guide-shell.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
 
 const FOLDERS = [
@@ -51,11 +51,11 @@ async function newMachine() {
   await packTarball(root);
   await shell.run(`cd ${root}`);
   const steps = new Set([
-    ...stepsOf("docs/operating/one-machine.md", replacements),
+    ...["machines", "recovery-self-hosted"]
+      .flatMap((page) => stepsOf(`docs/operating/${page}.md`, replacements))
+      .filter(({ section }) => section.endsWith("on one machine")),
     ...stepsOf("docs/operating/backup.md").filter(({ section }) => section === "Back up to a file"),
-    ...stepsOf("docs/operating/recovery-self-hosted.md", replacements).filter(
-      ({ section }) => section === "Collect the sources" || section.endsWith("on one machine"),
-    ),
+    ...stepsOf(COLLECTION[0], replacements).filter(({ section }) => section === COLLECTION[1]),
   ]);
   const adaptInstalledFiles = (): void => {
     for (const name of ["quorate.service", "nginx.conf"]) {
@@ -115,7 +115,7 @@ test("every command for a service on one machine works, and the messages and a t
   await session.createTopic("after-the-backup", { partitions: 1, replicationFactor: 1 });
   await expect.poll(() => session.listTopics()).toContain("after-the-backup");
   await shell.run(`BROKERS=localhost; rm -r ${root}/var/lib/quorate/single/storage`);
-  await run("Collect the sources");
+  await run(COLLECTION[1]);
   await run("Recover a service on one machine");
   expect(await shell.run("quorate topic list")).toContain("after-the-backup");
   await run("Move a service on one machine");

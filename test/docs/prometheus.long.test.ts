@@ -23,7 +23,7 @@ const POLL = { timeout: 90_000, interval: 500 };
  */
 async function startPrometheus(quorate: Quorate) {
   const folder = testFolder();
-  const guide = readFileSync(join(ROOT, "docs/operating/metrics.md"), "utf8");
+  const guide = readFileSync(join(ROOT, "docs/reference/kafka-differences.md"), "utf8");
   const [relabelling] = /^ +metric_relabel_configs:\n( .*\n)+/m.exec(guide) ?? [];
   const targets = quorate.controllers.map(({ httpPort }) => `127.0.0.1:${httpPort}`);
   const config = `global: { scrape_interval: 3s, evaluation_interval: 1s }

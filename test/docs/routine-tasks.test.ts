@@ -16,11 +16,11 @@ async function startCluster() {
   await shell.run(
     `export QUORATE_URL=${url} QUORATE_TOKEN=${token} BOOTSTRAP_TOKEN=${DEPLOYMENT_TOKEN}`,
   );
-  return shell;
+  return { shell, url, create };
 }
 
 test("a cluster grows into three regions, and neither a shared region nor a smaller restore goes unnoticed", async () => {
-  const shell = await startCluster();
+  const { shell } = await startCluster();
   const examples = examplesOf("docs/operating/voters.md");
   const growth = examples.find(({ command }) => command.includes("voter add 3001"))!;
   await shell.checkLines(growth);
@@ -48,7 +48,7 @@ test("a cluster grows into three regions, and neither a shared region nor a smal
 }, 300_000);
 
 test("the last step of a Kafka upgrade names the remaining features, and the jobs' tokens work", async () => {
-  const shell = await startCluster();
+  const { shell, url, create } = await startCluster();
   const upgrade = procedureOf(shell, "rolling-restart", "Finish a Kafka upgrade");
   const guide = textOf("docs/operating/rolling-restart.md");
   const shown = /^ {4}These features.*?\n\n/ms.exec(guide)![0].replaceAll(/^ {4}/gm, "").trim();
@@ -63,11 +63,17 @@ test("the last step of a Kafka upgrade names the remaining features, and the job
   expect(
     await shell.run('curl -sf -H "Authorization: Bearer $MONITOR" $QUORATE_URL/metrics'),
   ).toContain("quorate_controller_up");
+  const { token } = await create("staging");
+  const path = metrics.code("metrics_path:").replace("metrics_path: ", "");
+  const scrape = (secret: string) =>
+    fetch(url + path, { headers: { Authorization: `Bearer ${secret}` } });
+  expect(await (await scrape(token)).text()).toContain("activecontrollercount");
+  expect((await scrape(await shell.run("echo $MONITOR"))).status).toBe(401);
   await expect(shell.run("QUORATE_TOKEN=$MONITOR quorate backup job.backup")).rejects.toThrow(
     "CLUSTER_ACTION",
   );
-  const create = procedureOf(shell, "backup", "Back up to a file").code("token create");
-  expect(await shell.run(`QUORATE_TOKEN=$(${create}) quorate backup job.backup`)).toContain(
+  const createToken = procedureOf(shell, "backup", "Back up to a file").code("token create");
+  expect(await shell.run(`QUORATE_TOKEN=$(${createToken}) quorate backup job.backup`)).toContain(
     "Saved cluster",
   );
 }, 300_000);

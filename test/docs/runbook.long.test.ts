@@ -1,12 +1,14 @@
 /**
- * Breaks a quorum in several ways, and runs the commands of docs/operating/repair-self-hosted.md
- * and recovery-self-hosted.md to repair it.
+ * Breaks a quorum in several ways, and runs the commands of docs/operating/recovery-self-hosted.md
+ * to repair it.
  */
 
 import { expect, test } from "vitest";
 import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
+import { COLLECTION, stepsOf } from "./guide-shell.ts";
 import { brokerAccess, newWorkstation, startBrokers } from "./workstation.ts";
 
+const PAGE = "docs/operating/recovery-self-hosted.md";
 const METADATA = "/var/lib/quorate/metadata";
 const STOP = "systemctl stop quorate-controller";
 const START = "systemctl start quorate-controller";
@@ -15,16 +17,18 @@ test("each self-hosted procedure repairs the failure that it describes", async (
   const workstation = await newWorkstation();
   await workstation.runThrough("Format and start");
   const { shell } = workstation;
-  const { steps, runThrough } = workstation.open("docs/operating/repair-self-hosted.md");
+  const remaining = new Set(stepsOf(PAGE).map(({ section }) => section));
   const repair = async (section: string, ...failure: string[]): Promise<void> => {
     for (const command of failure) await shell.run(command);
-    await runThrough(section);
+    await workstation.runSection(PAGE, section);
+    remaining.delete(section);
   };
   const loseDisk = (n: number) =>
     `on ${n} '${STOP} && rm -rf /var/lib/quorate/lost && mv ${METADATA} /var/lib/quorate/lost'`;
   const findDisk = (n: number) =>
     `on ${n} 'rm -rf ${METADATA} && mv /var/lib/quorate/lost ${METADATA} && ${START}'`;
 
+  await repair("Set up the shell");
   await repair("Replace a lost controller", loseDisk(3001));
   await repair(
     "A controller runs on an old copy",
@@ -42,8 +46,8 @@ test("each self-hosted procedure repairs the failure that it describes", async (
   );
   const recover = async (section: string, ...failure: string[]): Promise<void> => {
     for (const command of failure) await shell.run(command);
-    for (const name of ["Collect the sources", "Set up the shell", section])
-      await workstation.runSection("docs/operating/recovery-self-hosted.md", name);
+    await workstation.runSection(...COLLECTION);
+    await repair(section);
   };
   await recover(
     "The majority is lost",
@@ -58,5 +62,10 @@ test("each self-hosted procedure repairs the failure that it describes", async (
   await broker?.kill();
   await repair("All addresses have changed");
   await repair("Move a controller to another machine");
-  expect(steps).toEqual([]);
+  // operations.long.test.ts, container.long.test.ts and machines.long.test.ts run these sections.
+  expect([...remaining]).toEqual([
+    "Recover a service on one machine",
+    "Recover containers or pods",
+    "Change the voters",
+  ]);
 }, 1_800_000);

@@ -18,9 +18,8 @@ test("the documented commands replace and move controllers, update and roll back
     export QUORATE_TOKEN=$(quorate cluster create --controller-ids 3000,3001,3002)`);
   const acls = await shell.run("quorate acl allow User:bob --monitor");
 
-  // test/docs/machines.long.test.ts runs the last four examples, which are for self-hosting.
   const examples = [
-    ...examplesOf("docs/operating/voters.md").slice(0, -4),
+    ...examplesOf("docs/operating/voters.md"),
     ...examplesOf("docs/operating/updating.md"),
   ];
   expect(examples).toHaveLength(9);

@@ -101,10 +101,24 @@ test("every alert links to a section that exists", () => {
   expect(broken).toEqual([]);
 });
 
-test("the page about metrics names every alert", () => {
-  const alerts = textOf("ops/alerts.yml").match(/(?<=- alert: )\w+/g) ?? [];
-  const page = textOf("docs/operating/metrics.md");
-  expect(alerts.filter((alert) => !page.includes(`\`${alert}\``))).toEqual([]);
+test("every page and section that a message or a file for operators names exists", () => {
+  const files = globSync(
+    ["{src,client,workers,host,cli,console}/**/*.{ts,tsx}", "ops/**/*.{yml,yaml,conf,service,txt}"],
+    { cwd: ROOT },
+  );
+  const named = files.flatMap((file) => textOf(file).match(/docs\/[\w/-]+\.md(#[\w-]+)?/g) ?? []);
+  expect(named).not.toEqual([]);
+  const broken = [...new Set(named)].filter((link) => {
+    const [page = "", anchor] = link.split("#");
+    if (!existsSync(join(ROOT, page))) return true;
+    return anchor !== undefined && !anchorsOf(page).includes(anchor);
+  });
+  expect(broken).toEqual([]);
+});
+
+test("no page for operators links to the internals", () => {
+  const pages = DOCUMENTS.filter((page) => page.startsWith("docs/operating/"));
+  expect(pages.filter((page) => textOf(page).includes("../internals/"))).toEqual([]);
 });
 
 test.each(GROUPED)("the code map lists every group of %s below the groups it imports", (folder) => {

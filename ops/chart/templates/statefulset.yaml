@@ -2,7 +2,7 @@
 {{- $voters := print (int .Values.replicas) "-from-" (int .Values.firstNodeId) }}
 {{- $installed := dig "spec" "selector" "matchLabels" "quorate/first-voters" $voters (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
 {{- if ne $installed $voters }}
-{{- fail (printf "replicas and firstNodeId describe the first voters, and cannot change: keep %s. To add a voter, raise additionalReplicas and run `quorate voter add <id>`. See \"Change the number of voters\" in docs/operating/kubernetes.md." (replace "-from-" " and " $installed)) }}
+{{- fail (printf "replicas and firstNodeId describe the first voters, and cannot change: keep %s. To add a voter, raise additionalReplicas and run `quorate voter add <id>`. See \"Change the number of voters\" in docs/operating/containers.md." (replace "-from-" " and " $installed)) }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet

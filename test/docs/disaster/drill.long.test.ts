@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { Broker } from "../../harness/kafka/broker.ts";
 import { ClientSession } from "../../harness/kafka/client-session.ts";
+import { COLLECTION } from "../guide-shell.ts";
 import { newWorkstation, startBrokers, type Workstation } from "../workstation.ts";
 import { type DrillHost, onMachines, underMiniflare } from "./hosts.ts";
 
@@ -34,8 +35,7 @@ async function startDrill(startHost: (workstation: Workstation) => Promise<Drill
   await expectClientsContinue(session, "first");
   await expectCompleteIsrs(session);
   await shell.run("quorate backup metadata.backup");
-  const collect = () =>
-    workstation.runSection("docs/operating/recovery-self-hosted.md", "Collect the sources");
+  const collect = () => workstation.runSection(...COLLECTION);
   return { shell, host, brokers: brokers as [Broker, Broker], session, createTopic, collect };
 }
 

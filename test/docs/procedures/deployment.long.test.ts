@@ -74,12 +74,12 @@ test("a second cluster is created, changed, deleted, brought back and purged", a
   const shell = await shellIn(testFolder());
   await shell.run(`export BOOTSTRAP_TOKEN=${DEPLOYMENT_TOKEN}`);
   const replacements = { "https://<your worker>": url, 9193: await freeTriple() };
-  const use = procedureOf(shell, "clusters", "Create and use a cluster", replacements);
+  const use = procedureOf(shell, "cloudflare-production", "Create and use a cluster", replacements);
   for (const words of ["export QUORATE_URL", "cluster create"]) await use.run(words);
   await shell.run(`${use.code("quorate bridge")} >bridge.log 2>&1 &`);
   await expect.poll(() => shell.run("cat bridge.log"), PATIENCE).toContain("Press Ctrl-C");
 
-  const { code } = procedureOf(shell, "clusters", "Change and delete clusters");
+  const { code } = procedureOf(shell, "cloudflare-production", "Change and delete clusters");
   await shell.run(`quorate cluster ${code("--expires-in", "staging", 86_400)}`);
   expect((await owner.registry.get("staging")).value.expiry_timestamp_ms).toBeGreaterThan(
     Date.now(),

@@ -30,7 +30,7 @@ test(
   "a stopped majority is found and started, and the quorum then moves to another certificate authority",
   async () => {
     const { shell, systemctl, urlOf, poll } = await startMachines();
-    const page = procedureOf(shell, "troubleshooting", "There is no active controller");
+    const page = procedureOf(shell, "recovery-self-hosted", "Start a majority");
     await systemctl("stop", 3000, 3001);
     await poll(`${page.code("quorate status")} ${page.code("--url")} ${urlOf(3002)}`).toMatch(
       new RegExp(`^3000 .*${page.code("no response")}.*\n3001 .*no response`, "m"),
@@ -102,7 +102,7 @@ test.each([
 
 test.each([
   ["migration", "Protect the HTTP API", ""],
-  ["lost-token", "You have lost the administrator token", `${REQUIRED}=false`],
+  ["recovery-self-hosted", "Create a new administrator token", `${REQUIRED}=false`],
 ])(
   "the steps of %s.md create a token in a quorum that refuses everyone",
   async (name, heading, line) => {

@@ -9,7 +9,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { containerHealth } from "../../../host/controller/container/health.ts";
 import { freePorts } from "../../../host/ports.ts";
-import { shellIn, stepsOf } from "../../docs/guide-shell.ts";
+import { COLLECTION, shellIn, stepsOf } from "../../docs/guide-shell.ts";
 import { HostedController } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 
@@ -123,11 +123,11 @@ test.each(["static", "dynamic"])(
 );
 
 test.each([
-  { page: "kubernetes", kind: "dynamic", lostCount: 3 },
-  { page: "containers", kind: "static", lostCount: 2 },
+  { tool: "kubectl", kind: "dynamic", lostCount: 3 },
+  { tool: "docker", kind: "static", lostCount: 2 },
 ])(
-  "the steps for $page recover a $kind quorum that has lost $lostCount volumes",
-  async ({ page, kind, lostCount }) => {
+  "the steps for $tool recover a $kind quorum that has lost $lostCount volumes",
+  async ({ tool, kind, lostCount }) => {
     const all = await newContainers(kind, 3);
     const [first] = all as [Container];
     for (const one of all) one.run();
@@ -156,14 +156,19 @@ test.each([
     const exec = ["env", ...Object.entries(first.variables).map((pair) => pair.join("="))].join(
       " ",
     );
-    const steps = stepsOf(`docs/operating/${page}.md`, {
+    const steps = stepsOf("docs/operating/recovery-self-hosted.md", {
       "docker exec -i controller-3000": exec,
       "kubectl -n kafka exec -i quorate-3000 --": exec,
       "/tmp": folder,
       3001: 2,
       3002: 3,
-    });
-    for (const step of steps) await shell.check(step);
+    }).filter(({ section }) => section === "Recover containers or pods");
+    const functions = { docker: steps.splice(0, 2), kubectl: steps.splice(0, 2) }[tool]!;
+    expect(functions[0]!.command).toContain(tool);
+    const collection = stepsOf(COLLECTION[0]).filter(
+      ({ section, command }) => section === COLLECTION[1] && !command.startsWith("on_broker()"),
+    );
+    for (const step of [...functions, ...collection, ...steps]) await shell.check(step);
     await expectReady(all);
     const tokens = await client.accessTokens.list().all();
     expect(tokens.map(({ principal }) => principal)).toContain("User:kept");

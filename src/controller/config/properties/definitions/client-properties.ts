@@ -19,7 +19,7 @@ export const ACCESS_PROPERTIES = {
   "quorate.http.authentication.required": {
     byDefault: true,
     note: "`quorate start`, and `quorate controller` on loopback: `false`",
-    doc: "Whether the HTTP API requires an access token. With `false`, every client has all permissions over HTTP. Unless it is set, `quorate controller` with TLS, SASL or an authorizer requires [the local token](../operating/access-control.md#the-local-token) on loopback.",
+    doc: "Whether the HTTP API requires an access token. With `false`, every client has all permissions over HTTP. Unless it is set, `quorate controller` with TLS, SASL or an authorizer requires [the local token](../operating/tls.md#the-local-token) on loopback.",
   },
   "quorate.http.client.address.header": {
     byDefault: "CF-Connecting-IP",

@@ -59,7 +59,7 @@ export const CLUSTER_PROPERTIES = {
     byDefault: 0,
     min: 0,
     note: "Kafka: `500`",
-    doc: "Interval at which the active controller writes a NoOpRecord. 0 disables these records. Replication does not need them, but without them [the metadata lag](../operating/metrics.md#metadata-lag) of an idle cluster grows.",
+    doc: "Interval at which the active controller writes a NoOpRecord. 0 disables these records. Replication does not need them, but without them [the metadata lag](../reference/kafka-differences.md#metadata-lag) of an idle cluster grows.",
   },
   "remote.log.storage.system.enable": {
     byDefault: false,
