@@ -245,6 +245,55 @@ test("a broker's token fires one alert in the last week before it expires", () =
   });
 });
 
+test("the alert about a token outlasts its expiry while brokers are missing, unless it was replaced", () => {
+  // Each token expires in minute 30. Brokers are fenced from minute 31, for whatever reason.
+  const [expired, revoked] = ["1800+0x30 stale", "1800+0x10 stale"];
+  const jobs = {
+    expired: [expired, "0+0x30 3+0x30"],
+    "replaced in time": [revoked, "0+0x30 3+0x30"],
+    "replaced late": [expired, "0+0x30 3+0x14 0+0x15"],
+    unused: [expired, "0+0x60"],
+  };
+  const series = Object.entries(jobs).flatMap(([job, [token, fenced]]) => [
+    {
+      series: `quorate_broker_token_expiry_timestamp_seconds{job="${job}",token_id="a",principal="Broker:bridge"}`,
+      values: token,
+    },
+    { series: `kafka_controller_kafkacontroller_fencedbrokercount{job="${job}"}`, values: fenced },
+  ]);
+  const alert = 'ALERTS{alertname="BrokerTokenExpiring",alertstate="firing",token_id="a"}';
+  expectResults(
+    series,
+    {
+      [`count by (job) (${alert})`]: ['{job="expired"}'],
+      // From minute 5 to minute 60, without a gap.
+      [`count by (job) (count_over_time(${alert}[61m]) == 56)`]: ['{job="expired"}'],
+      // The revoked token's alert has ended by minute 14.
+      [`count by (job) (count_over_time(${alert}[61m]) < 10)`]: ['{job="replaced in time"}'],
+    },
+    { evalTime: "60m" },
+  );
+});
+
+test("backups fire their alert while the bucket cannot be listed", async () => {
+  const bucket = new MemoryBucket();
+  bucket.isDown = true;
+  const host = bucket.hostSince(27 * 3_600_000);
+  const gateway = LiveGateway.formatted(7, { controllers: [1], host });
+  const series = (await seriesOf("r2", gateway))
+    .filter((one) => /^quorate_(last_backup|controller_up\{)/.test(one.series))
+    .map((one) => ({ ...one, values: one.values.replace("x20", "x28") }));
+  expectResults(
+    series,
+    {
+      'count by (job) (ALERTS{alertname="BackupOverdue",alertstate="firing"})': [
+        '{job="quorate-r2"}',
+      ],
+    },
+    { interval: "1h", evalTime: "28h" },
+  );
+});
+
 test("backups fire their alert 26 hours after they have stopped, even if the bucket is gone", () => {
   // The samples are an hour apart, and end after 28 hours.
   const backups = {
