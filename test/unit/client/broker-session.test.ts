@@ -20,7 +20,7 @@ function kindOf(url: string, body: { updates?: object }): Kind {
 }
 
 /** A session in a cluster without changes. */
-function sessionWith(faults: Faults = {}) {
+function sessionWith(faults: Faults = {}, heartbeatIntervalMs?: number) {
   const cluster = { faults, requests: [] as Kind[], errors: [] as unknown[] };
   const fetch = async (url: string, init: RequestInit) => {
     if (url.endsWith("/metadata/id")) return Response.json({ id: "c" });
@@ -48,6 +48,7 @@ function sessionWith(faults: Faults = {}) {
     {
       brokerId: 1,
       listeners: [],
+      heartbeatIntervalMs,
       store: { read: () => null, write: () => undefined },
       onReplica: () => undefined,
       onRemoved: () => undefined,
@@ -57,8 +58,8 @@ function sessionWith(faults: Faults = {}) {
   return { cluster, session };
 }
 
-async function running() {
-  const created = sessionWith();
+async function running(heartbeatIntervalMs?: number) {
+  const created = sessionWith({}, heartbeatIntervalMs);
   await Promise.all([created.session.start(), vi.advanceTimersByTimeAsync(1000)]);
   created.cluster.requests.length = 0;
   return created;
@@ -122,6 +123,16 @@ test.each([
     ]);
   },
 );
+
+test("in a long outage, a broker with a short interval sends a heartbeat every 2.5 intervals", async () => {
+  const { cluster } = await running(400);
+  const refusal = failure(404, 404);
+  cluster.faults = { read: refusal, heartbeat: refusal, "heartbeat with read": refusal };
+  await vi.advanceTimersByTimeAsync(70_000);
+  cluster.requests.length = 0;
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(cluster.requests).toEqual(Array(10).fill("heartbeat"));
+});
 
 test("a shutdown that has to wait slows down to about one heartbeat in each interval", async () => {
   const { cluster, session } = await running();

@@ -1,13 +1,18 @@
 /** Stopped backups and expiring tokens of brokers, in the metrics and the commands. */
 
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { CHECK_NAMES } from "../../../cli/doctor/report.ts";
 import { readStatus } from "../../../cli/inspection/status.ts";
+import { clusterEnv } from "../../../workers/bindings/cluster-env.ts";
+import { DEV_GLOBAL } from "../../../workers/bindings/host.ts";
 import { BackupGauge } from "../../../workers/gateway/backup/backup-gauge.ts";
 import { backupKey } from "../../../workers/gateway/backup/stored-backups.ts";
+import { controllerHostOf } from "../../../workers/gateway/transport/controller-host.ts";
 import { MemoryBucket } from "../../support/memory-bucket.ts";
+import { VirtualTimers } from "../gateway/http/virtual-timers.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { readExposition } from "../gateway/routes/exposition.ts";
+import { registered } from "../workers/clusters/records.ts";
 import { liveClient } from "./live-client.ts";
 import { RestartCluster } from "./restart-cluster.ts";
 
@@ -40,6 +45,16 @@ test.each([
   expect([health, ...problems.map((text) => text.split(".")[0])]).toEqual(
     overdue ? ["degraded", `No scheduled backup has succeeded for ${overdue}`] : ["healthy"],
   );
+});
+
+test.each([
+  ["on Cloudflare", false, 1000],
+  ["under `quorate dev`, which has no Cron Trigger", true, null],
+])("whether backups are due from the creation of the cluster %s", async (_, isDev, dueMs) => {
+  if (isDev) vi.stubGlobal(Symbol.for(DEV_GLOBAL), true);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const env = clusterEnv({ BACKUPS: new MemoryBucket().binding }, registered("a"));
+  expect(await new BackupGauge(new VirtualTimers()).read(controllerHostOf(env))).toBe(dueMs);
 });
 
 test("status and the metrics show that the bucket cannot be listed, however recent its backup is", async () => {
@@ -105,15 +120,21 @@ test("the metrics and the doctor name a broker's expiring token until it is repl
   expect((await doctor())[0]).toBe(0);
 });
 
-test("among many tokens, the next scrape has the 20 that expire first", async () => {
+test("among many tokens, the next scrape has the 20 that expire first, also after a change", async () => {
   const gateway = LiveGateway.formatted(7, { controllers: [1] });
-  for (let hours = 110; hours > 0; hours--) {
+  const create = (hours: number) => {
     const token = { principal: `Broker:${hours}`, expires_in_seconds: hours * 3600 };
-    await gateway.ask("POST", "/access-tokens", token);
-  }
-  await samplesOf(gateway, TOKEN);
-  gateway.cluster.run(100);
-  expect((await samplesOf(gateway, TOKEN)).map(({ labels }) => labels.principal)).toEqual(
-    Array.from({ length: 20 }, (_, index) => `Broker:${index + 1}`),
-  );
+    return gateway.ask("POST", "/access-tokens", token);
+  };
+  const expectReportedFrom = async (firstHours: number) => {
+    await samplesOf(gateway, TOKEN);
+    gateway.cluster.run(100);
+    expect((await samplesOf(gateway, TOKEN)).map(({ labels }) => labels.principal)).toEqual(
+      Array.from({ length: 20 }, (_, index) => `Broker:${firstHours + index}`),
+    );
+  };
+  for (let hours = 110; hours > 1; hours--) await create(hours);
+  await expectReportedFrom(2);
+  await create(1);
+  await expectReportedFrom(1);
 });

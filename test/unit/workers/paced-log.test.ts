@@ -1,11 +1,23 @@
 /** The log of a controller, on a model of Cloudflare's limit for each invocation. */
 
-import { expect, test } from "vitest";
+import { registerHooks } from "node:module";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { observeCaches } from "../../../src/base/cache-memory.ts";
 import { logJson } from "../../../src/base/log-json.ts";
 import { AuditLog } from "../../../src/controller/engine/reporting/audit-log.ts";
 import type { LogFields } from "../../../src/controller/engine/reporting/event-lines.ts";
 import { withTime } from "../../../workers/controller/platform/log.ts";
 import { PacedLog } from "../../../workers/controller/platform/paced-log.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
+import { ANONYMOUS } from "../controller/mixed/stand-ins.ts";
+import { registered } from "./clusters/records.ts";
+
+const PLATFORM = new URL("../../sim/http/platform/cloudflare-workers.ts", import.meta.url).href;
+const hooks = registerHooks({
+  resolve: (name, context, next) => next(name === "cloudflare:workers" ? PLATFORM : name, context),
+});
+const { ObjectHost } = await import("../../sim/http/platform/object-host.ts");
+hooks.deregister();
 
 class Platform {
   readonly kept: LogFields[] = [];
@@ -91,4 +103,43 @@ test("a flood of refusals does not displace a change, and the log counts what it
     { event: "log-lines-dropped", count: 20_001 - platform.resources.length },
     { event: "log-caught-up" },
   ]);
+});
+
+test("a controller's Durable Object keeps the rest of a large request's lines for its alarm", async () => {
+  vi.useFakeTimers();
+  vi.stubGlobal("scheduler", { wait: (ms: number) => new Promise((end) => setTimeout(end, ms)) });
+  const output = vi.spyOn(console, "log").mockReturnValue();
+  onTestFinished(() => {
+    vi.useRealTimers();
+    vi.unstubAllGlobals();
+    output.mockRestore();
+    // On Cloudflare, the object limits all caches of its isolate, and other tests share this one.
+    observeCaches(null);
+  });
+  const lines = () => output.mock.calls.map(([line]) => JSON.parse(line));
+  const properties = {
+    "quorate.http.authentication.required": "false",
+    "authorizer.class.name": "",
+  };
+  const object = new ObjectHost(1, {}, { ...registered("a", { size: 1 }), properties }).object();
+  const { document } = new Cluster({ seed: 7, controllers: 1 });
+  const names = Array.from({ length: 1000 }, (_, index) => String(index).padEnd(220, "x"));
+  const entries = names.map((entityName) => ({
+    entity: [{ entityType: "user", entityName }],
+    ops: [{ key: "producer_byte_rate", value: 1 }],
+  }));
+  const write = {
+    kind: "write",
+    sender: ANONYMOUS,
+    api: "alterClientQuotas",
+    body: { entries },
+  } as const;
+  for (const request of [{ kind: "format", document } as const, write])
+    await Promise.all([object.api(request), vi.advanceTimersByTimeAsync(100)]);
+  expect(lines().at(-1).event).toBe("log-delayed");
+  await object.alarm();
+  expect(lines().at(-1).event).toBe("log-caught-up");
+  expect(lines().flatMap(({ resources = [] }) => resources)).toEqual(
+    names.map((name) => `ClientQuota:user=${name}`),
+  );
 });

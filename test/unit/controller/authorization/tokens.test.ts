@@ -275,6 +275,7 @@ test.each([{}, { "authorizer.class.name": "" }])(
     admin.change(newToken("Broker:bridge"));
     const bridge = new HttpClient(cluster, { tokenId: "another-one-", secret: "s" });
     const stream = cluster.connect(admin.target, "10.0.0.1", bridge.sender.credentials);
+    const listeners = [{ name: "CONTROLLER", host: "fake.example", port: 9093 }];
     expect({
       controllers: stream.call("describeCluster", { endpointType: 2 }).errorCode,
       internal: stream.call("createTopics", creation("__consumer_offsets")).topics[0]?.errorCode,
@@ -284,6 +285,7 @@ test.each([{}, { "authorizer.class.name": "" }])(
       acl: stream.call("createAcls", { creations: [acl({})] }).results[0]?.errorCode,
       delegation: stream.call("createDelegationToken", {}).errorCode,
       token: verdict(bridge.change(newToken("User:admin"))),
+      controller: stream.call("controllerRegistration", { controllerId: 9, listeners }),
     }).toEqual({
       controllers: ErrorCode.NONE,
       internal: ErrorCode.NONE,
@@ -292,6 +294,10 @@ test.each([{}, { "authorizer.class.name": "" }])(
       acl: ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
       delegation: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
       token: DENIED,
+      controller: expect.objectContaining({
+        errorCode: ErrorCode.INVALID_REQUEST,
+        errorMessage: "The host of this quorum registers its controllers.",
+      }),
     });
   },
 );

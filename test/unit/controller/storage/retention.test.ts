@@ -94,6 +94,18 @@ test("old states expire on time if the log is trimmed by size, also after a rest
   expect([early(follower), late(follower)]).toEqual([GONE, onlyState]);
 });
 
+test("a clock that jumps ahead does not expire the old states of a log that was trimmed by size", () => {
+  const cluster = clusterWith(NO_RETENTION);
+  const { follower } = cluster;
+  const remains = deleteTopic(cluster, "orders");
+  cluster.run(2 * SOON_MS);
+  expect(cluster.parts(follower).log.startOffset).toBe(cluster.endOffset);
+  cluster.setClock(follower, 100 * WEEK_MS);
+  cluster.start(follower);
+  cluster.run(2 * SOON_MS);
+  expect(remains(follower)).toEqual({ hasRecord: false, hasOldState: true });
+});
+
 test.each(["250001", "-1"])("old states outlast the log with a history of %s records", (value) => {
   const cluster = clusterWith({ "quorate.history.records": value });
   const remains = deleteTopic(cluster, "orders");

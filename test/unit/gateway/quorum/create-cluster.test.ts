@@ -5,11 +5,13 @@
 
 import { beforeEach, expect, test } from "vitest";
 import { isUuid } from "../../../../src/base/uuid.ts";
+import { RECOVERING } from "../../../../src/controller/call-data/controller-facts.ts";
 import type { FormatDocument } from "../../../../src/controller/call-data/format-document.ts";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import { resolveLevels } from "../../../../src/controller/node/formatting.ts";
 import { createApp } from "../../../../workers/gateway/app.ts";
 import type { ControllerTransport } from "../../../../workers/gateway/quorum/controller-transport.ts";
+import { isStorageLost } from "../../../../workers/gateway/quorum/lost-storage.ts";
 import { VirtualTimers } from "../http/virtual-timers.ts";
 
 /** Controllers that support only formatting. */
@@ -230,3 +232,29 @@ test("the cluster is not created while a controller is unreachable", async () =>
   });
   expect(clusterIds()).toEqual([null, null, null]);
 });
+
+const LOST = "The cluster has lost the storage of all its controllers.";
+
+test.each([
+  ["is empty too", "unattached", 409, LOST],
+  ["repairs its storage", RECOVERING, 409, "its controller 2 recovers from damaged storage"],
+  ["does not reply", null, 503, "Controller 2 does not respond."],
+])(
+  "an existing cluster is reported as lost only if all its controllers are empty: two are, and the third %s",
+  async (_, role, status, message) => {
+    Object.assign(transport, { expectsStorage: () => true });
+    const call = transport.call.bind(transport);
+    transport.call = async (id, request) => {
+      if (id !== 2) return call(id, request);
+      if (role === null) throw new Error("Network connection lost.");
+      const empty = { ...STATUS, controllerId: id, document: null, voters: [] };
+      return { kind: "status", status: { ...empty, role } };
+    };
+    expect(await create({ controllers: CONTROLLERS })).toMatchObject({
+      status,
+      body: { message: expect.stringContaining(message) },
+    });
+    expect(await isStorageLost(transport, new VirtualTimers())).toBe(message === LOST);
+    expect(clusterIds()).toEqual([null, null, null]);
+  },
+);

@@ -24,13 +24,14 @@ function newReader() {
     work = async () => 200,
     isBrokerRead = false,
     changesOffset?: number,
+    clusterName?: string,
   ) => {
     const request = { identity: { credentials: { tokenId, secretHash: [] } } };
     const authenticate = async (right: object | null) => {
       if (tokenId.startsWith("invalid")) await endless();
       if (right !== null && !tokenId.startsWith("valid")) throw new HttpError(403, 40301, "");
     };
-    const quorumClient = { transport, access: {}, request, authenticate };
+    const quorumClient = { transport, access: { clusterName }, request, authenticate };
     const context = new Map(Object.entries({ transfers, quorumClient }));
     return admitted(context as never, work, { isBrokerRead, changesOffset })
       .catch(({ status }) => status)
@@ -125,6 +126,26 @@ test("a broker in the middle catches up while others keep reading behind it and 
   void catchUp("valid", 1000, 1005).then(caughtUp);
   await vi.advanceTimersByTimeAsync(15_000);
   expect(caughtUp).toHaveBeenCalledTimes(1);
+});
+
+test.each([
+  ["its own cluster", "old", [5, 5, 9000]],
+  ["another cluster", "young", [9000, 5, 5]],
+])("whether a broker is overtaken by brokers of %s with lower offsets", async (_, name, order) => {
+  const read = newReader();
+  const briefly = () => new Promise<number>((resolve) => setTimeout(() => resolve(200), 100));
+  // Fill the ordinary memory for good. Four reads then fill the brokers' reserve for a moment.
+  for (let i = 0; i < 100; i++) void read(`user-${i % 5}`, endless);
+  await vi.advanceTimersByTimeAsync(0);
+  times(4, () => read("valid-busy", briefly, true));
+  await vi.advanceTimersByTimeAsync(0);
+  const offsets: number[] = [];
+  const readChanges = (offset: number, clusterName: string) =>
+    read(`valid-${offset}`, async () => offsets.push(offset), true, offset, clusterName);
+  void readChanges(9000, "old");
+  times(2, () => readChanges(5, name));
+  await vi.advanceTimersByTimeAsync(100);
+  expect(offsets).toEqual(order);
 });
 
 test("a broker reads although the stuck reads of another token fill the reserve and the queue", async () => {
