@@ -1,8 +1,9 @@
 /**
  * `npm run generate` writes the generated sources and pages. With the argument `pictures` it writes
  * the pictures of the console instead, with `interface` the names that later releases must keep,
- * with `records` the bytes of new records, with `cluster <revision>` a backup and a database of
- * that build, and with `kafka <release>` the fixtures of that release of Apache Kafka.
+ * with `records` the bytes of new records and the state's layout, with `cluster <revision>` a
+ * backup and a database of that build, and with `kafka <release>` the fixtures of that release of
+ * Apache Kafka.
  */
 
 import { spawnSync } from "node:child_process";

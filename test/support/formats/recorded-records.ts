@@ -3,7 +3,8 @@
  * that sets all of them.
  */
 
-import { appendFileSync, readFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { type BatchCause, causeCarrier, causeRecord } from "../../../src/protocol/batch-cause.ts";
 import { EXTENSION_RECORDS } from "../../../src/protocol/extension-record.ts";
 import { type Json, toJson } from "../../../src/protocol/json-form.ts";
@@ -28,7 +29,13 @@ import {
 } from "../../../src/state/snapshots/record-details.ts";
 import { STATE_LAYOUT } from "../../../src/state/table/rows/layout.ts";
 
-const FILE = new URL("../../fixtures/stored/records.jsonl", import.meta.url);
+const FIXTURES = join(import.meta.dirname, "../../fixtures");
+export const RECORDS_FILE = "stored/records.jsonl";
+/**
+ * The highest `STATE_LAYOUT` that has been frozen. The samples cannot tell us, because the layout
+ * also rises when only the rows change.
+ */
+export const LAYOUT_FILE = "state-layout.txt";
 
 /** One line of the fixture. */
 export interface RecordedRecord {
@@ -74,29 +81,40 @@ export const STORED_FORMATS = new Map<string, StoredFormat>([
   ],
 ]);
 
-export function recordedRecords(): RecordedRecord[] {
-  return (readFileSync(FILE, "utf8").match(/.+/g) ?? []).map((line) => JSON.parse(line));
+export function recordedRecords(folder = FIXTURES): RecordedRecord[] {
+  const lines = readFileSync(join(folder, RECORDS_FILE), "utf8").match(/.+/g) ?? [];
+  return lines.map((line) => JSON.parse(line));
+}
+
+export function recordedLayout(folder = FIXTURES): number {
+  return Number(readFileSync(join(folder, LAYOUT_FILE), "utf8"));
 }
 
 /** The lines that the fixture lacks for the current schemas. */
-export function unrecordedRecords(): RecordedRecord[] {
+export function unrecordedRecords(folder = FIXTURES): RecordedRecord[] {
   const keyOf = ({ type, version, fields }: RecordedRecord) => `${type} ${version} ${fields}`;
-  const recorded = new Set(recordedRecords().map(keyOf));
+  const recorded = new Set(recordedRecords(folder).map(keyOf));
   return [...currentRecords()].filter((record) => !recorded.has(keyOf(record)));
 }
 
 /**
- * Appends the missing lines, and changes no other. Throws unless `STATE_LAYOUT` is higher than in
- * all of those.
+ * Appends the missing lines, changes no other, and freezes `STATE_LAYOUT`. Throws if a line is
+ * missing although that layout is frozen already: a build with the same layout would not rebuild
+ * its state after a downgrade, and so would not notice the new record.
  */
-export function recordNewRecords(): void {
-  const added = unrecordedRecords();
-  if (added.length > 0 && recordedRecords().some(({ layout }) => layout >= STATE_LAYOUT)) {
+export function recordNewRecords(folder = FIXTURES): void {
+  const added = unrecordedRecords(folder);
+  const frozenLayout = recordedLayout(folder);
+  if (STATE_LAYOUT > frozenLayout) {
+    for (const record of added)
+      appendFileSync(join(folder, RECORDS_FILE), `${JSON.stringify(record)}\n`);
+    writeFileSync(join(folder, LAYOUT_FILE), `${STATE_LAYOUT}\n`);
+  } else if (added.length > 0) {
+    const names = added.map(({ type, version }) => `version ${version} of ${type}`).join(", ");
     throw new Error(
-      `Cannot record ${added.map(({ type }) => type).join(", ")}: increase STATE_LAYOUT first. See "Change a stored format" in CONTRIBUTING.md.`,
+      `Cannot record ${names}: increase STATE_LAYOUT to ${frozenLayout + 1} first. See "Change a stored format" in CONTRIBUTING.md.`,
     );
   }
-  for (const record of added) appendFileSync(FILE, `${JSON.stringify(record)}\n`);
 }
 
 function* currentRecords(): Generator<RecordedRecord> {
