@@ -7,6 +7,7 @@ import { QuorateClient } from "../../client/quorate-client.ts";
 import { activate, eventRow, loaded, show, texts } from "../harness/browser/browser.ts";
 import { LOAD_PROPERTIES } from "../harness/browser/record-load.ts";
 import { SCREENS, type StartedQuorum, startQuorum } from "../harness/browser/started-quorum.ts";
+import { KEEPS_LEADER } from "../harness/keeps-leader.ts";
 import { checkedBrowser, expectAccessible } from "./checks.ts";
 
 const MARKUP = "<img src=x onerror=alert(1)>";
@@ -22,6 +23,7 @@ let quorum: StartedQuorum;
 beforeAll(async () => {
   quorum = await startQuorum([], {
     ...LOAD_PROPERTIES,
+    ...KEEPS_LEADER,
     "super.users": "User:admin;User:ANONYMOUS",
     "quorate.http.authentication.required": "true",
     "broker.session.timeout.ms": 3_600_000,

@@ -33,6 +33,8 @@ test("a page waits for its cluster, follows a demo at the same address, and sees
   const demo = {
     properties,
     demo: true,
+    // Each controller has its own snapshots, so an election must not follow the test's snapshot.
+    controllerIds: [3000],
     data: `${folder.path}/demo`,
     httpPort: port,
     kafkaPort: port + 3,

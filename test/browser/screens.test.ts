@@ -16,6 +16,7 @@ import {
 } from "../harness/browser/browser.ts";
 import { LOAD_PROPERTIES } from "../harness/browser/record-load.ts";
 import { SCREENS, type StartedQuorum, startQuorum } from "../harness/browser/started-quorum.ts";
+import { KEEPS_LEADER } from "../harness/keeps-leader.ts";
 import { checkedBrowser, expectAccessible, PHONE } from "./checks.ts";
 
 const browser = checkedBrowser();
@@ -26,6 +27,7 @@ let healthyOffset: number;
 beforeAll(async () => {
   quorum = await startQuorum(["--demo"], {
     ...LOAD_PROPERTIES,
+    ...KEEPS_LEADER,
     "auto.leader.rebalance.enable": "false",
     "broker.session.timeout.ms": 6000,
   });
@@ -177,8 +179,16 @@ test("the time bar steps by batches, and takes offsets and ages", async () => {
   await expectAt(healthyOffset - 1);
   await page.keyboard.type(`t${fencing!.offset - 1}\n`);
   await expectAt(fencing!.offset);
-  const bar = (await page.getByRole("slider").boundingBox())!;
-  await page.mouse.click(bar.x + 0.85 * bar.width, bar.y + bar.height / 2);
+  // Click inside the batch. Its place on the bar depends on how far the log has grown.
+  const track = (await page.locator(".slider .track").boundingBox())!;
+  const share = await page
+    .getByRole("slider")
+    .evaluate(
+      ({ min, max }: HTMLInputElement, offset) =>
+        (offset - Number(min)) / (Number(max) - Number(min)),
+      (fencing!.batch!.base_offset + fencing!.offset) / 2,
+    );
+  await page.mouse.click(track.x + share * track.width, track.y + track.height / 2);
   await expectAt(fencing!.batch!.base_offset - 1);
   await page.keyboard.press("]");
   await expectAt(fencing!.offset);

@@ -6,6 +6,7 @@ import { BROKER_FEATURES } from "../../host/local/demo/broker-features.ts";
 import { shellOn } from "../harness/kafka/metadata-shell.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { runToolOk } from "../harness/kafka/tools.ts";
+import { KEEPS_LEADER } from "../harness/keeps-leader.ts";
 import { Quorate } from "../harness/quorate.ts";
 import {
   type Chosen,
@@ -51,7 +52,7 @@ let printed: readonly Printed[] = [];
 async function exportFromOneLeader(): Promise<boolean> {
   quorate = await Quorate.startInOneProcess({
     release: "4.3",
-    properties: EVERY_RECORD_PROPERTIES,
+    properties: { ...EVERY_RECORD_PROPERTIES, ...KEEPS_LEADER },
   });
   const hasOneLeader = async (): Promise<boolean> =>
     (await readMetadataLog(quorate)).filter(({ type }) => type === "LEADER_CHANGE").length === 1;

@@ -7,6 +7,7 @@ import { type Broker, createBroker } from "../harness/kafka/broker.ts";
 import { waitUntil } from "../harness/kafka/deadline.ts";
 import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
+import { KEEPS_LEADER } from "../harness/keeps-leader.ts";
 import { Quorate } from "../harness/quorate.ts";
 
 const WAIT_MS = 60_000;
@@ -17,7 +18,11 @@ let quorate: Quorate;
 beforeAll(async () => {
   quorate = await Quorate.startInOneProcess({
     release: "3.9",
-    properties: { "metadata.max.retention.bytes": "0", "quorate.cleaning.interval.ms": "100" },
+    properties: {
+      ...KEEPS_LEADER,
+      "metadata.max.retention.bytes": "0",
+      "quorate.cleaning.interval.ms": "100",
+    },
   });
   await quorate.client().accessTokens.create({ principal: "User:extension-record" });
 });
