@@ -134,6 +134,17 @@ test("in a long outage, a broker with a short interval sends a heartbeat every 2
   expect(cluster.requests).toEqual(Array(10).fill("heartbeat"));
 });
 
+test("heartbeats stay frequent while the cluster has lost the broker's history", async () => {
+  const { cluster } = await running();
+  const refusal = failure(410, 41001);
+  cluster.faults = { read: refusal, heartbeat: refusal, "heartbeat with read": refusal };
+  await vi.advanceTimersByTimeAsync(70_000);
+  cluster.requests.length = 0;
+  await vi.advanceTimersByTimeAsync(10_000);
+  // The pauses are random, and last at most half an interval.
+  expect(cluster.requests.filter((kind) => kind === "heartbeat").length).toBeGreaterThanOrEqual(10);
+});
+
 test("a shutdown that has to wait slows down to about one heartbeat in each interval", async () => {
   const { cluster, session } = await running();
   const updates = { position: "5", has_more: false, events: [] };

@@ -1,0 +1,69 @@
+/** The pauses of the loops that retry for ever. Time is virtual, and the jitter is at its least. */
+
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { waitForQuorum } from "../../../cli/bridge/bridge-command.ts";
+import { BrokerSession, MetadataCache } from "../../../client/quorate-client.ts";
+import { BridgeToken } from "../../../host/bridge/bridge-token.ts";
+import { RequestPacer } from "../../../host/bridge/request-pacer.ts";
+import { VoterFollower } from "../../../host/bridge/voter-follower.ts";
+import { FakeGateway, failure, json } from "./fake-gateway.ts";
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  vi.spyOn(crypto, "getRandomValues").mockImplementation((zeros) => zeros);
+});
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+});
+
+const REFUSAL = failure(404, 404);
+const ignore = () => undefined;
+
+/** Runs for two minutes. Returns the first `count` pauses between requests, and then the last. */
+async function pausesOf({ seen }: FakeGateway, count: number): Promise<number[]> {
+  await vi.advanceTimersByTimeAsync(120_000);
+  const pausesMs = seen.slice(1).map(({ atMs }, index) => atMs - seen[index]!.atMs);
+  return [...pausesMs.slice(0, count), pausesMs.at(-1)!];
+}
+
+test("a broker's start doubles its pause, and in a long outage makes one attempt in 5 s", async () => {
+  const gateway = new FakeGateway().give(failure(503, 50301));
+  const session = new BrokerSession(gateway.client({ maxTries: 2 }), {
+    brokerId: 1,
+    listeners: [],
+    timeoutMs: 600_000,
+    store: { read: () => null, write: ignore },
+    onReplica: ignore,
+    onRemoved: ignore,
+    onError: ignore,
+  });
+  void session.start();
+  // The client's own retries come after 50 ms.
+  expect(await pausesOf(gateway, 6)).toEqual([50, 500, 50, 1000, 50, 1000, 5000]);
+});
+
+test("a cache doubles its pause, begins again after a success, and slows down in a long outage", async () => {
+  const events = [{ type: "COMMIT", offset: 5, position: "5" }];
+  const read = json({ events, has_more: false, position: "5" });
+  const gateway = new FakeGateway().give(read, REFUSAL, REFUSAL, REFUSAL, read, REFUSAL);
+  await new MetadataCache(gateway.client()).start();
+  expect(await pausesOf(gateway, 7)).toEqual([0, 500, 1000, 1000, 0, 500, 1000, 5000]);
+});
+
+test("a bridge that waits for its cluster asks every 2 s at first", async () => {
+  const gateway = new FakeGateway().give(REFUSAL);
+  void waitForQuorum(gateway.client(), ignore);
+  expect(await pausesOf(gateway, 3)).toEqual([2000, 2000, 2000, 5000]);
+});
+
+test("a bridge that cannot open a voter's port looks up the voters less and less often", async () => {
+  const endpoints = [{ controller_id: 1, host: "127.0.0.1", port: 9093 }];
+  const quorum = { endpoints, bootstrap_endpoints: [] };
+  const gateway = new FakeGateway().give(json(quorum));
+  const follower = new VoterFollower({ url: "", print: ignore, clientOf: () => gateway.client() });
+  const follow = async () => [{ port: 9093, error: new Error("EADDRINUSE") }];
+  const bridge = { token: new BridgeToken({}), pacer: new RequestPacer(), follow };
+  await follower.start(bridge as never, quorum as never);
+  expect(await pausesOf(gateway, 8)).toEqual([50, 100, 200, 400, 800, 1600, 3200, 5000, 5000]);
+});
