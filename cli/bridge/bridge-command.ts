@@ -3,9 +3,8 @@
 
 import type { Command } from "commander";
 import type { KafkaQuorum } from "../../client/generated/types.ts";
-import { sleep } from "../../client/http/backoff.ts";
+import { Backoff, sleep } from "../../client/http/backoff.ts";
 import { QuorateError } from "../../client/http/quorate-error.ts";
-import { Slowdown } from "../../client/http/slowdown.ts";
 import { isDenial } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { startBridge, warnOfPermissions } from "../../host/bridge/bridge.ts";
@@ -115,7 +114,7 @@ export async function waitForQuorum(
   retryMs = RETRY_MS,
 ): Promise<KafkaQuorum> {
   let lastMessage = "";
-  const slowdown = new Slowdown();
+  const backoff = new Backoff({ firstMs: retryMs, maxMs: retryMs, hasJitter: false });
   for (;;) {
     const startMs = performance.now();
     try {
@@ -125,7 +124,7 @@ export async function waitForQuorum(
       if (isDenial(error)) throw refusalOf(error);
       if (error.message !== lastMessage) printReason(error, print);
       lastMessage = error.message;
-      await sleep(slowdown.pauseAfterFailure(startMs, retryMs));
+      await sleep(backoff.pauseAfterFailure(startMs));
     }
   }
 }

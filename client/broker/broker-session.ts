@@ -13,10 +13,9 @@ import type { LogArea } from "../areas/log.ts";
 import { type CacheChange, MetadataCache } from "../cache/metadata-cache.ts";
 import type { RegisterBrokerRequest, SendHeartbeatRequest } from "../generated/types.ts";
 import { MAX_TIMER_MS } from "../http/abort-timer.ts";
-import { Backoff, backoffMs, sleep } from "../http/backoff.ts";
+import { Backoff, sleep } from "../http/backoff.ts";
 import type { CallOptions } from "../http/call-options.ts";
 import { isLostHistory, requireField } from "../http/quorate-error.ts";
-import { Slowdown } from "../http/slowdown.ts";
 import { Heartbeats } from "./heartbeats.ts";
 import { type Replica, type ReplicaId, type ReplicaListener, Replicas } from "./replicas.ts";
 import { POLL_MS, RequestLoop } from "./request-loop.ts";
@@ -100,7 +99,7 @@ export class BrokerSession {
   /** Aborts when the session ends, with `SHUT_DOWN` or the error as its reason. */
   readonly #ended = new AbortController();
   readonly #heartbeats: Heartbeats;
-  readonly #changes = new RequestLoop(MAX_PAUSE_MS);
+  readonly #changes = new RequestLoop({ maxMs: MAX_PAUSE_MS });
   /** The pause after a refused ISR change. It is short, as it holds up other partitions too. */
   readonly #refusals = new Backoff({ firstMs: POLL_MS, maxMs: MAX_PAUSE_MS / 4 });
   #identity: StoredIdentity | null = null;
@@ -257,7 +256,7 @@ export class BrokerSession {
     replicas.start(this.cache.partitions(), stored);
     this.cache.onChange((change) => this.#onChange(replicas, change));
     const onRequestError = (error: unknown) => this.#onRequestError(error);
-    void this.#changes.run(signal, () => this.#sendChanges(replicas), onRequestError);
+    void this.#changes.run(signal, (tries) => this.#sendChanges(replicas, tries), onRequestError);
     this.#heartbeats.start(onRequestError);
     await this.#heartbeats.responseWith((state) => !state.is_fenced, this.#timeoutMs);
     signal.throwIfAborted();
@@ -284,17 +283,16 @@ export class BrokerSession {
   /** Retries a startup request until it succeeds, fails for good, or the session ends. */
   async #retrying<T>(send: (options: CallOptions) => Promise<T>): Promise<T> {
     const { signal } = this.#ended;
-    const slowdown = new Slowdown();
+    const backoff = new Backoff({ firstMs: 1000, maxMs: MAX_PAUSE_MS });
     for (let tries = 1; ; tries += 1) {
       const startMs = performance.now();
       try {
-        return await send({ signal, maxTries: slowdown.maxTries });
+        return await send({ signal, maxTries: backoff.maxTries });
       } catch (error) {
         if (signal.aborted || !canSucceedLater(error)) throw error;
         this.#lastError = error;
         if (tries === 1) this.#options.onError(error);
-        const usualMs = backoffMs(tries, { firstMs: 1000, maxMs: MAX_PAUSE_MS });
-        await sleep(slowdown.pauseAfterFailure(startMs, usualMs), signal);
+        await sleep(backoff.pauseAfterFailure(startMs), signal);
       }
     }
   }
@@ -331,13 +329,12 @@ export class BrokerSession {
    * Sends the pending ISR changes and directory assignments, in at most one request each. Returns
    * the time in ms to pause before the next call.
    */
-  async #sendChanges(replicas: Replicas): Promise<number> {
+  async #sendChanges(replicas: Replicas, maxTries: number | undefined): Promise<number> {
     const { brokers } = this.#client;
     const { brokerId } = this.#options;
     const { isSlowedDown } = this.#heartbeats;
     if (isSlowedDown) await this.#heartbeats.yieldDuringOutage();
-    const maxTries = isSlowedDown ? 1 : this.#changes.slowdown.maxTries;
-    const options = { signal: this.#ended.signal, maxTries };
+    const options = { signal: this.#ended.signal, maxTries: isSlowedDown ? 1 : maxTries };
     const broker_epoch = this.#brokerEpoch;
     const proposals = firstOf(replicas.unanswered);
     if (proposals.length > 0) {

@@ -12,9 +12,8 @@ import type { LogArea } from "../areas/log.ts";
 import type { HeartbeatSocket, HeartbeatState } from "../calls/heartbeat-socket.ts";
 import { RESPONSE_MS, type ReadUpdates } from "../calls/watch.ts";
 import type { MetadataUpdates, SendHeartbeatRequest } from "../generated/types.ts";
-import { Backoff, sleep } from "../http/backoff.ts";
+import { Backoff, SLOWEST_INTERVAL_MS, sleep } from "../http/backoff.ts";
 import { requireField } from "../http/quorate-error.ts";
-import { SLOWEST_INTERVAL_MS, Slowdown } from "../http/slowdown.ts";
 import { POLL_MS, RequestLoop } from "./request-loop.ts";
 
 interface HeartbeatOptions {
@@ -50,8 +49,8 @@ export class Heartbeats {
     // A session lasts at least three intervals, and a new leader restarts it. Pausing at most half
     // an interval after a failure therefore leaves time for several retries. Even after a long
     // outage, one heartbeat must arrive within that session.
-    const slowdown = new Slowdown(Math.min(2.5 * options.intervalMs, SLOWEST_INTERVAL_MS));
-    this.#plain = new RequestLoop(options.intervalMs / 2, slowdown);
+    const slowestMs = Math.min(2.5 * options.intervalMs, SLOWEST_INTERVAL_MS);
+    this.#plain = new RequestLoop({ maxMs: options.intervalMs / 2, slowestMs });
     this.#shutdownPolls = new Backoff({ firstMs: POLL_MS, maxMs: options.intervalMs });
     this.socket = client.brokers.heartbeatSocket(options.brokerId, options.signal);
   }
@@ -62,7 +61,7 @@ export class Heartbeats {
    */
   start(onError: (error: unknown) => void): void {
     this.#isStarted = true;
-    void this.#plain.run(this.#options.signal, () => this.#sendPlain(), onError);
+    void this.#plain.run(this.#options.signal, (maxTries) => this.#sendPlain(maxTries), onError);
   }
 
   /** Sends the shutdown request now, instead of waiting for the next heartbeat. */
@@ -73,7 +72,7 @@ export class Heartbeats {
 
   /** Whether the heartbeats have been failing for so long that they are sent less often. */
   get isSlowedDown(): boolean {
-    return this.#plain.slowdown.isActive;
+    return this.#plain.isSlowedDown;
   }
 
   /**
@@ -147,14 +146,13 @@ export class Heartbeats {
   }
 
   /** Sends a heartbeat if one is due. Returns the ms until the next check. */
-  async #sendPlain(): Promise<number> {
+  async #sendPlain(maxTries: number | undefined): Promise<number> {
     const { brokerId, intervalMs, signal } = this.#options;
     const isStopping = this.#options.request().want_shut_down;
     // A heartbeat with a read can be held for a whole interval, so give it extra time.
     const leftMs = this.#answeredMs + (this.#isWaiting ? 1.5 : 1) * intervalMs - performance.now();
     if (leftMs > 0 && !isStopping) return leftMs;
     // If this request is lost, there must be time for a retry before the session expires.
-    const { maxTries } = this.#plain.slowdown;
     const options = { signal, maxTries, timeoutMs: Math.max(intervalMs, RESPONSE_MS) };
     const { brokers } = this.#client;
     await this.#send(

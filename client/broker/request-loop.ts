@@ -5,22 +5,25 @@
 
 import { Backoff, sleep } from "../http/backoff.ts";
 import { isLostHistory } from "../http/quorate-error.ts";
-import { Slowdown } from "../http/slowdown.ts";
 
 const RETRY_MS = 500;
 /** The initial pause when polling for a shutdown, or after a refused ISR change. */
 export const POLL_MS = 200;
 
 export class RequestLoop {
-  /** `step` must pass its `maxTries` to the client. */
-  readonly slowdown: Slowdown;
   readonly #backoff: Backoff;
   #woken = new AbortController();
 
-  /** The pauses after failures grow up to `maxPauseMs`, and beyond it if the failures last. */
-  constructor(maxPauseMs: number, slowdown = new Slowdown()) {
-    this.slowdown = slowdown;
-    this.#backoff = new Backoff({ firstMs: RETRY_MS, maxMs: maxPauseMs });
+  /**
+   * The pauses after failures grow up to `maxMs`. If the failures last, the requests slow down to
+   * one in `slowestMs`.
+   */
+  constructor(limits: { readonly maxMs: number; readonly slowestMs?: number }) {
+    this.#backoff = new Backoff({ firstMs: RETRY_MS, ...limits });
+  }
+
+  get isSlowedDown(): boolean {
+    return this.#backoff.isSlowedDown;
   }
 
   /** Ends the current pause, or else the next one. */
@@ -28,10 +31,13 @@ export class RequestLoop {
     this.#woken.abort();
   }
 
-  /** Calls `step` until the signal aborts. `step` returns the length of the next pause in ms. */
+  /**
+   * Calls `step` until the signal aborts. `step` passes `maxTries` to the client, and returns the
+   * length of the next pause in ms.
+   */
   async run(
     signal: AbortSignal,
-    step: () => Promise<number>,
+    step: (maxTries: number | undefined) => Promise<number>,
     onError: (error: unknown) => void,
   ): Promise<void> {
     signal.addEventListener("abort", () => this.wake());
@@ -39,15 +45,14 @@ export class RequestLoop {
       this.#woken = new AbortController();
       const startMs = performance.now();
       try {
-        const pauseMs = await step();
-        this.slowdown.reset();
-        await sleep(pauseMs, this.#woken.signal);
+        const pauseMs = await step(this.#backoff.maxTries);
         this.#backoff.reset();
+        await sleep(pauseMs, this.#woken.signal);
       } catch (error) {
         if (!signal.aborted) onError(error);
         // A heartbeat that gets this error still renews the session, so it must stay frequent.
-        if (isLostHistory(error)) this.slowdown.reset();
-        await sleep(this.slowdown.pauseAfterFailure(startMs, this.#backoff.nextMs()), signal);
+        if (isLostHistory(error)) this.#backoff.endOutage();
+        await sleep(this.#backoff.pauseAfterFailure(startMs), signal);
       }
     }
   }

@@ -6,7 +6,7 @@
 
 import type { KafkaBrokerHeartbeat, SendHeartbeatRequest } from "../generated/types.ts";
 import { AbortTimer, abortable } from "../http/abort-timer.ts";
-import { backoffMs } from "../http/backoff.ts";
+import { Backoff } from "../http/backoff.ts";
 import type { RequestSocket } from "../http/request-socket.ts";
 import type { Transport } from "../http/transport.ts";
 import { RESPONSE_MS } from "./watch.ts";
@@ -27,11 +27,11 @@ export class HeartbeatSocket {
   readonly #transport: Transport;
   readonly #target: () => Promise<string>;
   readonly #signal: AbortSignal;
+  readonly #backoff = new Backoff(BACKOFF);
   /** Set from the start of the handshake until the socket closes. Aborting it closes the socket. */
   #timer: AbortTimer | null = null;
   #socket: RequestSocket | null = null;
   #responses = 0;
-  #failures = 0;
   #retryAtMs = 0;
 
   /** `target` returns the path and the query. `signal` closes the socket for good. */
@@ -87,9 +87,9 @@ export class HeartbeatSocket {
     this.#timer?.end();
     this.#timer = null;
     this.#socket = null;
-    this.#failures = this.#responses >= STABLE_RESPONSES ? 1 : this.#failures + 1;
+    if (this.#responses >= STABLE_RESPONSES) this.#backoff.reset();
     this.#responses = 0;
-    this.#retryAtMs = performance.now() + backoffMs(this.#failures, BACKOFF);
+    this.#retryAtMs = performance.now() + this.#backoff.nextMs();
     return null;
   }
 }

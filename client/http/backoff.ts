@@ -1,14 +1,92 @@
-/** Exponential backoff with jitter. */
-
-const REQUEST_BACKOFF = { firstMs: 100, maxMs: 2000 };
-
 /**
- * The wait after `tries` attempts. It doubles up to `maxMs`; half of it is random, so that clients
- * do not retry in step.
+ * Paces retries. The pauses double up to a limit, with jitter. A loop that retries for ever also
+ * slows down if its failures last, so that a forgotten broker does not run up a bill: Cloudflare
+ * bills a request even if the Worker refuses it.
  */
-export function backoffMs(tries: number, { firstMs, maxMs } = REQUEST_BACKOFF): number {
-  const ceilingMs = Math.min(firstMs * 2 ** (tries - 1), maxMs);
-  return (ceilingMs / 2) * (1 + randomFraction());
+
+/** Failures that end within this time, such as those of a deployment, slow nothing down. */
+const GRACE_MS = 10_000;
+/** The interval grows by this share of the time that passes, and is longest after a minute. */
+const GROWTH = 0.1;
+/**
+ * This allows 17,280 requests a day. It must stay well below the 9 s of a broker's session, which
+ * is all the time that a new leader gives a broker if the hold is off.
+ */
+export const SLOWEST_INTERVAL_MS = 5000;
+/** Two failures that are further apart belong to different outages. */
+const SAME_OUTAGE_MS = 120_000;
+
+const DEFAULT_LIMITS = {
+  firstMs: 100,
+  maxMs: 2000,
+  /** Whether a pause is up to half shorter, at random, so that clients do not retry in step. */
+  hasJitter: true,
+  /** The longest interval between requests in a long outage. */
+  slowestMs: SLOWEST_INTERVAL_MS,
+};
+
+/** Tracks the failures of one retry loop. The loop calls `reset` when it makes progress. */
+export class Backoff {
+  readonly #limits: typeof DEFAULT_LIMITS;
+  #tries = 0;
+  #firstFailureMs = 0;
+  #lastFailureMs = Number.NEGATIVE_INFINITY;
+
+  constructor(limits: Partial<typeof DEFAULT_LIMITS> = {}) {
+    this.#limits = { ...DEFAULT_LIMITS, ...limits };
+  }
+
+  /** The next pause, which doubles from `firstMs` up to `maxMs`. */
+  nextMs(): number {
+    const { firstMs, maxMs, hasJitter } = this.#limits;
+    const ceilingMs = Math.min(firstMs * 2 ** this.#tries++, maxMs);
+    return hasJitter ? (ceilingMs / 2) * (1 + randomFraction()) : ceilingMs;
+  }
+
+  /**
+   * Like `nextMs`, but longer in a long outage. `startMs` is the `performance.now()` time at which
+   * the failed call began.
+   */
+  pauseAfterFailure(startMs: number): number {
+    this.onFailure();
+    return Math.max(startMs + this.intervalMs - performance.now(), this.nextMs());
+  }
+
+  /** Begins or continues an outage. */
+  onFailure(): void {
+    if (this.#isOutageOver) this.#firstFailureMs = performance.now();
+    this.#lastFailureMs = performance.now();
+  }
+
+  /** The shortest time from the start of one request to the next; 0 unless the failures last. */
+  get intervalMs(): number {
+    if (this.#isOutageOver) return 0;
+    const excessMs = this.#lastFailureMs - this.#firstFailureMs - GRACE_MS;
+    return Math.min(Math.max(excessMs * GROWTH, 0), this.#limits.slowestMs);
+  }
+
+  get isSlowedDown(): boolean {
+    return this.intervalMs > 0;
+  }
+
+  /** The option for the loop's next call. The client's own retries would defeat the slowdown. */
+  get maxTries(): number | undefined {
+    return this.isSlowedDown ? 1 : undefined;
+  }
+
+  /** Ends the slowdown, but not the doubling. */
+  endOutage(): void {
+    this.#lastFailureMs = Number.NEGATIVE_INFINITY;
+  }
+
+  reset(): void {
+    this.#tries = 0;
+    this.endOutage();
+  }
+
+  get #isOutageOver(): boolean {
+    return performance.now() - this.#lastFailureMs > SAME_OUTAGE_MS;
+  }
 }
 
 /** At least 0, below 1. */
@@ -29,23 +107,4 @@ export function sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
     signal?.addEventListener("abort", end);
     if (signal?.aborted) end();
   });
-}
-
-/** Tracks the growing pauses of a retry loop. The loop calls `reset` when it makes progress. */
-export class Backoff {
-  readonly #limits: typeof REQUEST_BACKOFF;
-  #tries = 0;
-
-  constructor(limits = REQUEST_BACKOFF) {
-    this.#limits = limits;
-  }
-
-  nextMs(): number {
-    this.#tries += 1;
-    return backoffMs(this.#tries, this.#limits);
-  }
-
-  reset(): void {
-    this.#tries = 0;
-  }
 }

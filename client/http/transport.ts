@@ -9,7 +9,7 @@
 import { AbortTimer, abortable, NoResponse } from "./abort-timer.ts";
 import { Addresses, type Fetch } from "./addresses.ts";
 import { type ApiResponse, apiResponseOf } from "./api-response.ts";
-import { backoffMs, sleep } from "./backoff.ts";
+import { Backoff, sleep } from "./backoff.ts";
 import type { CallOptions } from "./call-options.ts";
 import type { Endpoint, RequestParts } from "./endpoint.ts";
 import {
@@ -165,6 +165,7 @@ export class Transport {
   ): Promise<T> {
     const { signal, timeoutMs = this.#options.timeoutMs } = options;
     const deadlineMs = performance.now() + timeoutMs + request.waitMs;
+    const backoff = new Backoff();
     let previous: QuorateError | null = null;
     for (let tries = 1; ; tries += 1) {
       signal?.throwIfAborted();
@@ -180,8 +181,8 @@ export class Transport {
       previous = error;
       const { retryAfterMs } = outcome.error;
       // All clients get the same Retry-After, so it needs jitter too.
-      const askedMs = retryAfterMs === null ? 0 : retryAfterMs + backoffMs(1);
-      const delayMs = Math.max(backoffMs(tries), askedMs);
+      const askedMs = retryAfterMs === null ? 0 : retryAfterMs + new Backoff().nextMs();
+      const delayMs = Math.max(backoff.nextMs(), askedMs);
       const isLate = performance.now() + delayMs >= deadlineMs;
       const isLast = tries >= (options.maxTries ?? request.maxTries) || isLate;
       if (isLast || !outcome.canRetry) throw error;

@@ -2,6 +2,7 @@
 // Instead, `refresh` is called whenever a connection suggests that the voters may have changed.
 
 import type { KafkaQuorum } from "../../client/generated/types.ts";
+import { Backoff } from "../../client/http/backoff.ts";
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import { isClusterLost, verdictOf } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
@@ -16,9 +17,8 @@ interface VoterFollowerOptions {
   readonly print: (line: string) => void;
 }
 
-/** The shortest pause between reads. A new voter can become leader moments after it is added. */
-const MIN_PAUSE_MS = 50;
-const MAX_PAUSE_MS = 5000;
+/** The first pause is short, because a new voter can become leader moments after it is added. */
+const PAUSES = { firstMs: 50, maxMs: 5000, hasJitter: false };
 /** How often a read that the pacer delays asks for its turn. */
 const TURN_POLL_MS = 500;
 
@@ -54,15 +54,16 @@ export class VoterFollower {
 
   async #read(bridge: Bridge): Promise<void> {
     this.#isReading = true;
-    for (let pauseMs = MIN_PAUSE_MS; this.#isStale; ) {
+    const backoff = new Backoff(PAUSES);
+    while (this.#isStale) {
       while (bridge.token.current() === null || !bridge.pacer.takeTurn("voters"))
         await wait(TURN_POLL_MS);
       this.#isStale = false;
       const quorum = await this.#quorum(bridge);
       if (quorum) await this.#apply(bridge, quorum);
       else this.#isStale = true;
-      await wait(pauseMs);
-      pauseMs = quorum && !this.#hasClosedPort ? MIN_PAUSE_MS : Math.min(2 * pauseMs, MAX_PAUSE_MS);
+      await wait(backoff.nextMs());
+      if (quorum && !this.#hasClosedPort) backoff.reset();
     }
     this.#isReading = false;
   }

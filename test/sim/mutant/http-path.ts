@@ -82,7 +82,7 @@ const OF_CLIENT_AND_GATEWAY: readonly Mutant[] = [
     patches: [
       {
         file: "client/broker/request-loop.ts",
-        find: "await sleep(this.slowdown.pauseAfterFailure(startMs, this.#backoff.nextMs()), signal);",
+        find: "await sleep(this.#backoff.pauseAfterFailure(startMs), signal);",
         replace: "return;",
       },
     ],
