@@ -7,7 +7,8 @@
 
 import { CONNECTIONS, MEMORY } from "../../../src/limits/limits.ts";
 import type { Timers } from "../../bindings/timers.ts";
-import { type Permit, type Rank, Semaphore } from "./semaphore.ts";
+import type { Permit } from "./leases.ts";
+import { type Rank, Semaphore } from "./semaphore.ts";
 
 /**
  * A request renews its lease this often. If the platform drops the request, its timer stops and the

@@ -4,13 +4,12 @@
  * requests cannot starve the others. Requests can also have a rank, which lets a few of them go
  * ahead between those turns.
  *
- * A permit might never be released, because the platform can drop a request without notice and a
- * client can stall. Each permit is therefore a lease: once it has expired, a waiting request can
- * take its place.
+ * This file decides whose turn it is. `leases.ts` counts the permits, and revokes expired ones.
  */
 
 import { WORK } from "../../../src/limits/limits.ts";
 import type { Timers } from "../../bindings/timers.ts";
+import { ageMs, Leases, type Permit } from "./leases.ts";
 
 /** How often a waiting request looks for expired leases. */
 const CHECK_MS = 1000;
@@ -30,18 +29,6 @@ export interface Rank {
   readonly value: number;
 }
 
-/** Identifies the holder of a part of the capacity. */
-export interface Permit {
-  readonly owner: string;
-  /** The holder may change this, and then calls `renew` to apply the change. */
-  amount: number;
-  /**
-   * Called when the permit is revoked to make room. It runs in the context of another request, so
-   * it must not do IO.
-   */
-  onRevoked?: () => void;
-}
-
 interface Waiter {
   readonly owner: string;
   readonly rank: Rank | null;
@@ -53,16 +40,10 @@ interface Waiter {
 }
 
 export class Semaphore {
-  readonly #capacity: number;
-  readonly #ownerCapacity: number;
-  readonly #leaseMs: number;
+  readonly #leases: Leases;
   readonly #timers: Timers;
-  /** Oldest first. */
-  readonly #held = new Map<Permit, { readonly amount: number; readonly sinceMs: number }>();
   /** By owner, in the order of their turns. No set is empty. */
   readonly #waiting = new Map<string, Set<Waiter>>();
-  readonly #usedByOwner = new Map<string, number>();
-  #used = 0;
   /** How many requests have gone ahead since the last regular turn. */
   #overtakes = 0;
 
@@ -71,17 +52,15 @@ export class Semaphore {
    * capacity is free, so the last permit can exceed the limits by up to its own amount.
    */
   constructor(capacity: number, leaseMs: number, timers: Timers, ownerCapacity = capacity) {
-    this.#capacity = capacity;
-    this.#ownerCapacity = ownerCapacity;
-    this.#leaseMs = leaseMs;
+    this.#leases = new Leases({ capacity, ownerCapacity, leaseMs }, timers);
     this.#timers = timers;
   }
 
   /** Returns null if the caller would have to wait. */
   tryAcquire(amount: number, owner = ""): Permit | null {
     this.#advance();
-    const hasRoom = this.#makeRoomOf(owner) && this.#makeRoom(this.#leaseMs);
-    return hasRoom ? this.#hold({ owner, amount }) : null;
+    const hasRoom = this.#leases.makeRoomOf(owner) && this.#leases.makeRoom();
+    return hasRoom ? this.#leases.hold({ owner, amount }) : null;
   }
 
   /**
@@ -104,8 +83,8 @@ export class Semaphore {
 
   /** For a caller that cannot wait. Revokes the oldest permits if no capacity is free. */
   force(amount: number): Permit {
-    this.#makeRoom(0);
-    return this.#hold({ owner: "", amount });
+    this.#leases.makeRoom(0);
+    return this.#leases.hold({ owner: "", amount });
   }
 
   /**
@@ -113,14 +92,13 @@ export class Semaphore {
    * others.
    */
   renew(permit: Permit): void {
-    this.#remove(permit);
-    this.#hold(permit);
+    this.#leases.hold(permit);
     this.#advance();
   }
 
   /** Has no effect on a permit that was released or revoked. */
   release(permit: Permit): void {
-    this.#remove(permit);
+    this.#leases.remove(permit);
     this.#advance();
   }
 
@@ -180,8 +158,8 @@ export class Semaphore {
    */
   #advance(): void {
     for (const [owner, waiters] of this.#waiting) {
-      if (!this.#makeRoom(this.#leaseMs)) return;
-      if (!this.#makeRoomOf(owner)) continue;
+      if (!this.#leases.makeRoom()) return;
+      if (!this.#leases.makeRoomOf(owner)) continue;
       const oldest = this.#oldestOf(waiters);
       if (oldest === null) continue;
       while (this.#overtakes < MAX_OVERTAKES) {
@@ -189,7 +167,7 @@ export class Semaphore {
         if (lowest === null) break;
         this.#overtakes += 1;
         this.#grant(lowest);
-        if (!this.#makeRoom(this.#leaseMs)) return;
+        if (!this.#leases.makeRoom()) return;
       }
       this.#overtakes = 0;
       this.#grant(oldest);
@@ -199,8 +177,8 @@ export class Semaphore {
 
   #grant(waiter: Waiter): void {
     this.#dequeue(waiter);
-    if (waiter.permit === null || this.#ageMs(waiter.seenMs) >= SILENT_MS) return;
-    this.#hold(waiter.permit);
+    if (waiter.permit === null || ageMs(this.#timers, waiter.seenMs) >= SILENT_MS) return;
+    this.#leases.hold(waiter.permit);
     waiter.isGranted = true;
     waiter.wake?.();
   }
@@ -209,7 +187,7 @@ export class Semaphore {
   #oldestOf(waiters: ReadonlySet<Waiter>): Waiter | null {
     for (const waiter of waiters) {
       if (waiter.permit !== null) return waiter;
-      if (this.#ageMs(waiter.seenMs) >= RETRY_MS) this.#dequeue(waiter);
+      if (ageMs(this.#timers, waiter.seenMs) >= RETRY_MS) this.#dequeue(waiter);
     }
     return null;
   }
@@ -228,53 +206,5 @@ export class Semaphore {
       }
     }
     return lowest;
-  }
-
-  /** Revokes permits of at least this age until capacity is free. Returns whether it is. */
-  #makeRoom(minAgeMs: number): boolean {
-    for (const [permit, { sinceMs }] of this.#held) {
-      if (this.#used < this.#capacity) break;
-      if (this.#ageMs(sinceMs) < minAgeMs) return false;
-      this.#revoke(permit);
-    }
-    return true;
-  }
-
-  /** Revokes an owner's expired permits until it is below its own limit. Returns whether it is. */
-  #makeRoomOf(owner: string): boolean {
-    for (const [permit, { sinceMs }] of this.#held) {
-      if ((this.#usedByOwner.get(owner) ?? 0) < this.#ownerCapacity) break;
-      if (this.#ageMs(sinceMs) < this.#leaseMs) return false;
-      if (permit.owner === owner) this.#revoke(permit);
-    }
-    return true;
-  }
-
-  /** Uses the absolute difference, so that leases still expire after the clock is set back. */
-  #ageMs(sinceMs: number): number {
-    return Math.abs(this.#timers.nowMs() - sinceMs);
-  }
-
-  #hold(permit: Permit): Permit {
-    this.#held.set(permit, { amount: permit.amount, sinceMs: this.#timers.nowMs() });
-    this.#count(permit.owner, permit.amount);
-    return permit;
-  }
-
-  #revoke(permit: Permit): void {
-    this.#remove(permit);
-    permit.onRevoked?.();
-  }
-
-  #remove(permit: Permit): void {
-    this.#count(permit.owner, -(this.#held.get(permit)?.amount ?? 0));
-    this.#held.delete(permit);
-  }
-
-  #count(owner: string, amount: number): void {
-    this.#used += amount;
-    const used = (this.#usedByOwner.get(owner) ?? 0) + amount;
-    if (used === 0) this.#usedByOwner.delete(owner);
-    else this.#usedByOwner.set(owner, used);
   }
 }

@@ -10,8 +10,9 @@ import type { LimitName } from "../../../src/limits/limit-counts.ts";
 import { CONNECTIONS, MEMORY, SIZE } from "../../../src/limits/limits.ts";
 import type { Timers } from "../../bindings/timers.ts";
 import { badRequest, HttpError } from "./kafka-error.ts";
+import type { Permit } from "./leases.ts";
 import { Reservation, ResponseMemory } from "./response-memory.ts";
-import { type Permit, Semaphore } from "./semaphore.ts";
+import { Semaphore } from "./semaphore.ts";
 
 /**
  * A body up to this size is not counted. Parsing it costs about as much as asking a controller
