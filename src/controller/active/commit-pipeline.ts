@@ -44,9 +44,6 @@ export interface PipelineParts {
  */
 export type ResponseRecords = (decision: Decision<object>) => readonly NewRecord[];
 
-/** For a change whose idempotency key is ignored. */
-export const STORES_NO_RESPONSE: ResponseRecords = () => [];
-
 export interface WriteOptions {
   readonly deadlineMs: number;
   /**

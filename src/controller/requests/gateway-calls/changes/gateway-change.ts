@@ -204,7 +204,7 @@ class ChangeRequest implements Request {
     const body = { validateOnly: this.#change.isValidation?.(this.#input) };
     const write = { api: "envelope", version: 0, body, idempotency, ...turn } as const;
     const recordsOf = replayStoredResponse(active, write);
-    if (recordsOf === "replied") return recordsOf;
+    if (recordsOf === "replied" || recordsOf === undefined) return recordsOf;
     return (decision) => recordsOf({ ...decision, response: toEnvelope(decision.response) });
   }
 }

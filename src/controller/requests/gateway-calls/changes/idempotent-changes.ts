@@ -25,7 +25,7 @@ import {
 } from "../../../../state/idempotency/decide-idempotency-expiry.ts";
 import type { StoredResponse } from "../../../../state/model/metadata-view.ts";
 import type { ActiveController } from "../../../active/active-controller.ts";
-import { type ResponseRecords, STORES_NO_RESPONSE } from "../../../active/commit-pipeline.ts";
+import type { ResponseRecords } from "../../../active/commit-pipeline.ts";
 import type { ApiFailure, Precondition, WriteApi } from "../../../call-data/api.ts";
 import {
   GATEWAY_RETENTION_MS,
@@ -75,11 +75,12 @@ const MAX_PRINCIPAL_SHARE = 1 / 4;
  * Checks a change's idempotency key. Returns "replied" if it has taken care of the reply, by
  * replaying the stored response or refusing the key. Otherwise the caller must execute the change,
  * and pass the returned function to the commit pipeline, which uses it to store the response.
+ * Returns undefined if the key is ignored, so that the change is executed like one without a key.
  */
 export function replayStoredResponse(
   active: ActiveController,
   write: IdempotentWrite,
-): ResponseRecords | "replied" {
+): ResponseRecords | "replied" | undefined {
   const { api, idempotency, caller, responder, nowMs } = write;
   const { metadata, clock, apachePeers } = active.scope;
   const timeMs = clock.timeMs(nowMs);
@@ -146,9 +147,9 @@ function isKeyUnreliable(
 function withoutStoring(
   { description }: Pick<ApachePeers, "description">,
   { api, idempotency: { isOnlyAttempt }, responder }: IdempotentWrite,
-): ResponseRecords | "replied" {
-  if (isOnlyAttempt === true || api === "envelope") return STORES_NO_RESPONSE;
-  if (isOnlyAttempt === false && api === "brokerRegistration") return STORES_NO_RESPONSE;
+): "replied" | undefined {
+  if (isOnlyAttempt === true || api === "envelope") return undefined;
+  if (isOnlyAttempt === false && api === "brokerRegistration") return undefined;
   const message = `${description}, which would lose the stored response. Send the request without an Idempotency-Key. Nothing was changed.`;
   if (isOnlyAttempt === undefined) replyToGateway(responder, { kind: "key-unsupported", message });
   else responder.refuse(ErrorCode.REQUEST_TIMED_OUT, "An earlier attempt may have been executed.");

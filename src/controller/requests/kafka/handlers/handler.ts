@@ -23,11 +23,10 @@ import type { ContactConnection } from "../../../../state/brokers/broker-contact
 import type { Decision } from "../../../../state/model/decision.ts";
 import type { MetadataView } from "../../../../state/model/metadata-view.ts";
 import { ANONYMOUS } from "../../../../state/model/principal.ts";
-import {
-  type CommitPipeline,
-  type ResponseRecords,
-  STORES_NO_RESPONSE,
-  type WriteOptions,
+import type {
+  CommitPipeline,
+  ResponseRecords,
+  WriteOptions,
 } from "../../../active/commit-pipeline.ts";
 import type { DecisionScope } from "../../../active/decision-scope.ts";
 import type { Leadership } from "../../../active/leadership.ts";
@@ -159,8 +158,7 @@ function needsBarrierOverHttp(
  * names.
  */
 function withRequestCause(decision: Decision<object>, context: RequestContext): Decision<object> {
-  const { responseRecords = STORES_NO_RESPONSE } = context;
-  const cause = responseRecords === STORES_NO_RESPONSE ? clientCause(context) : undefined;
+  const cause = context.responseRecords === undefined ? clientCause(context) : undefined;
   return withCause(decision, cause ?? decision.cause);
 }
 
