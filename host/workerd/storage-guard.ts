@@ -59,50 +59,16 @@ interface StorageGuardOptions {
   readonly print: (line: string) => void;
 }
 
-/**
- * How far a controller has come in one run of the process. It has opened its database once it has
- * reported a role.
- */
-type Stage = "unopened" | "unopened-in-repair" | "open" | "open-in-repair";
-type Report = "role" | "repair-begun" | "repair-ended";
-
-const NEXT_STAGE: Record<Stage, Partial<Record<Report, Stage>>> = {
-  unopened: { role: "open", "repair-begun": "unopened-in-repair" },
-  "unopened-in-repair": { role: "open-in-repair", "repair-ended": "unopened" },
-  open: { "repair-begun": "open-in-repair" },
-  "open-in-repair": { "repair-ended": "open" },
-};
-
-function reportOf({ event, fault }: LogEvent): Report | null {
-  if (event === "role-changed") return "role";
-  if (REPAIRS.includes(event)) return "repair-begun";
-  return event === "fault-cleared" && REPAIRS.includes(String(fault)) ? "repair-ended" : null;
-}
-
 /** What the output of one run of the process has shown. The maps are keyed by controller ID. */
 class Run {
   readonly failures = new DatabaseFailures();
   readonly suspectCounts = new Map<number, number>();
-  readonly #stages = new Map<number, Stage>();
+  /** The controllers that have reported a role, and so have opened their database. */
+  readonly openedIds = new Set<number>();
+  readonly repairingIds = new Set<number>();
   /** The latest damage that we left in place because the quorum could not spare its controller. */
   tolerated: DatabaseFailure | null = null;
   isCaughtUp = false;
-
-  /** The controllers that have run on their database. */
-  get openedIds(): number[] {
-    const opened = [...this.#stages].filter(
-      ([, stage]) => stage === "open" || stage === "open-in-repair",
-    );
-    return opened.map(([id]) => id);
-  }
-
-  /** Returns the controller's stage after the report. */
-  advance(controllerId: number, report: Report): Stage {
-    const before = this.#stages.get(controllerId) ?? "unopened";
-    const after = NEXT_STAGE[before][report] ?? before;
-    this.#stages.set(controllerId, after);
-    return after;
-  }
 }
 
 type Loss = Omit<Damage, "part">;
@@ -246,14 +212,16 @@ export class StorageGuard {
     return salvaged;
   }
 
-  #followRepair(event: LogEvent): void {
-    const report = reportOf(event);
-    if (report === null) return;
+  #followRepair({ event, controllerId, fault }: LogEvent): void {
     const { folder, recoveries } = this.#options;
-    const id = Number(event.controllerId);
-    const stage = this.#run.advance(id, report);
-    if (stage === "unopened-in-repair" || stage === "open-in-repair") {
-      const isClosed = stage === "unopened-in-repair" && event.event === "storage-lost";
+    const { openedIds, repairingIds } = this.#run;
+    const id = Number(controllerId);
+    if (event === "role-changed") openedIds.add(id);
+    else if (REPAIRS.includes(event)) repairingIds.add(id);
+    else if (event === "fault-cleared" && REPAIRS.includes(String(fault))) repairingIds.delete(id);
+    else return;
+    if (repairingIds.has(id)) {
+      const isClosed = event === "storage-lost" && !openedIds.has(id);
       recoveries.set(id, isClosed ? "closed" : "repairing");
       return;
     }
@@ -282,7 +250,7 @@ export class StorageGuard {
     // Keep the damaged database, because the controller may still be needed for a majority. We
     // decide again at the next failure, or when the host calls `reconsider`.
     this.#run.tolerated = failure;
-    if (!this.#run.openedIds.includes(controllerId)) recoveries.set(controllerId, "closed");
+    if (!this.#run.openedIds.has(controllerId)) recoveries.set(controllerId, "closed");
     return null;
   }
 

@@ -156,6 +156,35 @@ test("a failing database stays in place while another controller is repaired", (
   expect(send("database-failed", 2, { reason: CORRUPT })).not.toBeNull();
 });
 
+const ROLE = { event: "role-changed" };
+const LOST = { event: "storage-lost" };
+const DAMAGED = { event: "log-damaged" };
+const REPAIRED = { event: "fault-cleared", fault: "storage-lost" };
+const FAILED = { event: "database-failed", reason: CORRUPT };
+
+test.each([
+  [
+    "is repaired after it has a role",
+    [ROLE, LOST, ROLE, REPAIRED],
+    "intact repairing repairing intact",
+  ],
+  ["starts without its storage", [LOST, ROLE, REPAIRED], "closed repairing intact"],
+  ["starts with a damaged log", [DAMAGED, REPAIRED, LOST], "repairing intact closed"],
+  ["clears another fault", [DAMAGED, { ...REPAIRED, fault: "disk-full" }], "repairing"],
+  ["is needed, and fails before it has a role", [DAMAGED, FAILED], "repairing closed"],
+  ["is needed, and fails after it has a role", [ROLE, FAILED], "intact"],
+])("the conditions of a controller that %s", (_, events, expected) => {
+  const conditions: string[] = [];
+  const guard = new StorageGuard({
+    folder: singleFolder(testFolder()),
+    controllerIds: [2],
+    recoveries: { set: (_id, condition) => conditions.push(condition), canSpare: () => false },
+    print: () => {},
+  });
+  for (const event of events) guard.onLine(JSON.stringify({ ...event, controllerId: 2 }));
+  expect(conditions.join(" ")).toBe(expected);
+});
+
 test("a full disk and text from a client are no damage", () => {
   const { send } = newGuard(newFolder().data);
   for (let count = 0; count < 5; count++) {
