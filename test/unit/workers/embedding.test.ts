@@ -32,8 +32,9 @@ test.each<object>([
   { DELEGATION_TOKEN_SECRET_KEY: "key" },
   { CONTROLLER_PROPERTIES: { "super.users": "User:b" } },
 ])("an env with %o is another deployment, even if it was changed in place", (change) => {
+  const waitUntil = () => {};
   const copy = { ...env, CONTROLLER_PROPERTIES: { "super.users": "User:a" } };
-  const resolver = resolverOf(copy);
-  expect(resolverOf(Object.assign(copy, change))).not.toBe(resolver);
-  expect(resolverOf(env)).toBe(resolver);
+  const resolver = resolverOf(copy, waitUntil);
+  expect(resolverOf(Object.assign(copy, change), waitUntil)).not.toBe(resolver);
+  expect(resolverOf(env, waitUntil)).toBe(resolver);
 });

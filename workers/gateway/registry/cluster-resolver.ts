@@ -56,6 +56,7 @@ export class ClusterResolver {
   /** The bindings for every name that has no active cluster. */
   readonly vacant: Env;
   readonly deployment: Env;
+  readonly #waitUntil: WaitUntil;
   readonly #timers: Timers;
   readonly #entries = new BoundedCache<string, Entry>(MAX_CLUSTERS);
   readonly #rate = new RateLimit(RATE.registryLookupsPerSecond);
@@ -66,9 +67,10 @@ export class ClusterResolver {
    */
   #lastError: unknown = null;
 
-  constructor(deployment: Env, timers: Timers = realTimers) {
+  constructor(deployment: Env, waitUntil: WaitUntil, timers: Timers = realTimers) {
     this.deployment = deployment;
     this.vacant = clusterEnv(deployment, null);
+    this.#waitUntil = waitUntil;
     this.#timers = timers;
     // Some mistakes would otherwise show only much later, such as when a cluster is deleted.
     for (const reason of variableWarnings(deployment)) logLine("configuration-warning", { reason });
@@ -79,10 +81,10 @@ export class ClusterResolver {
    * asks the registry even if the cache entry is fresh, as far as the rate limit allows. Throws 503
    * if the name is not cached, and neither the registry nor its copy can answer.
    */
-  async resolve(name: string, waitUntil: WaitUntil, skipsCache = false): Promise<Env> {
+  async resolve(name: string, skipsCache = false): Promise<Env> {
     const known = this.#entries.get(name);
     if (known === undefined) {
-      return this.#find(name, waitUntil).catch((error: unknown) => {
+      return this.#find(name).catch((error: unknown) => {
         checkClass("REGISTRY", error);
         throw unavailable(`Cannot look up cluster ${name}. Nothing was changed.`, error);
       });
@@ -91,10 +93,7 @@ export class ClusterResolver {
     const isFresh = !known.env[SCOPE]?.isStale && Math.abs(nowMs - known.checkedMs) < FRESH_MS;
     if ((isFresh && !skipsCache) || this.#rate.take(name, nowMs) > 0) return known.env;
     known.checkedMs = nowMs;
-    return keptAlive(
-      this.#askRegistry(name).catch(() => known.env),
-      waitUntil,
-    );
+    return this.#keptAlive(this.#askRegistry(name).catch(() => known.env));
   }
 
   /**
@@ -119,15 +118,14 @@ export class ClusterResolver {
    * began after this request. A cluster can therefore be used from any isolate as soon as it is
    * created.
    */
-  async #find(name: string, waitUntil: WaitUntil): Promise<Env> {
+  async #find(name: string): Promise<Env> {
     const earlierLookups = this.#startedLookups;
     for (let waitedMs = 0; waitedMs <= MAX_WAIT_MS; waitedMs += POLL_MS) {
       const isListed = this.#listing.names.has(name);
       if (!isListed && this.#listing.lookup > earlierLookups) return this.vacant;
       if (this.#rate.take(isListed ? name : UNLISTED, this.#timers.nowMs()) === 0)
-        return keptAlive(
+        return this.#keptAlive(
           this.#askRegistry(name).catch((error: unknown) => this.#askCopy(name, error)),
-          waitUntil,
         );
       await wait(this.#timers, POLL_MS);
       const learned = this.#entries.get(name);
@@ -168,15 +166,15 @@ export class ClusterResolver {
   #timed<T>(call: Promise<T>): Promise<T> {
     return withDeadline(this.#timers, TIMEOUT_MS, call);
   }
-}
 
-/**
- * Lets a lookup finish even if this client disconnects, because other requests may be waiting for
- * it.
- */
-function keptAlive(lookup: Promise<Env>, waitUntil: WaitUntil): Promise<Env> {
-  waitUntil(lookup.catch(() => undefined));
-  return lookup;
+  /**
+   * Lets a lookup finish even if this client disconnects, because other requests may be waiting for
+   * it.
+   */
+  #keptAlive(lookup: Promise<Env>): Promise<Env> {
+    this.#waitUntil(lookup.catch(() => undefined));
+    return lookup;
+  }
 }
 
 /** An embedding Worker may alternate between envs, such as a plain and an instrumented one. */
@@ -187,11 +185,11 @@ let resolvers: readonly ClusterResolver[] = [];
  * Returns this isolate's resolver for the deployment. Everything that the gateway remembers about a
  * cluster is tied to the bindings that the resolver returns.
  */
-export function resolverOf(env: Env): ClusterResolver {
+export function resolverOf(env: Env, waitUntil: WaitUntil): ClusterResolver {
   const deployment = env[SCOPE]?.deployment ?? env;
   const resolver =
     resolvers.find((known) => isSameDeployment(known.deployment, deployment)) ??
-    new ClusterResolver(deploymentEnv(deployment));
+    new ClusterResolver(deploymentEnv(deployment), waitUntil);
   const others = resolvers.filter((known) => known !== resolver);
   resolvers = [resolver, ...others].slice(0, MAX_RESOLVERS);
   return resolver;

@@ -51,7 +51,7 @@ const creation = fields({
 /** Registers a cluster unless it exists, and directs the rest of the request to its controllers. */
 async function registerAndUse(context: GatewayContext, name: string, settings: ClusterSettings) {
   const record = await changeCluster(context, name, { kind: "register", settings });
-  context.get("useCluster")(resolverOf(context.env as Env).learn(record));
+  context.get("useCluster")(resolverOf(context.env as Env, context.get("waitUntil")).learn(record));
   return record;
 }
 

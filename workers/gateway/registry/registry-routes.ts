@@ -117,7 +117,7 @@ export async function changeCluster(
     const { status, message } = result;
     throw Object.assign(new HttpError(status, status, message), { cause: message });
   }
-  resolverOf(env).learn(result);
+  resolverOf(env, context.get("waitUntil")).learn(result);
   return result;
 }
 

@@ -8,8 +8,6 @@ import { ClusterResolver } from "../../../../workers/gateway/registry/cluster-re
 import { VirtualTimers } from "../../gateway/http/virtual-timers.ts";
 import { registered } from "./records.ts";
 
-const waitUntil = () => {};
-
 function isolate() {
   const timers = new VirtualTimers();
   const records = new Map<string, ClusterRecord>();
@@ -30,16 +28,18 @@ function isolate() {
   });
   const getByName = (name: string) => ({ lookUp: name === "registry" ? lookUp : readCopy });
   const env = { REGISTRY: { getByName } } as unknown as Env;
-  const resolver = new ClusterResolver(env, timers);
+  const keptAlive: Promise<unknown>[] = [];
+  const resolver = new ClusterResolver(env, (work) => keptAlive.push(work), timers);
   return {
     timers,
     registry,
     records,
     resolver,
+    keptAlive,
     create: (name: string) => void records.set(name, registered(name)),
     /** The name in the record that was found; null for none, and the status of an error. */
     resolve: (name: string) =>
-      resolver.resolve(name, waitUntil).then(
+      resolver.resolve(name).then(
         (cluster) => cluster[SCOPE]?.record?.name ?? null,
         ({ status }) => status,
       ),
@@ -110,11 +110,19 @@ test.each(["deleted", "purged"])("a %s cluster leaves the cache within a minute"
 test("a name is looked up again if its cluster is reported gone, or the caller insists", async () => {
   const { create, resolver, records } = isolate();
   create("a");
-  (await resolver.resolve("a", waitUntil))[SCOPE]!.isStale = true;
+  (await resolver.resolve("a"))[SCOPE]!.isStale = true;
   records.set("a", { ...registered("a"), key: "second", version: 1 });
-  expect(clusterKeyOf(await resolver.resolve("a", waitUntil))).toBe("second");
+  expect(clusterKeyOf(await resolver.resolve("a"))).toBe("second");
   records.set("a", { ...registered("a"), key: "third", version: 2 });
-  expect(clusterKeyOf(await resolver.resolve("a", waitUntil, true))).toBe("third");
+  expect(clusterKeyOf(await resolver.resolve("a", true))).toBe("third");
+});
+
+test("each lookup outlasts its request, and an answer from the cache needs none", async () => {
+  const { create, resolve, resolver, keptAlive } = isolate();
+  create("a");
+  expect([await resolve("a"), await resolve("a"), keptAlive.length]).toEqual(["a", "a", 1]);
+  await resolver.resolve("a", true);
+  expect(keptAlive).toHaveLength(2);
 });
 
 test("the cache takes a newer record of a cluster, and ignores a late one", async () => {
@@ -124,5 +132,5 @@ test("the cache takes a newer record of a cluster, and ignores a late one", asyn
   resolver.learn(newest);
   resolver.learn({ ...registered("a"), version: 3, state: "deleted" });
   resolver.learn({ ...registered("a"), version: 2, key: "earlier" });
-  expect((await resolver.resolve("a", waitUntil))[SCOPE]?.record).toEqual(newest);
+  expect((await resolver.resolve("a"))[SCOPE]?.record).toEqual(newest);
 });
