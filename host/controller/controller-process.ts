@@ -50,7 +50,11 @@ const WATCHDOG = "trap '' HUP INT TERM; read -r _; kill -s KILL $0";
  */
 const TLS_SECRET = /(^|\.)ssl\.(.*\.)?(password|key|chain|certificates)$/;
 
-/** The paths in `folder`. With another extension, of at most four letters, they lead nowhere. */
+/**
+ * The paths of a controller's sockets in `folder`. The host listens and connects only at the
+ * default extension, so another one cuts the process off from the network. It may have at most four
+ * letters, because the length of a socket's path is limited.
+ */
 export function socketPaths(folder: string, extension = "sock"): SocketPaths {
   const pathOf = (name: string): string => join(folder, `${name}.${extension}`);
   return {

@@ -224,10 +224,13 @@ export class Runtime {
 }
 
 /**
- * Whether an effect must be carried out before the transaction's messages are sent. Log lines go
- * first, so that a crash just after a response cannot lose the audit line for that change. Changes
- * of the voters or the leader go first because a response can name a new voter, and bridges should
- * already know about that voter when they forward it.
+ * Whether an effect must be carried out before the transaction's messages are sent.
+ *
+ * Log lines go first, so that a crash just after a response does not lose the audit line for that
+ * change. Only a line that `PacedLog` holds back can be lost, and `log-delayed` then shows the gap.
+ *
+ * Changes of the voters or the leader go first because a response can name a new voter, and bridges
+ * should already know about that voter when they forward it.
  */
 function comesFirst({ kind }: NodeEffect): boolean {
   return kind === "log" || kind === "voters-changed" || kind === "role-changed";
