@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { collectFacts } from "../../../cli/doctor/collect-facts.ts";
 import { reportOf } from "../../../cli/doctor/report.ts";
-import { readStatus } from "../../../cli/inspection/status.ts";
+import { EXIT_STATUS, readStatus } from "../../../cli/inspection/status.ts";
 import { statusScreens } from "../../../cli/inspection/status-screens.ts";
 import { explain } from "../../../host/output/explain.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
@@ -41,6 +41,7 @@ test.each([
     expect([health, ...problems]).toEqual(
       subject === null ? ["healthy"] : ["unknown", `Cannot check ${subject}. ${FROM_PROXY}`],
     );
+    expect(EXIT_STATUS[health]).toBe(subject === null ? 0 : 4);
     const shown = Object.entries(PARTS).filter(([, pattern]) => pattern.test(lines.join("\n")));
     expect(shown.map(([name]) => name).join(" ")).toBe(rest);
   },
@@ -64,6 +65,11 @@ test("status reports stopped controllers, even if it cannot read their faults", 
 
 test("status fails if no route responds", async () => {
   await expect(readStatus(clientWithout(""))).rejects.toThrow("HTTP 403 <h1>Refused</h1>");
+});
+
+test("status fails if Quorate itself refuses one of its reads", async () => {
+  const respond = () => Response.json({ error_code: 40101, message: "Revoked." }, { status: 401 });
+  await expect(readStatus(clientWithout("/brokers", respond))).rejects.toThrow("Revoked.");
 });
 
 test("status --watch keeps the status if it cannot read the events", async () => {
@@ -107,6 +113,13 @@ test("another error of Cloudflare is not taken for a limit", async () => {
   expect(await readStatus(client).catch(explain)).toBe(
     "HTTP 500 error code: 1101. This response is not from Quorate. Retry later.",
   );
+});
+
+test("an error of Quorate is not taken for a limit, even if it quotes such a code", async () => {
+  const message = "Topic 'error-1027' already exists.";
+  const respond = () => Response.json({ error_code: 40002, message }, { status: 400 });
+  const creation = clientWithout("/topics", respond).topics.create({ topic_name: "error-1027" });
+  await expect(creation).rejects.toMatchObject({ message, reason: null });
 });
 
 test("status names a limit that stops the leader, although the controllers respond", async () => {

@@ -217,14 +217,20 @@ test("more than 500 snapshots, as from hourly backups, neither shorten the histo
   const { active, stream } = cluster;
   const startMs = cluster.nowMs;
   const remains = deleteTopic(cluster, "orders");
-  for (let count = 0; count < 260; count++) {
-    stream.call("createTopics", creation("t"));
-    cluster.snapshot();
-    stream.call("deleteTopics", { topics: [{ name: "t" }], timeoutMs: 5000 });
-    cluster.snapshot();
-  }
+  const endOffsets = Array.from({ length: 520 }, (_, index) => {
+    // The newest snapshots are the closest to each other, which must not get them deleted.
+    if (index < 500) cluster.run(20);
+    if (index % 2 === 0) stream.call("createTopics", creation("t"));
+    else stream.call("deleteTopics", { topics: [{ name: "t" }], timeoutMs: 5000 });
+    return cluster.snapshot().endOffset;
+  });
   cluster.run(startMs + retentionMs - 100 - cluster.nowMs);
-  expect([remains(), cluster.parts(active).snapshots.live.length]).toEqual([KEPT, 500]);
+  const { live } = cluster.parts(active).snapshots;
+  expect([remains(), live.length]).toEqual([KEPT, 500]);
+  const isKept = endOffsets.map((offset) => live.some(({ endOffset }) => endOffset === offset));
+  expect(isKept.slice(-20)).not.toContain(false);
+  // Records expire late in a wide gap, so no two neighbours are deleted.
+  expect(isKept.join()).not.toContain("false,false");
   cluster.run(SOON_MS);
   expect(remains()).toEqual(GONE);
 });

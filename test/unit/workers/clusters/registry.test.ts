@@ -133,6 +133,12 @@ test("a described cluster has its key, and the regions of its current voters", a
     controller_ids: [2, 4, 5],
     regions: ["eeur", "enam", "unknown"],
   });
+  const regions = async () => Object(await (await respond("GET", A)).json()).regions;
+  // Empty controllers no longer know their regions, and a call would recreate deleted ones.
+  await registry.change("a", { kind: "mark-formatted", key });
+  expect(await regions()).toEqual(["eeur", "unknown", "unknown"]);
+  await registry.change("a", { kind: "delete", purges: false });
+  expect(await regions()).toEqual(["eeur", "unknown", "unknown"]);
 });
 
 test("empty controllers are lost if an earlier build has registered their cluster", async () => {
