@@ -41,8 +41,6 @@ export class SnapshotUpload {
    * snapshot replaces the current upload. A gap or invalid bytes are refused with INVALID_REQUEST.
    */
   append(chunk: SnapshotChunk, nowMs: number): Uploaded | ApiFailure {
-    if (this.#stores.formats.load() !== null)
-      return refused("The controller is already formatted, so it cannot be restored.");
     const key = keyOf(chunk);
     if (this.#upload?.key !== key && chunk.position === 0) {
       this.#discard();
