@@ -1,7 +1,7 @@
 /** What replaced secrets, tokens of bridges and tokens without permissions can do. */
 
 import { bytesToHex } from "@noble/hashes/utils.js";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import type { TokenChange } from "../../../../src/controller/call-data/access-tokens.ts";
 import { isActivity } from "../../../../src/controller/parking/activity.ts";
@@ -94,6 +94,21 @@ test("the use of a replaced secret 10 s after the overlap is logged and revokes 
   ]);
 });
 
+test("a late secret revokes nothing if its token is revoked while that waits for its turn", () => {
+  const { cluster, admin, alice } = clusterWithTopic();
+  alice.change(rotation(ALICE, "second", 0));
+  cluster.run(10_000);
+  const { scheduler, authentication } = cluster.parts(1);
+  const schedule = vi.spyOn(scheduler, "schedule").mockImplementationOnce(() => undefined);
+  authentication.authenticate(alice.sender, { request: "", nowMs: cluster.nowMs });
+  const [revocation] = schedule.mock.calls[0]!;
+  admin.change({ what: "revoke", tokenId: ALICE });
+  const endOffset = cluster.storedEndOffset(1);
+  scheduler.enqueue(revocation);
+  cluster.run(10);
+  expect([cluster.storedEndOffset(1), reports(cluster)]).toEqual([endOffset, []]);
+});
+
 test("a replaced secret cannot get another token revoked or rotated, even to its own new secret", () => {
   const { admin } = clusterWithTopic();
   admin.change(rotation(ADMIN.tokenId, "second"));
@@ -146,6 +161,17 @@ test("an expired token and a replaced secret cannot read a controller's log with
   expect([old, brief].map(copy)).toEqual(["copy", "copy"]);
   cluster.run(5000);
   expect([old, brief].map(copy)).toEqual(["unauthenticated", "unauthenticated"]);
+});
+
+test("a controller accepts no token while its state is rebuilt from old records", () => {
+  const cluster = guardedCluster();
+  const { sender } = new HttpClient(cluster);
+  const copy = () =>
+    cluster.api(1, { kind: "copy", sender, range: { what: "log", start: 0 } }).kind;
+  const isRebuilding = vi.spyOn(cluster.parts(1).log, "isRebuilding", "get").mockReturnValue(true);
+  expect(copy()).toBe("unauthenticated");
+  isRebuilding.mockRestore();
+  expect(copy()).toBe("copy");
 });
 
 test("an overlap and a lifetime end on time after a restart", () => {

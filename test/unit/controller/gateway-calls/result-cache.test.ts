@@ -139,3 +139,20 @@ test("the result cache counts the reads that clients choose, so that distinct pa
   cache.get(first, STATE, create);
   expect(create).toHaveBeenCalledTimes(1);
 });
+
+test.each([{ offset: 8 }, { epoch: 3 }])(
+  "A result is not cached if another read has moved the cache on to %j meanwhile",
+  (change) => {
+    const cache = new ResultCache();
+    const reading = (state: typeof STATE, result: ReadResult) =>
+      cache.get(TOPICS, state, function* create() {
+        yield;
+        return result;
+      });
+    const slow = reading(STATE, topics(1));
+    slow.next();
+    complete(reading({ ...STATE, ...change }, topics(2)));
+    expect(complete(slow).result).toEqual(topics(1));
+    expect(complete(reading({ ...STATE, ...change }, topics(3))).result).toEqual(topics(2));
+  },
+);

@@ -104,3 +104,13 @@ test("a token that was never rotated has no replaced secret, whose use would rev
   const token = newToken().state.view().accessToken(tokenId);
   for (const secret of [0, 1, 2]) expect(isReplacedSecret(token, hashOf(secret))).toBe(false);
 });
+
+test("a rotation to a hash of the wrong length is refused, because no secret would match it", () => {
+  const rotation = { tokenId, secretHash: new Uint8Array(31), overlapMs: 0 };
+  expect(decideRotateAccessToken(rotation, newToken().state.view(), { nowMs: 2000 })).toMatchObject(
+    {
+      records: [],
+      response: { message: "Invalid secret hash: expected 32 bytes." },
+    },
+  );
+});
