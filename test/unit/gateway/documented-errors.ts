@@ -1,6 +1,7 @@
 /** Makes each test of the gateway a test of the errors that the OpenAPI document lists. */
 
 import { COMMON_ERRORS, errorsOf } from "../../../workers/gateway/docs/errors.ts";
+import { REASON_HEADER } from "../../../workers/gateway/http/kafka-error.ts";
 import { ROUTES } from "../../../workers/gateway/route-table.ts";
 
 /** The messages for which the common meaning of 404 is right. */
@@ -16,7 +17,8 @@ export async function requireDocumented(
   path: unknown,
 ): Promise<void> {
   const route = ROUTES.find((one) => one.method === method && one.path === path);
-  if (route === undefined) return;
+  // Any request can get this error, so docs/reference/http-api.md describes it once for all routes.
+  if (route === undefined || response.headers.get(REASON_HEADER) === "cluster-lost") return;
   const { error_code: code, message } = await response
     .clone()
     .json<{ error_code: number; message: string }>();

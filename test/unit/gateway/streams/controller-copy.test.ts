@@ -56,3 +56,26 @@ test("a copy does not call its source unprotected if the controller does not say
   const { header } = await download(gateway);
   expect([header.is_authentication_required, header.has_authorizer]).toEqual([true, undefined]);
 });
+
+test.each(["createdMs", "sizeBytes"] as const)(
+  "a backup fails if it would continue with another controller's snapshot, whose %s differs",
+  async (field) => {
+    const gateway = start();
+    gateway.intercept = (call, request) => {
+      const reply = call();
+      const isChunk = request.kind === "snapshot" && request.action.what === "read";
+      if (!isChunk || reply.kind !== "snapshot-part" || reply.bytes.length === 0) return reply;
+      return { ...reply, snapshot: { ...reply.snapshot, [field]: reply.snapshot[field] + 1 } };
+    };
+    const response = await gateway.raw(`${gateway.clusterPath}/backup`);
+    await expect(response.arrayBuffer()).rejects.toThrow("The active controller has changed.");
+  },
+);
+
+test("only a voter is asked for a copy, because a call to another ID would create an object", async () => {
+  const gateway = start();
+  expect((await gateway.get("/quorum/members/2/copy")).body.message).toBe(
+    "Voter 2 cannot be found.",
+  );
+  expect(gateway.requests.filter(({ kind }) => kind === "copy")).toEqual([]);
+});

@@ -105,6 +105,16 @@ test("empty controllers are lost once their own cluster has been formatted", asy
   expect(await send("GET", ID_OF_A)).toBe(409);
 });
 
+test("the registry reports a loss only for an active cluster that was formatted, and refuses to register it again", async () => {
+  const { registry, first, respond, send } = await deploy();
+  const reportsLoss = async () =>
+    "storage_error" in (await (await respond("GET", A)).json<object>());
+  expect([await reportsLoss(), await send("PUT", A, {})]).toEqual([false, 200]);
+  await registry.change("a", { kind: "mark-formatted", key: first.key });
+  expect([await reportsLoss(), await send("PUT", A, {})]).toEqual([true, 409]);
+  expect([await send("DELETE", A), await reportsLoss()]).toEqual([200, false]);
+});
+
 test("only a cluster that exists has metrics, even if it is empty, and the deployment stays alive", async () => {
   const { registry, respond, send } = await deploy();
   const get = (path: string) => send("GET", path, undefined, TOKEN);
