@@ -109,7 +109,10 @@ test("KAFKA-13916: a fenced replica cannot join an ISR, also after a controller 
   expect(isFenced(102)).toBe(true);
   expect(topicOf("t").partitions[0]).toMatchObject({ isr: [101], leader: 101 });
   const refused = { errorCode: ErrorCode.INELIGIBLE_REPLICA };
+  const before = topicOf("t");
   expect(alter("t", brokers, [101, 102])).toMatchObject(refused);
+  // Only a refusal over HTTP increases the partition epoch.
+  expect(topicOf("t")).toEqual(before);
   failOver();
   expect(alter("t", brokers, [101, 102])).toMatchObject(refused);
   expect(topicOf("t").partitions[0]).toMatchObject({ isr: [101], leader: 101 });

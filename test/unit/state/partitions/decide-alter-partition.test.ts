@@ -131,6 +131,21 @@ const REFUSALS: readonly [string, ErrorName, () => ReturnType<typeof alter>][] =
     () => alter(requested({ isr: [1, 4] })),
   ],
   [
+    "an unknown recovery state of a recovering partition",
+    "INVALID_REQUEST",
+    () => alter(requested({ partitionIndex: 1, isr: [1], leaderRecoveryState: 2 })),
+  ],
+  [
+    "a fenced ISR member whose epoch the leader does not know",
+    "INELIGIBLE_REPLICA",
+    () => alter(requested({ newIsr: [1, 3] }), { version: 2 }),
+  ],
+  [
+    "an ISR member with a higher epoch than its registration",
+    "INELIGIBLE_REPLICA",
+    () => alter(requested({ newIsrWithEpochs: [{ brokerId: 1, brokerEpoch: epochOf(1) + 1n }] })),
+  ],
+  [
     "a previous incarnation of an ISR member",
     "INELIGIBLE_REPLICA",
     () =>
@@ -267,4 +282,12 @@ it("A late duplicate of a refused AlterPartition over HTTP cannot succeed", () =
   });
   state.apply(...records, record("unfenceBroker", { id: 3, epoch: epochOf(3) }));
   expect(alter(partition).answer?.errorCode).toBe(ErrorCode.INVALID_UPDATE_VERSION);
+});
+
+it("Over HTTP, other refusals than INELIGIBLE_REPLICA leave the partition epoch alone", () => {
+  const refused = [{ leaderEpoch: 2 }, { partitionEpoch: 6 }, { partitionEpoch: 8 }, { isr: [2] }];
+  const topics = [{ topicId: TOPIC, partitions: refused.map(requested) }];
+  const request = { brokerId: 1, brokerEpoch: epochOf(1), topics };
+  const context = { version: 3, isUnordered: true };
+  expect(decideAlterPartition(request, state.view(), context).records).toEqual([]);
 });
