@@ -18,8 +18,9 @@ export class ObjectState {
   constructor(name: string) {
     const { sql, values, calls } = this;
     const exec = (statement: string, ...params: SqlValue[]) => {
-      if (!statement.startsWith("SELECT")) return sql.exec(statement, ...params);
-      const rows = sql.all(statement, ...params);
+      const isQuery = /^\s*(SELECT|WITH|PRAGMA)|RETURNING/.test(statement);
+      if (!isQuery) sql.exec(statement, ...params);
+      const rows = isQuery ? sql.all(statement, ...params) : [];
       return Object.assign([...rows], { toArray: () => rows, one: () => rows[0] });
     };
     const storage = {
@@ -38,6 +39,7 @@ export class ObjectState {
       },
       sync: () => Promise.resolve().then(() => calls.push("sync")),
       transactionSync: (run: () => unknown) => sql.transactionSync(run),
+      getAlarm: async () => this.alarmMs,
       setAlarm: (alarmMs: number | null) => {
         this.alarmMs = alarmMs;
       },

@@ -304,3 +304,20 @@ test("with bound voters, a request that a broker forwards neither removes a vote
   cluster.run(1000);
   expect([cluster.leader(), votersAt(cluster)]).toEqual([leaderId, [1, 2, 3]]);
 });
+
+test("quorate.voters.fixed refuses to add or remove a voter", () => {
+  const properties = { "quorate.voters.fixed": "true" };
+  const cluster = quorumOf({ voters: 2, controllers: 3, properties });
+  const refused = { errorMessage: expect.stringContaining("The voters of this quorum are fixed") };
+  expect([add(cluster, 3), remove(cluster, 2)]).toMatchObject([refused, refused]);
+  expect(votersAt(cluster)).toEqual([1, 2]);
+});
+
+test("a leader that is behind the epoch of UpdateRaftVoter does not change the voter", () => {
+  const cluster = quorumOf({ voters: 1, controllers: 1 });
+  const currentLeaderEpoch = cluster.status(1).epoch + 1;
+  const update = { ...request(cluster, 1), currentLeaderEpoch };
+  expect(cluster.callAsPeer(1, "updateRaftVoter", update).errorCode).toBe(
+    ErrorCode.UNKNOWN_LEADER_EPOCH,
+  );
+});

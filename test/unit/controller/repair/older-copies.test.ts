@@ -13,8 +13,8 @@ import { DamagedCluster } from "./damaged-cluster.ts";
 import { copyDatabase } from "./database-copy.ts";
 
 /** A follower has acknowledged a topic, and is stopped with a database from before. */
-function withOlderCopy() {
-  const cluster = new DamagedCluster();
+function withOlderCopy(properties = {}) {
+  const cluster = new DamagedCluster(3, properties);
   const [leader, older, other] = cluster.byRole();
   const putBack = copyDatabase(cluster, older);
   const copied = cluster.storedEndOffset(older);
@@ -106,16 +106,19 @@ test("forged offsets of uncommitted records do not keep a returning majority out
   expect(cluster.lines("storage-copied")).toEqual([]);
 });
 
-test("the fetch of a client without the rights of a voter does not keep a sole voter from leading", () => {
-  const properties = { "quorate.voter.principals": "1=User:a" };
+test.each([
+  ["with the rights of a voter keeps", {}, "recovering"],
+  ["without those rights does not keep", { "quorate.voter.principals": "1=User:a" }, "leader"],
+])("a fetch from a longer log %s a sole voter from leading", (_, properties, role) => {
   const cluster = quorumOf({ voters: 1, controllers: 1, properties });
   cluster.kill(1);
   cluster.start(1);
-  const partitions = [{ partition: 0, fetchOffset: 1000n, lastFetchedEpoch: 1000 }];
+  const partitions = [{ currentLeaderEpoch: 1000, fetchOffset: 1000n, lastFetchedEpoch: 1000 }];
   const topics = [{ topicId: METADATA_TOPIC_ID, partitions }];
-  cluster.connect(1).call("fetch", { replicaState: { replicaId: 101, replicaEpoch: 0n }, topics });
+  const stream = cluster.open(1, { listener: "QUORUM", host: "10.0.0.2" });
+  stream.post("fetch", { replicaState: { replicaId: 101, replicaEpoch: 0n }, topics });
   cluster.run(3000);
-  expect(cluster.status(1)).toMatchObject({ role: "leader", faults: [] });
+  expect(cluster.status(1).role).toBe(role);
 });
 
 describe("the copy of a former sole voter", () => {
@@ -164,4 +167,29 @@ describe("the copy of a former sole voter", () => {
     expect(cluster.logged.filter(({ event }) => event === "storage-copied")).toHaveLength(1);
     expect(cluster.parts(1).replica.voters()).toHaveLength(3);
   });
+});
+
+test("a voter that is fetching its log again offers no copy of it to a recovery", () => {
+  const { cluster, older } = withOlderCopy({ "quorate.http.authentication.required": "false" });
+  const sender = { requestId: "1", host: "127.0.0.1", credentials: null };
+  const copy = () => cluster.api(older, { kind: "copy", sender, range: { what: "log", start: 0 } });
+  cluster.start(older);
+  cluster.runUntil(() => cluster.status(older).role === "recovering", "the copy is noticed");
+  cluster.runUntil(() => cluster.status(older).role !== "recovering", "the log is discarded");
+  expect(copy().kind).toBe("behind");
+  cluster.topics(older);
+  expect(copy().kind).toBe("copy");
+});
+
+test.each([
+  ["its own cluster ends", false, [3]],
+  ["another cluster does not end", true, [2, 3]],
+])("a report from %s the wait of a restarted voter", (_, isForeign, unheard) => {
+  const cluster = new DamagedCluster();
+  for (const id of cluster.ids) cluster.kill(id);
+  if (isForeign) Object.assign(cluster.document, { clusterId: "another cluster" });
+  cluster.replaceDisk(2);
+  cluster.start(1);
+  cluster.run(100);
+  expect(cluster.parts(1).replica.unheardVoters).toEqual(unheard);
 });

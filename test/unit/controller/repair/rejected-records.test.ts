@@ -75,3 +75,13 @@ test("a follower that cannot apply a committed record rebuilds its state once, t
   cluster.createTopic("after");
   expect(cluster.leader()).toBe(leader);
 });
+
+test("a leader does not store a record of its own that it cannot apply", () => {
+  const cluster = new DamagedCluster(1);
+  const endOffset = cluster.storedEndOffset(1);
+  expect(() => appendRemoval(cluster, 1, [])).toThrow(TOPIC_ID);
+  expect(cluster.storedEndOffset(1)).toBe(endOffset);
+  cluster.start(1);
+  cluster.createTopic("after");
+  expect([cluster.topics(1), cluster.faults(1)]).toEqual([["after"], []]);
+});

@@ -127,3 +127,13 @@ test("discarding the log also drops the parts of batches that exceed a row", () 
   const tables = sql.all("SELECT name FROM sqlite_master ORDER BY name");
   expect(tables.map(({ name }) => name)).toEqual(["format", "raft_election"]);
 });
+
+test("a controller does not start with an intact snapshot from another history than its log", () => {
+  const sql = smallDatabase();
+  const snapshots = new Snapshots(sqlSourceStores(sql).snapshots);
+  const writer = snapshots.begin({ endOffset: 12, epoch: 7 }, "bytes", 7);
+  writer.append(batchOf(0, 7, "snapshotHeader"));
+  writer.append(batchOf(1, 7, "snapshotFooter"));
+  writer.finish();
+  expect(() => sqlSourceStores(sql)).toThrow("snapshot 12-7 is not in the log");
+});

@@ -40,6 +40,16 @@ test.each([
   expect(() => opened(sql)).toThrow(new DamageError("state", detail));
 });
 
+test("a scrub reports a row that is intact, but has lost its last write", () => {
+  const sql = filled();
+  const running = new SqlVersionedStore(sql);
+  const earlier = sql.all("SELECT * FROM state_end");
+  running.setOldestOffset(6);
+  for (const row of earlier)
+    sql.exec("INSERT OR REPLACE INTO state_end VALUES (?, ?, ?)", ...Object.values(row));
+  expect(() => running.scrub("")).toThrow("a row of state_end has lost a write");
+});
+
 test.each(["state", "state_page", "state_end"])(
   "a state without the table %s can be discarded",
   (table) => {

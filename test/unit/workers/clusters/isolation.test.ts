@@ -71,11 +71,32 @@ test("a name without a cluster reaches no Durable Object", () => {
   expect(() => localController(clusterEnv(NAMING, null), 1)).toThrow("no cluster");
 });
 
+test("the deletion of a controller that the registry does not know reaches no Durable Object", async () => {
+  const record = registered("a");
+  const REGISTRY = { getByName: () => ({ find: async () => record }) };
+  const host = controllerHostOf(clusterEnv({ REGISTRY } as unknown as Env, record));
+  expect(await host?.delete(9, undefined)).toEqual({ kind: "deleted", hadStorage: false });
+});
+
 test("the voters of one cluster are not taken for those of another", () => {
   const envs = RECORDS.map((record) => clusterEnv(NAMING, record));
   const endpoints = [{ id: 7, host: "localhost", port: 9093 }];
   learnVoters({ endpoints, logEnd: { epoch: 1, endOffset: 5 } }, envs[0]!);
   expect(envs.map((env) => deployedIds(env).join())).toEqual(["7", "1,2,3", "1,2,3"]);
+});
+
+test("the voters of a lagging controller do not replace newer ones", () => {
+  const env = clusterEnv(NAMING, registered("lagging"));
+  const idsAfter = (id: number, epoch: number, endOffset: number) => {
+    learnVoters({ endpoints: [{ id, host: "h", port: 9093 }], logEnd: { epoch, endOffset } }, env);
+    return deployedIds(env).join();
+  };
+  expect([idsAfter(4, 2, 5), idsAfter(5, 1, 9), idsAfter(6, 2, 4), idsAfter(7, 2, 6)]).toEqual([
+    "4",
+    "4",
+    "4",
+    "7",
+  ]);
 });
 
 test("damage at one controller causes no repair at another, in any cluster", () => {

@@ -1,0 +1,45 @@
+/** What the node of `quorate follow` refuses, because it has only a copy of the log. */
+
+import { expect, test } from "vitest";
+import { MAX_READY_STALENESS_MS } from "../../../../src/controller/call-data/read-replica.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import { ownFormat } from "../../../harness/controller/cluster-options.ts";
+import { verdict } from "../gateway-calls/http-client.ts";
+import { creation } from "../kafka/requests.ts";
+
+const READ = { kind: "read", sender: null, read: { what: "cluster" } } as const;
+const REPLICA = 2;
+
+/** A sole voter, and a read replica that has not fetched anything yet. */
+function withReplica(): Cluster {
+  return new Cluster({
+    seed: 3,
+    controllers: 2,
+    properties: { "quorate.http.authentication.required": "false" },
+    ownFormat(shared, id) {
+      const own = ownFormat(shared, id, id === 1 ? "initial" : "leader", [shared.controllers[0]!]);
+      return id === 1 ? own : { ...own, document: { ...own.document, isFollower: true } };
+    },
+  });
+}
+
+test("a read replica serves reads once it has a copy, and never makes a change", () => {
+  const cluster = withReplica();
+  expect(verdict(cluster.api(REPLICA, READ))).toBe("BROKER_NOT_AVAILABLE");
+  cluster.run(3000);
+  expect(verdict(cluster.api(REPLICA, READ))).toBe("result");
+  const sender = { requestId: "1", host: "127.0.0.1", credentials: null };
+  const write = { kind: "write", sender, api: "createTopics", body: creation("t") } as const;
+  expect(verdict(cluster.api(REPLICA, write))).toBe("INVALID_REQUEST");
+});
+
+test("a read replica is ready only while its copy is current", () => {
+  const cluster = withReplica();
+  const readiness = () => cluster.api(REPLICA, { ...READ, requiresProgress: true }).kind;
+  expect(readiness()).toBe("stalled");
+  cluster.run(3000);
+  expect(readiness()).toBe("result");
+  cluster.kill(1);
+  cluster.run(MAX_READY_STALENESS_MS + 1);
+  expect([readiness(), cluster.api(REPLICA, READ).kind]).toEqual(["stalled", "result"]);
+});
