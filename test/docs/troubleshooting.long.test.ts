@@ -77,7 +77,14 @@ test("the guides repair a wrong cluster ID, a frozen broker, a lost disk and a l
   await broker.kill();
   const countOffline = async () => (await client.cluster.counts()).value.offline_partitions;
   await expect.poll(countOffline, PATIENCE).toBe(1);
-  await runWith("--yes", forced);
+  // The controller refuses until the session of the crashed broker would have expired.
+  let outcome = "";
+  const force = async () => {
+    outcome = await runWith("--yes", forced).then(() => "elected", String);
+    return outcome;
+  };
+  await expect.poll(force, PATIENCE).not.toContain("until its session has expired");
+  expect(outcome).toBe("elected");
   // The lost broker is still fenced, which is a warning.
   await runWith("|| test $? = 2", status);
   expect(await countOffline()).toBe(0);
