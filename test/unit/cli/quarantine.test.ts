@@ -156,6 +156,14 @@ test("a failing database stays in place while another controller is repaired", (
   expect(send("database-failed", 2, { reason: CORRUPT })).not.toBeNull();
 });
 
+test("the end of one controller's repair does not end that of another", () => {
+  const { send } = newGuard(newFolder().data);
+  for (const id of [1, 3]) send("log-damaged", id);
+  send("fault-cleared", 1, { fault: "log-damaged" });
+  send("role-changed", 3);
+  expect(send("database-failed", 2, { reason: CORRUPT })).toBeNull();
+});
+
 const ROLE = { event: "role-changed" };
 const LOST = { event: "storage-lost" };
 const DAMAGED = { event: "log-damaged" };

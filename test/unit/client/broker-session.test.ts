@@ -11,10 +11,11 @@ import { failure, json, silent } from "./fake-gateway.ts";
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
 afterEach(() => void vi.useRealTimers());
 
-type Kind = "registration" | "read" | "heartbeat" | "heartbeat with read";
+type Kind = "registration" | "read" | "heartbeat" | "heartbeat with read" | "change";
 type Faults = Partial<Record<Kind, (signal: AbortSignal) => Response | Promise<Response>>>;
 
-function kindOf(url: string, body: { updates?: object }): Kind {
+function kindOf(url: string, body: { updates?: object; partitions?: object }): Kind {
+  if (body.partitions) return "change";
   if (url.endsWith("/heartbeats")) return body.updates ? "heartbeat with read" : "heartbeat";
   return url.endsWith("/brokers") ? "registration" : "read";
 }
@@ -132,6 +133,36 @@ test("in a long outage, a broker with a short interval sends a heartbeat every 2
   cluster.requests.length = 0;
   await vi.advanceTimersByTimeAsync(10_000);
   expect(cluster.requests).toEqual(Array(10).fill("heartbeat"));
+});
+
+test("a directory assignment that keeps failing is sent once in 5 s, while the heartbeats keep their pace", async () => {
+  const topic = { topic_name: "orders", topic_id: "id" };
+  const events = [
+    { type: "IMAGE" },
+    { type: "BROKER", broker_id: 1, log_dirs: ["new disk"] },
+    { type: "TOPIC", ...topic },
+    {
+      type: "PARTITION",
+      ...topic,
+      partition_id: 0,
+      replica_ids: [1],
+      directory_ids: ["lost disk"],
+    },
+    { type: "COMMIT", offset: 5, position: "5" },
+  ];
+  const image = json({ position: "5", has_more: false, events });
+  const read = () => {
+    delete cluster.faults.read;
+    return image();
+  };
+  const { cluster, session } = sessionWith({ read, change: failure(503, 50301) });
+  await Promise.all([session.start(), vi.advanceTimersByTimeAsync(120_000)]);
+  cluster.requests.length = 0;
+  await vi.advanceTimersByTimeAsync(20_000);
+  expect(cluster.requests.sort()).toEqual([
+    ...Array(4).fill("change"),
+    ...Array(10).fill("heartbeat with read"),
+  ]);
 });
 
 test("heartbeats stay frequent while the cluster has lost the broker's history", async () => {

@@ -1,9 +1,10 @@
-/** The client's WebSocket for heartbeats, at a server that refuses it. */
+/** The client's WebSocket for heartbeats, at a server that refuses or cuts it. */
 
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { HeartbeatSocket } from "../../../client/calls/heartbeat-socket.ts";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 
 test("a refused socket leaves the heartbeats to plain requests, and the pause between its attempts doubles up to ten minutes", async () => {
@@ -33,4 +34,33 @@ test("a refused socket leaves the heartbeats to plain requests, and the pause be
       ["/clusters/a/controllers/active/heartbeats?cluster_id=id&broker_id=101", "Bearer secret"],
     ]);
   }
+});
+
+test("the pause before the next socket is short again only after a socket has carried five heartbeats", async () => {
+  let nowMs = 0;
+  vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+  vi.spyOn(crypto, "getRandomValues").mockImplementation((zeros) => zeros);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const request = vi.fn();
+  const openSocket = vi.fn(async () => ({ token: null, request }));
+  const transport = { token: async () => null, openSocket };
+  const socket = new HeartbeatSocket(
+    transport as never,
+    async () => "",
+    new AbortController().signal,
+  );
+  const heartbeat = { broker_epoch: 1, current_metadata_offset: 1 };
+  const pausesMs: number[] = [];
+  await socket.open();
+  for (const responses of [4, 4, 4, 5, 4]) {
+    request.mockResolvedValue({});
+    for (let count = 0; count < responses; count++) await socket.send(heartbeat);
+    request.mockRejectedValue(new Error("cut"));
+    await socket.send(heartbeat);
+    const cutMs = nowMs;
+    for (openSocket.mockClear(); openSocket.mock.calls.length === 0; await socket.open())
+      nowMs += 100;
+    pausesMs.push(nowMs - cutMs);
+  }
+  expect(pausesMs).toEqual([500, 1000, 2000, 500, 1000]);
 });

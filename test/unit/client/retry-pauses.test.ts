@@ -67,3 +67,33 @@ test("a bridge that cannot open a voter's port looks up the voters less and less
   await follower.start(bridge as never, quorum as never);
   expect(await pausesOf(gateway, 8)).toEqual([50, 100, 200, 400, 800, 1600, 3200, 5000, 5000]);
 });
+
+test("a bridge that has found the voters after some failures returns to its shortest pause", async () => {
+  const quorum = { endpoints: [], bootstrap_endpoints: [] };
+  const gateway = new FakeGateway().give(
+    REFUSAL,
+    REFUSAL,
+    REFUSAL,
+    json(quorum),
+    REFUSAL,
+    json(quorum),
+  );
+  const follower = new VoterFollower({ url: "", print: ignore, clientOf: () => gateway.client() });
+  const bridge = { token: new BridgeToken({}), pacer: new RequestPacer(), follow: async () => [] };
+  await follower.start(bridge as never, quorum as never);
+  follower.refresh();
+  // This is during the pause after the first success.
+  setTimeout(() => follower.refresh(), 400);
+  expect(await pausesOf(gateway, 4)).toEqual([50, 100, 200, 400, 50]);
+});
+
+test("a bridge stops holding back its requests to a controller two minutes after the last failure", () => {
+  const pacer = new RequestPacer();
+  pacer.onFailure(1);
+  vi.advanceTimersByTime(60_000);
+  pacer.onFailure(1);
+  vi.advanceTimersByTime(120_000);
+  expect([pacer.takeTurn(1), pacer.takeTurn(1)]).toEqual([true, false]);
+  vi.advanceTimersByTime(1);
+  expect([pacer.takeTurn(1), pacer.takeTurn(1)]).toEqual([true, true]);
+});

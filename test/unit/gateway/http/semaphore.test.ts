@@ -127,6 +127,16 @@ test("three requests with lower ranks go ahead of each turn, lowest first", asyn
   expect(await order()).toBe("a1 a2 a3 a9 a4 a5 a8");
 });
 
+test("a request that goes ahead takes the free capacity, so the others keep waiting", async () => {
+  const { semaphore, first } = busySemaphore();
+  const holders: number[] = [];
+  for (const value of [9, 2, 1])
+    void semaphore.acquire("a", 1, 5000, offset(value)).then(() => holders.push(value));
+  semaphore.release(first);
+  await vi.advanceTimersByTimeAsync(0);
+  expect(holders).toEqual([1]);
+});
+
 test.each([
   ["a lower rank", offset(1), true, "b a"],
   ["the same rank", offset(5), false, "a b"],

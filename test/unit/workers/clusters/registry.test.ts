@@ -6,7 +6,11 @@
 import { registerHooks } from "node:module";
 import { setImmediate } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { type ClusterRecord, RECORD_KEY } from "../../../../workers/bindings/cluster-record.ts";
+import {
+  type ClusterRecord,
+  RECORD_KEY,
+  SCOPE,
+} from "../../../../workers/bindings/cluster-record.ts";
 import type { Env } from "../../../../workers/bindings/env.ts";
 import { absentReply } from "../../../../workers/controller/object-record.ts";
 import { createFetchHandler } from "../../../../workers/gateway/entry/serve.ts";
@@ -24,7 +28,8 @@ const HOUR_MS = 3_600_000;
 const WEEK_MS = 7 * 24 * HOUR_MS;
 const RETRY_MS = 10_000;
 const A = "/registry/clusters/a";
-const gateway = createFetchHandler(() => null, { hasRegistry: true, waitUntil: () => {} });
+const waitUntil = vi.fn();
+const gateway = createFetchHandler(() => null, { hasRegistry: true, waitUntil });
 
 /** A deployment with the clusters "a", which has these settings, and "b". */
 async function deploy(settings = {}, variables = {}) {
@@ -103,6 +108,18 @@ test("empty controllers are lost once their own cluster has been formatted", asy
   expect(await send("GET", ID_OF_A)).toBe(404);
   await registry.change("a", { kind: "mark-formatted", key: first.key });
   expect(await send("GET", ID_OF_A)).toBe(409);
+});
+
+test("only a request for the ID looks up a cached cluster again, and the lookup outlasts it", async () => {
+  const { registry, first, send } = await deploy();
+  const lookUp = vi.spyOn(registry, "lookUp");
+  await send("GET", "/clusters/a/metrics", undefined, TOKEN);
+  expect(lookUp).toHaveBeenCalledTimes(0);
+  waitUntil.mockClear();
+  await send("GET", ID_OF_A);
+  expect(lookUp).toHaveBeenCalledTimes(1);
+  const keptAlive = await Promise.all(waitUntil.mock.calls.map(([work]) => work));
+  expect(keptAlive.flatMap((env) => env?.[SCOPE]?.record.key ?? [])).toEqual([first.key]);
 });
 
 test("the registry reports a loss only for an active cluster that was formatted, and refuses to register it again", async () => {
