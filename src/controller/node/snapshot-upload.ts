@@ -4,6 +4,7 @@
  * empty controller.
  */
 
+import { assert } from "../../base/assert.ts";
 import { attempt, MalformedError } from "../../base/malformed-error.ts";
 import { NO_ELECTION } from "../../raft/storage/election-store.ts";
 import { Snapshots } from "../../raft/storage/snapshots.ts";
@@ -41,6 +42,7 @@ export class SnapshotUpload {
    * snapshot replaces the current upload. A gap or invalid bytes are refused with INVALID_REQUEST.
    */
   append(chunk: SnapshotChunk, nowMs: number): Uploaded | ApiFailure {
+    assert(this.#stores.formats.load() === null, "Cannot restore into a formatted controller");
     const key = keyOf(chunk);
     if (this.#upload?.key !== key && chunk.position === 0) {
       this.#discard();
