@@ -43,3 +43,18 @@ test("a read replica is ready only while its copy is current", () => {
   cluster.run(MAX_READY_STALENESS_MS + 1);
   expect([readiness(), cluster.api(REPLICA, READ).kind]).toEqual(["stalled", "result"]);
 });
+
+test("a read replica keeps its copy, and reports after 30 s that its cluster has lost records", () => {
+  const cluster = withReplica();
+  const details = () => cluster.status(REPLICA).faults.map(({ detail }) => detail);
+  cluster.start(1);
+  cluster.start(1);
+  cluster.run(5000);
+  const endOffset = cluster.storedEndOffset(REPLICA);
+  cluster.replaceDisk(1);
+  cluster.run(29_000);
+  expect(details()).toEqual([]);
+  cluster.run(10_000);
+  expect(details()).toEqual(["committed-records: the leader is in epoch 1, and the copy in 3"]);
+  expect(cluster.storedEndOffset(REPLICA)).toBe(endOffset);
+});

@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { DamageError } from "../../../../src/base/damage-error.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid } from "../../../../src/base/uuid.ts";
 import { decodeRecord, encodeRecord } from "../../../../src/protocol/metadata-record.ts";
@@ -84,4 +85,29 @@ test("a leader does not store a record of its own that it cannot apply", () => {
   cluster.start(1);
   cluster.createTopic("after");
   expect([cluster.topics(1), cluster.faults(1)]).toEqual([["after"], []]);
+});
+
+test("a controller that starts with a record that it cannot apply rebuilds its state once", () => {
+  const cluster = new DamagedCluster();
+  const [leader, follower, odd] = cluster.byRole();
+  const offset = appendRemoval(cluster, leader, [leader, follower]);
+  cluster.run(2000);
+  cluster.logged.length = 0;
+  cluster.start(odd);
+  cluster.run(2000);
+  const detail = expect.stringContaining(`state: cannot apply the batch at offset ${offset}: `);
+  expect(cluster.lines("state-damaged")).toEqual([{ detail }]);
+  expect(cluster.faults(odd)).toContain("record-rejected");
+});
+
+test("a controller stops if the state that it has just discarded is damaged again", () => {
+  const cluster = new DamagedCluster(1);
+  const sql = cluster.database(1);
+  const all = sql.all.bind(sql);
+  const damage = new DamageError("state", "the disk returns garbage");
+  vi.spyOn(sql, "all").mockImplementation((query, ...params) => {
+    if (query.includes("FROM state_end")) throw damage;
+    return all(query, ...params);
+  });
+  expect(() => cluster.start(1)).toThrow(damage);
 });

@@ -131,6 +131,8 @@ test("requests for ACLs fail without an authorizer", async () => {
   };
   expect(await open.get("/acls")).toMatchObject({ status: 400, body: refused });
   expect(await open.ask("POST", "/acls", ACL)).toMatchObject({ status: 400, body: refused });
+  const filter = "resource_type=ANY&pattern_type=ANY&operation=ANY&permission=ANY";
+  expect(await open.ask("DELETE", `/acls?${filter}`)).toMatchObject({ status: 400, body: refused });
 });
 
 /** The newest SCRAM credential in the raw log: in its JSON form the keys are hidden. */

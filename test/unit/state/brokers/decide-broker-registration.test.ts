@@ -10,6 +10,7 @@ import { decideNextDeparture } from "../../../../src/state/brokers/decide-broker
 import {
   type BrokerRegistrationContext,
   decideBrokerRegistration,
+  isNewIncarnation,
 } from "../../../../src/state/brokers/decide-broker-registration.ts";
 import { bootstrapRecords } from "../../../../src/state/features/format-levels.ts";
 import { record, StateUnderTest } from "../records.ts";
@@ -93,6 +94,15 @@ function manyDirs(count: number): string[] {
     ),
   );
 }
+
+it("counts only a valid registration of another process as a new incarnation", () => {
+  const state = withBrokers();
+  const isNew = (changes = {}) =>
+    isNewIncarnation(request(changes), state.view(), contextOf(state));
+  expect(isNew()).toBe(false);
+  expect(isNew({ incarnationId: D })).toBe(true);
+  expect(isNew({ incarnationId: D, clusterId: "other" })).toBe(false);
+});
 
 describe("BrokerRegistration refusals", () => {
   const { INVALID_REGISTRATION, UNSUPPORTED_VERSION } = ErrorCode;

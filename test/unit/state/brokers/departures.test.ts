@@ -70,6 +70,14 @@ test("a broker returns if the process that claimed its ID does not register afte
   expect(new TopicRuleCache(view()).changeRules(topicId, all()[0]!).isAcceptable(1)).toBe(true);
 });
 
+test("a heartbeat does not cancel an unfinished fencing that the broker has requested", () => {
+  const { view, beat, finish } = cluster();
+  beat(1, { wantFence: true });
+  beat(1);
+  finish();
+  expect(view().broker(1)?.fenced).toBe(true);
+});
+
 test("the unfinished fencing of a broker does not reach its next process", () => {
   const { state, view, beat, finish } = cluster();
   beat(1, { wantFence: true });

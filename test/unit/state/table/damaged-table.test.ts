@@ -5,6 +5,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { DamageError } from "../../../../src/base/damage-error.ts";
 import { MAX_ROW_BYTES } from "../../../../src/base/row-overflow.ts";
+import { rowOf } from "../../../../src/state/table/merged-rows.ts";
 import { discardState, IN_ROW_BYTES } from "../../../../src/state/table/sql-state-end.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
@@ -159,4 +160,18 @@ test("the table keeps 8 KiB of a value, and returns the whole value beside other
   expect(sql.all("SELECT max(length(value)) AS bytes FROM state")).toEqual([{ bytes: 8192 }]);
   for (const rows of [store.getAll(keys, 1), store.scan({ start: "a", end: "b" }, 1, 10)])
     expect(rows.map((row) => row?.value.length)).toEqual(lengths);
+});
+
+test("a scrub finds a row that the chain of rows passes over", () => {
+  const { sql, store } = storeWith(1, 3);
+  const [row] = storeWith(2).sql.all("SELECT * FROM state WHERE key = 'topic-name/orders'");
+  const values = Object.values(row!);
+  sql.exec(`INSERT INTO state VALUES (${values.map(() => "?")})`, ...values);
+  expect(() => scrubbedParts(store)).toThrow("an unlinked row follows");
+});
+
+test("the new end of a row is not mistaken for the whole row if its stored part is missing", () => {
+  expect(() => rowOf({ key: "a", offset: 2, value, grows: true }, null)).toThrow(
+    new DamageError("state", "a row that has grown is missing"),
+  );
 });
