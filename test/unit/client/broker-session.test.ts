@@ -1,6 +1,6 @@
 /**
- * `BrokerSession` with prepared responses: its deadline, and its heartbeats while requests fail or
- * stall. Time is virtual.
+ * `BrokerSession` with prepared responses: its deadline, its heartbeats while requests fail or
+ * stall, and the ISRs that it proposes. Time is virtual.
  */
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -22,13 +22,14 @@ function kindOf(url: string, body: { updates?: object; partitions?: object }): K
 
 /** A session in a cluster without changes. */
 function sessionWith(faults: Faults = {}, heartbeatIntervalMs?: number) {
-  const cluster = { faults, requests: [] as Kind[], errors: [] as unknown[] };
+  const cluster = { faults, requests: [] as Kind[], errors: [] as unknown[], isrs: [] as unknown[] };
   const fetch = async (url: string, init: RequestInit) => {
     if (url.endsWith("/metadata/id")) return Response.json({ id: "c" });
     if (url.endsWith("/caller")) return Response.json({});
     const body = JSON.parse((init.body as string | undefined) ?? "{}");
     const kind = kindOf(url, body);
     cluster.requests.push(kind);
+    if (url.endsWith("/isr-changes")) cluster.isrs.push(body.partitions[0].isr);
     const fault = cluster.faults[kind];
     if (fault) return fault(init.signal as AbortSignal);
     await sleep(body.updates?.wait_ms ?? Number(new URL(url).searchParams.get("wait_ms")));
@@ -215,4 +216,63 @@ test.each<[string, Faults, object]>([
 test("the start fails at once if the cluster refuses the token", async () => {
   const { session } = sessionWith({ registration: failure(401, 40101) });
   await expect(session.start()).rejects.toMatchObject({ status: 401 });
+});
+
+/** Broker 1 leads, and only broker 2 is in sync. Broker 6 is unregistered, and 7 has no replica. */
+async function leading() {
+  const flags = { 4: { is_fenced: true }, 5: { is_in_controlled_shutdown: true } };
+  const brokers = [1, 2, 3, 4, 5, 7].map((id) => ({
+    type: "BROKER",
+    broker_id: id,
+    broker_epoch: 10 * id,
+    ...Object(flags)[id],
+  }));
+  const replica_ids = [1, 2, 3, 4, 5, 6];
+  const partition = {
+    ...{ type: "PARTITION", topic_name: "t", topic_id: "id", partition_id: 0 },
+    ...{ replica_ids, directory_ids: replica_ids.map(() => ""), isr: [1, 2], elr: [] },
+    ...{ leader_id: 1, leader_epoch: 4, partition_epoch: 7 },
+  };
+  const commit = { type: "COMMIT", offset: 5, position: "5" };
+  const events = [{ type: "IMAGE" }, ...brokers, { type: "TOPIC", topic_name: "t" }, partition, commit];
+  const read = () => {
+    cluster.faults = { change: silent };
+    return Response.json({ position: "5", has_more: false, events });
+  };
+  const { cluster, session } = sessionWith({ read });
+  await Promise.all([session.start(), vi.advanceTimersByTimeAsync(1000)]);
+  const proposedIsrs = async () => {
+    await vi.advanceTimersByTimeAsync(0);
+    return cluster.isrs;
+  };
+  return { session, replica: session.replicas()[0]!, proposedIsrs };
+}
+
+test("a follower is proposed for the ISR with the epoch from its fetch, and is required at once", async () => {
+  const { session, replica, proposedIsrs } = await leading();
+  expect(session.expandIsr(replica, 3, 30)).toBe(true);
+  expect(session.replicas()).toMatchObject([{ isr: [1, 2], requiredIds: [1, 2, 3] }]);
+  expect(await proposedIsrs()).toEqual([
+    [{ broker_id: 1 }, { broker_id: 2 }, { broker_id: 3, broker_epoch: 30 }],
+  ]);
+});
+
+test.each([
+  ["is already in it", 2, 20],
+  ["has restarted since its fetch", 3, 29],
+  ["has a newer epoch than the leader knows", 3, 31],
+  ["is fenced", 4, 40],
+  ["is shutting down", 5, 50],
+  ["is not registered", 6, 60],
+  ["has no replica", 7, 70],
+])("a follower is not proposed for the ISR if it %s", async (_, id, epoch) => {
+  const { session, replica, proposedIsrs } = await leading();
+  expect([session.expandIsr(replica, id, epoch), await proposedIsrs()]).toEqual([false, []]);
+});
+
+test("a leader never proposes an ISR without itself, or one that removes nobody", async () => {
+  const { session, replica, proposedIsrs } = await leading();
+  expect(session.shrinkIsr(replica, [1, 3])).toBe(false);
+  expect(session.shrinkIsr(replica, [1, 2])).toBe(true);
+  expect(await proposedIsrs()).toEqual([[{ broker_id: 1 }]]);
 });

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { MAX_READY_STALENESS_MS } from "../../../../src/controller/call-data/read-replica.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import { ownFormat } from "../../../harness/controller/cluster-options.ts";
-import { verdict } from "../gateway-calls/http-client.ts";
+import { joinBroker, verdict } from "../gateway-calls/http-client.ts";
 import { creation } from "../kafka/requests.ts";
 
 const READ = { kind: "read", sender: null, read: { what: "cluster" } } as const;
@@ -57,4 +57,30 @@ test("a read replica keeps its copy, and reports after 30 s that its cluster has
   cluster.run(10_000);
   expect(details()).toEqual(["committed-records: the leader is in epoch 1, and the copy in 3"]);
   expect(cluster.storedEndOffset(REPLICA)).toBe(endOffset);
+});
+
+test.each([
+  ["its own record", 0, true],
+  ["another record", 1, false],
+])("a watch ahead of a read replica waits until the replica has %s there", (_, skewMs, goesOn) => {
+  const cluster = withReplica();
+  cluster.run(3000);
+  const watch = { kind: "watch", sender: null, filter: { brokerId: null, topics: null } } as const;
+  cluster.route = () => "fail";
+  cluster.run(1000);
+  joinBroker(cluster, 1);
+  const image = cluster.api(1, { ...watch, position: null, maxWaitMs: 0 });
+  const [offset, timeMs] = image.kind === "watched" ? image.position.split("-") : [];
+  const position = `${offset}-${Number(timeMs) + skewMs}`;
+  cluster.callAsPeer(1, "createTopics", creation("later"));
+  const reply = cluster.call(REPLICA, { ...watch, position, maxWaitMs: 30_000 });
+  cluster.run(10);
+  expect(reply()).toBeNull();
+  cluster.route = null;
+  cluster.run(3000);
+  const part = reply();
+  const text = part?.kind === "watched" ? new TextDecoder().decode(part.events) : null;
+  expect(text?.includes('"later"')).toBe(goesOn);
+  const next = cluster.api(REPLICA, { ...watch, position, maxWaitMs: 0 });
+  expect(next.kind).toBe(goesOn ? "watched" : "offset-refused");
 });

@@ -7,6 +7,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { ErrorCode, type ErrorName } from "../../../../src/base/error-code.ts";
 import type { RequestOf } from "../../../../src/protocol/apis.ts";
 import { decodeRecord, encodeRecord } from "../../../../src/protocol/metadata-record.ts";
+import { isEmptied } from "../../../../src/state/model/survivors.ts";
 import { decideAlterPartition } from "../../../../src/state/partitions/decide-alter-partition.ts";
 import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
 import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
@@ -290,4 +291,28 @@ it("Over HTTP, other refusals than INELIGIBLE_REPLICA leave the partition epoch 
   const request = { brokerId: 1, brokerEpoch: epochOf(1), topics };
   const context = { version: 3, isUnordered: true };
   expect(decideAlterPartition(request, state.view(), context).records).toEqual([]);
+});
+
+it("A replica on a new disk joins the ISR when the leader reports it, and can then lead", () => {
+  const topicId = uuid(2);
+  const moving = { isr: [1], leader: 1, addingReplicas: [2], removingReplicas: [1] };
+  const directories = [uuid(9), dirOf(1)];
+  addTopic(state, { name: "u", topicId }, { replicas: [2, 1], directories, ...moving });
+  const change = { topicId, partitionId: 0, directories: [dirOf(2), dirOf(1)] };
+  state.apply(record("partitionChange", change, 2));
+  expect(isEmptied(state.view().partition(topicId, 0)!, 2)).toBe(true);
+  state.apply(...alter(requested({ partitionEpoch: 8 }), { topicId }).records);
+  expect(state.view().partition(topicId, 0)).toMatchObject({ leader: 2, isr: [2], replicas: [2] });
+});
+
+it("A recovering leader may report that it is still recovering", () => {
+  const { records, answer } = alter(requested({ partitionIndex: 1, isr: [1], leaderRecoveryState: 1 }));
+  expect([records, answer?.errorCode]).toEqual([[], ErrorCode.NONE]);
+});
+
+it("AlterPartition from an unregistered broker is refused", () => {
+  const request = { brokerId: 9, brokerEpoch: -1n, topics: [{ topicId: TOPIC, partitions: [] }] };
+  expect(decideAlterPartition(request, state.view(), { version: 3 }).response).toEqual({
+    errorCode: ErrorCode.STALE_BROKER_EPOCH,
+  });
 });
