@@ -293,16 +293,15 @@ it("Over HTTP, other refusals than INELIGIBLE_REPLICA leave the partition epoch 
   expect(decideAlterPartition(request, state.view(), context).records).toEqual([]);
 });
 
-it("A replica on a new disk joins the ISR when the leader reports it, and can then lead", () => {
+it("An ISR member on a new disk stays in the ISR if the leader reports it as in sync", () => {
   const topicId = uuid(2);
-  const moving = { isr: [1], leader: 1, addingReplicas: [2], removingReplicas: [1] };
-  const directories = [uuid(9), dirOf(1)];
-  addTopic(state, { name: "u", topicId }, { replicas: [2, 1], directories, ...moving });
-  const change = { topicId, partitionId: 0, directories: [dirOf(2), dirOf(1)] };
+  const directories = [dirOf(1), uuid(9), dirOf(5)];
+  addTopic(state, { name: "u", topicId }, { replicas: [1, 2, 5], isr: [1, 2], directories });
+  const change = { topicId, partitionId: 0, directories: [1, 2, 5].map(dirOf) };
   state.apply(record("partitionChange", change, 2));
   expect(isEmptied(state.view().partition(topicId, 0)!, 2)).toBe(true);
-  state.apply(...alter(requested({ partitionEpoch: 8 }), { topicId }).records);
-  expect(state.view().partition(topicId, 0)).toMatchObject({ leader: 2, isr: [2], replicas: [2] });
+  const { answer } = alter(requested({ isr: [1, 2, 5], partitionEpoch: 8 }), { topicId });
+  expect(answer?.isr).toEqual([1, 2, 5]);
 });
 
 it("A recovering leader may report that it is still recovering", () => {
