@@ -3,6 +3,8 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
 import type { NodeEvent } from "../../../../src/controller/node/node-event.ts";
+import { connectionToken } from "../../../../src/controller/requests/kafka/connection-tokens.ts";
+import type { KafkaConnection } from "../../../../src/controller/requests/kafka/kafka-connection.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
@@ -90,6 +92,27 @@ describe("Kafka connections with an access token", () => {
     ]);
   });
 
+  it.each(["open", "close"])("connections that %s do not delay the check of an idle one", (what) => {
+    const stream = opened(admin.newClient("User:alice"));
+    revoke();
+    for (let i = 0; i < 11; i++) {
+      const { connectionId } = opened(admin);
+      if (what === "close") cluster.deliver(admin.target, { kind: "disconnected", connectionId });
+    }
+    expect(stream.closeReason).toBe(TOKEN_INVALID);
+  });
+
+  it("a new connection without contact to the quorum is trusted only if the gateway has opened it", () => {
+    isolate(follower);
+    cluster.run(FETCH_TIMEOUT_MS + 100);
+    const credentials = { ...admin.sender.credentials, principal: "User:admin", offset: -1 };
+    const results = [null, "CONTROLLER"].map((listener) => {
+      const connection = { client: { listener }, credentials, openedMs: cluster.nowMs };
+      return connectionToken(cluster.parts(follower), connection as KafkaConnection, cluster.nowMs);
+    });
+    expect(results).toMatchObject([{ principal: "User:admin" }, { message: TOKEN_UNVERIFIABLE }]);
+  });
+
   it("a waiting fetch gets no records that are committed after its token was revoked", () => {
     const stream = opened(admin.newClient("User:alice"));
     add(stream);
@@ -157,6 +180,15 @@ describe("Kafka connections with an access token", () => {
     expect(isServed(connectValidated(alice))).toBe(true);
     const before = cluster.connect(follower, "10.0.0.1", alice.sender.credentials);
     expect([isServed(before), before.closeReason]).toEqual([false, TOKEN_INVALID]);
+  });
+
+  it("a controller that lacks only the record of a validated token still serves its connection", () => {
+    cluster.run(100);
+    isolate(follower);
+    const offset = cluster.parts(follower).metadata.committedEndOffset;
+    const credentials = admin.newClient("User:alice").sender.credentials!;
+    const validated = { ...credentials, principal: "User:alice", offset };
+    expect(isServed(cluster.connect(follower, "10.0.0.1", validated))).toBe(true);
   });
 
   it("a restarted controller without contact to the quorum serves a validated Kafka connection for a limited time", () => {
