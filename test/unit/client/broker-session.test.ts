@@ -22,7 +22,12 @@ function kindOf(url: string, body: { updates?: object; partitions?: object }): K
 
 /** A session in a cluster without changes. */
 function sessionWith(faults: Faults = {}, heartbeatIntervalMs?: number) {
-  const cluster = { faults, requests: [] as Kind[], errors: [] as unknown[], isrs: [] as unknown[] };
+  const cluster = {
+    faults,
+    requests: [] as Kind[],
+    errors: [] as unknown[],
+    isrs: [] as unknown[],
+  };
   const fetch = async (url: string, init: RequestInit) => {
     if (url.endsWith("/metadata/id")) return Response.json({ id: "c" });
     if (url.endsWith("/caller")) return Response.json({});
@@ -234,7 +239,13 @@ async function leading() {
     ...{ leader_id: 1, leader_epoch: 4, partition_epoch: 7 },
   };
   const commit = { type: "COMMIT", offset: 5, position: "5" };
-  const events = [{ type: "IMAGE" }, ...brokers, { type: "TOPIC", topic_name: "t" }, partition, commit];
+  const events = [
+    { type: "IMAGE" },
+    ...brokers,
+    { type: "TOPIC", topic_name: "t" },
+    partition,
+    commit,
+  ];
   const read = () => {
     cluster.faults = { change: silent };
     return Response.json({ position: "5", has_more: false, events });

@@ -59,7 +59,11 @@ test.each([
 
 test("a watch drops an incomplete update from a lost history, and continues at its last COMMIT", async () => {
   const incomplete = part("6.1", commit(6), { type: "IMAGE" }, topic("lost"));
-  const { reads, updates, end } = await follow(incomplete, LOST, part("7", topic("new"), commit(7)));
+  const { reads, updates, end } = await follow(
+    incomplete,
+    LOST,
+    part("7", topic("new"), commit(7)),
+  );
   expect([reads, end]).toEqual([["5", "6.1", "6"], undefined]);
   expect(updates).toEqual([
     { offset: 6, id: "6", isImage: false, events: [] },

@@ -92,15 +92,18 @@ describe("Kafka connections with an access token", () => {
     ]);
   });
 
-  it.each(["open", "close"])("connections that %s do not delay the check of an idle one", (what) => {
-    const stream = opened(admin.newClient("User:alice"));
-    revoke();
-    for (let i = 0; i < 11; i++) {
-      const { connectionId } = opened(admin);
-      if (what === "close") cluster.deliver(admin.target, { kind: "disconnected", connectionId });
-    }
-    expect(stream.closeReason).toBe(TOKEN_INVALID);
-  });
+  it.each(["open", "close"])(
+    "connections that %s do not delay the check of an idle one",
+    (what) => {
+      const stream = opened(admin.newClient("User:alice"));
+      revoke();
+      for (let i = 0; i < 11; i++) {
+        const { connectionId } = opened(admin);
+        if (what === "close") cluster.deliver(admin.target, { kind: "disconnected", connectionId });
+      }
+      expect(stream.closeReason).toBe(TOKEN_INVALID);
+    },
+  );
 
   it("a new connection without contact to the quorum is trusted only if the gateway has opened it", () => {
     isolate(follower);

@@ -305,7 +305,9 @@ it("An ISR member on a new disk stays in the ISR if the leader reports it as in 
 });
 
 it("A recovering leader may report that it is still recovering", () => {
-  const { records, answer } = alter(requested({ partitionIndex: 1, isr: [1], leaderRecoveryState: 1 }));
+  const { records, answer } = alter(
+    requested({ partitionIndex: 1, isr: [1], leaderRecoveryState: 1 }),
+  );
   expect([records, answer?.errorCode]).toEqual([[], ErrorCode.NONE]);
 });
 

@@ -29,7 +29,7 @@ const OUTAGE: readonly Change[] = [{ isr: [1, 2] }, { isr: [1] }, { leader: -1 }
 const elections = (count: number): Change[] => Array(count).fill({ leader: 1 });
 
 /** A partition with these changes since the restore at `EPOCH`. Broker 1 is fenced. */
-function after(changes: readonly Change[], fields = {}, restoreEpochs = [5, EPOCH]) {
+function after(changes: readonly Change[], fields = {}, restoreEpochs = [5, 6, EPOCH]) {
   const state = clusterState([{ id: 1, fenced: true }, { id: 2 }, { id: 3 }]);
   for (const epoch of restoreEpochs)
     state.apply(

@@ -10,7 +10,7 @@ import type { Env } from "../../../../workers/bindings/env.ts";
 import { storeBackups } from "../../../../workers/gateway/entry/scheduled-backup.ts";
 import { createFetchHandler } from "../../../../workers/gateway/entry/serve.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
-import { muteLog, ObjectState } from "../object-state.ts";
+import { muteLog, ObjectState } from "../../workers/object-state.ts";
 
 const PLATFORM = new URL("../../../sim/http/platform/cloudflare-workers.ts", import.meta.url).href;
 const hooks = registerHooks({
