@@ -21,7 +21,7 @@ hooks.deregister();
 
 const BOOTSTRAP_TOKEN = "a-bootstrap-token-that-nobody-guesses";
 
-/** Three empty controllers, of which those in `unformattableIds` fail the call that formats them. */
+/** Three empty controllers. Those in `unformattableIds` fail the call that formats them. */
 function deploy() {
   muteLog();
   const cluster = new Cluster({ seed: 3, controllers: 3 });
