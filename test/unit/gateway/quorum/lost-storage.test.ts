@@ -50,6 +50,8 @@ test.each(["is intact", "does not reply", "repairs its storage"])(
     if (state === "is intact") gateway.revive(3);
     gateway.intercept = (call, request, id) => (id === 3 ? call() : empty.api(id, request));
     expect(await routesThatReportLoss(gateway)).toEqual([]);
+    // The registry and the bridges' WebSockets rely on this probe alone.
+    expect(await isStorageLost(gateway, new VirtualTimers())).toBe(false);
   },
 );
 

@@ -155,6 +155,16 @@ test("an interrupted restore continues if no leader was elected, but not if the 
   await expect(describe()).rejects.toThrow("Controllers 2, 3 have lost their storage");
 });
 
+test("once there has been a leader, a repeated restore does not fill a majority of empty voters", async () => {
+  const { gateway, cluster, upload, finish, describe } = emptyDeployment([1, 2, 3]);
+  await upload();
+  await finish();
+  const leader = cluster.leader();
+  const empty = emptyDeployment([1, 2, 3]).cluster;
+  gateway.intercept = (call, request, id) => (id === leader ? call() : empty.api(id, request));
+  await expect(describe()).rejects.toThrow("have lost their storage, so no majority is left");
+});
+
 test("the token of a restore differs with its epoch, so a revoked token never comes back", async () => {
   const tokens = [source.token];
   for (const first_epoch of [1000, 1001]) {
