@@ -37,8 +37,9 @@ const MAX_DISCONNECTED_MS = 300_000;
  */
 const IDLE_MS = 250;
 const RECENT_EVENTS = 5;
+/** Names both reasons, because a migrated cluster's log can contain changes of either kind. */
 const WITHOUT_AUTHOR =
-  "Some changes have no author, because the log does not record clients without authentication, such as those of a PLAINTEXT listener. The audit log shows them as User:ANONYMOUS.";
+  "Some changes have no author. Apache's controllers never record one. Quorate records none for clients without authentication, such as those of a PLAINTEXT listener, but its audit log shows them as User:ANONYMOUS.";
 
 export async function* logLines(
   client: QuorateClient,

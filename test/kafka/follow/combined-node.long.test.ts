@@ -84,10 +84,12 @@ function setting(name: string, value: string): NewRecord {
   };
 }
 
-/** The lines of a command without offsets and times. */
+/** The lines of a command without offsets and times. Only `log` adds a note. */
 function sentences(...args: readonly string[]): string[] {
   const { stdout, stderr } = follower.run(...args);
-  expect(stderr).toBe("");
+  if (args[0] === "log")
+    expect(stderr).toMatch(/^Some changes have no author\. Apache's controllers never .*$/);
+  else expect(stderr).toBe("");
   return stdout.split("\n").map((line) => line.replace(/^\d+ +\d{4}-\S+( \d\d:\S+)? +/, ""));
 }
 

@@ -100,6 +100,6 @@ test("the log explains once why the changes of an anonymous client have no autho
   stream.call("deleteTopics", { topics: [{ name: "a" }], timeoutMs: 5000 });
   await cluster.command("log");
   expect(cluster.notes).toEqual([
-    expect.stringMatching(/^Some changes have no author, .*ANONYMOUS/),
+    expect.stringMatching(/^Some changes have no author\. .*ANONYMOUS/),
   ]);
 });
