@@ -10,6 +10,8 @@ import { project } from "../support/dev-project.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
 import { serve } from "./wrangler-project.ts";
 
+const INVENTED_TOKEN = { Authorization: `Bearer kr_${"a".repeat(12)}_${"a".repeat(43)}` };
+
 /**
  * Requests every route without a token and with an invented one; returns the paths that succeed.
  */
@@ -21,7 +23,7 @@ async function scan(url: string): Promise<string[]> {
   ];
   const served = new Set<string>();
   const scanRoute = async ({ method, path }: (typeof routes)[number], index: number) => {
-    for (const token of [{}, { Authorization: `Bearer kr_${"a".repeat(12)}_${"a".repeat(43)}` }]) {
+    for (const token of [{}, INVENTED_TOKEN]) {
       // From many addresses, so that the limit on failed authentications does not end the scan.
       const headers = {
         ...token,
@@ -60,9 +62,10 @@ test("anonymous requests create no controller; then one controller serves a stoc
     "/",
     "/kafka/v3/clusters",
     "/livez",
-    "/metrics",
     "/openapi.json",
   ]);
+  // There is no cluster to scrape yet.
+  expect((await fetch(`${deployment.url}/metrics`, { headers: INVENTED_TOKEN })).status).toBe(404);
   // Unlike fetch, curl does not accept gzip by default.
   const document = execFileSync("curl", ["-s", `${deployment.url}/openapi.json`], {
     encoding: "utf8",
