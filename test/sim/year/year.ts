@@ -28,6 +28,7 @@ export interface Month extends Usage {
   readonly storedRows: number;
   readonly storedBackups: number;
   readonly epoch: number;
+  /** Measured before the cluster parks, because a parked controller keeps nothing in memory. */
   readonly collections: Readonly<Record<string, number>>;
 }
 
@@ -67,24 +68,29 @@ export class Year {
 
   async runMonth(): Promise<Month> {
     const { clock, usage, bucket } = this.#account;
-    const { everyDays, hours, monthDays } = this.#plan;
+    const { everyDays, hours, monthDays, parks } = this.#plan;
+    let collections: Month["collections"] = {};
     Object.assign(usage, { rowsRead: 0, rowsWritten: 0, alarms: 0 });
     for (let day = 0; day < monthDays; day += everyDays) {
       const startMs = (Math.floor(Date.now() / DAY_MS) + everyDays) * DAY_MS;
       for (let hour = 0; hour < hours; hour++) {
         clock.jumpTo(startMs + hour * HOUR_MS);
         await this.#visit(hour === 0);
+        if (day + everyDays === monthDays && hour === hours - 1) {
+          const running = this.#account.controllers.flatMap(({ instance }) => instance ?? []);
+          collections = await collectionSizes(running, isSkipped);
+        }
+        if (parks) await this.#untilParked();
       }
     }
     const { controllers } = this.#account;
-    const running = controllers.flatMap(({ instance }) => instance ?? []);
     const epochs = controllers.map(({ sql }) => sql.all("SELECT max(epoch) AS n FROM raft_epoch"));
     return {
       ...usage,
       storedRows: controllers.reduce((sum, { storedRows }) => sum + storedRows, 0),
       storedBackups: bucket.size,
       epoch: Math.max(...epochs.map(([row]) => Number(row?.n))),
-      collections: await collectionSizes(running, isSkipped),
+      collections,
     };
   }
 
@@ -106,8 +112,7 @@ export class Year {
       await admin.brokers.unregister(brokerId);
     }
     await this.#account.runCronTrigger();
-    if (parks) await this.#untilParked();
-    else await sleep(isFirstOfDay ? SETTLE_MS : 2000);
+    if (!parks) await sleep(isFirstOfDay ? SETTLE_MS : 2000);
   }
 
   async #startBroker(brokerId: number): Promise<BrokerSession> {
