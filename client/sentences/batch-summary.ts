@@ -104,7 +104,7 @@ function byOffset(a: UntypedLogRecord, b: UntypedLogRecord): number {
   return a.offset - b.offset;
 }
 
-function effectOf({ data, empties_last_replica, keeps_leader }: UntypedLogRecord): PartitionEffect {
+function effectOf({ data, empties_last_replica }: UntypedLogRecord): PartitionEffect {
   if (empties_last_replica) return "emptied";
   if (data.leader === -1) return "offline";
   if (data.leaderRecoveryState === 1) return "unclean";
@@ -113,6 +113,6 @@ function effectOf({ data, empties_last_replica, keeps_leader }: UntypedLogRecord
   // Check this before `leader`: the record that ends a reassignment can repeat the unchanged
   // leader, to increase the leader epoch.
   if (moving.length > 0 || data.replicas !== undefined) return "reassigned";
-  if (data.leader !== undefined && !keeps_leader) return "leader";
+  if (data.leader !== undefined) return "leader";
   return data.isr === undefined ? "other" : "isr";
 }

@@ -30,6 +30,8 @@ export interface QuorateOptions {
    * `start`.
    */
   readonly votersLogIn?: boolean;
+  /** Another script for the `quorate` command, such as that of `withWorkBudget`. Only for `start`. */
+  readonly program?: string;
   /** Inspector ports of the controller processes. */
   readonly inspectorPorts?: readonly number[];
   /** Called with every line that a process prints. */
@@ -110,6 +112,7 @@ export class Quorate {
     });
     const controllers = formatted.controllers.map((controller) => {
       const command = new CommandProcess(controller);
+      controller.program = options.program ?? controller.program;
       controller.onLine = (line) => {
         options.onLine?.(controller.id, line);
         // Only a start reads the lines, and a long run prints millions.

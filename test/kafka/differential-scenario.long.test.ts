@@ -1,14 +1,16 @@
 /**
- * Runs one scenario of the stock tools twice, with the same brokers of three releases: on three
- * Apache controllers and on three of Quorate. Output, exit codes, the metadata log and the final
- * state must be the same, except for explained differences.
+ * Runs one scenario of the stock tools with the same brokers of three releases: on three Apache
+ * controllers, and on three of Quorate. Output, exit codes, the metadata log and the final state
+ * must be the same, except for explained differences. A third run has such a small work budget that
+ * every decision is interrupted, including the removals of brokers.
  */
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freePorts } from "../../host/ports.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { ToolSession } from "../harness/kafka/tool-session.ts";
+import { commandWithWorkBudget } from "../harness/work-budget.ts";
 import { BROKER_IDS, type BrokerId, type BrokerPorts } from "./scenario/brokers.ts";
 import { differencesOf, unexplained } from "./scenario/compare.ts";
 import {
@@ -24,12 +26,15 @@ import { Scenario, type Script, type Step } from "./scenario/scenario.ts";
 import { bothWays } from "./scenario/separate-jvm.ts";
 
 const PLAY_TIMEOUT_MS = 2_700_000;
+/** Enough for about one partition in each event. */
+const SMALL_BUDGET_UNITS = 2;
 const CONTROL_TYPES = new Set(["leaderChange", "kraftVersion", "kraftVoters"]);
 
 const folder = makeTestFolder("scenario");
 let tools: ToolSession;
 let apache: Run;
 let quorate: Run;
+let interrupted: Run;
 let causeOffsets: ReadonlySet<number>;
 let ways: Awaited<ReturnType<typeof bothWays>>;
 
@@ -39,7 +44,7 @@ async function playOn(
   ports: Readonly<Record<BrokerId, BrokerPorts>>,
   look: (scenario: Scenario) => Promise<void>,
 ): Promise<Run> {
-  const home = join(folder.path, controllers.name);
+  const home = mkdtempSync(join(folder.path, `${controllers.name}-`));
   const scenario = await Scenario.create(controllers, ports, home, tools);
   try {
     await scenario.startBrokers();
@@ -79,6 +84,8 @@ beforeAll(async () => {
   quorate = await playOn(await startQuorateControllers(), ports, async ({ log }) => {
     causeOffsets = log.causeOffsets;
   });
+  const program = commandWithWorkBudget(SMALL_BUDGET_UNITS, folder.path);
+  interrupted = await playOn(await startQuorateControllers(program), ports, async () => {});
 }, PLAY_TIMEOUT_MS);
 
 afterAll(async () => {
@@ -92,6 +99,11 @@ test("a tool has the same output and exit code in the shared JVM as in its own",
 
 test("every step has the same output, exit code and records on both quorums, except for explained differences", () => {
   const differences = differencesOf(normalSteps(apache), normalSteps(quorate));
+  expect(unexplained(differences, EXPLAINED).differences).toEqual([]);
+});
+
+test("the same holds if a small work budget interrupts every decision", () => {
+  const differences = differencesOf(normalSteps(apache), normalSteps(interrupted));
   expect(unexplained(differences, EXPLAINED).differences).toEqual([]);
 });
 

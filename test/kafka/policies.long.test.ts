@@ -3,20 +3,12 @@
  * share one cluster, in order.
  */
 
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { type Broker, createBroker } from "../harness/kafka/broker.ts";
 import { runJava } from "../harness/kafka/jvm.ts";
-import { withLock } from "../harness/kafka/lock.ts";
-import {
-  cacheFolder,
-  fetchRelease,
-  pomOf,
-  runMaven,
-  TOOL_VERSION,
-} from "../harness/kafka/releases.ts";
+import { fetchRelease, fetchStreams, TOOL_VERSION } from "../harness/kafka/releases.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { runTool, runToolOk, type ToolName, toolFlags } from "../harness/kafka/tools.ts";
 import { Quorate } from "../harness/quorate.ts";
@@ -104,18 +96,13 @@ test(
     });
     await tool("TopicCommand", "--create --topic app-words --partitions 2");
     await tool("ConsoleProducer", "--topic app-words", "a\nb\na\n");
-    const jars = join(folder.path, "streams");
-    const artifact = `org.apache.kafka:kafka-streams:${TOOL_VERSION}`;
-    writeFileSync(join(folder.path, "pom.xml"), pomOf([artifact]));
-    await withLock(join(cacheFolder(), "fetch.lock"), TIMEOUT_MS, () =>
-      runMaven(folder.path, jars, TOOL_VERSION),
-    );
+    const streams = await fetchStreams(folder.path);
     const command = [
       join(PROGRAMS, "WordCount.java"),
       broker.bootstrap,
       join(folder.path, "state"),
     ];
-    expect(await runProgram(TOOL_VERSION, command, `:${jars}/*`)).toEqual(["{a=2, b=1}"]);
+    expect(await runProgram(TOOL_VERSION, command, streams)).toEqual(["{a=2, b=1}"]);
     expect(await topicNames("")).toEqual([
       "__consumer_offsets",
       "__transaction_state",

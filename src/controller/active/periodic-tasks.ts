@@ -36,7 +36,7 @@ interface Scheduled {
   dueMs: number;
 }
 
-type Run = (nowMs: number) => void;
+type Run = (nowMs: number) => undefined;
 
 export class PeriodicTasks {
   readonly #scheduled: readonly Scheduled[];
@@ -83,7 +83,7 @@ export class PeriodicTasks {
     }
   }
 
-  #run(scheduled: Scheduled, nowMs: number, append: (step: TaskStep) => void): void {
+  #run(scheduled: Scheduled, nowMs: number, append: (step: TaskStep) => void): undefined {
     const { task } = scheduled;
     const step = task.run(nowMs);
     scheduled.isQueued = false;

@@ -24,8 +24,6 @@ export interface LogRecordJson {
   readonly voterChange?: VoterSetChange | undefined;
   /** Set on a PartitionChangeRecord after which every replica is on a new disk. */
   readonly emptiesLastReplica?: true;
-  /** Set on a PartitionChangeRecord that changes the ISR, and gives the same leader a new epoch. */
-  readonly keepsLeader?: true;
 }
 
 /**

@@ -166,6 +166,16 @@ async function fetchInto(libs: string, version: string): Promise<void> {
   }
 }
 
+/** Downloads Kafka Streams into `folder`, and returns what it adds to a class path. */
+export async function fetchStreams(folder: string): Promise<string> {
+  const jars = join(folder, "streams");
+  writeFileSync(join(folder, "pom.xml"), pomOf([`org.apache.kafka:kafka-streams:${TOOL_VERSION}`]));
+  await withLock(join(cacheFolder(), "fetch.lock"), FETCH_TIMEOUT_MS, () =>
+    runMaven(folder, jars, TOOL_VERSION),
+  );
+  return `:${jars}/*`;
+}
+
 export function pomOf(artifacts: readonly string[]): string {
   const dependencies = artifacts.map((artifact) => {
     const [group, name, version] = artifact.split(":");

@@ -4,7 +4,7 @@ import { newestLevel } from "../../support/kafka-fixtures.ts";
 import { type Difference, errorCodesOf } from "./compare.ts";
 import { FOREIGN_DIR_PREFIX } from "./generate/context.ts";
 import { partitionKey } from "./lost-disks.ts";
-import { NO_LEADER_CHANGE } from "./model.ts";
+import type { ClusterModel } from "./model.ts";
 import type { Json } from "./normalize.ts";
 import type { Outcome } from "./side.ts";
 
@@ -126,20 +126,6 @@ export const EXPLAINED: readonly Explained[] = [
       deviations.every(({ path }) => ELECTION_FIELDS.test(path)),
   },
   {
-    name: "new leader epochs after a failed directory",
-    isRare: true,
-    row: "a follower's log directory fails",
-    reason: "Without a new epoch, a stock leader keeps waiting for the failed replica.",
-    matches: ({ step, kind, deviations }) =>
-      step.kind === "request" &&
-      step.api === "brokerHeartbeat" &&
-      step.body.offlineLogDirs !== undefined &&
-      kind === "records" &&
-      deviations.every(
-        ({ path, apache }) => path.endsWith(".leader") && apache === NO_LEADER_CHANGE,
-      ),
-  },
-  {
     name: "configs that a controller does not apply",
     isRare: true,
     row: "dynamic configs of a controller",
@@ -179,6 +165,22 @@ function hasMorePartitionChanges(apache: Outcome, ours: Outcome): boolean {
     further.length > 0 &&
     further.every(({ type }) => type === "partitionChange")
   );
+}
+
+/**
+ * Whether Quorate gives a leader that stays a new epoch, and Apache does not. Nothing excuses that,
+ * because it can stop a share group. `model` is the state before the step.
+ */
+export function raisesEpochAlone(apache: Outcome, ours: Outcome, model: ClusterModel): boolean {
+  const renewedBy = ({ records }: Outcome) =>
+    records.filter(({ type, data }) => {
+      const topic = type === "partitionChange" ? model.topicById(String(data.topicId)) : null;
+      return (
+        topic != null && topic.partitions.get(Number(data.partitionId))?.leader === data.leader
+      );
+    });
+  const allowed = new Set(renewedBy(apache).map(partitionKey));
+  return renewedBy(ours).some((record) => !allowed.has(partitionKey(record)));
 }
 
 function recordsOnlyOf(side: Outcome, other: Outcome): Outcome["records"] {

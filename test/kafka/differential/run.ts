@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ApiName } from "../../../src/protocol/apis.ts";
 import { compareOutcomes, type Difference, errorCodesOf } from "./compare.ts";
-import { type Explained, explanationOf } from "./explained.ts";
+import { type Explained, explanationOf, raisesEpochAlone } from "./explained.ts";
 import { newRegistration, plainHeartbeat } from "./generate/brokers.ts";
 import { chooseStep, GENERATORS } from "./generate/choose.ts";
 import type { Context } from "./generate/context.ts";
@@ -247,6 +247,7 @@ class Run {
     }
     const [theirs, own] = outcomes;
     const differences = compareOutcomes(step, theirs, own, this.#model);
+    const isExcusable = !raisesEpochAlone(theirs, own, this.#model);
     const lostDisks = this.#lostDisks.observe(this.#model, theirs.records);
     for (const record of theirs.records) this.#model.apply(record);
     for (const record of own.records) this.#ourModel.apply(record);
@@ -265,7 +266,8 @@ class Run {
     const isLate = Date.now() - this.#lastHeartbeatMs > SESSION_TIMEOUT_MS;
     this.#isBroken ||= isLate;
     if (isLate) return;
-    for (const difference of differences) this.#judge(difference, lostDisks);
+    for (const difference of differences)
+      this.#judge(difference, isExcusable ? explanationOf(difference, lostDisks) : null);
     if (step.kind === "request") this.#queue.push(...step.followUps);
     if (step.kind === "silence") {
       for (const id of step.brokerIds) await this.#take(this.#restartBroker(id));
@@ -289,8 +291,7 @@ class Run {
     }
   }
 
-  #judge(difference: Difference, lostDisks: ReadonlySet<string>): void {
-    const explained = explanationOf(difference, lostDisks);
+  #judge(difference: Difference, explained: Explained | null): void {
     this.#hasDiverged ||= difference.kind === "records";
     if (explained === null) this.#found.push({ index: this.#done, difference });
     else this.#explained.set(explained, (this.#explained.get(explained) ?? 0) + 1);

@@ -9,7 +9,7 @@ import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { StockCluster } from "../../harness/stock/stock-cluster.ts";
 
 const FOLLOWER = 13;
-/** About ten batches, so that the leader applies the first one before it has the last. */
+/** Enough for a removal that takes many events. */
 const SINGLE_REPLICAS = 9000;
 /** On a busy machine the controller may lack proof of the crash, and wait for this long. */
 const SESSION_TIMEOUT_MS = 60_000;

@@ -3,6 +3,7 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
+import { MAIN } from "../../harness/command.ts";
 import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
 import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { Quorate } from "../../harness/quorate.ts";
@@ -74,12 +75,12 @@ export async function startApacheControllers(folder: string): Promise<Controller
   };
 }
 
-/** Starts three Quorate controllers at 4.0-IV3. */
-export async function startQuorateControllers(): Promise<Controllers> {
+/** Starts three Quorate controllers at 4.0-IV3. `program` replaces the `quorate` command. */
+export async function startQuorateControllers(program = MAIN): Promise<Controllers> {
   // Early fencing can split the records of a killed broker into two groups, whose order differs
   // from Apache's.
   const properties = { ...CONTROLLER_PROPERTIES, "quorate.broker.disconnect.grace.ms": "0" };
-  const quorate = await Quorate.start({ release: "4.0", properties });
+  const quorate = await Quorate.start({ release: "4.0", properties, program });
   let nextOffset = 0;
   return {
     name: "quorate",

@@ -63,13 +63,10 @@ test("the controller is not blamed for a follower that has fetched outside the I
   expect(leadership.takeAwaitedInVain(FENCED)).toBeUndefined();
 });
 
-test.each([
-  ["is blamed for a follower whose directory fails as it leaves the ISR", false, 2],
-  ["is not blamed for a follower that was in the ISR with a failed directory", true, undefined],
-])("the controller %s", (_, hasFailedBefore, blamed) => {
+test("the controller is not blamed for a follower whose directory fails, as Apache's could not be", () => {
   const failed = viewWith({ logDirs: ["first"] });
-  expect(leadership.takeAwaitedInVain(hasFailedBefore ? failed : HEALTHY)).toBeUndefined();
   leadership.update(partitionWith([1], 1));
   expect(leadership.acknowledge(failed)).toEqual([]);
-  expect(leadership.takeAwaitedInVain(failed)).toBe(blamed);
+  expect(leadership.takeAwaitedInVain(failed)).toBeUndefined();
+  expect(leadership.takeAwaitedInVain(FENCED)).toBeUndefined();
 });

@@ -56,13 +56,13 @@ test("quorate log prints one sentence for each event, also with --follow and as 
 
 test.each([
   [
-    "has a new leader epoch, but the same leader",
+    "a new epoch for the same leader",
     { leader: 102 },
     "log-dirs-failed",
-    "broker 101 lost a log directory: ",
+    "broker 101 lost a log directory: broker 102 now leads orders/1",
   ],
-  ["has a cause that only earlier builds wrote", {}, "fencing-deferred", ""],
-])("quorate log shows a change of the ISR that %s", async (_, epoch, reason, prefix) => {
+  ["an unknown cause", {}, "fencing-deferred", "the ISR of orders/1 is now 102"],
+])("quorate log shows an earlier build's change with %s", async (_, epoch, reason, text) => {
   const { client, healthy } = await incident(async ({ cluster }) => {
     const { metadata, leadership } = cluster.parts(cluster.leader());
     const { topicId } = metadata.view().topicByName("orders")!;
@@ -75,9 +75,7 @@ test.each([
     cluster.run(100);
   });
   const range = { from: healthy - 1, follow: false };
-  expect(await textOf(logLines(client, range), 1)).toBe(
-    `${healthy} <time> ${prefix}the ISR of orders/1 is now 102`,
-  );
+  expect(await textOf(logLines(client, range), 1)).toBe(`${healthy} <time> ${text}`);
 });
 
 test("quorate why names the failed broker as the cause of the new leader", async () => {

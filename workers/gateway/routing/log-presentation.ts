@@ -23,7 +23,6 @@ export function recordJson(record: LogRecordJson) {
     cause: causeJson(record.cause),
     voter_change: voterChangeJson(record.voterChange),
     empties_last_replica: record.emptiesLastReplica,
-    keeps_leader: record.keepsLeader,
     // The JSON of a record is always an object.
     data: record.data as Readonly<Record<string, unknown>>,
   };

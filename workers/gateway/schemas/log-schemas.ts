@@ -39,14 +39,6 @@ const LogRecord = v.strictObject({
       ),
     ),
   ),
-  keeps_leader: v.optional(
-    v.pipe(
-      v.boolean(),
-      v.description(
-        "True for a change of the ISR that names the current leader only to give it a new epoch.",
-      ),
-    ),
-  ),
   data: v.pipe(
     v.looseObject({}),
     v.description(

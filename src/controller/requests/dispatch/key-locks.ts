@@ -1,9 +1,8 @@
 /**
  * Lets the requests with the same principal and idempotency key run one after the other. The
  * response of a change is stored only with its last records, and other requests can run before
- * that: between the parts of a large change, or while a change of the voters checks the other
- * controllers. Without the lock, a retry would find no stored response then, and be executed as
- * well.
+ * that, for example while a change of the voters checks the other controllers. Without the lock, a
+ * retry would find no stored response then, and be executed as well.
  */
 
 import type { Scheduler } from "../../engine/scheduling/scheduler.ts";

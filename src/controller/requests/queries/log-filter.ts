@@ -62,16 +62,3 @@ export function dataOf({ data }: LogRecordJson): Data {
 function includes(list: Json | undefined, brokerId: number): boolean {
   return Array.isArray(list) && list.includes(brokerId);
 }
-
-/**
- * Whether a record that changes an ISR names the current leader only to give it a new epoch. False
- * if the earlier state is pruned.
- */
-export function keepsLeader(record: LogRecordJson, state: () => StateAroundBatch): boolean {
-  if (record.type !== "PARTITION_CHANGE_RECORD") return false;
-  const { topicId, partitionId, leader, isr } = dataOf(record);
-  if (leader === undefined || isr === undefined) return false;
-  const view = state().before();
-  if (view.offset >= record.offset) return false;
-  return view.partition(String(topicId), Number(partitionId))?.leader === leader;
-}

@@ -65,6 +65,13 @@ const found = (fact: string, at = 5) => [
   `partition ${TOPIC_A}-0 ${fact} at offset ${at}`,
 ];
 
+test("a leader that stays gets a new epoch only if its partition loses a replica", () => {
+  commit(5, change({ replicas: [1, 2], leader: 1 }));
+  expect(broken(() => commit(6, change({ isr: [1], leader: 1 })))).toEqual(
+    found("gets a new leader epoch, but keeps leader 1 and its replicas", 6),
+  );
+});
+
 describe("accepted partition changes", () => {
   test("the ISR may shrink and grow, and the leader may change within it", () => {
     commit(5, isr(1), isr(1, 2, 3), change({ leader: 2 }), change({ isr: [3], leader: 3 }));

@@ -2,8 +2,9 @@
  * ISR, leader and epochs of a partition change by Kafka's rules: the leader is in the ISR, the ISR
  * is a subset of the replicas, fenced brokers neither join it nor lead, a replica that may lack
  * records is elected only if unclean election is enabled or requested, every change increments the
- * partition epoch and every new leader the leader epoch (KIP-497, KIP-841, KIP-966). Independent of
- * the code that makes these decisions.
+ * partition epoch and every new leader the leader epoch (KIP-497, KIP-841, KIP-966). A leader that
+ * stays gets a new epoch only when its partition loses a replica, because any other epoch can stop
+ * a share group. Independent of the code that makes these decisions.
  */
 
 import {
@@ -167,6 +168,12 @@ export class PartitionChanges implements Invariant {
     };
     this.#checkShape(key, at, after);
     this.#checkElr(key, at, before, after);
+    if (data.leader === before.leader && before.replicas.every((id) => after.replicas.includes(id)))
+      this.#fail(
+        key,
+        at,
+        `gets a new leader epoch, but keeps leader ${after.leader} and its replicas`,
+      );
     const isUnclean =
       this.#consent.isEnabled(data.topicId, at) ||
       this.#consent.isRequested({ topicId: data.topicId, partitionIndex: data.partitionId });

@@ -407,20 +407,13 @@ describe("the silence of all brokers", () => {
         silenced({}),
       ];
       others[0].pass(60_000);
-      for (const brokers of [held, ...others])
-        brokers.cluster.runUntil(
-          () => brokers.register(102) === ErrorCode.NONE,
-          "the broker is registered",
-        );
+      for (const brokers of [held, ...others]) expect(brokers.register(102)).toBe(ErrorCode.NONE);
       expect(held.topic().partitions[0]).toMatchObject({
         isr: [],
         elr: [101, 103],
         lastKnownElr: [101],
       });
-      // A removal that takes several batches brings further leader epochs.
-      const stateOf = (brokers: MonitoredBrokers) =>
-        brokers.topic().partitions.map(({ leaderEpoch: _, ...rest }) => rest);
-      for (const other of others) expect(stateOf(held)).toEqual(stateOf(other));
+      for (const other of others) expect(held.topic().partitions).toEqual(other.topic().partitions);
     },
   );
 

@@ -4,6 +4,7 @@
  */
 
 import type { ConnectionSource } from "../../../../src/controller/requests/kafka/kafka-connection.ts";
+import type { RequestInit } from "../../../../src/protocol/apis.ts";
 import type { ListenerCheck } from "../../../../src/state/brokers/listener-checks.ts";
 import {
   type ConnectOutcome,
@@ -131,20 +132,24 @@ export class MonitoredBrokers {
     }
   }
 
-  /** Registers a process of the broker, and returns the error code. */
-  register(id: number, process = "second"): number {
+  registrationOf(id: number, process = "second"): RequestInit<"brokerRegistration"> {
     const request = registration(this.cluster, id, `${process}-${id}`.padEnd(22, "A"));
     const elr = { name: ELR_FEATURE, minSupportedVersion: 0, maxSupportedVersion: 1 };
-    const features = [...(request.features ?? []), elr];
-    const { errorCode, brokerEpoch } = this.admin.call("brokerRegistration", {
+    return {
       ...request,
-      features,
+      features: [...(request.features ?? []), elr],
       listeners: Array.from({ length: this.listenerCounts.get(id) ?? 1 }, (_, index) => ({
         name: index === 0 ? "PLAINTEXT" : `LISTENER_${index}`,
         host: this.hosts.get(id) ?? `broker-${id}`,
         port: 9092 + index,
       })),
-    });
+    };
+  }
+
+  /** Registers a process of the broker, and returns the error code. */
+  register(id: number, process = "second"): number {
+    const request = this.registrationOf(id, process);
+    const { errorCode, brokerEpoch } = this.admin.call("brokerRegistration", request);
     if (errorCode === 0) this.#epochs.set(id, brokerEpoch);
     return errorCode;
   }

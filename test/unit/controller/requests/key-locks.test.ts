@@ -43,7 +43,7 @@ function largeCluster() {
   return { cluster, admin, target, unregistration, view };
 }
 
-describe("during an unregistration in parts", () => {
+describe("during an interrupted unregistration", () => {
   test("each retry gets the response of the first attempt", () => {
     const { cluster, target, unregistration } = largeCluster();
     const [first, ...retries] = sendTogether(cluster, target, Array(3).fill(unregistration));
@@ -60,41 +60,6 @@ describe("during an unregistration in parts", () => {
       { ...SUCCESS, replayed: true },
     ]);
     expect(view().topicByName("other")).toBeNull();
-  });
-
-  test("requests with another key or of another principal do not wait", () => {
-    const { cluster, admin, target, unregistration } = largeCluster();
-    const writes = [
-      unregistration,
-      creationOf(admin, "a", keyed("other")),
-      creationOf(admin.newClient("User:alice"), "b", keyed("k")),
-    ];
-    const [first, ...others] = sendTogether(cluster, target, writes).map(written);
-    expect(others.map((reply) => topicOf(reply)?.errorCode)).toEqual([0, 0]);
-    for (const { offset } of others) expect(offset).toBeLessThan(first!.offset);
-  });
-
-  test("a waiting retry has an unknown outcome when leadership is lost, and the next leader executes the change once", () => {
-    const { cluster, target, unregistration, view } = largeCluster();
-    const followers = cluster.ids.filter((id) => id !== target);
-    for (const id of followers) cluster.kill(id);
-    const replies = [unregistration, unregistration].map((write) => cluster.post(target, write));
-    // The retry gets its first turn, and then the clock passes the timeout of the leader between
-    // two parts.
-    cluster.step();
-    cluster.step();
-    cluster.nowMs += 10_000;
-    expect(replies.map((reply) => reply())).toMatchObject([
-      { kind: "not-controller" },
-      { kind: "refused", error: "NOT_CONTROLLER" },
-    ]);
-
-    for (const id of followers) cluster.start(id);
-    cluster.run(5000);
-    const [first, retry] = sendTogether(cluster, cluster.leader(), Array(2).fill(unregistration));
-    expect(first).toMatchObject(SUCCESS);
-    expect(retry).toEqual({ ...first, replayed: true });
-    expect(view().broker(101)).toBeNull();
   });
 });
 
@@ -114,6 +79,37 @@ describe("while a change of the voters checks the other controllers", () => {
     expect(first).toMatchObject(SUCCESS);
     expect(retry).toEqual({ ...first, replayed: true });
     expect(votersAt(cluster).includes(id)).toBe(api === "addRaftVoter");
+  });
+
+  test("requests with another key or of another principal do not wait", () => {
+    const { cluster, admin } = clusterForKeys({ "super.users": "User:admin;User:alice" });
+    const { target, sender } = admin;
+    const follower = request(cluster, target === 3 ? 2 : 3);
+    const writes = [
+      { ...voterChange("removeRaftVoter", follower), sender },
+      creationOf(admin, "a", keyed("other")),
+      creationOf(admin.newClient("User:alice"), "b", keyed("k")),
+    ];
+    const [first, ...others] = sendTogether(cluster, target, writes).map(written);
+    expect(first).toMatchObject(SUCCESS);
+    expect(others.map((reply) => topicOf(reply)?.errorCode)).toEqual([0, 0]);
+    for (const { offset } of others) expect(offset).toBeLessThan(first!.offset);
+  });
+
+  test("a waiting retry has an unknown outcome when leadership is lost, and the next leader executes the change once", () => {
+    const cluster = quorumOf({ voters: 3, controllers: 4 });
+    const target = cluster.leader();
+    const write = voterChange("addRaftVoter", request(cluster, 4));
+    cluster.distanceMs = () => 5000;
+    const replies = sendTogether(cluster, target, [write, write]);
+    // A reply of the kind "not-controller" would promise that nothing was written.
+    expect(replies[1]).toMatchObject({ kind: "refused", error: "NOT_CONTROLLER" });
+
+    cluster.distanceMs = () => 0;
+    cluster.run(20_000);
+    const [first, retry] = sendTogether(cluster, cluster.leader(), [write, write]);
+    expect(first).toMatchObject(SUCCESS);
+    expect(retry).toEqual({ ...first, replayed: true });
   });
 
   test("a retry is decided again after the first attempt was refused", () => {

@@ -48,21 +48,21 @@ test("counts and lists show each fault once, now and at earlier offsets", async 
 });
 
 test("a fencing of several batches has its cause in each, and its partitions are counted and compared", async () => {
-  const large = { topic_name: "large", partitions_count: 8000, replication_factor: 2 };
+  const large = { topic_name: "large", partitions_count: 9999, replication_factor: 2 };
   const { client, healthy, fenced } = await incident((gateway) =>
     gateway.ask("POST", "/topics", large),
   );
   const { data: batches } = (await client.log.timeline({ from: healthy + 1 }).first()).value;
-  expect(batches.length).toBeGreaterThan(1);
+  expect(batches).toHaveLength(2);
   for (const { base_offset: offset } of batches) {
     const { value } = await client.log.read({ offset, maxRecords: 1 });
     expect(value.data[0]?.cause).toMatchObject({ reason: "session-expired", broker_id: 101 });
   }
   expect((await client.cluster.counts()).value).toMatchObject({
-    under_replicated_partitions: 8002,
-    non_preferred_leader_partitions: 4001,
+    under_replicated_partitions: 10_001,
+    non_preferred_leader_partitions: 5001,
   });
-  expect((await client.history.diff(healthy, fenced).all()).length).toBe(8004);
+  expect((await client.history.diff(healthy, fenced).all()).length).toBe(10_003);
 });
 
 test("topics are listed by prefix, page by page", async () => {

@@ -88,23 +88,17 @@ test("a late registration does not undo a newer one of its own process", async (
   expect((await gateway.get("/brokers/11")).body.rack).toBe("new");
 });
 
-test("a broker can keep its key while its predecessor is removed from many partitions", async () => {
+test("a registration succeeds at its first attempt even if its predecessor has many partitions", async () => {
   await gateway.join(11);
   await post("/topics", { topic_name: "t", partitions_count: 9000 });
-  // The session has expired, but the fencing has not begun, so the refusal comes with records.
+  // The session has expired, but the fencing has not begun, so the registration removes it.
   gateway.cluster.run(9500);
-  const send = async () =>
-    (
-      await gateway.ask(
-        "POST",
-        "/brokers",
-        { broker_id: 11, listeners },
-        { "Idempotency-Key": "k" },
-      )
-    ).status;
-  expect(await send()).toBe(409);
-  gateway.cluster.run(1000);
-  expect(await send()).toBe(201);
+  const send = () =>
+    gateway.ask("POST", "/brokers", { broker_id: 11, listeners }, { "Idempotency-Key": "k" });
+  const { status, body } = await send();
+  expect(status).toBe(201);
+  expect(await send()).toMatchObject({ status, body });
+  expect((await gateway.get("/counts")).body.offline_partitions).toBe(9000);
 });
 
 test("a late call does not register a broker that was unregistered", async () => {

@@ -1,4 +1,7 @@
-/** Fences a broker that has failed, and has what all decisions that remove a broker share. */
+/**
+ * Fences a broker that has failed. Heartbeats and registrations can remove a broker from its
+ * partitions too, and use the same functions. `broker-removal.ts` collects the records.
+ */
 
 import type { Uuid } from "../../base/uuid.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
@@ -11,22 +14,24 @@ import type { ReadonlyBrokerSessions } from "./broker-sessions.ts";
 import { FENCE } from "./broker-writer.ts";
 import type { BrokerDecision, ExpiryCause, FencingCause, SessionChange } from "./session-change.ts";
 
-export interface DepartureContext {
+export interface RemovalContext {
   readonly sessions: ReadonlyBrokerSessions;
-  /** The newest state, and the end offset of the log. Both change when a part is appended. */
+  /** The newest state. It changes when a very large removal appends some of its records early. */
   readonly currentView: () => MetadataView;
+  /** The end offset of the log, which changes in the same way. */
   readonly nextOffset: () => number;
+  /** When the decision began. */
   readonly nowMs: number;
   /** Limits the elections of an unfencing. */
   readonly budget: WorkBudget;
 }
 
 /** The context of a decision in progress, with the session changes that it will return. */
-export interface Draft extends DepartureContext {
+export interface Draft extends RemovalContext {
   readonly sessionChanges: SessionChange[];
 }
 
-export function newDraft(context: DepartureContext): Draft {
+export function newDraft(context: RemovalContext): Draft {
   return { ...context, sessionChanges: [] };
 }
 
@@ -35,22 +40,21 @@ type RegistrationChange = Extract<NewRecord, { type: "brokerRegistrationChange" 
 /** The version of BrokerRegistrationChangeRecord that introduced each field. */
 const FIRST_VERSION_WITH = { fenced: 0, inControlledShutdown: 1, logDirs: 2, cordonedLogDirs: 3 };
 
-interface Departure {
+interface RemovalOptions {
   readonly removal: Removal;
-  /** Recorded with every part that goes ahead of the decision's own batch. */
-  readonly cause?: BatchCause | undefined;
+  /** Recorded with each early batch, which has no record about the broker to explain it. */
+  readonly cause: BatchCause;
   /** Records that must not come later than the first change of a partition. */
   readonly first?: readonly NewRecord[];
 }
 
-/** Removes a broker from its partitions, and counts the leaders that change. */
-export function* departing(
+/** Like `removingBroker`, but also records the cause, and counts the leaders that change. */
+export function* leavingPartitions(
   brokerId: number,
   { currentView, sessionChanges }: Draft,
-  { removal, cause, first = [] }: Departure,
+  { removal, cause, first = [] }: RemovalOptions,
 ): Removing<NewRecord[]> {
   const steps = removingBroker(currentView, brokerId, removal);
-  const last = cause === undefined ? [] : [causeRecord(cause)];
   let changes: LeaderChanges | undefined;
   for (let before = first; ; ) {
     const { done, value } = steps.next();
@@ -63,7 +67,7 @@ export function* departing(
       if (removal.kind === "inactive") sessionChanges.push({ kind: "removed", brokerId, changes });
       return before.concat(value);
     }
-    yield before.concat(value, last);
+    yield before.concat(value, causeRecord(cause));
     before = [];
   }
 }
@@ -71,7 +75,7 @@ export function* departing(
 /** Removes a broker from its partitions, and fences it. */
 export function* decideFenceBroker(
   broker: BrokerState,
-  context: DepartureContext,
+  context: RemovalContext,
   reason: ExpiryCause | "connections-closed",
 ): Removing<BrokerDecision<null>> {
   const { brokerId } = broker;
@@ -82,7 +86,10 @@ export function* decideFenceBroker(
     brokerId,
     ...sinceContact(reason === "connections-closed" ? null : silentMs),
   };
-  const records = yield* departing(brokerId, draft, { removal: { kind: "inactive" }, cause });
+  const records = yield* leavingPartitions(brokerId, draft, {
+    removal: { kind: "inactive" },
+    cause,
+  });
   records.push(fencing(broker, draft, reason));
   return { records, sessionChanges: draft.sessionChanges, atomic: false, response: null, cause };
 }
@@ -93,7 +100,7 @@ export function* decideFenceBroker(
  */
 export function decideFenceStaleBroker(
   view: MetadataView,
-  context: DepartureContext,
+  context: RemovalContext,
   causeOf: (broker: BrokerState) => ExpiryCause | null = () => "session-expired",
 ): Removing<BrokerDecision<null>> | null {
   const unfenced = view.brokers().filter((one) => !one.fenced && causeOf(one) !== null);
@@ -102,7 +109,7 @@ export function decideFenceStaleBroker(
   return broker && cause ? decideFenceBroker(broker, context, cause) : null;
 }
 
-/** The record that fences a broker whose removal is complete. */
+/** The record that fences a broker. It must follow those that remove it from its partitions. */
 export function fencing(
   broker: BrokerState,
   { sessionChanges, nowMs }: Draft,
