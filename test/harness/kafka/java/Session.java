@@ -262,7 +262,7 @@ public final class Session {
         try (var producer = new KafkaProducer<String, String>(producerConfig(command))) {
             int sent = 0;
             try {
-                for (; sent < count; sent++) {
+                while (sent < count) {
                     int index = sent;
                     String key = command.path("hasKeys").asBoolean() ? String.valueOf(index) : null;
                     producer.send(new ProducerRecord<>(topic, key, prefix + "-" + index), (metadata, error) -> {
@@ -273,6 +273,7 @@ public final class Session {
                             lastError.set(error.toString());
                         }
                     });
+                    sent++;
                     if (intervalMs > 0) {
                         Thread.sleep(intervalMs);
                     }
