@@ -135,10 +135,7 @@ export class SimulatedBroker {
     });
   }
 
-  /**
-   * Requests to be fenced or unfenced. Returns whether the broker is fenced; with many partitions
-   * that happens later.
-   */
+  /** Requests to be fenced or unfenced, and returns whether the broker is fenced. */
   async requestFenced(fenced: boolean): Promise<boolean> {
     this.#wantFence = fenced;
     this.#client ??= await this.#home.connect();
