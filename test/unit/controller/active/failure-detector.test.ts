@@ -122,6 +122,18 @@ describe("closed connections", () => {
     expect(brokers.register(101)).toBe(ErrorCode.NONE);
   });
 
+  test("a crashed broker is also fenced if its grace period ends at a check of the sessions", () => {
+    const brokers = new MonitoredBrokers();
+    const { cluster, parts } = brokers;
+    const { brokers: monitor, scope } = parts.leadership.active!;
+    const graceMs = scope.settings.config.brokerDisconnectGraceMs;
+    brokers.pass(monitor.nextDeadlineMs() - graceMs - cluster.nowMs);
+    brokers.crash(101);
+    brokers.pass(10);
+    brokers.pass(100);
+    expect(brokers.verdicts).toEqual(["101 connections-closed"]);
+  });
+
   test("a proof ends the waiting fetches of the other brokers, whose next ones show that they run", () => {
     const brokers = new MonitoredBrokers();
     brokers.running.clear();

@@ -107,3 +107,9 @@ test("a broker in maintenance leads if the partition would otherwise go offline"
   beat(1, { wantFence: true });
   expect(all()).toMatchObject([{ leader: 2 }]);
 });
+
+test("a broker leaves the ISRs of all directories that fail together", () => {
+  const { all, beat } = cluster([LED, { ...LED, directories: [uuid(50), dirOf(2)] }]);
+  beat(1, { offlineLogDirs: [dirOf(1), uuid(50)] });
+  expect(all()).toMatchObject(Array(2).fill({ leader: 2, isr: [2] }));
+});
