@@ -73,6 +73,10 @@ test("a leader that stays gets a new epoch only if its partition loses a replica
 });
 
 describe("accepted partition changes", () => {
+  test("one batch may name a new leader twice", () => {
+    commit(5, change({ isr: [2], leader: 2 }), change({ isr: [2], leader: 2 }));
+  });
+
   test("the ISR may shrink and grow, and the leader may change within it", () => {
     commit(5, isr(1), isr(1, 2, 3), change({ leader: 2 }), change({ isr: [3], leader: 3 }));
   });

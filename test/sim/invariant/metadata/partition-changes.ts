@@ -28,6 +28,11 @@ interface Partition {
   leader: number;
   leaderEpoch: number;
   partitionEpoch: number;
+  /**
+   * The base offset of the last batch that named its leader. If one heartbeat reports a shutdown
+   * and a failed directory, Kafka names the new leader twice, and brokers see one election.
+   */
+  electedAt?: number | undefined;
 }
 
 const NO_CHANGE = -2;
@@ -165,15 +170,15 @@ export class PartitionChanges implements Invariant {
       leader: data.leader === NO_CHANGE ? before.leader : data.leader,
       leaderEpoch: before.leaderEpoch + (data.leader === NO_CHANGE ? 0 : 1),
       partitionEpoch: before.partitionEpoch + 1,
+      electedAt: data.leader === NO_CHANGE ? before.electedAt : at,
     };
     this.#checkShape(key, at, after);
     this.#checkElr(key, at, before, after);
-    if (data.leader === before.leader && before.replicas.every((id) => after.replicas.includes(id)))
-      this.#fail(
-        key,
-        at,
-        `gets a new leader epoch, but keeps leader ${after.leader} and its replicas`,
-      );
+    const keepsReplicas = before.replicas.every((id) => after.replicas.includes(id));
+    if (data.leader === before.leader && keepsReplicas && before.electedAt !== at) {
+      const fact = `gets a new leader epoch, but keeps leader ${after.leader} and its replicas`;
+      this.#fail(key, at, fact);
+    }
     const isUnclean =
       this.#consent.isEnabled(data.topicId, at) ||
       this.#consent.isRequested({ topicId: data.topicId, partitionIndex: data.partitionId });
