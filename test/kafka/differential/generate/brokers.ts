@@ -162,6 +162,7 @@ export function brokerHeartbeat(context: Context): Draft | null {
     [live > 3 ? 14 : 3, () => ({ ...plain, wantShutDown: true })],
     [live > 3 ? 3 : 0, () => ({ ...plain, wantFence: true, wantShutDown: true })],
     [10, () => ({ ...plain, offlineLogDirs: someDirs(context, broker) })],
+    [live > 3 ? 6 : 2, () => ({ ...plain, wantShutDown: true, offlineLogDirs: broker.logDirs })],
     [8, () => ({ ...plain, currentMetadataOffset: random.pick([-1n, 0n, symbol("end", -3)]) })],
     [12, () => ({ ...plain, cordonedLogDirs: someCordoned(context, broker) })],
   ]);
