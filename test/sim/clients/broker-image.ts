@@ -7,6 +7,7 @@ import { METADATA_TOPIC, METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { ApplyingLog, type LogView } from "../../../src/controller/engine/metadata/applying-log.ts";
 import type { SourceSnapshot } from "../../../src/controller/migration/restore/renumbering.ts";
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
+import type { MetadataRecord } from "../../../src/protocol/metadata-record.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
@@ -34,7 +35,7 @@ export class BrokerImage {
   readonly #brokerId: number;
   readonly #version: number;
   readonly #directory: LeaderHint;
-  readonly #onApplied: () => void;
+  readonly #onApplied: (records: readonly MetadataRecord[]) => void;
   #snapshots = new Snapshots(new MemorySnapshotStore());
   #store = new MemoryVersionedStore();
   #log = this.#emptyLog();
@@ -53,7 +54,7 @@ export class BrokerImage {
     brokerId: number,
     version: number,
     directory: LeaderHint,
-    onApplied: () => void,
+    onApplied: (records: readonly MetadataRecord[]) => void,
   ) {
     this.#onApplied = onApplied;
     this.#world = world;
@@ -166,7 +167,7 @@ export class BrokerImage {
     this.#log.apply();
     this.#highWatermark = this.#log.endOffset;
     this.#world.coverage.count("snapshot: loaded by a broker");
-    this.#onApplied();
+    this.#onApplied([]);
   }
 
   #request(): RequestInit<"fetch"> {
@@ -231,7 +232,8 @@ export class BrokerImage {
       // A stock broker can publish its metadata at the end of any batch.
       this.#commitUpTo(Number(highWatermark));
       const entry = this.#world.checker.committedHistory.entryAt(batch.baseOffset);
-      if (entry?.records.some(({ type }) => LEADERS_READ.test(type))) this.#onApplied();
+      if (entry?.records.some(({ type }) => LEADERS_READ.test(type)))
+        this.#onApplied(entry.records);
     }
     this.#commitUpTo(Number(highWatermark));
     return true;

@@ -1,6 +1,7 @@
 /** A simulated leader waits for the same followers as a stock leader. */
 
 import { beforeEach, expect, test } from "vitest";
+import type { MetadataRecord } from "../../../src/protocol/metadata-record.ts";
 import type {
   BrokerState,
   MetadataView,
@@ -69,4 +70,20 @@ test("the controller is not blamed for a follower whose directory fails, as Apac
   expect(leadership.acknowledge(failed)).toEqual([]);
   expect(leadership.takeAwaitedInVain(failed)).toBeUndefined();
   expect(leadership.takeAwaitedInVain(FENCED)).toBeUndefined();
+});
+
+test.each([
+  ["excuses a follower that has lost all of its directories", 2, undefined],
+  ["does not excuse it when another broker has lost them", 3, 2],
+])("the check %s", (_, brokerId, blamed) => {
+  const data = { brokerId, logDirs: [] };
+  const record = {
+    type: "brokerRegistrationChange",
+    version: 2,
+    data,
+  } as unknown as MetadataRecord;
+  leadership.update(partitionWith([1], 1));
+  expect(leadership.acknowledge(HEALTHY)).toEqual([]);
+  leadership.excuseFailedDirectories([record]);
+  expect(leadership.takeAwaitedInVain(FENCED)).toBe(blamed);
 });

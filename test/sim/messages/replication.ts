@@ -4,6 +4,7 @@
  * the event of its leader, so messages cost no events.
  */
 
+import type { MetadataRecord } from "../../../src/protocol/metadata-record.ts";
 import type {
   MetadataView,
   PartitionAt,
@@ -88,7 +89,7 @@ export class Replication {
   }
 
   /** The broker has applied a batch or a snapshot. Checks that it leaves no producer blocked. */
-  onMetadata(): void {
+  onMetadata(records: readonly MetadataRecord[]): void {
     const { id, image } = this.#broker;
     for (const [key, known] of this.#leaderships) {
       const view = image.view();
@@ -99,6 +100,7 @@ export class Replication {
       }
       const leadership = this.#leadershipOf(key, { ...known.at, partition }, known.log);
       this.#acknowledge(view, key, leadership);
+      leadership.excuseFailedDirectories(records);
       const followerId = leadership.takeAwaitedInVain(view);
       if (followerId === undefined) continue;
       const fact = `leader ${id} of partition ${key} still waits for broker ${followerId}, whose removal is complete at offset ${image.appliedOffset}`;
