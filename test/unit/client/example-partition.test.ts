@@ -86,3 +86,20 @@ test("a message is not acknowledged without a follower that is just joining the 
   proposesAfter({ brokerId: 103, offset: 1 });
   expect(leader.consume()).toEqual(["a"]);
 });
+
+test("a leader that stays in a new epoch acknowledges its waiting write once the follower has it", async () => {
+  const { leader, proposesAfter } = elected();
+  const write = leader.produce("a");
+  leader.update({ ...REPLICA, leaderEpoch: 1 });
+  proposesAfter({ offset: 1 });
+  expect(await Promise.race([write, "waiting"])).toBe("waiting");
+  proposesAfter({ leaderEpoch: 1, offset: 1 });
+  expect(await write).toBe(0);
+});
+
+test("a leader that is replaced fails its waiting write", async () => {
+  const { leader } = elected();
+  const write = leader.produce("a");
+  leader.update({ ...REPLICA, leaderEpoch: 1, isLeader: false, leaderId: -1 });
+  await expect(write).rejects.toThrow("The leader has changed.");
+});
