@@ -118,6 +118,20 @@ export function checkListeners({ partitions }: Facts): Outcome {
   };
 }
 
+export function checkHeartbeats({ partitions }: Facts): Outcome {
+  if (partitions instanceof Missing) return notChecked(partitions.reason);
+  if (partitions.brokers.length === 0) return notApplicable("no broker is registered");
+  const slow = partitions.brokers.filter((one) => one.slow_heartbeat_interval_ms);
+  if (slow.length === 0) return { observed: "frequent enough for the session", findings: [] };
+  const brokers = `${slow.length === 1 ? "broker" : "brokers"} ${slow.map((one) => one.broker_id).join(", ")}`;
+  const longestMs = Math.max(...slow.map((one) => one.slow_heartbeat_interval_ms ?? 0));
+  const message = `The last two heartbeats of ${brokers} were up to ${longestMs} ms apart, which is more than half the session. One lost heartbeat can then get a healthy broker fenced, and a crashed broker can keep its partitions for 30 s longer. Send at least three heartbeats per session, or raise broker.session.timeout.ms.`;
+  return {
+    observed: `too rare for ${counted(slow.length, "broker")}`,
+    findings: [warning(message)],
+  };
+}
+
 function groupsOf(placement: Placement): { place: string; ids: number[] }[] {
   return [...new Set(placement.map(([, place]) => place))].map((place) => ({
     place,

@@ -70,7 +70,8 @@ export interface BackupFiles {
 
 export interface PartitionFacts {
   readonly counts: PartitionCounts & Pick<KafkaClusterCounts, "partitions">;
-  readonly brokers: readonly (BrokerFacts & Pick<KafkaBroker, "rack" | "can_check_listeners">)[];
+  readonly brokers: readonly (BrokerFacts &
+    Pick<KafkaBroker, "rack" | "can_check_listeners" | "slow_heartbeat_interval_ms">)[];
   /** Absent if they were not needed, or could not be read. */
   readonly replicaCounts?: KafkaReplicaCounts["brokers"];
   /**

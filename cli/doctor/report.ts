@@ -1,6 +1,7 @@
 // Runs the checks on collected facts, and formats their results.
 
 import {
+  checkHeartbeats,
   checkIsolates,
   checkListeners,
   checkLocations,
@@ -31,6 +32,7 @@ const CHECKS = {
   access: measured(checkAccess),
   protection: checkProtection,
   listeners: checkListeners,
+  heartbeats: checkHeartbeats,
   partitions: checkPartitions,
   racks: checkRacks,
 };

@@ -31,3 +31,9 @@ export function aheadError(error: QuorateError): QuorateError {
     error,
   );
 }
+
+export function reusedIncarnationError(brokerId: number, incarnationId: string): Error {
+  return new Error(
+    `Cannot start broker ${brokerId}: its previous process already had the incarnationId ${incarnationId}. Choose a new UUID for each start.`,
+  );
+}

@@ -24,6 +24,7 @@ const REPEATABLE: readonly EndpointId[] = [
   "updateCluster",
   "undeleteCluster",
   "sendHeartbeat",
+  "reportCrash",
   "changeIsrs",
   "assignDirectories",
   "allocateProducerIds",

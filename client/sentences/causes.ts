@@ -9,6 +9,7 @@ import { duration, type Severity } from "./words.ts";
 const BROKER_ACTIONS = {
   "session-expired": ["went silent and was fenced", "warning"],
   "connections-closed": ["closed its connections and was fenced", "warning"],
+  "crash-reported": ["crashed and was fenced", "warning"],
   "crash-confirmed": ["did not return before its session expired", "info"],
   "hold-began": ["went silent, and so did all others, so their fencing is postponed", "warning"],
   "hold-ended": [
@@ -111,6 +112,7 @@ export function requestReason(cause: Cause | undefined): string | null {
 export function failureReason(cause: Cause | undefined): string | null {
   if (cause?.reason === "connections-closed")
     return "its listeners refused connections, so its process had ended";
+  if (cause?.reason === "crash-reported") return "its supervisor reported that it had exited";
   if (cause?.reason !== "session-expired" && cause?.reason !== "hold-ended") return null;
   const silenceMs = cause.since_contact_ms;
   return `the controller received no heartbeat from it ${silenceMs === undefined ? "within the session timeout" : `for ${duration(silenceMs)}`}`;

@@ -111,7 +111,7 @@ export class EventCollector {
   }
 }
 
-const FAILURE_FENCINGS = ["connections-closed", "session-expired", "hold-ended"];
+const FAILURE_FENCINGS = ["connections-closed", "crash-reported", "session-expired", "hold-ended"];
 
 /**
  * Whether more records may follow: the rest of the batch, the cause of an election, or the record

@@ -15,7 +15,7 @@ import {
 import { MessageLog } from "./message-log.ts";
 import { Partition } from "./partition.ts";
 
-const { QUORATE_URL: url = "http://127.0.0.1:8787", PORT, DATA_DIR } = process.env;
+const { QUORATE_URL: url = "http://127.0.0.1:8787", PORT, DATA_DIR, INCARNATION_ID } = process.env;
 const { QUORATE_CLUSTER: cluster, QUORATE_TOKEN, QUORATE_TOKEN_FILE: tokenPath } = process.env;
 // The client calls the function for each request, so a new token needs no restart.
 const token = tokenPath ? () => fs.readFileSync(tokenPath, "utf8") : QUORATE_TOKEN;
@@ -42,6 +42,8 @@ function openLog(replica: Replica): MessageLog {
 const client = new QuorateClient({ url, cluster, token });
 const session: BrokerSession = new BrokerSession(client, {
   brokerId,
+  // A supervisor chooses this ID, so that it can report the exit of this process.
+  incarnationId: INCARNATION_ID,
   listeners: [{ name: "HTTP", host: "127.0.0.1", port }],
   store: {
     read: () => (fs.existsSync(identityPath) ? fs.readFileSync(identityPath, "utf8") : null),
@@ -135,7 +137,7 @@ for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => void sessio
 
 try {
   await session.start();
-  print(`serving on port ${port} with epoch ${session.brokerEpoch}`);
+  print(`serving on port ${port} with epoch ${session.brokerEpoch}, as process ${process.pid}`);
 } catch {
   // `ended` reports the error, unless a shutdown has interrupted the start.
 }

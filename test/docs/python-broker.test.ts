@@ -1,11 +1,14 @@
 /** "Write a broker", which runs examples/python/broker.py against `npm start`. */
 
+import { spawn } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { QuorateClient } from "../../client/quorate-client.ts";
+import { deploy } from "../harness/deployment/deployment.ts";
 import { ROOT } from "../support/command.ts";
 import { startDev } from "../support/dev-project.ts";
+import { SHORT_SESSIONS } from "../support/example-fleet.ts";
 import { examplesOf, shellIn } from "./guide-shell.ts";
 
 /** The guide fences no broker by a timeout, and a busy machine must not either. */
@@ -52,4 +55,22 @@ test("the Python brokers hand over their partitions, rejoin the ISR, and carry o
   await shell.checkLines(cleanUp);
   expect(await shell.run("tail -qn 1 101.log 102.log")).toBe("shut down\nshut down");
   expect(await client.brokers.list().all()).toEqual([]);
+});
+
+test("with a short session and Cloudflare's hold, a killed Python broker is fenced", async () => {
+  const deployment = await deploy({ controllerCount: 1, properties: SHORT_SESSIONS });
+  onTestFinished(deployment.close);
+  const token = await deployment.createCluster();
+  const client = deployment.clientOf(token);
+  const clusterUrl = `${deployment.url}/kafka/v3/clusters/${await client.cluster.id()}`;
+  const env = { ...process.env, CLUSTER_URL: clusterUrl, QUORATE_TOKEN: token };
+  const [killed] = ["101", "102", "103"].map((id) => {
+    const child = spawn("python3", ["examples/python/broker.py", id], { cwd: ROOT, env });
+    onTestFinished(() => void child.kill("SIGKILL"));
+    return child;
+  });
+  const fenced = async () => (await client.brokers.list().all()).map((one) => one.is_fenced);
+  await expect.poll(fenced).toEqual([false, false, false]);
+  killed!.kill("SIGKILL");
+  await expect.poll(fenced).toEqual([true, false, false]);
 });

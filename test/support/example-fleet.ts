@@ -20,8 +20,11 @@ import { ROOT } from "./command.ts";
 
 type Context = Pick<TestContext, "expect" | "onTestFinished">;
 
-/** A fencing on a busy machine only delays the tests. */
-export const SHORT_SESSIONS = { "broker.session.timeout.ms": "3000" };
+/** With the hold, as on Cloudflare. A fencing on a busy machine only delays the tests. */
+export const SHORT_SESSIONS = {
+  "broker.session.timeout.ms": "3000",
+  "quorate.broker.silence.hold.ms": "900000",
+};
 const PATIENCE = { timeout: 120_000, interval: 100 };
 const PARTITIONS = [0, 1, 2];
 const FIRST_ID = 101;
@@ -34,6 +37,8 @@ export class ExampleFleet {
   readonly #folder = mkdtempSync(join(tmpdir(), "quorate-example-"));
   readonly #tokenPath = join(this.#folder, "broker.token");
   readonly #running = new Map<number, ChildProcess>();
+  /** In the form of systemd's INVOCATION_ID. */
+  readonly #incarnationIds = new Map<number, string>();
   readonly #acknowledged: { partition: number; offset: number; value: string }[] = [];
   #writers: Promise<void>[] = [];
   #isWriting = false;
@@ -81,7 +86,12 @@ export class ExampleFleet {
   }
 
   async start(id: number): Promise<void> {
-    const own = { PORT: String(this.#ports[id - FIRST_ID]), DATA_DIR: this.#dataOf(id) };
+    this.#incarnationIds.set(id, crypto.randomUUID().replaceAll("-", ""));
+    const own = {
+      PORT: String(this.#ports[id - FIRST_ID]),
+      DATA_DIR: this.#dataOf(id),
+      INCARNATION_ID: this.#incarnationIds.get(id),
+    };
     const env = { ...process.env, ...this.#env, ...own, QUORATE_TOKEN_FILE: this.#tokenPath };
     const child = spawn(process.execPath, ["examples/broker/broker.ts", String(id)], {
       cwd: ROOT,
@@ -105,6 +115,22 @@ export class ExampleFleet {
     child.kill(signal);
     const [code] = await once(child, "close");
     this.#expect(code).toBe(signal === "SIGTERM" ? 0 : null);
+  }
+
+  /** Runs the `ExecStopPost` of the guide's systemd unit with this token. Returns the response. */
+  async reportCrash(id: number, token: string): Promise<unknown> {
+    const guide = readFileSync(join(ROOT, "docs/getting-started/write-a-broker.md"), "utf8");
+    const variables: Record<string, string | undefined> = {
+      CLUSTER_URL: `${this.#env.QUORATE_URL}/kafka/v3/clusters/${await this.client.cluster.id()}`,
+      INVOCATION_ID: this.#incarnationIds.get(id),
+    };
+    writeFileSync(join(this.#folder, `${id}.header`), `Authorization: Bearer ${token}\n`);
+    const command = /^ExecStopPost=-(.*?[^\\])$/ms
+      .exec(guide)![1]!
+      .replaceAll("/etc/broker", this.#folder)
+      .replaceAll("%i", String(id))
+      .replaceAll(/\$\{(\w+)\}/g, (_, name) => variables[name]!);
+    return JSON.parse(await this.shell(command));
   }
 
   signal(id: number, signal: "SIGSTOP" | "SIGCONT"): void {

@@ -132,6 +132,10 @@ async function recordCluster(): Promise<void> {
     const params = { ...example.params, ...(hasController && { controller_id: IDS[0] ?? 0 }) };
     await record(gateway, { ...example, params });
   }
+  const listeners = [{ name: "HTTP", host: "broker-104.example.com", port: 9100 }];
+  const body = { incarnation_id: "cdd2af10-8e25-46c5-9999-412fbead1fb1" };
+  await send("registerBroker", { body: { broker_id: 104, listeners, ...body } });
+  await send("reportCrash", { params: { broker_id: 104 }, body });
 }
 
 async function recordRestore(): Promise<void> {

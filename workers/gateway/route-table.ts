@@ -10,6 +10,7 @@ import { brokerReplicaRoutes } from "./routes/broker-replicas.ts";
 import { brokerRoutes } from "./routes/brokers.ts";
 import { clusterHealthRoutes } from "./routes/cluster-health.ts";
 import { clusterRoutes } from "./routes/clusters.ts";
+import { crashReportRoutes } from "./routes/crash-reports.ts";
 import { documentOf } from "./routes/documents.ts";
 import { electionRoutes } from "./routes/elections.ts";
 import { featureRoutes } from "./routes/features.ts";
@@ -55,6 +56,7 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   ...heartbeatRoutes,
   ...brokerRoutes,
   ...brokerReplicaRoutes,
+  ...crashReportRoutes,
   ...clusterHealthRoutes,
   ...restartRoutes,
   ...topicConfigRoutes,

@@ -12,7 +12,14 @@ import { type Removal, type Removing, removingBroker } from "../partitions/broke
 import { countLeaderChanges, type LeaderChanges } from "./broker-events.ts";
 import type { ReadonlyBrokerSessions } from "./broker-sessions.ts";
 import { FENCE } from "./broker-writer.ts";
-import type { BrokerDecision, ExpiryCause, FencingCause, SessionChange } from "./session-change.ts";
+import {
+  type BrokerDecision,
+  type EarlyCause,
+  type ExpiryCause,
+  type FencingCause,
+  isEarlyCause,
+  type SessionChange,
+} from "./session-change.ts";
 
 export interface RemovalContext {
   readonly sessions: ReadonlyBrokerSessions;
@@ -76,7 +83,7 @@ export function* leavingPartitions(
 export function* decideFenceBroker(
   broker: BrokerState,
   context: RemovalContext,
-  reason: ExpiryCause | "connections-closed",
+  reason: ExpiryCause | EarlyCause,
 ): Removing<BrokerDecision<null>> {
   const { brokerId } = broker;
   const draft = newDraft(context);
@@ -84,7 +91,7 @@ export function* decideFenceBroker(
   const cause = {
     reason,
     brokerId,
-    ...sinceContact(reason === "connections-closed" ? null : silentMs),
+    ...sinceContact(isEarlyCause(reason) ? null : silentMs),
   };
   const records = yield* leavingPartitions(brokerId, draft, {
     removal: { kind: "inactive" },

@@ -28,6 +28,8 @@ test("the example brokers lose no acknowledged message in a crash, a restart and
     await fleet.untilIsr(ids);
     await fleet.untilWritten();
     await fleet.stop(id, signal);
+    // The next registration would also remove the broker, and so hide a hold that never ends.
+    await fleet.untilIsr(ids.filter((other) => other !== id));
     await fleet.start(id);
   }
   await accessTokens.revoke(first.token_id);

@@ -5,7 +5,11 @@
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { sleep } from "../../../client/http/backoff.ts";
-import { BrokerSession, QuorateClient } from "../../../client/quorate-client.ts";
+import {
+  BrokerSession,
+  type BrokerSessionOptions,
+  QuorateClient,
+} from "../../../client/quorate-client.ts";
 import { failure, json, silent } from "./fake-gateway.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
@@ -21,7 +25,7 @@ function kindOf(url: string, body: { updates?: object; partitions?: object }): K
 }
 
 /** A session in a cluster without changes. */
-function sessionWith(faults: Faults = {}, heartbeatIntervalMs?: number) {
+function sessionWith(faults: Faults = {}, options: Partial<BrokerSessionOptions> = {}, offset = 4) {
   const cluster = {
     faults,
     requests: [] as Kind[],
@@ -30,7 +34,8 @@ function sessionWith(faults: Faults = {}, heartbeatIntervalMs?: number) {
   };
   const fetch = async (url: string, init: RequestInit) => {
     if (url.endsWith("/metadata/id")) return Response.json({ id: "c" });
-    if (url.endsWith("/caller")) return Response.json({});
+    if (url.endsWith("/caller"))
+      return Response.json({}, { headers: { "Quorate-Offset": String(offset) } });
     const body = JSON.parse((init.body as string | undefined) ?? "{}");
     const kind = kindOf(url, body);
     cluster.requests.push(kind);
@@ -55,7 +60,7 @@ function sessionWith(faults: Faults = {}, heartbeatIntervalMs?: number) {
     {
       brokerId: 1,
       listeners: [],
-      heartbeatIntervalMs,
+      ...options,
       store: { read: () => null, write: () => undefined },
       onReplica: () => undefined,
       onRemoved: () => undefined,
@@ -66,11 +71,27 @@ function sessionWith(faults: Faults = {}, heartbeatIntervalMs?: number) {
 }
 
 async function running(heartbeatIntervalMs?: number) {
-  const created = sessionWith({}, heartbeatIntervalMs);
+  const created = sessionWith({}, { heartbeatIntervalMs });
   await Promise.all([created.session.start(), vi.advanceTimersByTimeAsync(1000)]);
   created.cluster.requests.length = 0;
   return created;
 }
+
+test.each([
+  [4, "started"],
+  [
+    5,
+    "Error: Cannot start broker 1: its previous process already had the incarnationId x. Choose a new UUID for each start.",
+  ],
+])(
+  "a chosen incarnation that starts at offset %i and gets the epoch 5: %s",
+  async (offset, result) => {
+    const { session } = sessionWith({}, { incarnationId: "x" }, offset);
+    const starting = session.start().then(() => "started", String);
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(await starting).toBe(result);
+  },
+);
 
 test("an idle session makes one request in each interval", async () => {
   const { cluster } = await running();

@@ -7,6 +7,7 @@ const GONE = "its listeners refused connections, so its process had ended";
 
 test.each([
   ["connections-closed", "closed its connections and was fenced", GONE],
+  ["crash-reported", "crashed and was fenced", "its supervisor reported that it had exited"],
   ["crash-confirmed", "did not return before its session expired", null],
   ["hold-began", "went silent, and so did all others, so their fencing is postponed", null],
   [

@@ -39,17 +39,17 @@ export const int32 = integer(0, INT32_MAX);
 export const offset = integer(0, Number.MAX_SAFE_INTEGER);
 export const boolean = v.boolean("must be true or false");
 
-const HEX_UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
+const HEX_UUID = /^([\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{32})$/i;
 
 /**
- * A UUID in Kafka's form or in that of RFC 9562, which most libraries print. The output has Kafka's
- * form.
+ * A UUID in Kafka's form or in that of RFC 9562, which most libraries print. The dashes are
+ * optional, because systemd's INVOCATION_ID has none. The output has Kafka's form.
  */
 export const uuid = v.pipe(
   v.string("must be a string"),
   v.check(
     (given) => isUuid(given) || HEX_UUID.test(given),
-    "must be a UUID, either as 22 characters of base64url (zdKvEI4lRsWZmUEvvq0fsQ) or in hexadecimal with dashes (cdd2af10-8e25-46c5-9999-412fbead1fb1)",
+    "must be a UUID, either as 22 characters of base64url (zdKvEI4lRsWZmUEvvq0fsQ) or in hexadecimal, with or without dashes (cdd2af10-8e25-46c5-9999-412fbead1fb1)",
   ),
   v.transform((given) => {
     if (isUuid(given)) return given;

@@ -103,6 +103,16 @@ const KafkaBroker = item("KafkaBroker", {
       ),
     ),
   ),
+  slow_heartbeat_interval_ms: v.optional(
+    v.pipe(
+      v.nullable(count),
+      v.description(
+        "Only with include_heartbeat_age. The time between the last two heartbeats, if it is " +
+          "more than half of broker.session.timeout.ms. Null if the heartbeats are frequent " +
+          "enough, or have stopped.",
+      ),
+    ),
+  ),
   is_silent: v.optional(
     v.pipe(
       v.boolean(),

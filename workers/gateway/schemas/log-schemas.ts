@@ -66,6 +66,7 @@ const MetadataItem = v.variant("type", [
       "configs",
       "partition_replicas",
       "heartbeat_age_ms",
+      "slow_heartbeat_interval_ms",
       "is_silent",
       "metadata_offset",
       "can_check_listeners",

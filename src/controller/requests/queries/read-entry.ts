@@ -39,7 +39,7 @@ export interface ReadContext {
     | (ReadonlyBrokerSessions &
         Pick<BrokerSessions, "isOverdue" | "isStuck" | "maxHeartbeatAgeMs" | "metadataOffset">)
     | undefined;
-  readonly detector?: Pick<FailureDetector, "canCheck" | "isHeld"> | undefined;
+  readonly detector?: Pick<FailureDetector, "canCheck" | "isHeld" | "slowIntervalMs"> | undefined;
   /** The brokers with metadata from a lost history; none unless this controller is active. */
   aheadIds(): number[];
   quorum(): QuorumDescription;

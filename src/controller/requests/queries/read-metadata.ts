@@ -109,11 +109,16 @@ export const clusterReads = {
       const checks = view
         .brokers()
         .map((broker) => [broker.brokerId, detector?.canCheck(broker) ?? null] as const);
+      const slow = view.brokers().flatMap((broker) => {
+        const intervalMs = detector?.slowIntervalMs(broker, nowMs) ?? null;
+        return intervalMs === null ? [] : [[broker.brokerId, Math.round(intervalMs)] as const];
+      });
       const held = view.brokers().filter((broker) => detector?.isHeld(broker, nowMs));
       return {
         agesMs: Object.fromEntries(ages),
         offsets: Object.fromEntries(offsets),
         canCheck: Object.fromEntries(checks),
+        slowIntervalsMs: Object.fromEntries(slow),
         heldIds: held.map(({ brokerId }) => brokerId),
       };
     },

@@ -127,10 +127,11 @@ test("a sound cluster passes every check, and each line shows what was observed"
     "ok        access        tokens required, with authorizer",
     "ok        protection    no internal topic can be deleted",
     "ok        listeners     2 of 2 brokers can be checked",
+    "ok        heartbeats    frequent enough for the session",
     "ok        partitions    9 partitions on 2 brokers",
     "ok        racks         2 racks",
     "",
-    "14 ok",
+    "15 ok",
   ]);
 });
 
@@ -394,6 +395,19 @@ test("a broker in maintenance is reported with its holder", () => {
   expect(check("partitions", { partitions: { ...PARTITIONS, brokers } })).toEqual([
     "warning",
     expect.stringContaining("Broker 11 is in maintenance for ci (drained)."),
+  ]);
+});
+
+test("the brokers whose heartbeats are too rare for the session are named", () => {
+  const brokers = [2000, null, 2600].map((intervalMs, i) => ({
+    ...ACTIVE,
+    broker_id: 11 + i,
+    rack: null,
+    slow_heartbeat_interval_ms: intervalMs,
+  }));
+  expect(check("heartbeats", { partitions: { ...PARTITIONS, brokers } })).toEqual([
+    "warning",
+    expect.stringMatching(/^The last two heartbeats of brokers 11, 13 were up to 2600 ms apart/),
   ]);
 });
 

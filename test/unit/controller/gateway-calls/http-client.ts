@@ -111,7 +111,7 @@ export class HttpClient {
 
   /** Creates an access token for a principal and returns a client that uses it. */
   newClient(principal: string, lifetimeMs: number | null = null): HttpClient {
-    const name = principal.slice("User:".length);
+    const name = principal.slice(principal.indexOf(":") + 1);
     const secret = { tokenId: `${name}-token-----`.slice(0, 12), secret: `secret of ${name}` };
     const reply = this.change({
       what: "create",

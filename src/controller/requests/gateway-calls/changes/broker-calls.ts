@@ -1,18 +1,25 @@
 /**
- * Two changes that Kafka has no request for: broker maintenance, and choosing a partition's leader.
+ * Three changes that Kafka has no request for: broker maintenance, crash reports, and choosing a
+ * partition's leader.
  */
 
+import { ErrorCode } from "../../../../base/error-code.ts";
+import { Refusal } from "../../../../base/refusal.ts";
+import { int32, shortText } from "../../../../limits/call-input.ts";
 import {
   decideMaintenance,
   MAINTENANCE_CHANGE,
   RESTART_ADVICE,
 } from "../../../../state/brokers/decide-maintenance.ts";
+import type { ReportOutcome } from "../../../../state/brokers/failure-detector.ts";
+import { type Decision, responseOnly } from "../../../../state/model/decision.ts";
 import {
   decideChosenLeader,
   LEADER_CHOICE,
 } from "../../../../state/partitions/decide-chosen-leader.ts";
 import { idsOfBrokersAhead } from "../../../active/brokers-ahead.ts";
 import type { ApiFailure } from "../../../call-data/api.ts";
+import { ApiRefusal } from "../../../call-data/api-refusal.ts";
 import { alterCluster } from "../../queries/read-permissions.ts";
 import { CHANGE_TIMEOUT_MS, changeCall, withReply } from "./gateway-change.ts";
 
@@ -48,6 +55,39 @@ export const brokerCalls = {
         error: "POLICY_VIOLATION",
         message: `The active controller is an Apache controller, which does not support broker maintenance. ${RESTART_ADVICE}`,
       }),
+    },
+  }),
+  /** A supervisor reports that a broker's process has exited. */
+  "report-crash": changeCall({
+    input: { brokerId: int32, incarnationId: shortText },
+    reply: "crash-reported",
+    name: () => "ReportCrash",
+    resources: ({ brokerId }) => [`Broker:${brokerId}`],
+    permission: () => null,
+    // Only the broker's own supervisor can know that the process has exited. Other brokers could
+    // merely guess it. An administrator may unregister the broker, and so may do this too.
+    denial({ brokerId }, _parts, _sender, caller) {
+      const own = `Broker:${brokerId}`;
+      if (caller.principal === own || caller.authorize(alterCluster())) return null;
+      const message = `Not authorized: reporting a crash of broker ${brokerId} requires a token with the principal ${own}, or ALTER permission on the cluster. This token's principal is ${caller.principal}.`;
+      return new ApiRefusal({ kind: "refused", error: "CLUSTER_AUTHORIZATION_FAILED", message });
+    },
+    isEssential: () => true,
+    isChange: false,
+    decide(
+      { brokerId, incarnationId },
+      { active, responder, nowMs },
+    ): Decision<{ outcome: ReportOutcome } | Refusal> | null {
+      const broker = active.scope.metadata.view().broker(brokerId);
+      if (broker?.incarnationId === incarnationId) {
+        active.crashReports.add(broker, responder, nowMs);
+        return null;
+      }
+      const message =
+        broker === null
+          ? `The report was ignored, because broker ${brokerId} is not registered.`
+          : `The report was ignored, because broker ${brokerId} is registered with the incarnation_id ${broker.incarnationId}, not ${incarnationId}. Either another process has already taken over, or the reported process did not register with that incarnation_id.`;
+      return responseOnly(new Refusal(ErrorCode.STALE_BROKER_EPOCH, message));
     },
   }),
   /** Makes a broker the leader of offline partitions. */

@@ -30,6 +30,7 @@ import type { RequestIdentity } from "../../../call-data/request-identity.ts";
 import type { LeaderHint } from "../../../quorum/not-controller.ts";
 import { notControllerReply, refusedWhenAborted } from "../../../quorum/not-controller.ts";
 import { type HttpResponder, type Responder, replyToGateway } from "../../../quorum/responder.ts";
+import type { Caller } from "../../authorization/caller.ts";
 import type { HttpSender, Request, Turn } from "../../dispatch/request.ts";
 import type { RequestDispatcher } from "../../dispatch/request-dispatcher.ts";
 import { causeOf, type HandlerParts } from "../../kafka/handlers/handler.ts";
@@ -83,6 +84,7 @@ interface Change<Fields extends v.ObjectEntries, Kind, Body> {
     input: InputOf<Fields>,
     parts: HandlerParts,
     sender: RequestIdentity | null,
+    caller: Caller,
   ): ApiRefusal | null;
   /** True if the principal's write rate limit must not delay the change. */
   isEssential?(input: InputOf<Fields>): boolean;
@@ -174,7 +176,7 @@ class ChangeRequest implements Request {
   authorize({ caller, responder }: Turn): boolean {
     const denial =
       permissionDenial(this.#change.permission(this.#input, caller), caller) ??
-      this.#change.denial?.(this.#input, this.#parts, this.sender.identity);
+      this.#change.denial?.(this.#input, this.#parts, this.sender.identity, caller);
     if (denial) replyToGateway(responder, denial.reply);
     return !denial;
   }

@@ -1,0 +1,138 @@
+/** A supervisor reports that an HTTP broker's process has exited. */
+
+import { expect, test } from "vitest";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { HttpBrokers } from "./http-brokers.ts";
+
+const DUPLICATE = ErrorCode.DUPLICATE_BROKER_REGISTRATION;
+const UNCLEAN = { "unclean.leader.election.enable": "true" };
+
+test("a reported broker is fenced without waiting for the next heartbeats, and its next process registers", () => {
+  const brokers = new HttpBrokers();
+  const startMs = brokers.cluster.nowMs;
+  brokers.silence(101);
+  expect(brokers.report(101)).toBe("fenced");
+  expect(brokers.cluster.nowMs - startMs).toBeLessThan(100);
+  expect(brokers.fencings).toEqual(["101 crash-reported"]);
+  expect(brokers.partition()).toMatchObject({ leader: 102, isr: [102, 103] });
+  expect(brokers.register(101)).toBe(ErrorCode.NONE);
+});
+
+test("a report waits for brokers with plain heartbeats, and a repetition does not start the wait again", () => {
+  const brokers = new HttpBrokers();
+  brokers.silence(101, 102, 103);
+  const first = brokers.beginReport(101);
+  brokers.pass(100);
+  brokers.sendHeartbeat(102);
+  brokers.pass(100);
+  const second = brokers.beginReport(101);
+  brokers.pass(100);
+  expect(brokers.fencings).toEqual([]);
+  brokers.sendHeartbeat(103);
+  expect([first(), second(), brokers.fencings]).toEqual([
+    "fenced",
+    "fenced",
+    ["101 crash-reported"],
+  ]);
+});
+
+test("a broker that lost its power earlier is fenced before the reported one", () => {
+  const brokers = new HttpBrokers();
+  brokers.createTopic("pair", [101, 102]);
+  brokers.silence(102);
+  brokers.pass(2500);
+  brokers.silence(101);
+  expect([brokers.report(101), brokers.register(101)]).toEqual(["waiting", DUPLICATE]);
+  brokers.pass(9000);
+  expect(brokers.fencings).toEqual(["102 session-expired", "101 session-expired"]);
+  expect(brokers.partition("pair").isr).toEqual([101]);
+});
+
+test("a repeated report changes nothing, and a late one does not touch the next process", () => {
+  const brokers = new HttpBrokers();
+  brokers.silence(101);
+  expect([brokers.report(101), brokers.report(101)]).toEqual(["fenced", "fenced"]);
+  brokers.register(101);
+  brokers.sendHeartbeat(101);
+  brokers.pass(10);
+  expect([brokers.report(101), brokers.report(104)]).toEqual(Array(2).fill("STALE_BROKER_EPOCH"));
+  brokers.pass(1000);
+  expect(brokers.fencings).toEqual(["101 crash-reported"]);
+  expect(brokers.register(101, "third")).toBe(DUPLICATE);
+});
+
+test("a report about a broker that answers the roll call is ignored", () => {
+  const brokers = new HttpBrokers();
+  expect(brokers.report(101)).toBe("still-running");
+  brokers.pass(6000);
+  expect([brokers.fencings, brokers.register(101)]).toEqual([[], DUPLICATE]);
+});
+
+test.each([false, true])(
+  "after a wrong report, the last in-sync replica is awaited, and a second report has no effect (failover: %s)",
+  (hasFailover) => {
+    const brokers = new HttpBrokers(UNCLEAN);
+    brokers.createTopic("pair", [101, 102]);
+    brokers.sendHeartbeat(102, { wantFence: true });
+    brokers.silence(101);
+    brokers.pass(500);
+    expect(brokers.report(101)).toBe("fenced");
+    if (hasFailover) brokers.restartController();
+    brokers.pass(3000);
+    expect(brokers.partition("pair").leader).toBe(-1);
+    brokers.sendHeartbeat(101);
+    brokers.pass(100);
+    expect(brokers.partition("pair").leader).toBe(101);
+    // The next leader does not know about the first mistake.
+    expect(brokers.report(101)).toBe(hasFailover ? "fenced" : "flapping");
+  },
+);
+
+test("the report of a process that was still fenced lets the next one register", () => {
+  const brokers = new HttpBrokers();
+  brokers.register(104, "first");
+  brokers.sendHeartbeat(104, { wantFence: true });
+  expect(brokers.register(104)).toBe(DUPLICATE);
+  expect([brokers.report(104), brokers.register(104)]).toEqual(["fenced", ErrorCode.NONE]);
+});
+
+test("a report after a clean shutdown writes nothing", () => {
+  const brokers = new HttpBrokers();
+  const { log } = brokers.cluster.parts(1);
+  brokers.silence(101);
+  brokers.sendHeartbeat(101, { wantFence: true, wantShutDown: true });
+  const { endOffset } = log;
+  expect(brokers.report(101)).toBe("fenced");
+  brokers.pass(10_000);
+  expect([brokers.fencings, log.endOffset]).toEqual([["101 shut-down"], endOffset]);
+});
+
+test("without early fencing, a reported broker keeps its session", () => {
+  const brokers = new HttpBrokers({ "quorate.broker.disconnect.grace.ms": "0" });
+  brokers.silence(101);
+  expect(brokers.report(101)).toBe("turned-off");
+  brokers.pass(1000);
+  expect([brokers.fencings, brokers.register(101)]).toEqual([[], DUPLICATE]);
+});
+
+test("a waiting report is referred to the next leader when this one resigns", () => {
+  const brokers = new HttpBrokers();
+  brokers.silence(101, 102);
+  const outcome = brokers.beginReport(101);
+  brokers.pass(100);
+  brokers.cluster.parts(1).replica.resign(brokers.cluster.nowMs);
+  expect(outcome()).toBe("not-controller");
+});
+
+test.each([
+  ["Broker:101", "fenced", ["101 crash-reported"]],
+  ["Broker:102", "CLUSTER_AUTHORIZATION_FAILED", []],
+  ["Broker:1010", "CLUSTER_AUTHORIZATION_FAILED", []],
+  ["User:alice", "CLUSTER_AUTHORIZATION_FAILED", []],
+])("a report about broker 101 with the token of %s: %s", (principal, outcome, fencings) => {
+  const brokers = new HttpBrokers();
+  brokers.silence(101);
+  expect(brokers.report(101, "first", brokers.admin.newClient(principal))).toBe(outcome);
+  brokers.pass(200);
+  expect(brokers.fencings).toEqual(fencings);
+});
