@@ -141,6 +141,33 @@ export const AIMED_FAULTS = {
     await world.clock.until(() => broker.state === "serving", WAIT_MS);
     for (const heal of heals) heal();
   },
+  /** A running broker is reported, in half of the cases while it cannot object. */
+  async "wrong-report"(target: Target) {
+    const { world, fleet, broker } = target;
+    const heal = world.prng.below(2) === 0 ? cutFromQuorum(target) : null;
+    await world.clock.until(broker.report(), WAIT_MS);
+    const other = pick(world.prng, fleet.brokers);
+    if (other !== broker && world.prng.below(2) === 0) fleet.crash(other, { losesPower: true });
+    await sleep(world.prng.below(4000));
+    heal?.();
+  },
+  /** A crash report arrives when the next process is serving, but cannot object. */
+  async "late-report"(target: Target) {
+    const { world, fleet, broker } = target;
+    let heal = () => {};
+    const held = hold(
+      world,
+      ({ name }) => name === `POST /brokers/${broker.id}/crash-reports`,
+      async () => {
+        await world.clock.until(() => broker.state === "serving", WAIT_MS);
+        heal = cutFromQuorum(target);
+      },
+    );
+    fleet.crash(broker, { losesPower: false });
+    await held;
+    await sleep(1000);
+    heal();
+  },
   /** The change of an administrator arrives after its repetition and the next changes. */
   async "late-change"({ world }: Target) {
     const names = pick(world.prng, [

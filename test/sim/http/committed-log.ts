@@ -3,7 +3,12 @@
  * from the disks by Raft's definition, so it does not depend on what any controller believes.
  */
 
-import { decodeRecord, type MetadataRecord } from "../../../src/protocol/metadata-record.ts";
+import type { BatchCause } from "../../../src/protocol/batch-cause.ts";
+import {
+  decodeCause,
+  decodeRecord,
+  type MetadataRecord,
+} from "../../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";
@@ -15,7 +20,8 @@ import type { ObjectHost } from "./platform/object-host.ts";
 
 export class CommittedLog {
   /** Called for each batch, when `view` has just got it. */
-  readonly listeners: ((records: readonly MetadataRecord[]) => void)[] = [];
+  readonly listeners: ((records: readonly MetadataRecord[], cause?: BatchCause | null) => void)[] =
+    [];
   readonly #store = new MemoryVersionedStore();
   view = this.viewAt(-1);
   /** The controller that has written the last committed batch. */
@@ -39,10 +45,12 @@ export class CommittedLog {
     this.leaderId = election.leaderId;
     for (const batch of readBatches(log.read(this.view.offset + 1, 2 ** 30, endOffset))) {
       const { control, lastOffset } = batch;
-      const records = control ? [] : readRecords(batch).map(({ value }) => decodeRecord(value));
+      const values = control ? [] : readRecords(batch).map(({ value }) => value);
+      const records = values.map((value) => decodeRecord(value));
+      const cause = control ? null : decodeCause(values.at(-1)!);
       if (!control) applyBatch(this.#store, { lastOffset, records });
       this.view = this.viewAt(lastOffset);
-      for (const listener of this.listeners) listener(records);
+      for (const listener of this.listeners) listener(records, cause);
     }
   }
 }

@@ -26,6 +26,8 @@ export const FAULT_KINDS = [
   "late-expansion",
   "late-change",
   "last-replica-power-loss",
+  "wrong-report",
+  "late-report",
 ] as const;
 
 export type FaultKind = (typeof FAULT_KINDS)[number];
@@ -39,6 +41,12 @@ export interface HttpPlan {
   readonly faultsPerMille: number;
   /** The brokers whose heartbeat sockets no proxy refuses. */
   readonly socketIds: readonly number[];
+  /** The brokers whose supervisors report each exit. */
+  readonly supervisedIds: readonly number[];
+  /** broker.session.timeout.ms */
+  readonly sessionMs: number;
+  /** Also the `wait_ms` of the guide's loop. Not every user who shortens the session adjusts it. */
+  readonly heartbeatIntervalMs: number;
   /** Whether a request ends when its client disconnects, as on Cloudflare, or continues. */
   readonly cancelsRequests: boolean;
   readonly properties: Readonly<Record<string, string>>;
@@ -53,15 +61,20 @@ export function drawHttpPlan(seed: number): HttpPlan {
   const faults = [];
   for (let atMs = 2000; atMs < FAULTY_MS; atMs += prng.below(maxPauseMs))
     faults.push({ atMs, kind: pick(prng, kinds), brokerId: pick(prng, BROKER_IDS) });
+  const sessionMs = pick(prng, [3000, 9000, 9000]);
   return {
     isHttp: true,
     seed,
     hopMs: pick(prng, [4, 20, 60]),
     faultsPerMille: pick(prng, [0, 10, 30, 80]),
     socketIds: BROKER_IDS.filter(() => prng.below(3) > 0),
+    supervisedIds: BROKER_IDS.filter(() => prng.below(3) > 0),
+    sessionMs,
+    heartbeatIntervalMs: pick(prng, [2000, Math.min(2000, sessionMs / 3)]),
     properties: {
+      "broker.session.timeout.ms": String(sessionMs),
       "quorate.park.idle.ms": "2000",
-      "quorate.broker.silence.hold.ms": pick(prng, ["0", "900000"]),
+      "quorate.broker.silence.hold.ms": pick(prng, ["0", "900000", "900000"]),
       // A leader that is cut off resigns after one and a half times this.
       "controller.quorum.fetch.timeout.ms": pick(prng, ["2000", "5000"]),
     },

@@ -11,6 +11,7 @@ import { ELR_FEATURE } from "../../../src/state/features/features.ts";
 import { sharedDocument } from "../../harness/controller/cluster-options.ts";
 import type { Run } from "../simulate.ts";
 import { AIMED_FAULTS } from "./aimed-faults.ts";
+import { runCrashes } from "./crashes.ts";
 import { RANDOM_FAULTS } from "./faults.ts";
 import { runOutages } from "./outage.ts";
 import { BROKER_IDS, FAULTY_MS, GUIDE_BROKER_ID, type HttpPlan } from "./plan.ts";
@@ -81,6 +82,7 @@ async function runPhases(world: HttpWorld, fleet: Fleet): Promise<void> {
   network.faultsPerMille = 0;
   world.log("all faults have ended");
   await awaitRecovery(world, fleet, completedMs);
+  await runCrashes(world, fleet);
   await runOutages(world, fleet);
 }
 

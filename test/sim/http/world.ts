@@ -30,7 +30,7 @@ interface ClientOptions extends Pick<QuorateClientOptions, "token" | "maxTries" 
   readonly isAlone?: boolean;
 }
 
-const SAFE_TO_REPEAT = /^GET |heartbeats$|isr-changes$|directory-assignments$/;
+const SAFE_TO_REPEAT = /^GET |heartbeats$|crash-reports$|isr-changes$|directory-assignments$/;
 const NOISE = /\n|"(kind|cluster_id|position|description)":"[^"]*",?|"metadata":\{[^}]*\},?/g;
 
 export class HttpWorld {

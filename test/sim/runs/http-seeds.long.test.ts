@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { currentCommit } from "../../harness/current-commit.ts";
+import { EPISODE_NAMES } from "../http/crashes.ts";
 import { drawHttpPlan, FAULT_KINDS } from "../http/plan.ts";
 import type { Run } from "../simulate.ts";
 import { seedsOfCommit } from "../tool/commit-seeds.ts";
@@ -14,6 +15,8 @@ const SEEDS = 100;
 const EVENTS = [
   ...FAULT_KINDS.map((kind) => `fault ${kind}`),
   ...["late", "lost", "repeated"].flatMap((fate) => [`${fate} request`, `${fate} call`]),
+  ...EPISODE_NAMES,
+  ...["fenced", "waiting", "still-running", "late"].map((outcome) => `report ${outcome}`),
   "cache compared",
   "change accepted",
   "change refused",

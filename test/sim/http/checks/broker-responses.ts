@@ -13,6 +13,8 @@ const FINAL_ERRORS: readonly unknown[] = ["INELIGIBLE_REPLICA", "INVALID_REQUEST
 export class BrokerResponses {
   readonly #world: HttpWorld;
   readonly #incarnations = new Set<string>();
+  /** The reported incarnation IDs, in Kafka's form. */
+  readonly #reported = new Set<string>();
   readonly #stoppedEpochs = new Set<number>();
   /** By topic id, partition and partition epoch. */
   readonly #committedIsrs = new Map<string, readonly number[]>();
@@ -22,7 +24,8 @@ export class BrokerResponses {
   constructor(world: HttpWorld) {
     this.#world = world;
     world.responseListeners.push((answered) => this.#onResponse(answered));
-    world.committed.listeners.push((records) => {
+    world.committed.listeners.push((records, cause) => {
+      if (cause?.reason === "crash-reported") this.#checkReported(cause.brokerId!);
       for (const record of records) this.#onCommitted(record);
     });
   }
@@ -31,6 +34,15 @@ export class BrokerResponses {
   onShutDown(id: number, epoch: number): void {
     this.#stoppedEpochs.add(epoch);
     this.#checkStopped(id);
+  }
+
+  onReport(incarnationId: string): void {
+    this.#reported.add(Buffer.from(incarnationId.replaceAll("-", ""), "hex").toString("base64url"));
+  }
+
+  #checkReported(id: number): void {
+    if (!this.#reported.has(this.#world.committed.view.broker(id)!.incarnationId))
+      this.#world.fail("report-spares-successor", `broker ${id} is fenced for another process`);
   }
 
   #onResponse({ name, body, status, text }: Answered): void {

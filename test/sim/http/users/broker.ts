@@ -1,9 +1,14 @@
 /**
  * A broker as in examples/broker: its replication and a `BrokerSession`, on a disk in memory. A
- * supervisor starts it again after each end.
+ * supervisor starts it again after each end, and may report that end first.
  */
 
-import { BrokerSession, type Replica, type ReplicaId } from "../../../../client/quorate-client.ts";
+import {
+  BrokerSession,
+  type QuorateError,
+  type Replica,
+  type ReplicaId,
+} from "../../../../client/quorate-client.ts";
 import type { Message, MessageLog } from "../../../../examples/broker/message-log.ts";
 import { Partition } from "../../../../examples/broker/partition.ts";
 import { pick } from "../../pick.ts";
@@ -45,6 +50,12 @@ export class Broker extends Program {
   state: "down" | "starting" | "serving" | "stopping" = "down";
   /** While this is true, its fetches get no response. */
   isSlow = false;
+  /** While this is true, its supervisor starts no new process. */
+  staysDown = false;
+  readonly #supervisor: Program;
+  #token = "";
+  #incarnationId = "";
+  #hasPower = true;
   readonly #world: HttpWorld;
   readonly #checks: Checks;
   readonly #logs = PARTITION_IDS.map(() => new MemoryLog());
@@ -55,17 +66,43 @@ export class Broker extends Program {
     this.id = id;
     this.#world = world;
     this.#checks = checks;
+    this.#supervisor = new Program(`supervisor ${id}`);
   }
 
   async supervise(token: string): Promise<void> {
-    const { clock, prng } = this.#world;
+    const { clock, prng, plan } = this.#world;
+    this.#token = token;
     for (;;) {
-      await clock.until(() => !this.#world.isLull);
+      await clock.until(() => !this.#world.isLull && !this.staysDown);
       const { exits } = this;
+      this.#incarnationId = crypto.randomUUID();
+      this.#hasPower = true;
       clock.after(this, 0, () => this.#run(token));
       await clock.until(() => this.exits > exits);
-      await sleep(pick(prng, [100, 500, 3000]));
+      if (plan.supervisedIds.includes(this.id) && this.#hasPower) {
+        const reported = this.report();
+        if (prng.below(2) === 0) await clock.until(reported);
+      }
+      await sleep(pick(prng, [0, 100, 500, 3000]));
     }
+  }
+
+  /** Reports the newest process as crashed. Returns a test for the end of the request. */
+  report(): () => boolean {
+    const world = this.#world;
+    const { brokers } = world.client({ token: this.#token, maxTries: 3 });
+    const incarnationId = this.#incarnationId;
+    let hasEnded = false;
+    this.#checks.responses.onReport(incarnationId);
+    world.clock.after(this.#supervisor, 0, async () => {
+      const outcome = await brokers.reportCrash(this.id, incarnationId).then(
+        ({ value }) => value.outcome,
+        (error: QuorateError) => (error.errorCode === 40903 ? "late" : "failed"),
+      );
+      world.coverage.count(`report ${outcome}`);
+      hasEnded = true;
+    });
+    return () => hasEnded;
   }
 
   /** Begins a controlled shutdown, if the broker is serving. */
@@ -79,8 +116,12 @@ export class Broker extends Program {
     });
   }
 
-  loseUnflushed(): void {
+  /** Its supervisor is on the same machine, so nobody reports this. */
+  losePower(): void {
+    this.#hasPower = false;
+    this.exit();
     for (const log of this.#logs) log.truncate(log.flushedEndOffset);
+    this.#world.coverage.count("unflushed messages lost");
   }
 
   override exit(): void {
@@ -120,6 +161,8 @@ export class Broker extends Program {
     return new BrokerSession(world.client({ token, without }), {
       brokerId: this.id,
       listeners: [{ name: "HTTP", host: "brokers.test", port: this.id }],
+      incarnationId: this.#incarnationId,
+      heartbeatIntervalMs: world.plan.heartbeatIntervalMs,
       // Longer than all faults, so that a timeout is no cause of an end.
       timeoutMs: 600_000,
       store: {

@@ -52,10 +52,8 @@ export class Fleet {
       return;
     this.#crashed.set(broker, losesPower || this.#crashed.get(broker) === true);
     this.#world.log(`${broker.name} ${losesPower ? "loses power" : "crashes"}`);
-    broker.exit();
-    if (!losesPower) return;
-    broker.loseUnflushed();
-    this.#world.coverage.count("unflushed messages lost");
+    if (losesPower) broker.losePower();
+    else broker.exit();
   }
 
   /** Writes to each broker that believes to lead, also to a replaced one. */

@@ -38,7 +38,7 @@ export class GuideBroker extends Program {
         broker_epoch: registered.value.broker_epoch,
         current_metadata_offset: this.offset,
         want_fence: world.isLull,
-        updates: { position },
+        updates: { position, wait_ms: world.plan.heartbeatIntervalMs },
       };
       try {
         const { value } = await brokers.heartbeat(GUIDE_BROKER_ID, body, ONE_ATTEMPT);
