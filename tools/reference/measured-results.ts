@@ -16,6 +16,7 @@ function rowsOf(page: string): string[][] {
   // The performance page has the same order of columns, but some of its tables lack the Worker.
   const withWorker = (label: string) => cellsOf(page, label);
   const withoutWorker = (label: string) => cellsOf(page, label).slice(0, 2).toSpliced(1, 0, "–");
+  const unreported = withWorker("An HTTP broker crashes, without");
   return [
     [
       "Longest wait of any producer after a broker crash",
@@ -26,12 +27,13 @@ function rowsOf(page: string): string[][] {
       ...withWorker("A broker crashes, and is restarted").map((wait) => `${wait} s`),
     ],
     [
-      "Topics created per second by one Admin client, through a broker",
-      ...withWorker("1 Admin client"),
+      "Longest wait of a writer after an HTTP broker crashes, with / without a supervisor",
+      ...withWorker("An HTTP broker crashes, and").map((wait, i) => `${wait} / ${unreported[i]} s`),
+      "–",
     ],
     [
-      "Topics created per second by 32 Admin clients, through three brokers",
-      ...withWorker("32 Admin clients"),
+      "Topics created per second by one Admin client, through a broker",
+      ...withWorker("1 Admin client"),
     ],
     [
       "Topics created per second by 384 clients that call the controller directly (Apache wins)",
