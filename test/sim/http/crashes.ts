@@ -15,6 +15,7 @@ const RECOVERY_MS = 60_000;
 
 interface Cast {
   readonly world: HttpWorld;
+  readonly fleet: Fleet;
   readonly crashed: Broker;
   readonly other: Broker;
   readonly third: Broker;
@@ -22,9 +23,11 @@ interface Cast {
 
 const EPISODES = {
   /** Only a report can beat the session. The hold must not prolong it. */
-  async "lone crash"({ world, crashed }: Cast) {
+  async "lone crash"({ world, fleet, crashed }: Cast) {
     const { sessionMs, supervisedIds } = world.plan;
-    const limitMs = REPORT_MS + (supervisedIds.includes(crashed.id) ? 0 : (sessionMs * 9) / 8);
+    const isEarly =
+      supervisedIds.includes(crashed.id) && fleet.responses.mustBelieveReport(crashed.id);
+    const limitMs = REPORT_MS + (isEarly ? 0 : (sessionMs * 9) / 8);
     crashed.exit();
     if (!(await world.clock.until(() => isFenced(world, crashed), limitMs)))
       world.fail("crash-is-fenced", `${crashed.name} is unfenced ${limitMs} ms after its crash`);
@@ -60,7 +63,7 @@ export async function runCrashes(world: HttpWorld, fleet: Fleet): Promise<void> 
   world.log(`${name}, ${crashed!.name}`);
   world.coverage.count(name);
   for (const broker of fleet.brokers) broker.staysDown = true;
-  await EPISODES[name]({ world, crashed: crashed!, other: other!, third: third! });
+  await EPISODES[name]({ world, fleet, crashed: crashed!, other: other!, third: third! });
   for (const broker of fleet.brokers) broker.staysDown = false;
   if (!(await clock.until(() => fleet.brokers.every((one) => fleet.isInSync(one)), RECOVERY_MS)))
     world.fail("recovers", `the brokers are not in sync after a ${name}`);

@@ -15,6 +15,7 @@ export class BrokerResponses {
   readonly #incarnations = new Set<string>();
   /** The reported incarnation IDs, in Kafka's form. */
   readonly #reported = new Set<string>();
+  #lastEarlyFencingMs = Number.NEGATIVE_INFINITY;
   readonly #stoppedEpochs = new Set<number>();
   /** By topic id, partition and partition epoch. */
   readonly #committedIsrs = new Map<string, readonly number[]>();
@@ -40,7 +41,15 @@ export class BrokerResponses {
     this.#reported.add(Buffer.from(incarnationId.replaceAll("-", ""), "hex").toString("base64url"));
   }
 
+  /** False if the process has outlived a report, or another report has just had its effect. */
+  mustBelieveReport(id: number): boolean {
+    const { committed, clock, plan } = this.#world;
+    if (this.#reported.has(committed.view.broker(id)!.incarnationId)) return false;
+    return clock.elapsedMs - this.#lastEarlyFencingMs >= plan.sessionMs;
+  }
+
   #checkReported(id: number): void {
+    this.#lastEarlyFencingMs = this.#world.clock.elapsedMs;
     if (!this.#reported.has(this.#world.committed.view.broker(id)!.incarnationId))
       this.#world.fail("report-spares-successor", `broker ${id} is fenced for another process`);
   }

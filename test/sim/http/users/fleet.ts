@@ -16,6 +16,7 @@ export class Fleet {
   readonly brokers: readonly Broker[];
   readonly guideBroker: GuideBroker;
   readonly leaders: Leaders;
+  readonly responses: BrokerResponses;
   readonly #world: HttpWorld;
   /** The brokers that are not in sync since a crash, and whether they have lost messages. */
   readonly #crashed = new Map<Broker, boolean>();
@@ -26,7 +27,8 @@ export class Fleet {
     this.leaders = new Leaders(world, () =>
       this.brokers.flatMap((one) => [...one.partitions.values()]),
     );
-    const checks = { leaders: this.leaders, responses: new BrokerResponses(world) };
+    this.responses = new BrokerResponses(world);
+    const checks = { leaders: this.leaders, responses: this.responses };
     this.brokers = BROKER_IDS.map((id) => new Broker(world, id, checks));
     this.guideBroker = new GuideBroker(world);
   }
