@@ -2,10 +2,11 @@
 
 import { type Command, Option } from "commander";
 import {
+  headerProblem,
   readSecretFile,
   secretFromEnvironment,
 } from "../../host/storage/secrets/secret-sources.ts";
-import { usageError } from "./exit-status.ts";
+import { CommandError, ExitStatus, usageError } from "./exit-status.ts";
 
 /** Adds `--token-file`, and refuses a token among the arguments. */
 export function withTokenOptions(command: Command): Command {
@@ -24,8 +25,12 @@ export function withTokenOptions(command: Command): Command {
 
 /**
  * Returns the content of `--token-file`, or else QUORATE_TOKEN; undefined when neither is set or
- * the variable is empty.
+ * the variable is empty. Throws for a token that could never be sent.
  */
 export function accessTokenOf(path: string | undefined): string | undefined {
-  return path === undefined ? secretFromEnvironment("QUORATE_TOKEN") : readSecretFile(path);
+  const token = path === undefined ? secretFromEnvironment("QUORATE_TOKEN") : readSecretFile(path);
+  const source = path ?? (process.env.QUORATE_TOKEN_FILE || "QUORATE_TOKEN");
+  const problem = headerProblem(token, source);
+  if (problem !== null) throw new CommandError(problem, ExitStatus.DENIED);
+  return token;
 }

@@ -6,6 +6,7 @@ import {
   deploymentTokenFor,
   ensureBootstrapToken,
   localSecretsFile,
+  secretFromEnvironment,
 } from "../../../host/storage/secrets/secret-sources.ts";
 import { testFolder } from "../../support/command.ts";
 
@@ -60,4 +61,19 @@ test("a new token joins the other secrets in .env.local", () => {
   enterProject({ ".env.local": "API_KEY=1" });
   ensureBootstrapToken(localSecretsFile());
   expect(readFileSync(".env.local", "utf8")).toMatch(/^API_KEY=1\nBOOTSTRAP_TOKEN=\S{32,}\n$/);
+});
+
+test("a secret with surrounding whitespace is the same from a variable and from each kind of file", () => {
+  enterProject({ secret: " token\r\n", "deployment.env": 'BOOTSTRAP_TOKEN="token\n"' });
+  vi.stubEnv("A", " token\r\n").stubEnv("B_FILE", "secret");
+  const secrets = [...["A", "B"].map(secretFromEnvironment), deploymentTokenFor("https://a.test")];
+  expect(secrets).toEqual(["token", "token", "token"]);
+});
+
+test("a blank variable is refused like a blank file, and an empty one counts as unset", () => {
+  enterProject({ secret: "\n" });
+  vi.stubEnv("A", "\n").stubEnv("B_FILE", "secret").stubEnv("C", "");
+  expect(() => secretFromEnvironment("A")).toThrow("A is blank.");
+  expect(() => secretFromEnvironment("B")).toThrow("secret is empty.");
+  expect(secretFromEnvironment("C")).toBeUndefined();
 });
