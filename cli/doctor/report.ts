@@ -15,6 +15,7 @@ import {
   checkBackup,
   checkBrokerTokens,
   checkCertificates,
+  checkHistory,
   checkProtection,
 } from "./protection-checks.ts";
 import { checkClocks, checkFlush, checkRoundTrips } from "./timing-checks.ts";
@@ -29,6 +30,7 @@ const CHECKS = {
   certificates: measured(checkCertificates),
   "broker-tokens": checkBrokerTokens,
   backup: measured(checkBackup),
+  history: measured(checkHistory),
   access: measured(checkAccess),
   protection: checkProtection,
   listeners: checkListeners,

@@ -47,6 +47,8 @@ test("an owner regains a lost administrator token, and locks out thieves of an a
   await expect(callerOf("bob.token")).rejects.toMatchObject({ status: 401 });
   expect((await callerOf("bob-new.token")).value.principal).toBe("User:bob");
 
+  // A deployment would also replace the code and the properties with those of this folder.
+  expect(replaceSecret!.command).toMatch(/ secret bulk deployment\.env$/m);
   for (const example of [prepare, replaceSecret]) await shell.checkLines(example!);
   await leaked.close();
   const BOOTSTRAP_TOKEN = await shell.run("cut -d = -f 2 deployment.env");

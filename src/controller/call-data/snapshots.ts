@@ -31,6 +31,14 @@ export interface StorageFacts {
   readonly brokersAhead: readonly BrokerAhead[];
 }
 
+/** How far back one controller has both the log and the earlier states. */
+export interface HistoryReach {
+  /** In ms since 1970. Null if nothing has been deleted yet. */
+  readonly startMs: number | null;
+  /** The limit on size that has made the history shorter than metadata.max.retention.ms, if any. */
+  readonly shortenedBy: "metadata.max.retention.bytes" | "quorate.history.records" | null;
+}
+
 /** The name of the snapshot's file in Kafka, which its tools require. */
 export function snapshotName({ endOffset, epoch }: SnapshotId): string {
   return `${String(endOffset).padStart(20, "0")}-${String(epoch).padStart(10, "0")}.checkpoint`;

@@ -16,6 +16,8 @@ export interface SizeMark {
 export interface TimeMark {
   readonly endOffset: number;
   readonly lastTimestampMs: number;
+  /** When the snapshot was written. Earlier builds did not store this. */
+  readonly createdMs?: number;
 }
 
 interface Marks {
@@ -26,6 +28,8 @@ interface Marks {
   readonly sizes: readonly SizeMark[];
   /** Of snapshots that were deleted before they had expired, oldest first. */
   readonly times: readonly TimeMark[];
+  /** Where the limit on size last moved the start of the log. */
+  readonly cutOffset?: number;
 }
 
 const NO_MARKS: Marks = { writtenBytes: 0, exceededOffset: -1, sizes: [], times: [] };

@@ -15,7 +15,8 @@ import type { VersionedStore } from "../../state/table/versioned-store.ts";
 import type { FormatDocument } from "../call-data/format-document.ts";
 import type { ControllerConfig } from "../config/controller-config.ts";
 import type { EventLog } from "../engine/reporting/event-log.ts";
-import { exceedsRetention, LOG_BYTES_PER_STEP } from "./cleaner.ts";
+import { LOG_BYTES_PER_STEP } from "./cleaner.ts";
+import { exceedsRetention } from "./snapshot-thinning.ts";
 import type { StorageParts } from "./storage-parts.ts";
 
 /**

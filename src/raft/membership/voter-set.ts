@@ -142,14 +142,14 @@ export class VoterSet {
 
 /**
  * The control batches between `endOffset` and the latest snapshot, newest first, and then the first
- * batch of that snapshot.
+ * batch of that snapshot. For an offset before that snapshot, pass an earlier one as `latest`.
  */
 export function* controlBatchesBefore(
   endOffset: number,
   log: RaftLog,
   snapshots: Snapshots,
+  latest = snapshots.latest,
 ): Generator<Batch> {
-  const { latest } = snapshots;
   for (const batch of log.controlBatches(endOffset)) {
     if (batch.baseOffset < (latest?.endOffset ?? 0)) break;
     yield batch;

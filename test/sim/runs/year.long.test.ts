@@ -1,13 +1,10 @@
 /** A cluster's storage, work and memory must not grow during a year of the same use. */
 
-import { execFile } from "node:child_process";
-import { join } from "node:path";
-import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { once } from "../../../src/base/once.ts";
-import type { Month, YearPlan } from "../year/year.ts";
+import { LARGE_SNAPSHOTS, runYear } from "../year/run-year.ts";
+import type { YearPlan } from "../year/year.ts";
 
-const ROOT = join(import.meta.dirname, "../../..");
 /** A month has four weeks, so that each has the same visits. */
 const YEAR = { monthDays: 28, months: 13 };
 const THREE = { ...YEAR, size: 3, everyDays: 7, acls: 100 } as const;
@@ -15,6 +12,7 @@ const PLANS = {
   "one controller": { ...YEAR, size: 1, parks: false, everyDays: 4, hours: 2 },
   "three controllers": { ...THREE, parks: false, hours: 2 },
   "three controllers that are mostly parked": { ...THREE, parks: true, hours: 1 },
+  "snapshots that exceed the size limit": { ...YEAR, ...LARGE_SNAPSHOTS, size: 1, parks: false },
 } satisfies Record<string, YearPlan>;
 const MAX_GROWTH = 1.2;
 /** Small counts vary by this much with the moment at which we look. */
@@ -27,20 +25,6 @@ const LIMITS: Readonly<Record<string, number>> = {
   "Snapshots.#deleted": 20,
   "LogTail.#batches": 2049,
 };
-
-async function runYear(plan: YearPlan): Promise<Month[]> {
-  const args = [
-    "--import",
-    "./test/sim/tool/build.ts",
-    "test/sim/year/main.ts",
-    JSON.stringify(plan),
-  ];
-  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: ROOT });
-  return stdout
-    .trim()
-    .split("\n")
-    .map((line) => JSON.parse(line));
-}
 
 const years = new Map(
   Object.entries(PLANS).map(([name, plan]) => [name, once(() => runYear(plan))]),
@@ -74,4 +58,11 @@ describe.concurrent.each([...years])("with %s", (_, year) => {
 test("one leader stays in office all year, and the bucket keeps 168 of its 182 backups", async () => {
   const months = await years.get("one controller")!();
   expect(months.at(-1)).toMatchObject({ epoch: months[0]!.epoch, storedBackups: 168 });
+});
+
+test("the history lasts a week all year, although the snapshots exceed the size limit", async () => {
+  for (const month of await years.get("snapshots that exceed the size limit")!()) {
+    expect(month.historyHours).toEqual([168]);
+    expect(month.thinnedSnapshots).toBeGreaterThan(0);
+  }
 });

@@ -44,7 +44,9 @@ export function viewOf(
     stateOrigin: disk.retention.stateOrigin,
     logStartOffset: disk.retention.logStartOffset,
     oldestSnapshotOffset:
-      disk.retention.rows.entries.find(({ deletion }) => deletion === null)?.endOffset ?? null,
+      disk.retention.rows.entries
+        .filter(({ deletion }) => deletion === null)
+        .sort((a, b) => a.endOffset - b.endOffset)[0]?.endOffset ?? null,
     snapshotExpiryMs: disk.retention.snapshotExpiryMs,
     isApplied: parts.log.isApplied,
     work: instance.work.spent,

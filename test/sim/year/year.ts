@@ -1,5 +1,5 @@
 /**
- * Operates a cluster with default properties for months, as a CI system would: each visit uses new
+ * Operates a cluster for months, as a CI system would: each visit uses new
  * names, and deletes what it has created. The clock jumps from one visit to the next.
  */
 
@@ -19,6 +19,7 @@ export interface YearPlan {
   readonly hours: number;
   /** How many ACLs exist all year. */
   readonly acls?: number;
+  readonly properties?: Readonly<Record<string, string>>;
   readonly monthDays: number;
   readonly months: number;
 }
@@ -28,9 +29,16 @@ export interface Month extends Usage {
   readonly storedRows: number;
   readonly storedBackups: number;
   readonly epoch: number;
+  /** For each voter, how many hours back its history reaches. */
+  readonly historyHours: readonly number[];
+  /** The leader's snapshots that the limit on size has deleted, among the last 20 deleted ones. */
+  readonly thinnedSnapshots: number;
   /** Measured before the cluster parks, because a parked controller keeps nothing in memory. */
   readonly collections: Readonly<Record<string, number>>;
 }
+
+/** Measured only if the plan has properties. */
+type History = Pick<Month, "historyHours" | "thinnedSnapshots">;
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -44,7 +52,8 @@ export class Year {
   #visits = 0;
 
   static async begin(account: Account, plan: YearPlan): Promise<Year> {
-    const { value } = await account.client(BOOTSTRAP_TOKEN).cluster.create({ size: plan.size });
+    const { size, properties = {} } = plan;
+    const { value } = await account.client(BOOTSTRAP_TOKEN).cluster.create({ size, properties });
     const admin = account.client(value.access_token ?? "");
     const year = new Year(account, plan, admin);
     const acls = Array.from({ length: plan.acls ?? 0 }, (_, i) => aclOf(`app-${i}`));
@@ -70,6 +79,7 @@ export class Year {
     const { clock, usage, bucket } = this.#account;
     const { everyDays, hours, monthDays, parks } = this.#plan;
     let collections: Month["collections"] = {};
+    let history: History = { historyHours: [], thinnedSnapshots: 0 };
     Object.assign(usage, { rowsRead: 0, rowsWritten: 0, alarms: 0 });
     for (let day = 0; day < monthDays; day += everyDays) {
       const startMs = (Math.floor(Date.now() / DAY_MS) + everyDays) * DAY_MS;
@@ -79,6 +89,7 @@ export class Year {
         if (day + everyDays === monthDays && hour === hours - 1) {
           const running = this.#account.controllers.flatMap(({ instance }) => instance ?? []);
           collections = await collectionSizes(running, isSkipped);
+          if (this.#plan.properties !== undefined) history = await this.#history();
         }
         if (parks) await this.#untilParked();
       }
@@ -91,6 +102,19 @@ export class Year {
       storedBackups: bucket.size,
       epoch: Math.max(...epochs.map(([row]) => Number(row?.n))),
       collections,
+      ...history,
+    };
+  }
+
+  async #history(): Promise<History> {
+    // The cleaner needs several checks to write a snapshot again, and then to cut the log there.
+    await sleep(3 * SETTLE_MS);
+    const { voters } = (await this.#admin.quorum.diagnostics()).value;
+    const data = await this.#admin.snapshots.list().all();
+    const starts = voters.map(({ probe }) => probe?.history?.start_timestamp_ms ?? 0);
+    return {
+      historyHours: starts.map((startMs) => Math.round((Date.now() - startMs) / HOUR_MS)),
+      thinnedSnapshots: data.filter((one) => one.deletion_reason === "retention-bytes").length,
     };
   }
 

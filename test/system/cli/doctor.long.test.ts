@@ -90,6 +90,7 @@ test("quorate doctor finds the mistakes of self-hosted controllers, and exits wi
       locations: ["warning", expect.stringContaining("localhost stops controllers 1, 2, 3")],
       isolates: ["ok"],
       partitions: ["ok"],
+      history: ["ok"],
       protection: ["ok"],
       certificates: [
         "warning",
@@ -125,6 +126,7 @@ test("quorate doctor finds the mistakes of self-hosted controllers, and exits wi
       quorum: ["warning", expect.stringMatching(/^Controller 3: controller-down/)],
       isolates: ["unknown", "Controller 3 was not measured: it does not respond."],
       partitions: ["ok"],
+      history: ["ok"],
       protection: ["ok"],
       certificates: [
         "unknown",

@@ -8,6 +8,17 @@ const described = <S extends v.GenericSchema>(schema: S, text: string) =>
 
 const ClockOffset = v.strictObject({ min_ms: int, max_ms: int });
 
+const HistoryReach = v.strictObject({
+  start_timestamp_ms: described(
+    v.nullable(int),
+    "When the history begins, in milliseconds since 1970. Null if nothing has been deleted yet.",
+  ),
+  shortened_by: described(
+    v.nullable(v.picklist(["metadata.max.retention.bytes", "quorate.history.records"])),
+    "The limit on size that has made the history shorter than metadata.max.retention.ms, if any.",
+  ),
+});
+
 const Probe = v.strictObject({
   isolate_id: described(v.string(), "Controllers that share an isolate have the same value."),
   location: described(
@@ -24,6 +35,14 @@ const Probe = v.strictObject({
     v.nullable(v.array(v.string())),
     "Warnings about listeners that are open to the network. Null except under `quorate " +
       "controller`.",
+  ),
+  configuration_warnings: described(
+    v.array(v.string()),
+    "Warnings about the controller's properties, such as an authorizer that is no longer set.",
+  ),
+  history: described(
+    v.nullable(HistoryReach),
+    "How far back the controller has the log and the earlier states. Null if it does not say.",
   ),
 });
 

@@ -58,6 +58,8 @@ function factsOf(changes: Changes = {}): Facts {
       flush_ms: 12,
       clock_offset: { min_ms: -10, max_ms: 10 },
       network_warnings: [],
+      configuration_warnings: [],
+      history: { start_timestamp_ms: NOW_MS - 7 * DAY_MS, shortened_by: null },
     };
     return { controller_id: id, probe: { ...probe, ...probes[id] }, error: null };
   };
@@ -124,6 +126,7 @@ test("a sound cluster passes every check, and each line shows what was observed"
     "ok        certificates  1 read; first, the key expires in 30 days",
     "ok        broker-tokens 1 read; none expires",
     "ok        backup        the newest in R2 is 60 min old",
+    "ok        history       reaches back 7 days",
     "ok        access        tokens required, with authorizer",
     "ok        protection    no internal topic can be deleted",
     "ok        listeners     2 of 2 brokers can be checked",
@@ -133,6 +136,23 @@ test("a sound cluster passes every check, and each line shows what was observed"
     "",
     "15 ok",
   ]);
+});
+
+test("a history that a limit on size has shortened is a warning, if it is the leader's", () => {
+  const shortened_by = "metadata.max.retention.bytes";
+  const probe = { history: { start_timestamp_ms: NOW_MS - HOUR_MS, shortened_by } } as const;
+  expect(check("history", { probes: { 2: probe } })).toEqual(["ok"]);
+  expect(check("history", { probes: { 1: probe } })).toEqual([
+    "warning",
+    "The limit metadata.max.retention.bytes has made the history shorter than metadata.max.retention.ms. Raise the limit, or lower the retention (docs/operating/history.md#how-far-back).",
+  ]);
+  expect(check("history", { probes: { 1: null } })[0]).toBe("unknown");
+});
+
+test("a warning of several controllers about their properties is shown once, also in an emulator", () => {
+  const probe = { configuration_warnings: ["No authorizer."] };
+  const changes = { probes: { 1: probe, 3: probe }, diagnostics: { host: "emulator" } } as const;
+  expect(check("access", changes)).toEqual(["warning", "No authorizer."]);
 });
 
 test("protection is suggested for internal topics, and its absence is no warning", () => {

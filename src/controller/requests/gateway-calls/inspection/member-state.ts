@@ -11,9 +11,11 @@ import type { ApiFailure } from "../../../call-data/api.ts";
 import { ApiRefusal } from "../../../call-data/api-refusal.ts";
 import type { MemberState } from "../../../call-data/controller-facts.ts";
 import { PROBE_REQUEST } from "../../../call-data/probe.ts";
+import type { HistoryReach } from "../../../call-data/snapshots.ts";
 import type { Settings } from "../../../config/settings.ts";
 import type { LocalMetadata } from "../../../engine/metadata/local-metadata.ts";
 import type { Scheduler } from "../../../engine/scheduling/scheduler.ts";
+import type { StorageTasks } from "../../../storage/storage-tasks.ts";
 import { authorizerSettingsOf } from "../../authorization/acl-scope.ts";
 import type { ApiAuthentication } from "../../authorization/api-authentication.ts";
 import { onCluster } from "../../authorization/authorization.ts";
@@ -38,18 +40,26 @@ interface MemberReply {
   readonly isRebuilding: boolean;
   /** Null when this controller authorizes the sender. */
   readonly refusal: ApiFailure | null;
+  /** Only in the reply to a probe that is authorized. */
+  readonly history?: HistoryReach;
 }
 
 export const memberCalls = {
-  /** The node ignores `probe`. Its host adds the measurements to the reply. */
+  /** For a `probe`, the node adds only `history`. Its host adds the measurements. */
   member: gatewayCall({
     input: { sender: SENDER, probe: v.optional(PROBE_REQUEST) },
     servedBy: "member",
     reportsFaults: true,
-    execute(parts: MemberParts, { sender }, reply: Send<MemberReply>) {
+    execute(
+      parts: MemberParts & { readonly storageTasks: StorageTasks },
+      { sender, probe },
+      reply: Send<MemberReply>,
+    ) {
       parts.scheduler.whenApplied((nowMs) => {
         const context = { request: "Read members", nowMs, allowsStaleState: true };
-        reply(memberState(parts, parts.authentication.admit(sender, context)));
+        const member = memberState(parts, parts.authentication.admit(sender, context));
+        const isProbed = probe !== undefined && member.refusal === null && !member.isRebuilding;
+        reply(isProbed ? { ...member, history: parts.storageTasks.historyReach(nowMs) } : member);
       });
     },
   }),
