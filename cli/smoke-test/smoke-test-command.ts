@@ -2,6 +2,7 @@
 // always removes the temporary cluster.
 
 import type { Command } from "commander";
+import { isStoppedByAccess } from "../../client/http/verdict.ts";
 import { explain } from "../../host/output/explain.ts";
 import { integerOf, urlOption } from "../command/arguments.ts";
 import { CommandError, ExitStatus, exitStatusOf } from "../command/exit-status.ts";
@@ -153,7 +154,10 @@ async function runStep(step: Step, trial: Trial, stopped?: Promise<void>): Promi
   const interrupted = new CommandError("The smoke test was interrupted.", ExitStatus.FAILED);
   const finished = run(trial).then(
     () => null,
-    (error) => new CommandError(`${explain(error)}\nNext step: ${advice}`, exitStatusOf(error)),
+    (error) => {
+      const next = isStoppedByAccess(error) ? "" : `\nNext step: ${advice}`;
+      return new CommandError(explain(error) + next, exitStatusOf(error));
+    },
   );
   const failure = await Promise.race([finished, stopped?.then(() => interrupted) ?? finished]);
   if (failure === interrupted) throw failure;

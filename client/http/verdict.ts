@@ -52,6 +52,11 @@ export function isAccountLimit(error: unknown): boolean {
   return error instanceof QuorateError && error.reason === "account-limit";
 }
 
+/** Whether Cloudflare Access has stopped the request. The error's message has the remedies. */
+export function isStoppedByAccess(error: unknown): boolean {
+  return error instanceof QuorateError && error.reason === "cloudflare-access";
+}
+
 /**
  * Whether something other than a gateway answered, without reporting a failure or an overload. Such
  * an error counts as temporary, but on a program's first request a wrong URL is more likely.

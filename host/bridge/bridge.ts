@@ -4,6 +4,7 @@
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { isBrokerPrincipal } from "../../src/controller/requests/authorization/broker-principal.ts";
 import { gatewayWebSocket } from "../network/outbound/gateway-client.ts";
+import { serviceTokenFor } from "../network/outbound/service-token.ts";
 import { printable } from "../output/table.ts";
 import { BridgePorts } from "./bridge-ports.ts";
 import { BridgeToken, type TokenOptions } from "./bridge-token.ts";
@@ -27,9 +28,12 @@ export interface Bridge extends Pick<BridgePorts, "follow" | "close"> {
 export async function startBridge(options: BridgeOptions): Promise<Bridge> {
   const token = new BridgeToken(options);
   const pacer = new RequestPacer();
+  const serviceToken = serviceTokenFor([options.url]);
+  const dial: typeof gatewayWebSocket = (url, { headers, ...rest }) =>
+    gatewayWebSocket(url, { ...rest, headers: { ...headers, ...serviceToken(url) } });
   const links = new Map<number, Link>();
   const linkTo = (controllerId: number): Link => {
-    const parts = { token, pacer, crashes, dial: gatewayWebSocket };
+    const parts = { token, pacer, crashes, dial };
     const link = links.get(controllerId) ?? new Link(controllerId, parts, options);
     links.set(controllerId, link);
     return link;

@@ -72,9 +72,9 @@ export class VoterFollower {
   async #quorum({ token, pacer }: Bridge): Promise<KafkaQuorum | null> {
     const text = token.current();
     if (text === null) return null;
-    if (this.#reader === null || this.#reader.token !== text)
-      this.#reader = { token: text, client: this.#options.clientOf(text) };
     try {
+      if (this.#reader === null || this.#reader.token !== text)
+        this.#reader = { token: text, client: this.#options.clientOf(text) };
       const { value } = await this.#reader.client.quorum.get();
       pacer.onSuccess("voters");
       return value;

@@ -172,6 +172,21 @@ test("a handshake that hangs does not delay a later connection", async () => {
   expect(await nextText(await second.accept())).toBe("second");
 });
 
+test("a handshake that fails after a later one has succeeded does not make the controller unreachable", async () => {
+  const { begin, open, lines } = await start();
+  const [timedOut, reset] = [await begin("first"), await begin("second")];
+  vi.advanceTimersByTime(9000);
+  const { remote } = await open();
+  await Promise.all([once(reset.socket, "close"), reset.stream.destroy()]);
+  vi.advanceTimersByTime(1000);
+  await once(timedOut.socket, "close");
+  await roundTrip(remote);
+  expect(lines).toEqual([]);
+  const later = await begin("third");
+  await Promise.all([once(later.socket, "close"), later.stream.destroy()]);
+  expect(lines).toEqual([expect.stringMatching(/^controller 1 is unreachable: /)]);
+});
+
 test("the bridge disconnects a broker from a controller that has been silent for 5 s", async () => {
   const { open, lines } = await start();
   const { socket, remote } = await open();
