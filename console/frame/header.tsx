@@ -1,6 +1,6 @@
 /** The navigation between the screens. */
 
-import { clusterName, href, LIST_PATH, path } from "../state/location.ts";
+import { clusterName, hasRegistry, href, isList, LIST_PATH, path } from "../state/location.ts";
 import { clusterId, needsToken, phase, principal, signOut } from "../state/session.ts";
 import { openSettings } from "./shortcuts.tsx";
 
@@ -14,6 +14,9 @@ const LINKS = {
   "/docs": "API",
 };
 
+/** Undefined if the page shows no cluster, or a self-hosted one, which has only an ID. */
+const NAME = clusterName ?? (hasRegistry && !isList ? "default" : undefined);
+
 function Brand() {
   return (
     <span class="brand">
@@ -22,11 +25,11 @@ function Brand() {
         <circle cx="5.5" cy="17.5" r="5" />
         <circle cx="18.5" cy="17.5" r="5" opacity=".4" />
       </svg>
-      {clusterName === undefined ? (
+      {NAME === undefined ? (
         "Quorate"
       ) : (
         <a href={LIST_PATH} target="_self" title="Show all clusters">
-          {clusterName}
+          {NAME}
         </a>
       )}
     </span>

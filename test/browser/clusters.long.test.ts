@@ -136,3 +136,15 @@ test("below a base path, the console requests nothing outside it, and describes 
   expect(page.url()).toBe(`${url}/q/clusters/one/topics`);
   expect(outside).toEqual([]);
 });
+
+test("the header names the cluster at the root too, and leads to the list", async () => {
+  const { url, create } = await deployed();
+  const token = await create("default", { size: 1 });
+  const page = await browser.open(url);
+  await signIn(page, token);
+  await page.getByRole("link", { name: "Topics", exact: true }).waitFor();
+  expect(await texts(page, ".brand")).toEqual(["default"]);
+  await page.getByTitle("Show all clusters").click();
+  await page.getByLabel("Bootstrap token").waitFor();
+  expect(await texts(page, ".brand")).toEqual(["Quorate"]);
+});

@@ -1,6 +1,6 @@
 /** `quorate container`: from variables to properties, and what an empty directory becomes. */
 
-import { chmodSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { containerHealth } from "../../../host/controller/container/health.ts";
@@ -99,6 +99,16 @@ async function prepared(quorum: string, options: DirectoryOptions, directory = t
   const start = isUndecided(directory) ? "asks" : isFirstStart(directory) ? "is empty" : "recovers";
   return { directory, document, events, start };
 }
+
+test.each(["containers", "troubleshooting"])(
+  "the release that %s.md names for brokers of Kafka 3.9 gives a container their metadata.version",
+  async (name) => {
+    const page = readFileSync(new URL(`../../../docs/operating/${name}.md`, import.meta.url));
+    const advice = /Kafka 3\.9.*QUORATE_RELEASE_VERSION\W+([\d.]+)/.exec(String(page));
+    const { document } = await prepared(STATIC, { releaseVersion: advice?.[1] ?? "" });
+    expect(document.metadataVersion).toBe(21);
+  },
+);
 
 test.each<[string, string, number, string, DirectoryOptions]>([
   ["a static voter", "asks", 0, STATIC, {}],

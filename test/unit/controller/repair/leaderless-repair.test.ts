@@ -3,6 +3,8 @@
 import { expect, test } from "vitest";
 import { decideRejoin } from "../../../../src/controller/repair/recovery/leaderless-repair.ts";
 import { NO_ELECTION } from "../../../../src/raft/storage/election-store.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import { ownFormat } from "../../../harness/controller/cluster-options.ts";
 import { DamagedCluster } from "./damaged-cluster.ts";
 import { copyDatabase } from "./database-copy.ts";
 
@@ -24,7 +26,7 @@ function damageLog(cluster: DamagedCluster, id: number): void {
   cluster.start(id);
 }
 
-function blockedReason(cluster: DamagedCluster, id: number): string | undefined {
+function blockedReason(cluster: Cluster, id: number): string | undefined {
   cluster.run(15_000);
   return cluster.status(id).faults.find(({ name }) => name === "repair-blocked")?.detail;
 }
@@ -147,3 +149,19 @@ test.for([
     );
   },
 );
+
+test.each([
+  [
+    "static",
+    "If you have just added voters to controller.quorum.voters, nothing is lost: restore the earlier list, and follow docs/operating/recovery-self-hosted.md#change-the-voters. Otherwise stop",
+  ],
+  ["initial", "Stop"],
+] as const)("two empty controllers among %s voters get advice that fits", (source, advice) => {
+  const cluster = new Cluster({ seed: 11, ownFormat: (all, id) => ownFormat(all, id, source) });
+  cluster.leader();
+  cluster.run(1000);
+  for (const id of [2, 3]) cluster.loseStorage(id);
+  expect(blockedReason(cluster, 2)).toBe(
+    `a majority has lost data, and an unreadable database may have the newest records. ${advice} the recovering controllers and run \`quorate recover --config <properties> <directories of brokers>\` on controller 1`,
+  );
+});
