@@ -117,6 +117,67 @@ test("snapshots that are being read stay, and the log does not go in their place
   expect([log.startOffset, snapshots.live.length]).toEqual([0, 3]);
 });
 
+test("a snapshot that is being read is not chosen, although its successor is over an hour old", () => {
+  const unlimited = { "metadata.max.retention.ms": "-1", "metadata.max.retention.bytes": "-1" };
+  const cluster = new LargeCluster(unlimited);
+  const { follower } = cluster;
+  cluster.runHours(6);
+  cluster.setClock(follower, 7_200_000);
+  const limit = { "metadata.max.retention.bytes": `${LIMIT_BYTES}` };
+  cluster.start(follower, { ...PROPERTIES, ...unlimited, ...limit });
+  const { snapshots } = cluster.parts(follower);
+  const read = [...snapshots.live];
+  for (const snapshot of read) snapshots.onRead(snapshot, cluster.nowMs + 7_200_000);
+  cluster.run(HOUR_MS);
+  // The log is cut instead, and takes the oldest snapshots with it.
+  expect(snapshots.live.slice(0, 3)).toEqual(read.slice(-4, -1));
+});
+
+test("the size limit holds if snapshots follow each other faster than the cleaner's checks", () => {
+  const cluster = new LargeCluster({ "quorate.cleaning.interval.ms": `${1.5 * HOUR_MS}` });
+  cluster.runHours(20);
+  const { log, snapshots } = cluster.parts(cluster.active);
+  // Four fit. The others are the newest, which replicas may be about to read.
+  expect(snapshots.live.length).toBeLessThanOrEqual(7);
+  expect(log.startOffset).toBe(0);
+});
+
+test("a lower size limit does not cut the log past a snapshot that is being written again", () => {
+  const cluster = new LargeCluster();
+  const { follower } = cluster;
+  cluster.runHours(RETENTION_HOURS);
+  cluster.kill(follower);
+  cluster.run(2 * HOUR_MS);
+  cluster.start(follower, { ...PROPERTIES, "metadata.max.retention.bytes": "0" });
+  cluster.run(HOUR_MS / 2);
+  cluster.start(follower);
+  const { log, snapshots } = cluster.parts(follower);
+  expect(snapshots.live.map(({ endOffset }) => endOffset)).toEqual([log.startOffset]);
+});
+
+test("a snapshot is not written again from states that have been pruned", () => {
+  const cluster = new LargeCluster({ "quorate.history.records": "10" });
+  const backups = new Map(cluster.runHours(RETENTION_HOURS).map((one) => [one.endOffset, one]));
+  for (let hour = 0; hour < 4; hour++) {
+    cluster.runHours(1);
+    const oldest = cluster.parts(cluster.active).snapshots.live[0]!;
+    expect(oldest).toEqual(backups.get(oldest.endOffset));
+  }
+});
+
+test("an expired snapshot waits for the snapshot in progress before it is written again", () => {
+  const cluster = new LargeCluster();
+  const [first] = cluster.runHours(2);
+  const { generator } = cluster.parts(cluster.active).storageTasks;
+  cluster.createTopics(1);
+  cluster.snapshot();
+  cluster.createTopics(1);
+  generator.request(cluster.endOffset);
+  generator.step(cluster.nowMs);
+  generator.rewrite(first!);
+  expect(generator.pinnedOffset).toBe(cluster.endOffset - 1);
+});
+
 test("a log that outgrows the limit itself is cut in small steps, and reported as shortened", () => {
   const cluster = new LargeCluster();
   const churn = () => {
