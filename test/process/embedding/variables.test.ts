@@ -77,6 +77,12 @@ test("a deployment that omits the authorizer is reported until it is set, even t
   expect([await deployWith(""), await deployWith()]).toEqual([[], []]);
 });
 
+test("the diagnostics say that a new cluster has its whole history", async () => {
+  const { client } = await (await deploy({ vars: { CONTROLLER_COUNT: "1" } })).create("one");
+  const [voter] = (await client.quorum.diagnostics()).value.voters;
+  expect(voter?.probe?.history).toEqual({ start_timestamp_ms: null, shortened_by: null });
+});
+
 test("a cluster that was created empty is not reported as missing", async () => {
   const { url, owner } = await deploy({ vars: { CONTROLLER_COUNT: "1" } });
   await owner.registry.register("one", {});

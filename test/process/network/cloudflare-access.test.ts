@@ -7,9 +7,11 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { BrokerSession } from "../../../client/broker/broker-session.ts";
 import { errorOf } from "../../../client/http/quorate-error.ts";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { startBridge } from "../../../host/bridge/bridge.ts";
+import { gatewayClient } from "../../../host/network/outbound/gateway-client.ts";
 import { serviceTokenFor } from "../../../host/network/outbound/service-token.ts";
 import { freePorts, LOOPBACK } from "../../../host/ports.ts";
 import { type Deployment, deploy } from "../../harness/deployment/deployment.ts";
@@ -80,6 +82,24 @@ test("a bridge serves brokers through Access, and does not print the service tok
   expect(await responseAt(port)).not.toBe(null);
   await bridge.stop();
   expect(bridge.output()).not.toContain("s3cret");
+});
+
+test("the smoke test's HTTP broker can open its WebSocket through Access", async () => {
+  useServiceToken();
+  const stopped = new AbortController();
+  onTestFinished(() => stopped.abort());
+  const session = new BrokerSession(gatewayClient({ url, token }), {
+    brokerId: 101,
+    listeners: [{ name: "HTTP", host: "localhost", port: 9092 }],
+    store: { read: () => null, write: () => undefined },
+    heartbeatIntervalMs: 200,
+    signal: stopped.signal,
+    onReplica: () => undefined,
+    onRemoved: () => undefined,
+    onError: () => undefined,
+  });
+  await session.start();
+  await expect.poll(() => session.usesSocket).toBe(true);
 });
 
 test("a running bridge names Access when its service token is refused", async () => {
