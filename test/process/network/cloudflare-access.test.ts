@@ -28,16 +28,17 @@ let url: string;
 let token: string;
 let port: number;
 
-/** Forwards a connection if its first request has the service token, and otherwise redirects. */
+/** Forwards requests with the service token, and redirects others, even on a reused connection. */
 const access = createServer((socket) => {
-  socket.on("error", () => undefined);
-  socket.once("data", (bytes) => {
+  const upstream = connect(Number(new URL(deployment.url).port), LOOPBACK);
+  upstream.on("error", () => undefined).pipe(socket);
+  socket.on("error", () => undefined).once("close", () => upstream.destroy());
+  socket.on("data", (bytes) => {
     const head = String(bytes).toLowerCase();
-    if (!Object.entries(HEADERS).every((header) => head.includes(`\n${header.join(": ")}\r`)))
-      return void socket.end(`HTTP/1.1 302 Found\r\nLocation: ${LOGIN}\r\n\r\n`);
-    const upstream = connect(Number(new URL(deployment.url).port), LOOPBACK);
-    upstream.on("error", () => undefined).write(bytes);
-    socket.pipe(upstream).pipe(socket);
+    const isRequest = /^\w+ \S+ http\/1\.1\r/.test(head);
+    const hasToken = Object.entries(HEADERS).every((one) => head.includes(`\n${one.join(": ")}\r`));
+    if (isRequest && !hasToken) socket.end(`HTTP/1.1 302 Found\r\nLocation: ${LOGIN}\r\n\r\n`);
+    else upstream.write(bytes);
   });
 });
 
