@@ -5,6 +5,7 @@ import type {
   KafkaIsrChangeResultList,
 } from "../../../../client/quorate-client.ts";
 import type { MetadataRecord } from "../../../../src/protocol/metadata-record.ts";
+import { UNFENCE } from "../../../../src/state/brokers/broker-writer.ts";
 import type { Answered, HttpWorld } from "../world.ts";
 
 /** After these the guide tells a leader to stop waiting for the follower. */
@@ -15,6 +16,8 @@ export class BrokerResponses {
   readonly #incarnations = new Set<string>();
   /** The reported incarnation IDs, in Kafka's form. */
   readonly #reported = new Set<string>();
+  /** The reported processes that have been unfenced since. */
+  readonly #survivors = new Set<string>();
   #lastEarlyFencingMs = Number.NEGATIVE_INFINITY;
   readonly #stoppedEpochs = new Set<number>();
   /** By topic id, partition and partition epoch. */
@@ -41,10 +44,13 @@ export class BrokerResponses {
     this.#reported.add(Buffer.from(incarnationId.replaceAll("-", ""), "hex").toString("base64url"));
   }
 
-  /** False if the process has outlived a report, or another report has just had its effect. */
+  /**
+   * False if the process has returned from a fencing after a report, or another report has just had
+   * its effect. A report that was lost or ignored is no excuse.
+   */
   mustBelieveReport(id: number): boolean {
     const { committed, clock, plan } = this.#world;
-    if (this.#reported.has(committed.view.broker(id)!.incarnationId)) return false;
+    if (this.#survivors.has(committed.view.broker(id)!.incarnationId)) return false;
     return clock.elapsedMs - this.#lastEarlyFencingMs >= plan.sessionMs;
   }
 
@@ -88,7 +94,12 @@ export class BrokerResponses {
         world.fail("applied-once", `a process of broker ${data.brokerId} is registered twice`);
       this.#incarnations.add(data.incarnationId);
     }
-    if (type === "brokerRegistrationChange") this.#checkStopped(data.brokerId);
+    if (type === "brokerRegistrationChange") {
+      this.#checkStopped(data.brokerId);
+      const { incarnationId } = world.committed.view.broker(data.brokerId)!;
+      if (data.fenced === UNFENCE && this.#reported.has(incarnationId))
+        this.#survivors.add(incarnationId);
+    }
     if (type !== "partitionChange") return;
     const { isr, partitionEpoch } = world.committed.view.partition(data.topicId, data.partitionId)!;
     const key = keyOf(data.topicId, data.partitionId, partitionEpoch);
