@@ -1,6 +1,6 @@
 /** The leader of examples/broker with prepared fetches. */
 
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { BrokerSession, Replica } from "../../../client/quorate-client.ts";
 import { MessageLog } from "../../../examples/broker/message-log.ts";
 import { type Fetch, Partition } from "../../../examples/broker/partition.ts";
@@ -102,4 +102,13 @@ test("a leader that is replaced fails its waiting write", async () => {
   const write = leader.produce("a");
   leader.update({ ...REPLICA, leaderEpoch: 1, isLeader: false, leaderId: -1 });
   await expect(write).rejects.toThrow("The leader has changed.");
+});
+
+test("a follower drops its fetch when the epoch changes under the same leader, or it would store messages twice", () => {
+  const fetch = vi.spyOn(globalThis, "fetch").mockReturnValue(new Promise(() => undefined));
+  onTestFinished(() => fetch.mockRestore());
+  const { leader: partition } = elected();
+  for (const leaderEpoch of [1, 2])
+    partition.update({ ...REPLICA, isLeader: false, leaderId: 102, leaderEpoch });
+  expect(fetch.mock.calls.map(([, init]) => init?.signal?.aborted)).toEqual([true, false]);
 });

@@ -61,11 +61,13 @@ test("a repeated report changes nothing, and a late one does not touch the next 
   expect(brokers.register(101, "third")).toBe(DUPLICATE);
 });
 
-test("a report about a broker that answers the roll call is ignored", () => {
+test("a report about a broker that answers the roll call is ignored, and a later one still counts", () => {
   const brokers = new HttpBrokers();
   expect(brokers.report(101)).toBe("still-running");
   brokers.pass(6000);
   expect([brokers.fencings, brokers.register(101)]).toEqual([[], DUPLICATE]);
+  brokers.silence(101);
+  expect(brokers.report(101)).toBe("fenced");
 });
 
 test.each([false, true])(
@@ -122,6 +124,46 @@ test("a waiting report is referred to the next leader when this one resigns", ()
   brokers.pass(100);
   brokers.cluster.parts(1).replica.resign(brokers.cluster.nowMs);
   expect(outcome()).toBe("not-controller");
+});
+
+test("a new leader acts on a report, although it already misses that broker", () => {
+  const brokers = new HttpBrokers();
+  brokers.silence(101);
+  brokers.restartController();
+  expect([brokers.report(101), brokers.fencings]).toEqual(["fenced", ["101 crash-reported"]]);
+});
+
+test("a leader that is cut off does not claim to have fenced the broker", () => {
+  const brokers = new HttpBrokers({}, { waitMs: 2000 }, { controllers: 3 });
+  brokers.silence(101, 102, 103);
+  const outcome = brokers.beginReport(101);
+  brokers.pass(10);
+  for (const id of [102, 103]) brokers.sendHeartbeat(id);
+  brokers.cluster.route = () => "lose";
+  expect([outcome(), brokers.fencings]).toEqual(["not-controller", ["101 crash-reported"]]);
+});
+
+test("a report costs each waiting broker one more heartbeat", () => {
+  const brokers = new HttpBrokers();
+  const before = brokers.heartbeatCount;
+  brokers.report(101);
+  brokers.pass(1000);
+  expect(brokers.heartbeatCount - before).toBe(3);
+});
+
+test("a second broker that is reported within one session keeps its session", () => {
+  const brokers = new HttpBrokers();
+  brokers.silence(101);
+  brokers.report(101);
+  brokers.silence(102);
+  expect([brokers.report(102), brokers.fencings]).toEqual(["waiting", ["101 crash-reported"]]);
+});
+
+test("a report during a hold fences nobody, and does not claim to", () => {
+  const brokers = new HttpBrokers({ "quorate.broker.silence.hold.ms": "900000" });
+  brokers.silence(101, 102, 103);
+  brokers.pass(10_000);
+  expect([brokers.report(101), brokers.fencings]).toEqual(["waiting", []]);
 });
 
 test.each([

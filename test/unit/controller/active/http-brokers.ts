@@ -21,12 +21,18 @@ const incarnationOf = (id: number, process: string) => `${process}-${id}`.padEnd
 export class HttpBrokers {
   readonly cluster;
   readonly admin: HttpClient;
+  /** How many heartbeats the running brokers have sent. */
+  heartbeatCount = 0;
   readonly #epochs = new Map<number, bigint>();
   readonly #loops = new Map<number, Loop>();
 
   /** Broker 101 leads the topic `orders`, whose other replicas are on 102 and 103. */
-  constructor(properties: Record<string, string> = {}, pace: Pace = { waitMs: 2000 }) {
-    this.cluster = guardedCluster({ properties });
+  constructor(
+    properties: Record<string, string> = {},
+    pace: Pace = { waitMs: 2000 },
+    options: Parameters<typeof guardedCluster>[0] = {},
+  ) {
+    this.cluster = guardedCluster({ ...options, properties });
     this.admin = new HttpClient(this.cluster);
     for (const id of [101, 102, 103]) {
       this.register(id, "first");
@@ -115,6 +121,7 @@ export class HttpBrokers {
     if ("intervalMs" in pace) loop.dueMs = this.cluster.nowMs + pace.intervalMs;
     const watch = "waitMs" in pace && { position: loop.position, maxWaitMs: pace.waitMs };
     const write = this.admin.writing("brokerHeartbeat", heartbeat(id, this.#epochs.get(id)!));
+    this.heartbeatCount++;
     loop.reply = this.cluster.call(this.admin.target, { ...write, ...(watch && { watch }) });
   }
 }

@@ -76,6 +76,19 @@ test.each([
   expect(brokers.fencings).toEqual([]);
 });
 
+test("an outage of all links that ends just before the last session expires fences nobody", () => {
+  const brokers = fleet(9000, { waitMs: 2000 });
+  brokers.silence(101, 102, 103);
+  brokers.cluster.run(3000);
+  brokers.sendHeartbeat(102);
+  brokers.cluster.run(8000);
+  for (const id of [102, 101, 103]) {
+    brokers.run(id);
+    brokers.pass(3000);
+  }
+  expect(brokers.fencings).toEqual([]);
+});
+
 test("the controller names the brokers whose heartbeats are too rare, until they stop", () => {
   const brokers = fleet(3000, { waitMs: 2000 });
   const slow = () => brokers.admin.result({ what: "heartbeats" }).slowIntervalsMs;
