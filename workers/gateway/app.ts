@@ -176,7 +176,9 @@ function setCluster(context: GatewayContext, bound: BoundCluster): void {
 function unknownPath(context: GatewayContext): HttpError {
   const base = rootPathOf(context.env) + context.get("request").basePath;
   const isInCluster = new RegExp(`${CLUSTERS}/[^/]+/`).test(context.req.path);
-  const hint = isInCluster ? "" : ` Topics and brokers are under ${base}${CLUSTERS}/<cluster id>.`;
+  let hint = isInCluster ? "" : ` Topics and brokers are under ${base}${CLUSTERS}/<cluster id>.`;
+  if (context.req.path.split(CLUSTERS).length > 2)
+    hint = ` It contains ${CLUSTERS} twice, so remove that from the URL that you gave the client.`;
   return notFound(
     `The API has no such path.${hint} Open ${base}/docs in a browser for the list of paths.`,
   );

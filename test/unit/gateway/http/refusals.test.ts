@@ -38,6 +38,12 @@ test.each([
     404,
     "The API has no such path. Open /docs in a browser for the list of paths.",
   ],
+  [
+    "GET",
+    "/kafka/v3/clusters/x/kafka/v3/clusters",
+    404,
+    "The API has no such path. It contains /kafka/v3/clusters twice, so remove that from the URL that you gave the client. Open /docs in a browser for the list of paths.",
+  ],
   ["POST", "/controllers/1/kafka", 404, UNKNOWN_PATH],
 ])("%s %s gets %i: %s", async (method, path, status, message) => {
   const response = await gateway.raw(path, { method });
