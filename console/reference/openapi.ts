@@ -101,6 +101,7 @@ const VALUES: Readonly<Record<string, unknown>> = {
   topic_name: "orders",
   topic_id: "zdKvEI4lRsWZmUEvvq0fsQ",
   directory_id: "MkU3OEVBNTcwNTJENDM2Qg",
+  incarnation_id: "zdKvEI4lRsWZmUEvvq0fsQ",
   resource_name: "orders",
   broker_id: 11,
   broker_ids: [13],

@@ -30,7 +30,7 @@ export interface QuorateOptions {
    * `start`.
    */
   readonly votersLogIn?: boolean;
-  /** Another script for the `quorate` command, such as that of `withWorkBudget`. Only for `start`. */
+  /** Another script for the `quorate` command, as from `work-budget.ts`. Only for `start`. */
   readonly program?: string;
   /** Inspector ports of the controller processes. */
   readonly inspectorPorts?: readonly number[];

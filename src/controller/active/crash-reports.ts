@@ -1,7 +1,8 @@
 /**
  * Passes the crash reports of supervisors to the failure detector, and holds each response until
  * the detector has decided. A supervisor that restarts the broker after the response thus finds
- * the old session ended. A report exists only in memory, so after a failover the gateway repeats it.
+ * the old session ended. A report exists only in memory, so the gateway repeats it after a
+ * failover.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
@@ -36,7 +37,7 @@ export class CrashReports {
     this.#pipeline = pipeline;
   }
 
-  /** `responder` gets `{ outcome }`, with a `ReportOutcome`, once the log before it is committed. */
+  /** `responder` gets `{ outcome }`, a `ReportOutcome`, once the log before it is committed. */
   add(broker: BrokerState, responder: Responder, nowMs: number): void {
     this.#scope.detector.onCrashReport(broker, nowMs);
     if (this.#waiting.length === 0) this.#dueMs = nowMs;

@@ -9,7 +9,7 @@ import { type BatchCause, causeRecord, sinceContact } from "../../protocol/batch
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
 import { type Removal, type Removing, removingBroker } from "../partitions/broker-removal.ts";
-import { countLeaderChanges, type LeaderChanges } from "./broker-events.ts";
+import { countLeaderChanges } from "./broker-events.ts";
 import type { ReadonlyBrokerSessions } from "./broker-sessions.ts";
 import { FENCE } from "./broker-writer.ts";
 import {
@@ -18,6 +18,7 @@ import {
   type ExpiryCause,
   type FencingCause,
   isEarlyCause,
+  type LeaderChanges,
   type SessionChange,
 } from "./session-change.ts";
 

@@ -134,7 +134,7 @@ test("a sound cluster passes every check, and each line shows what was observed"
     "ok        partitions    9 partitions on 2 brokers",
     "ok        racks         2 racks",
     "",
-    "15 ok",
+    "16 ok",
   ]);
 });
 
