@@ -77,9 +77,10 @@ test("a line about ACLs names all their principals, and removing all grants keep
 test("every batch of a change that takes several names its principal", async () => {
   const { client } = await watched();
   const replicas_assignments = Object.fromEntries(
-    Array.from({ length: 1500 }, (_, i) => [i, [102]]),
+    Array.from({ length: 5000 }, (_, i) => [i, [102]]),
   );
-  await client.topics.create({ topic_name: "large", replicas_assignments });
+  for (const topic_name of ["large", "larger"])
+    await client.topics.create({ topic_name, replicas_assignments });
   const from = await firstOffsetFrom(client, {});
   await client.brokers.unregister(102);
   const batches = new Map<number, string | undefined>();
@@ -87,7 +88,7 @@ test("every batch of a change that takes several names its principal", async () 
     const { batch_base_offset: offset, cause } = JSON.parse(line);
     batches.set(offset, cause?.principal);
   }
-  expect(batches.size).toBeGreaterThan(1);
+  expect(batches.size).toBe(2);
   expect(new Set(batches.values())).toEqual(new Set(["User:admin"]));
 });
 
