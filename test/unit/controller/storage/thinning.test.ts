@@ -211,3 +211,12 @@ test("a history is reported as shortened by its limit in records, but not on a n
   other.expectCaughtUp(other.follower);
   expect(other.reach(other.follower)).toEqual({ startMs: expect.any(Number), shortenedBy: null });
 });
+
+test("the snapshots that were deleted from the middle stay deleted after a restart", () => {
+  const cluster = new LargeCluster();
+  cluster.runHours(10);
+  const { follower } = cluster;
+  const { live } = cluster.parts(follower).snapshots;
+  cluster.start(follower);
+  expect(cluster.parts(follower).snapshots.live).toEqual(live);
+});
