@@ -12,7 +12,6 @@
 import type { VoteResponse } from "../protocol/messages/quorum.ts";
 import { Ballot } from "./ballot.ts";
 import type { Core } from "./core.ts";
-import { MAX_EPOCH } from "./epoch-limits.ts";
 import { askBootstrapServer, lacksLeaderEndpoint } from "./leader-search.ts";
 import { becomeLeader } from "./leading.ts";
 import type { ReplicaKey } from "./membership/voter-set.ts";
@@ -20,7 +19,13 @@ import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts"
 import type { Candidate, Prospective } from "./quorum-state.ts";
 import { compareEnds, type EpochEnd, endOf } from "./storage/raft-log.ts";
 import { drawElectionBackoffMs } from "./timeouts/timing.ts";
-import { becomeFollower, becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
+import {
+  becomeFollower,
+  becomeUnattached,
+  learnEpoch,
+  MAX_EPOCH,
+  startElection,
+} from "./transitions.ts";
 import { canCampaign } from "./vote-rules.ts";
 
 /**

@@ -4,11 +4,10 @@ import { ErrorCode } from "../base/error-code.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { BeginQuorumEpochRequest } from "../protocol/messages/quorum.ts";
 import { type Core, FIRST_VERSION_WITH_NODE_ENDPOINTS } from "./core.ts";
-import { isPlausibleEpoch } from "./epoch-limits.ts";
 import { onLeaderContact } from "./leader-check.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import { checkVoterKey } from "./on-vote.ts";
-import { becomeFollower, learnEpoch } from "./transitions.ts";
+import { becomeFollower, isPlausibleEpoch, learnEpoch } from "./transitions.ts";
 
 export function onBeginQuorumEpoch(
   core: Core,

@@ -4,9 +4,8 @@ import { ErrorCode } from "../base/error-code.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { EndQuorumEpochRequest } from "../protocol/messages/quorum.ts";
 import { type Core, FIRST_VERSION_WITH_NODE_ENDPOINTS } from "./core.ts";
-import { isPlausibleEpoch } from "./epoch-limits.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
-import { learnEpoch } from "./transitions.ts";
+import { isPlausibleEpoch, learnEpoch } from "./transitions.ts";
 
 type EndPartition = EndQuorumEpochRequest["topics"][number]["partitions"][number];
 

@@ -7,6 +7,9 @@
  * before it, which may commit those records (`recordFetch`). The leader then responds with the
  * records that follow, or holds the request until there are some (`respondTo`). A controller that
  * is not the leader responds with an error that names the leader, if it knows one.
+ *
+ * Some responses that are correct in Raft would harm a broker. `observer-fetches.ts` holds those
+ * back, and you can skip it on a first reading.
  */
 
 import { ErrorCode } from "../base/error-code.ts";
@@ -17,15 +20,17 @@ import type { FetchRequest } from "../protocol/messages/quorum.ts";
 import { type Core, exposedHighWatermark } from "./core.ts";
 import { awaitTurn, lingerDeadlineMs } from "./fetch-linger.ts";
 import {
-  chunkBytes,
+  awaitShare,
   leaderError,
   leaderResponse,
   MAX_BYTES_PER_EVENT,
   NO_RECORDS,
   partitionError,
+  readShare,
 } from "./fetch-response.ts";
 import { advanceHighWatermark } from "./leading.ts";
 import { solePartition } from "./metadata-partition.ts";
+import { protectObserver } from "./observer-fetches.ts";
 import { type ReplicaProgress, updateProgress } from "./progress/leader-progress.ts";
 import { CONTROLLER_REPLICA_EPOCH } from "./progress/observer-guard.ts";
 import type { FetchConditions, PendingFetch } from "./progress/waiting-fetches.ts";
@@ -40,11 +45,6 @@ const FIRST_VERSION_WITH_REPLICA_STATE = 15;
 const FIRST_VERSION_WITH_HIGH_WATERMARK = 18;
 /** The field's default value, which means that the replica does not report its high watermark. */
 const HIGH_WATERMARK_UNSUPPORTED = 2n ** 63n - 1n;
-/**
- * When many replicas fetch at once, they take turns to read the log. An observer waits for its turn
- * at most this much longer than it asked to wait, because brokers give up after 2 s.
- */
-const MAX_SHARE_WAIT_MS = 1000;
 
 /**
  * Responds to a fetch, now or once there is something to send. `token` identifies the request, and
@@ -80,7 +80,7 @@ function fetchConditions({ quorumState, log, highWatermark }: Core): FetchCondit
 }
 
 function respondOrWait(core: Core, fetch: PendingFetch): void {
-  const response = respondTo(core, fetch);
+  const response = protectObserver(core, fetch, respondTo);
   if (response !== null) {
     core.outbox.reply(fetch.token, response, sendOrder(core, fetch));
     return;
@@ -89,6 +89,131 @@ function respondOrWait(core: Core, fetch: PendingFetch): void {
   if (evicted === null) return;
   const errorCode = ErrorCode.BROKER_NOT_AVAILABLE;
   core.outbox.reply(evicted.token, partitionError(core, evicted.version, errorCode));
+}
+
+/**
+ * Notes how far the replica's log reaches. If the replica is a voter, a majority may now have more
+ * records than before, and the high watermark (the end of the committed log) advances.
+ */
+function recordFetch(core: Core, fetch: PendingFetch): void {
+  const { role, epoch } = core.quorumState;
+  if (role.kind !== "leader" || fetch.epoch !== epoch || fetch.replica.id < 0) return;
+  const progress = role.progress.getOrCreate(fetch.replica, core.voters.has(fetch.replica));
+  if (progress.respondedAtMs !== null)
+    core.timeouts.onRoundTrip(core.nowMs - progress.respondedAtMs);
+  progress.respondedAtMs = null;
+  if (divergence(core, fetch) !== null) {
+    progress.lastFetchMs = core.nowMs;
+    return;
+  }
+  // A leader resigns with "commit-stalled" if it cannot commit for too long. That would not help
+  // while a voter is catching up, so catching up counts as progress.
+  const isNeeded = progress.endOffset <= Math.max(core.highWatermark, role.epochStartOffset);
+  const hasAdvanced = isNeeded && fetch.fetchOffset > progress.endOffset;
+  updateProgress(progress, fetch.fetchOffset, core.log.endOffset, core.nowMs);
+  if (core.voters.has(fetch.replica)) {
+    if (hasAdvanced) role.progressAtMs = core.nowMs;
+    const announcement = role.announcements.get(fetch.replica.id);
+    if (announcement !== undefined) {
+      announcement.nextAtMs = core.nowMs + announceIntervalMs(core.timing);
+    }
+    advanceHighWatermark(core);
+    if (exposedHighWatermark(core, role) >= 0) core.timeouts.onWorkingLeader(epoch, core.nowMs);
+  }
+}
+
+/** The response to a fetch, or null if the fetch has to wait. */
+function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | null {
+  if (awaitsSuccessor(core, fetch))
+    return partitionError(core, fetch.version, ErrorCode.BROKER_NOT_AVAILABLE);
+  const { role } = core.quorumState;
+  const errorCode = leaderError(core, fetch.epoch);
+  if (errorCode !== ErrorCode.NONE || role.kind !== "leader")
+    return partitionError(core, fetch.version, errorCode);
+  const progress =
+    fetch.replica.id < 0
+      ? null
+      : role.progress.getOrCreate(fetch.replica, core.voters.has(fetch.replica));
+  const snapshot = requiredSnapshot(core, fetch);
+  if (snapshot !== null) {
+    core.snapshots.onRead(snapshot, core.nowMs);
+    const snapshotId = { endOffset: BigInt(snapshot.endOffset), epoch: snapshot.epoch };
+    return leaderResponse(core, role, fetch.version, { snapshotId, records: NO_RECORDS });
+  }
+  const diverging = divergence(core, fetch);
+  if (diverging !== null) {
+    const { epoch, endOffset } = diverging;
+    return leaderResponse(core, role, fetch.version, {
+      divergingEpoch: { epoch, endOffset: BigInt(endOffset) },
+      records: NO_RECORDS,
+    });
+  }
+  return recordsResponse(core, role, fetch, progress);
+}
+
+/**
+ * Returns null if the replica's log is a prefix of the leader's. Otherwise the replica has to
+ * truncate, and the result is the last epoch that the logs may share, with its end in the leader's
+ * log. Comparing the last record's offset and epoch is enough, because each epoch has only one
+ * leader that writes records.
+ */
+function divergence(core: Core, { fetchOffset, lastFetchedEpoch }: PendingFetch): EpochEnd | null {
+  if (fetchOffset === 0) return null;
+  const end = core.log.endOffsetForEpoch(lastFetchedEpoch);
+  return end.epoch === lastFetchedEpoch && end.endOffset >= fetchOffset ? null : end;
+}
+
+/**
+ * Returns the latest snapshot if the replica needs it to catch up (KIP-630), and otherwise null. A
+ * replica needs it if its log is empty, or if it ends or diverges before the leader's log starts.
+ */
+function requiredSnapshot(
+  { log, snapshots }: Core,
+  { fetchOffset, lastFetchedEpoch }: PendingFetch,
+): Snapshot | null {
+  const { startOffset, startEpoch } = log;
+  const isAtStart =
+    fetchOffset > 0 && fetchOffset === startOffset && lastFetchedEpoch === startEpoch;
+  const isInLog = fetchOffset > startOffset && lastFetchedEpoch >= startEpoch;
+  return isAtStart || isInLog ? null : snapshots.latest;
+}
+
+/**
+ * Responds with the next records or a newer high watermark. Returns null if the fetch should keep
+ * waiting, either for news or to collect a larger batch (see `fetch-linger.ts`).
+ */
+function recordsResponse(
+  core: Core,
+  role: Leader,
+  fetch: PendingFetch,
+  progress: ReplicaProgress | null,
+): ResponseInit<"fetch"> | null {
+  const isVoter = core.voters.has(fetch.replica);
+  // Observers get only committed records, so a broker can apply them without another round trip.
+  const endOffset = isVoter ? core.log.endOffset : core.highWatermark;
+  const highWatermark = exposedHighWatermark(core, role);
+  const knownHighWatermark = fetch.highWatermark ?? progress?.highWatermarkSent ?? highWatermark;
+  const lingerUntilMs = lingerDeadlineMs(core, role, fetch);
+  fetch.deadlineMs = lingerUntilMs ?? fetch.deadlineMs;
+  const isLingering = lingerUntilMs !== null && core.nowMs < lingerUntilMs;
+  const hasRecords = fetch.fetchOffset < endOffset && !isLingering;
+  const records = hasRecords ? readShare(core, fetch, endOffset) : NO_RECORDS;
+  if (records === null) return awaitShare(core, fetch);
+  const hasNews = records.length > 0 || (!isVoter && highWatermark > knownHighWatermark);
+  if (!hasNews && highWatermark > knownHighWatermark) {
+    // A voter does not need the new high watermark urgently. Wait a little, because the next
+    // records usually arrive soon, and their response includes it anyway.
+    fetch.deadlineMs = Math.min(fetch.deadlineMs, core.nowMs + core.timing.highWatermarkLingerMs);
+    awaitTurn(core, role, fetch);
+  }
+  if (!hasNews && core.nowMs < fetch.deadlineMs) return null;
+  if (progress !== null) progress.highWatermarkSent = highWatermark;
+  if (progress !== null && isVoter) progress.respondedAtMs = core.nowMs;
+  // A replica that lacks committed records may have received only some of them, so do not assume
+  // that this response takes it to the end of the log.
+  const isAllSent = hasRecords && fetch.fetchOffset >= core.highWatermark;
+  if (progress !== null && isAllSent) progress.sentEndOffset = endOffset;
+  return leaderResponse(core, role, fetch.version, { records });
 }
 
 /**
@@ -115,6 +240,20 @@ function sendOrder(core: Core, { replica }: PendingFetch): SendOrder {
   const controlOffset = Math.max(role.epochStartOffset, core.voters.sourceOffset);
   const isSafe = controlOffset < storedEndOffset && core.highWatermark <= storedEndOffset;
   return isSafe ? "before-write" : "after-write";
+}
+
+/**
+ * Whether this leader has resigned in favour of a successor, and the fetch is from a different
+ * voter. The usual NOT_LEADER_OR_FOLLOWER would make that voter start an election immediately, and
+ * it might beat the successor. Any other error makes it retry, and wait for the turn that the
+ * EndQuorumEpoch request has given it.
+ */
+function awaitsSuccessor(
+  { quorumState: { role }, voters }: Core,
+  { replica }: PendingFetch,
+): boolean {
+  if (role.kind !== "resigned" || role.successorId === undefined) return false;
+  return replica.id !== role.successorId && voters.has(replica);
 }
 
 type FetchPartition = FetchRequest["topics"][number]["partitions"][number];
@@ -173,236 +312,4 @@ function pendingFetch(
     deadlineMs: expiryMs,
     isDelayed: false,
   };
-}
-
-/**
- * Notes how far the replica's log reaches. If the replica is a voter, a majority may now have more
- * records than before, and the high watermark (the end of the committed log) advances.
- */
-function recordFetch(core: Core, fetch: PendingFetch): void {
-  const { role, epoch } = core.quorumState;
-  if (role.kind !== "leader" || fetch.epoch !== epoch || fetch.replica.id < 0) return;
-  const progress = role.progress.getOrCreate(fetch.replica, core.voters.has(fetch.replica));
-  if (progress.respondedAtMs !== null)
-    core.timeouts.onRoundTrip(core.nowMs - progress.respondedAtMs);
-  progress.respondedAtMs = null;
-  if (divergence(core, fetch) !== null) {
-    progress.lastFetchMs = core.nowMs;
-    return;
-  }
-  // A leader resigns with "commit-stalled" if it cannot commit for too long. That would not help
-  // while a voter is catching up, so catching up counts as progress.
-  const isNeeded = progress.endOffset <= Math.max(core.highWatermark, role.epochStartOffset);
-  const hasAdvanced = isNeeded && fetch.fetchOffset > progress.endOffset;
-  updateProgress(progress, fetch.fetchOffset, core.log.endOffset, core.nowMs);
-  if (core.voters.has(fetch.replica)) {
-    if (hasAdvanced) role.progressAtMs = core.nowMs;
-    const announcement = role.announcements.get(fetch.replica.id);
-    if (announcement !== undefined) {
-      announcement.nextAtMs = core.nowMs + announceIntervalMs(core.timing);
-    }
-    advanceHighWatermark(core);
-    if (exposedHighWatermark(core, role) >= 0) core.timeouts.onWorkingLeader(epoch, core.nowMs);
-  }
-}
-
-/** The response to a fetch, or null if the fetch has to wait. */
-function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | null {
-  if (awaitsSuccessor(core, fetch))
-    return partitionError(core, fetch.version, ErrorCode.BROKER_NOT_AVAILABLE);
-  const { role } = core.quorumState;
-  const errorCode = leaderError(core, fetch.epoch);
-  if (errorCode !== ErrorCode.NONE || role.kind !== "leader") {
-    if (mustDelay(core, fetch)) return null;
-    // The observer has seen a higher epoch than this leader. If the leader had simply been
-    // replaced, it would usually have found out during the delay. More likely the quorum was set
-    // back to an older log, so the operator is told that this broker is ahead.
-    if (role.kind === "leader" && fetch.isDelayed && fetch.epoch > core.quorumState.epoch)
-      core.guard?.report(fetch, core.nowMs);
-    return partitionError(core, fetch.version, errorCode);
-  }
-  const progress =
-    fetch.replica.id < 0
-      ? null
-      : role.progress.getOrCreate(fetch.replica, core.voters.has(fetch.replica));
-  if (progress !== null && needsLeaderEndpoints(core, progress, fetch)) {
-    progress.hasLeaderEndpoints = true;
-    return partitionError(core, fetch.version, ErrorCode.NOT_LEADER_OR_FOLLOWER);
-  }
-  const diverging = divergence(core, fetch);
-  const snapshot = requiredSnapshot(core, fetch);
-  if (mustWithhold(core, fetch, progress)) {
-    // An empty response keeps the broker connected and changes nothing.
-    return core.nowMs < fetch.deadlineMs
-      ? null
-      : partitionError(core, fetch.version, ErrorCode.NONE);
-  }
-  if (snapshot !== null) {
-    core.snapshots.onRead(snapshot, core.nowMs);
-    const snapshotId = { endOffset: BigInt(snapshot.endOffset), epoch: snapshot.epoch };
-    return leaderResponse(core, role, fetch.version, { snapshotId, records: NO_RECORDS });
-  }
-  if (diverging !== null) {
-    const { epoch, endOffset } = diverging;
-    return leaderResponse(core, role, fetch.version, {
-      divergingEpoch: { epoch, endOffset: BigInt(endOffset) },
-      records: NO_RECORDS,
-    });
-  }
-  return recordsResponse(core, role, fetch, progress);
-}
-
-/**
- * Whether to hold back an error response for a while. A broker retries immediately if its epoch is
- * higher or the response does not name a leader, so a quick response would cause a busy loop.
- * Voters are never delayed, because they need the response for elections.
- */
-function mustDelay(core: Core, fetch: PendingFetch): boolean {
-  if (core.voters.has(fetch.replica)) return false;
-  if (fetch.epoch <= core.quorumState.epoch && core.leader !== null) return false;
-  if (!fetch.isDelayed) {
-    fetch.isDelayed = true;
-    fetch.deadlineMs = core.nowMs + core.timing.unknownLeaderWaitMs;
-  }
-  return core.nowMs < fetch.deadlineMs;
-}
-
-/**
- * Whether an observer must be told the leader's address before it gets records. A broker that
- * restarts with an empty log may know the leader's ID but not its address, and then fails on a
- * successful response. We therefore answer its first fetch with NOT_LEADER_OR_FOLLOWER, which
- * includes the address. A broker that already knew the address simply retries.
- */
-function needsLeaderEndpoints(core: Core, progress: ReplicaProgress, fetch: PendingFetch): boolean {
-  if (progress.hasLeaderEndpoints || fetch.fetchOffset > 0 || core.leader === null) return false;
-  return !core.voters.has(fetch.replica);
-}
-
-/**
- * Whether this leader has resigned in favour of a successor, and the fetch is from a different
- * voter. The usual NOT_LEADER_OR_FOLLOWER would make that voter start an election immediately, and
- * it might beat the successor. Any other error makes it retry, and wait for the turn that the
- * EndQuorumEpoch request has given it.
- */
-function awaitsSuccessor(
-  { quorumState: { role }, voters }: Core,
-  { replica }: PendingFetch,
-): boolean {
-  if (role.kind !== "resigned" || role.successorId === undefined) return false;
-  return replica.id !== role.successorId && voters.has(replica);
-}
-
-/**
- * Returns null if the replica's log is a prefix of the leader's. Otherwise the replica has to
- * truncate, and the result is the last epoch that the logs may share, with its end in the leader's
- * log. Comparing the last record's offset and epoch is enough, because each epoch has only one
- * leader that writes records.
- */
-function divergence(core: Core, { fetchOffset, lastFetchedEpoch }: PendingFetch): EpochEnd | null {
-  if (fetchOffset === 0) return null;
-  const end = core.log.endOffsetForEpoch(lastFetchedEpoch);
-  return end.epoch === lastFetchedEpoch && end.endOffset >= fetchOffset ? null : end;
-}
-
-/**
- * Returns the latest snapshot if the replica needs it to catch up (KIP-630), and otherwise null. A
- * replica needs it if its log is empty, or if it ends or diverges before the leader's log starts.
- */
-function requiredSnapshot(
-  { log, snapshots }: Core,
-  { fetchOffset, lastFetchedEpoch }: PendingFetch,
-): Snapshot | null {
-  const { startOffset, startEpoch } = log;
-  const isAtStart =
-    fetchOffset > 0 && fetchOffset === startOffset && lastFetchedEpoch === startEpoch;
-  const isInLog = fetchOffset > startOffset && lastFetchedEpoch >= startEpoch;
-  return isAtStart || isInLog ? null : snapshots.latest;
-}
-
-/** Whether the normal response could make a broker delete its data (see `observer-guard.ts`). */
-function mustWithhold(core: Core, fetch: PendingFetch, progress: ReplicaProgress | null): boolean {
-  const { guard } = core;
-  if (guard === null || progress === null || core.voters.has(fetch.replica)) return false;
-  if (fetch.fetchOffset > 0) return guard.checkFetch(fetch, core.log, core.nowMs);
-  if (core.snapshots.latest === null && guard.logBytes() <= MAX_BYTES_PER_EVENT) return false;
-  return guard.needsNewerSnapshot(progress, core.snapshots.latest?.endOffset ?? 0);
-}
-
-/**
- * Whether the current event has read as much of the log as one event may. The limit keeps a crowd
- * of fetches from blocking the thread. Voters are counted separately, so observers cannot starve
- * them.
- */
-function isReadShareUsedUp(core: Core, isVoter: boolean): boolean {
-  return (isVoter ? core.voterFetchedBytes : core.fetchedBytes) >= MAX_BYTES_PER_EVENT;
-}
-
-/**
- * Postpones a fetch to the next event, because the current event may not read any more of the log.
- * An observer that has waited too long gets an empty response instead. Otherwise every event might
- * have to revisit thousands of expired fetches.
- */
-function awaitShare(
-  core: Core,
-  fetch: PendingFetch,
-  isVoter: boolean,
-): ResponseInit<"fetch"> | null {
-  if (!isVoter && core.nowMs > fetch.expiryMs + MAX_SHARE_WAIT_MS)
-    return partitionError(core, fetch.version, ErrorCode.NONE);
-  fetch.deadlineMs = core.nowMs;
-  return null;
-}
-
-/**
- * Reads records, and counts them against the event's limit. If the log had to load more bytes than
- * it returns, the loaded bytes count.
- */
-function readCounted(core: Core, fetch: PendingFetch, endOffset: number, isVoter: boolean) {
-  const { loadedBytes = 0 } = core.log;
-  // `mustWithhold` relies on a broker with an empty log getting all of a short log at once.
-  const maxBytes =
-    fetch.fetchOffset === 0 ? fetch.maxBytes : chunkBytes(core, fetch.maxBytes, isVoter);
-  const records = core.log.read(fetch.fetchOffset, maxBytes, endOffset);
-  const readBytes = Math.max(records.length, (core.log.loadedBytes ?? 0) - loadedBytes);
-  core.fetchedBytes += readBytes;
-  if (isVoter) core.voterFetchedBytes += readBytes;
-  return records;
-}
-
-/**
- * Responds with the next records or a newer high watermark. Returns null if the fetch should keep
- * waiting, either for news or to collect a larger batch (see `fetch-linger.ts`).
- */
-function recordsResponse(
-  core: Core,
-  role: Leader,
-  fetch: PendingFetch,
-  progress: ReplicaProgress | null,
-): ResponseInit<"fetch"> | null {
-  const isVoter = core.voters.has(fetch.replica);
-  // Observers get only committed records, so a broker can apply them without another round trip.
-  const endOffset = isVoter ? core.log.endOffset : core.highWatermark;
-  const highWatermark = exposedHighWatermark(core, role);
-  const knownHighWatermark = fetch.highWatermark ?? progress?.highWatermarkSent ?? highWatermark;
-  const lingerUntilMs = lingerDeadlineMs(core, role, fetch);
-  fetch.deadlineMs = lingerUntilMs ?? fetch.deadlineMs;
-  const isLingering = lingerUntilMs !== null && core.nowMs < lingerUntilMs;
-  const hasRecords = fetch.fetchOffset < endOffset && !isLingering;
-  if (hasRecords && isReadShareUsedUp(core, isVoter)) return awaitShare(core, fetch, isVoter);
-  const records = hasRecords ? readCounted(core, fetch, endOffset, isVoter) : NO_RECORDS;
-  const hasNews = records.length > 0 || (!isVoter && highWatermark > knownHighWatermark);
-  if (!hasNews && highWatermark > knownHighWatermark) {
-    // A voter does not need the new high watermark urgently. Wait a little, because the next
-    // records usually arrive soon, and their response includes it anyway.
-    fetch.deadlineMs = Math.min(fetch.deadlineMs, core.nowMs + core.timing.highWatermarkLingerMs);
-    awaitTurn(core, role, fetch);
-  }
-  if (!hasNews && core.nowMs < fetch.deadlineMs) return null;
-  if (progress !== null) progress.highWatermarkSent = highWatermark;
-  if (progress !== null && isVoter) progress.respondedAtMs = core.nowMs;
-  // A replica that lacks committed records may have received only some of them, so do not assume
-  // that this response takes it to the end of the log.
-  const isAllSent = hasRecords && fetch.fetchOffset >= core.highWatermark;
-  if (progress !== null && isAllSent) progress.sentEndOffset = endOffset;
-  return leaderResponse(core, role, fetch.version, { records });
 }

@@ -13,11 +13,10 @@ import type { ResponseInit } from "../protocol/apis.ts";
 import type { VoteRequest } from "../protocol/messages/quorum.ts";
 import { type Core, FIRST_VERSION_WITH_NODE_ENDPOINTS } from "./core.ts";
 import { deferTo } from "./election.ts";
-import { isPlausibleEpoch } from "./epoch-limits.ts";
 import { checkLeaderSoon } from "./leader-check.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
-import { becomeUnattached, grantVote, startElection } from "./transitions.ts";
+import { becomeUnattached, grantVote, isPlausibleEpoch, startElection } from "./transitions.ts";
 import { canCampaign, raftAllowsVote, withholdReason } from "./vote-rules.ts";
 
 type VotePartition = VoteRequest["topics"][number]["partitions"][number];

@@ -4,11 +4,26 @@
 
 import { Ballot } from "./ballot.ts";
 import type { Core } from "./core.ts";
-import { isPlausibleEpoch, MAX_EPOCH } from "./epoch-limits.ts";
 import { newLeaderCheck } from "./leader-check.ts";
 import type { ReplicaKey } from "./membership/voter-set.ts";
 import type { RoleCause } from "./role-history.ts";
 import { drawElectionBackoffMs } from "./timeouts/timing.ts";
+
+/**
+ * The last epoch that a voter enters. An epoch is an int32 and never decreases, so without limits,
+ * one faulty message with the epoch 2^31 - 1 would make all further elections impossible.
+ */
+export const MAX_EPOCH = 2 ** 31 - 2 ** 20;
+/**
+ * How far a request may raise the epoch. A voter that is further behind learns it from responses to
+ * its own requests.
+ */
+const MAX_EPOCH_JUMP = 10_000;
+
+/** Whether a voter in `ownEpoch` accepts a request with `epoch`. */
+export function isPlausibleEpoch(epoch: number, ownEpoch: number): boolean {
+  return epoch <= Math.min(ownEpoch + MAX_EPOCH_JUMP, MAX_EPOCH);
+}
 
 /** Enters `epoch`, or stays in it, without a leader. */
 export function becomeUnattached(core: Core, epoch: number, cause: RoleCause): void {

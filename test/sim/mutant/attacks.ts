@@ -8,7 +8,7 @@ export const ATTACK_MUTANTS: readonly Mutant[] = [
     description: "a voter enters the epoch of a request, however far ahead it is",
     patches: [
       {
-        file: "src/raft/epoch-limits.ts",
+        file: "src/raft/transitions.ts",
         find: "Math.min(ownEpoch + MAX_EPOCH_JUMP, MAX_EPOCH)",
         replace: "2 ** 31",
       },

@@ -4,7 +4,7 @@
  */
 
 import { expect, test } from "vitest";
-import { MAX_EPOCH } from "../../../src/raft/epoch-limits.ts";
+import { MAX_EPOCH } from "../../../src/raft/transitions.ts";
 import { LoneReplica, voteResponse } from "./lone-replica.ts";
 
 const APACHE = 2;

@@ -9,7 +9,6 @@
  */
 
 import { type Damage, DamageError } from "../../../base/damage-error.ts";
-import { isPlausibleEpoch } from "../../../raft/epoch-limits.ts";
 import { PeerEndpoints } from "../../../raft/membership/peer-endpoints.ts";
 import type { Replica } from "../../../raft/replica.ts";
 import type {
@@ -20,6 +19,7 @@ import type {
   VoterStatus,
 } from "../../../raft/replica-views.ts";
 import { compareEnds } from "../../../raft/storage/raft-log.ts";
+import { isPlausibleEpoch } from "../../../raft/transitions.ts";
 import type { Settings } from "../../config/settings.ts";
 import type { LocalMetadata } from "../../engine/metadata/local-metadata.ts";
 import type { Faults } from "../../engine/reporting/faults.ts";

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { decodeControlRecord } from "../../../../src/protocol/control-record.ts";
 import { readBatch, readRecords } from "../../../../src/protocol/record-batch.ts";
-import { MAX_EPOCH } from "../../../../src/raft/epoch-limits.ts";
+import { MAX_EPOCH } from "../../../../src/raft/transitions.ts";
 import { CLUSTER_ID, DIRECTORY, voteResponse } from "../lone-replica.ts";
 import { candidate, follower, newLeader, prospective, type Scenario } from "./scenario.ts";
 

@@ -2,8 +2,8 @@
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { MAX_EPOCH } from "../../../../src/raft/epoch-limits.ts";
 import { DEFAULT_TIMING } from "../../../../src/raft/timeouts/timing.ts";
+import { MAX_EPOCH } from "../../../../src/raft/transitions.ts";
 import { fetchResponse } from "../lone-replica.ts";
 import { follower, prospective, records, Scenario } from "./scenario.ts";
 
