@@ -21,8 +21,7 @@ test("the example builds, serves the console and a cluster with a bridge, and re
   const quorate = (...args: string[]) => run(process.execPath, BIN, ...args);
   cpSync(join(ROOT, "examples/cloudflare"), cwd, { recursive: true });
   renameSync(await packTarball(testFolder()), join(cwd, "quorate.tgz"));
-  const { overrides } = JSON.parse(readFileSync(join(cwd, "package.json"), "utf8"));
-  writeFileSync(join(root, "package.json"), JSON.stringify({ workspaces: ["app"], overrides }));
+  writeFileSync(join(root, "package.json"), JSON.stringify({ workspaces: ["app"] }));
   await run("npm", "install", "--prefix", root, "--prefer-offline", "--no-audit");
   expect(await run("npx", "wrangler", "deploy", "--dry-run")).toContain(
     "env.CONTROLLER (ControllerObject)",

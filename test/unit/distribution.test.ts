@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 
 const textOf = (path: string): string =>
   readFileSync(join(import.meta.dirname, "../..", path), "utf8");
-const { version, devDependencies, overrides } = JSON.parse(textOf("package.json"));
+const { version, devDependencies } = JSON.parse(textOf("package.json"));
 
 test("the chart has the version of the package", () => {
   expect(textOf("ops/chart/Chart.yaml")).toContain(
@@ -24,21 +24,9 @@ test("the example for Cloudflare has the Wrangler, the flags, the bindings and t
 });
 
 // Wrangler pins its own workerd and Miniflare, and each copy of workerd takes 150 MB.
-test("the project installs one workerd, and the example for Cloudflare has the same overrides", () => {
+test("the project installs one workerd", () => {
   const paths = Object.keys(JSON.parse(textOf("package-lock.json")).packages);
   expect(paths.filter((path) => path.endsWith("/workerd"))).toEqual(["node_modules/workerd"]);
-  expect(JSON.parse(textOf("examples/cloudflare/package.json")).overrides).toEqual(overrides);
-});
-
-// npm fails with EOVERRIDE once the project depends on a range that includes such a version.
-test("the overrides do not name a version of Wrangler, so that users can update it", () => {
-  expect(Object.keys(overrides)).toEqual(["wrangler"]);
-});
-
-// npm 10, which comes with Node 20 and 22, otherwise reports that the lock file is out of date.
-test("the range of each override includes the version that it installs", () => {
-  const entries = Object.entries(overrides.wrangler);
-  expect(entries.filter(([range, version]) => !range.endsWith(` - ${version}`))).toEqual([]);
 });
 
 test.each([".", "examples/cloudflare"])(
