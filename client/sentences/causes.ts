@@ -11,7 +11,7 @@ const BROKER_ACTIONS = {
   "connections-closed": ["closed its connections and was fenced", "warning"],
   "crash-reported": ["crashed and was fenced", "warning"],
   "crash-confirmed": ["did not return before its session expired", "info"],
-  "hold-began": ["went silent, and so did all others, so their fencing is postponed", "warning"],
+  "hold-began": ["went silent, and so did all others, so their fencing is on hold", "warning"],
   "hold-ended": [
     "went silent and was fenced after a delay, as no broker sent heartbeats",
     "warning",

@@ -3,7 +3,8 @@
 // check them. Its requests arrive on the WebSocket that carries the broker's heartbeats.
 //
 // When that connection closes, the bridge keeps checking by itself for a while. If the listeners
-// now refuse connections, it reports the crash to every voter.
+// now refuse connections, it sends that proof to every voter
+// (docs/internals/fencing.md#how-a-broker-fails).
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { WebSocket } from "ws";
@@ -13,7 +14,7 @@ import { ListenerChecker } from "../network/listener-checker.ts";
 import type { LocalConnection } from "./local-connection.ts";
 
 const FIRST_PAUSE_MS = 20;
-/** A crash report is sent once more after this time, in case a controller was restarting. */
+/** A proof is sent once more after this time, in case a controller was restarting. */
 const REPEAT_MS = 1000;
 
 export class CrashMonitor {

@@ -2,7 +2,7 @@
  * Tells operators about broker problems that a broker's registration does not show. After each
  * batch of events, this raises or clears a fault for brokers that:
  * - are ahead of our log, or have stopped applying metadata;
- * - have all gone silent together, so that we are postponing their fencing;
+ * - are held (docs/internals/fencing.md#how-a-broker-fails);
  * - have lost a disk, which keeps a partition offline;
  * - use the node ID of a voter.
  */

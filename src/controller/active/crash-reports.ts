@@ -1,8 +1,7 @@
 /**
- * Passes the crash reports of supervisors to the failure detector, and holds each response until
- * the detector has decided. A supervisor that restarts the broker after the response thus finds
- * the old session ended. A report exists only in memory, so the gateway repeats it after a
- * failover.
+ * Passes the crash reports of supervisors to the failure detector, and responds to each once the
+ * detector has decided. A supervisor that restarts the broker after the response thus finds the old
+ * session ended. A report exists only in memory, so the gateway repeats it after a failover.
  */
 
 import { ErrorCode } from "../../base/error-code.ts";

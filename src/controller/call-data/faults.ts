@@ -56,7 +56,7 @@ export const FAULT_NAMES = [
   "broker-stuck",
   /** A broker has the node ID of a voter, and exits whenever that voter leads. */
   "broker-id-conflict",
-  /** All brokers have fallen silent together, and this leader holds their fencing back. */
+  /** Brokers are held (docs/internals/fencing.md#how-a-broker-fails). */
   "brokers-silent",
   /**
    * A partition stays offline, because its eligible replica has lost its disk and the best survivor

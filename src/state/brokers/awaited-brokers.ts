@@ -1,10 +1,7 @@
 /**
- * A broker that is fenced early may still be alive, for example behind a proxy that restarts. Where
- * it was the last in-sync replica, electing another replica would discard its messages. So these
- * partitions stay offline until its session would have expired, which is when Kafka would give up
- * on it too. Until then we call the broker "awaited".
- *
- * The wait ends sooner if the broker sends a heartbeat, registers again or is unregistered.
+ * Lists the brokers that are awaited (docs/internals/fencing.md#how-a-broker-fails), and until
+ * when. Elections look here through `awaitedReplica`. `BrokerSessions` ends a wait when its time is
+ * up, or sooner if the broker sends a heartbeat, registers again or is unregistered.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";

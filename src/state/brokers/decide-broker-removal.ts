@@ -57,7 +57,7 @@ interface RemovalOptions {
 }
 
 /** Like `removingBroker`, but also records the cause, and counts the leaders that change. */
-export function* leavingPartitions(
+export function* removingFromPartitions(
   brokerId: number,
   { currentView, sessionChanges }: Draft,
   { removal, cause, first = [] }: RemovalOptions,
@@ -88,13 +88,13 @@ export function* decideFenceBroker(
 ): Removing<BrokerDecision<null>> {
   const { brokerId } = broker;
   const draft = newDraft(context);
-  const silentMs = context.sessions.sinceContactMs(broker, context.nowMs);
+  const sinceContactMs = context.sessions.sinceContactMs(broker, context.nowMs);
   const cause = {
     reason,
     brokerId,
-    ...sinceContact(isEarlyCause(reason) ? null : silentMs),
+    ...sinceContact(isEarlyCause(reason) ? null : sinceContactMs),
   };
-  const records = yield* leavingPartitions(brokerId, draft, {
+  const records = yield* removingFromPartitions(brokerId, draft, {
     removal: { kind: "inactive" },
     cause,
   });
@@ -103,16 +103,16 @@ export function* decideFenceBroker(
 }
 
 /**
- * Fences the broker whose session expired first, or returns null if none has expired. `causeOf` can
- * postpone a broker's fencing by returning null (see `FailureDetector.expiryCause`).
+ * Fences the broker whose session expired first, or returns null if none has expired. It skips the
+ * brokers for which `causeOf` returns null, such as held ones (`FailureDetector.expiryCause`).
  */
-export function decideFenceStaleBroker(
+export function decideFenceExpiredBroker(
   view: MetadataView,
   context: RemovalContext,
   causeOf: (broker: BrokerState) => ExpiryCause | null = () => "session-expired",
 ): Removing<BrokerDecision<null>> | null {
   const unfenced = view.brokers().filter((one) => !one.fenced && causeOf(one) !== null);
-  const [broker] = context.sessions.staleBrokers(unfenced, context.nowMs);
+  const [broker] = context.sessions.expiredBrokers(unfenced, context.nowMs);
   const cause = broker && causeOf(broker);
   return broker && cause ? decideFenceBroker(broker, context, cause) : null;
 }

@@ -94,7 +94,7 @@ export class ListenerChecks {
     }
   }
 
-  /** Asks the host to check a disconnected broker's ports now. */
+  /** Asks the host to check a suspect's ports now. */
   requestProof(view: MetadataView, broker: BrokerState): void {
     this.#request(broker, sharedAddresses(view), { bridgeId: null, isSuspected: true });
   }

@@ -11,7 +11,7 @@ export interface ListenerRequest {
   readonly epoch: number;
   /** The listeners in the broker's registration. */
   readonly addresses: readonly { readonly host: string; readonly port: number }[];
-  /** The broker has no connection to the active controller. False for a routine check. */
+  /** The broker is a suspect. False for a routine check. */
   readonly isSuspected: boolean;
 }
 
@@ -32,10 +32,7 @@ export type ConnectOutcome = "accepted" | "refused" | "failed";
 
 /** The interval of routine checks. */
 export const ROUTINE_MS = 30_000;
-/**
- * For how long a broker without connections is checked. Longer than two heartbeat intervals of a
- * stock broker.
- */
+/** For how long a suspect is checked. Longer than two heartbeat intervals of a stock broker. */
 export const SUSPICION_MS = 5000;
 
 /** The results of checking one broker incarnation from one machine. */

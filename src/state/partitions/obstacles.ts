@@ -1,5 +1,5 @@
 /**
- * Says why a broker or a replica is skipped or awaited, and what an operator can do about it.
+ * Says why a broker or a replica is skipped or causes a wait, and what an operator can do about it.
  * Plans, operations and the stop check share these sentences. They name no topic, because the
  * reader may lack the permission to describe it.
  */
@@ -89,9 +89,9 @@ export function leaderlessReason(view: MetadataView, partition: PartitionState):
   const candidates = leaderCandidates(view, partition) ?? [];
   if (candidates.some(({ isRestored }) => isRestored))
     return `The partition has no leader, and its ISR dates from a restore. Before you start a broker, run ${COMMANDS.electUncleanLeader}, which names the choices.`;
-  const awaited = candidates.filter(({ isAwaited }) => isAwaited);
+  const electable = candidates.filter(({ isAwaited }) => isAwaited);
   const reasons = firstSentences(
-    (awaited.length > 0 ? awaited : candidates).map(({ brokerId }) => brokerId),
+    (electable.length > 0 ? electable : candidates).map(({ brokerId }) => brokerId),
     (id) => offlineReason(view, partition, id) ?? `The replica on broker ${id} may lack messages.`,
   );
   return `The partition has no leader. ${reasons} If no complete replica will return, ${COMMANDS.electUncleanLeader} compares the others, and names the choices. If all replicas are gone, the messages are lost: add ${OPTIONS.restartEmpty} to restart the partition empty, or delete the topic.`;

@@ -41,7 +41,10 @@ export function diskProblemOf(
 export interface Candidate {
   readonly brokerId: number;
   readonly isActive: boolean;
-  /** This replica will be elected automatically once its broker and directory are available. */
+  /**
+   * This replica will be elected automatically once its broker and directory are available. The
+   * name is that of the API's field, and does not mean that the broker is in `AwaitedBrokers`.
+   */
   readonly isAwaited: boolean;
   /** See `leftIsrEpoch`. */
   readonly leftIsrEpoch: number;
@@ -59,12 +62,12 @@ export function leaderCandidates(
 ): Candidate[] | undefined {
   if (partition.leader !== NO_LEADER) return undefined;
   const veto = electsSurvivors(view.node) ? standingVeto(partition, (id) => view.broker(id)) : [];
-  const awaited = eligibleReplicas(partition).filter((id) => !veto.includes(id));
+  const electable = eligibleReplicas(partition).filter((id) => !veto.includes(id));
   const restored = restoredReplicas(view, partition);
   return ranked(partition).map((brokerId) => ({
     brokerId,
     isActive: isActive(view, brokerId),
-    isAwaited: awaited.includes(brokerId),
+    isAwaited: electable.includes(brokerId),
     leftIsrEpoch: leftIsrEpoch(partition, brokerId),
     isRestored: restored.includes(brokerId),
   }));

@@ -9,7 +9,7 @@ test.each([
   ["connections-closed", "closed its connections and was fenced", GONE],
   ["crash-reported", "crashed and was fenced", "its supervisor reported that it had exited"],
   ["crash-confirmed", "did not return before its session expired", null],
-  ["hold-began", "went silent, and so did all others, so their fencing is postponed", null],
+  ["hold-began", "went silent, and so did all others, so their fencing is on hold", null],
   [
     "hold-ended",
     "went silent and was fenced after a delay, as no broker sent heartbeats",

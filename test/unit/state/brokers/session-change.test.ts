@@ -5,7 +5,7 @@ import { WorkBudget } from "../../../../src/base/work-budget.ts";
 import { BrokerSessions } from "../../../../src/state/brokers/broker-sessions.ts";
 import type { BrokerChanges } from "../../../../src/state/brokers/session-change.ts";
 import { addTopic, clusterState, uuid } from "../cluster-state.ts";
-import { decideBrokerHeartbeat, decideFenceStaleBroker } from "./at-once.ts";
+import { decideBrokerHeartbeat, decideFenceExpiredBroker } from "./at-once.ts";
 
 const TIMEOUT_MS = 9000;
 
@@ -51,13 +51,13 @@ function cluster() {
     state,
     sessions,
     heartbeat,
-    fenceStale: () => run(() => decideFenceStaleBroker(state.view(), context())),
+    fenceExpired: () => run(() => decideFenceExpiredBroker(state.view(), context())),
   };
 }
 
 it("a fencing and the unfencing change the sessions only when they are applied", () => {
-  const { fenceStale, heartbeat } = cluster();
-  expect(fenceStale()).toMatchObject({ events: ["broker-fenced"] });
+  const { fenceExpired, heartbeat } = cluster();
+  expect(fenceExpired()).toMatchObject({ events: ["broker-fenced"] });
   expect(heartbeat(false)).toMatchObject({ sinceContactMs: 0, events: ["broker-unfenced"] });
 });
 

@@ -17,7 +17,7 @@ export const CLUSTER_PROPERTIES = {
     byDefault: 0,
     min: 0,
     note: "On Cloudflare, but not under `npm start`: `900000` (15 min)",
-    doc: "How long the controller postpones fencing when [all brokers stop sending heartbeats together](../operating/broker-failures.md#all-brokers-silent), which usually means that the network has failed. The hold needs at least two unfenced brokers. With 0, they are fenced when their sessions expire, as in Kafka.",
+    doc: "How long fencing stays on hold when [all brokers stop sending heartbeats together](../operating/broker-failures.md#all-brokers-silent), which usually means that the network has failed. The hold needs at least two unfenced brokers. With 0, they are fenced when their sessions expire, as in Kafka.",
   },
   "num.partitions": {
     byDefault: 1,
