@@ -92,22 +92,15 @@ async function updateFeature(
   const fields = { feature_name: name, level };
   const data = [{ ...fields, upgrade_type: type }];
   const change = `${name} to ${levelText(name, level)}`;
-  const { finalized_level: current } = (await features.get(name)).value;
+  const all = await features.list().all();
+  // For an unknown feature, `get` throws an error that lists the known features.
+  const { finalized_level: current } =
+    all.find((one) => one.feature_name === name) ?? (await features.get(name)).value;
   const has = `${name} has level ${levelText(name, current)}.`;
-  const result = async (message: string): Promise<Output> => {
-    // The advice is optional, so a failed read must not make the upgrade look failed.
-    const notes =
-      verb === "upgrade"
-        ? await features
-            .list()
-            .all()
-            .then(
-              (all) => belowDefaultNotes(all, { [name]: level }),
-              () => [],
-            )
-        : [];
-    return { ...changeOutput(message, fields), notes };
-  };
+  // The response's `below_default` would not be enough: it is only sent for metadata.version, older
+  // builds lack it, and we send no update if the feature already has the level.
+  const notes = verb === "upgrade" ? belowDefaultNotes(all, { [name]: level }) : [];
+  const result = (message: string): Output => ({ ...changeOutput(message, fields), notes });
   if (level === current) return result(`${has} Nothing was changed.`);
   const needed = level > current ? "upgrade" : "downgrade";
   if (verb !== needed) throw usageError(`${has} Use \`quorate feature ${needed}\`.`);

@@ -116,3 +116,16 @@ test("a dry run and the HTTP API name the same features as the upgrade", async (
   await cluster.command("feature upgrade metadata.version 4.2 --yes");
   expect(announced).toEqual(cluster.notes);
 });
+
+test("an upgrade names the remaining features whichever feature it raises, even if nothing changes", async () => {
+  const cluster = new RestartCluster(LiveGateway.formatted(1, { metadataVersion: 25 }));
+  await cluster.command("feature upgrade metadata.version 4.2 --yes");
+  const remaining = cluster.notes.filter((note) => !note.includes("share.version"));
+  for (const message of ["now has level 1.", "has level 1. Nothing was changed."]) {
+    const output = await cluster.command("feature upgrade share.version 1 --yes");
+    expect([output, cluster.notes]).toEqual([[0, `share.version ${message}`], remaining]);
+  }
+  await expect(cluster.command("feature upgrade other 1 --yes")).rejects.toThrow(
+    "Feature other cannot be found. Known features:",
+  );
+});
