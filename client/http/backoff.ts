@@ -25,31 +25,14 @@ const DEFAULT_LIMITS = {
   slowestMs: SLOWEST_INTERVAL_MS,
 };
 
-/** Tracks the failures of one retry loop. The loop calls `reset` when it makes progress. */
-export class Backoff {
-  readonly #limits: typeof DEFAULT_LIMITS;
-  #tries = 0;
+/** Tracks how long failures have lasted, and how far apart requests should therefore be. */
+export class Slowdown {
+  readonly #slowestMs: number;
   #firstFailureMs = 0;
   #lastFailureMs = Number.NEGATIVE_INFINITY;
 
-  constructor(limits: Partial<typeof DEFAULT_LIMITS> = {}) {
-    this.#limits = { ...DEFAULT_LIMITS, ...limits };
-  }
-
-  /** The next pause, which doubles from `firstMs` up to `maxMs`. */
-  nextMs(): number {
-    const { firstMs, maxMs, hasJitter } = this.#limits;
-    const ceilingMs = Math.min(firstMs * 2 ** this.#tries++, maxMs);
-    return hasJitter ? (ceilingMs / 2) * (1 + randomFraction()) : ceilingMs;
-  }
-
-  /**
-   * Like `nextMs`, but longer in a long outage. `startMs` is the `performance.now()` time at which
-   * the failed call began.
-   */
-  pauseAfterFailure(startMs: number): number {
-    this.onFailure();
-    return Math.max(startMs + this.intervalMs - performance.now(), this.nextMs());
+  constructor(slowestMs = SLOWEST_INTERVAL_MS) {
+    this.#slowestMs = slowestMs;
   }
 
   /** Begins or continues an outage. */
@@ -62,26 +45,15 @@ export class Backoff {
   get intervalMs(): number {
     if (this.#isOutageOver) return 0;
     const excessMs = this.#lastFailureMs - this.#firstFailureMs - GRACE_MS;
-    return Math.min(Math.max(excessMs * GROWTH, 0), this.#limits.slowestMs);
+    return Math.min(Math.max(excessMs * GROWTH, 0), this.#slowestMs);
   }
 
   get isSlowedDown(): boolean {
     return this.intervalMs > 0;
   }
 
-  /** The option for the loop's next call. The client's own retries would defeat the slowdown. */
-  get maxTries(): number | undefined {
-    return this.isSlowedDown ? 1 : undefined;
-  }
-
-  /** Ends the slowdown, but not the doubling. */
   endOutage(): void {
     this.#lastFailureMs = Number.NEGATIVE_INFINITY;
-  }
-
-  reset(): void {
-    this.#tries = 0;
-    this.endOutage();
   }
 
   get #isOutageOver(): boolean {
@@ -89,10 +61,47 @@ export class Backoff {
   }
 }
 
-/** At least 0, below 1. */
-function randomFraction(): number {
+/** Adds the doubling pauses of one retry loop. The loop calls `reset` when it makes progress. */
+export class Backoff extends Slowdown {
+  readonly #limits: typeof DEFAULT_LIMITS;
+  #tries = 0;
+
+  constructor(limits: Partial<typeof DEFAULT_LIMITS> = {}) {
+    super(limits.slowestMs);
+    this.#limits = { ...DEFAULT_LIMITS, ...limits };
+  }
+
+  /** The next pause, which doubles from `firstMs` up to `maxMs`. */
+  nextMs(): number {
+    const { firstMs, maxMs, hasJitter } = this.#limits;
+    const ceilingMs = Math.min(firstMs * 2 ** this.#tries++, maxMs);
+    return hasJitter ? jittered(ceilingMs) : ceilingMs;
+  }
+
+  /**
+   * Like `nextMs`, but longer in a long outage. `startMs` is the `performance.now()` time at which
+   * the failed call began.
+   */
+  pauseAfterFailure(startMs: number): number {
+    this.onFailure();
+    return Math.max(startMs + this.intervalMs - performance.now(), this.nextMs());
+  }
+
+  /** The option for the loop's next call. The client's own retries would defeat the slowdown. */
+  get maxTries(): number | undefined {
+    return this.isSlowedDown ? 1 : undefined;
+  }
+
+  reset(): void {
+    this.#tries = 0;
+    this.endOutage();
+  }
+}
+
+/** A random time between half of `ceilingMs` and all of it. */
+export function jittered(ceilingMs: number): number {
   const [value = 0] = crypto.getRandomValues(new Uint32Array(1));
-  return value / 2 ** 32;
+  return (ceilingMs / 2) * (1 + value / 2 ** 32);
 }
 
 /** Resolves after the delay, or as soon as the signal aborts; the caller must check the signal. */

@@ -9,7 +9,7 @@
 import { AbortTimer, abortable, NoResponse } from "./abort-timer.ts";
 import { Addresses, type Fetch } from "./addresses.ts";
 import { type ApiResponse, apiResponseOf } from "./api-response.ts";
-import { Backoff, sleep } from "./backoff.ts";
+import { Backoff, jittered, sleep } from "./backoff.ts";
 import type { CallOptions } from "./call-options.ts";
 import type { Endpoint, RequestParts } from "./endpoint.ts";
 import {
@@ -71,6 +71,8 @@ interface Request {
 
 const UNAVAILABLE = 503;
 const THROTTLED = 429;
+/** All clients get the same Retry-After, so it needs jitter too. */
+const RETRY_AFTER_JITTER_MS = 100;
 
 export class Transport {
   readonly #options: TransportOptions;
@@ -180,8 +182,7 @@ export class Transport {
       const error: QuorateError = errorAfter(previous, outcome.error);
       previous = error;
       const { retryAfterMs } = outcome.error;
-      // All clients get the same Retry-After, so it needs jitter too.
-      const askedMs = retryAfterMs === null ? 0 : retryAfterMs + new Backoff().nextMs();
+      const askedMs = retryAfterMs === null ? 0 : retryAfterMs + jittered(RETRY_AFTER_JITTER_MS);
       const delayMs = Math.max(backoff.nextMs(), askedMs);
       const isLate = performance.now() + delayMs >= deadlineMs;
       const isLast = tries >= (options.maxTries ?? request.maxTries) || isLate;

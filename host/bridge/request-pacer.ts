@@ -5,13 +5,13 @@
 // share one request in each interval, so the cost does not depend on the number of controllers.
 // They take turns, or a controller that stays down could keep a broker from reaching the others.
 
-import { Backoff } from "../../client/http/backoff.ts";
+import { Slowdown } from "../../client/http/backoff.ts";
 
 /** A controller's ID, or the lookup of the voters. */
 type Target = number | "voters";
 
 interface Failures {
-  readonly backoff: Backoff;
+  readonly slowdown: Slowdown;
   askedMs: number;
   turnMs: number;
 }
@@ -29,10 +29,10 @@ export class RequestPacer {
   /** Whether a request may be sent now. If so, the caller has used its turn. */
   takeTurn(target: Target): boolean {
     const own = this.#failures.get(target);
-    if (!own?.backoff.isSlowedDown) return true;
+    if (!own?.slowdown.isSlowedDown) return true;
     const nowMs = performance.now();
     own.askedMs = nowMs;
-    if (nowMs < this.#turnMs + own.backoff.intervalMs) return false;
+    if (nowMs < this.#turnMs + own.slowdown.intervalMs) return false;
     for (const { askedMs, turnMs } of this.#failures.values())
       if (turnMs < own.turnMs && nowMs - askedMs < PLACE_KEPT_MS) return false;
     own.turnMs = nowMs;
@@ -53,12 +53,12 @@ export class RequestPacer {
 
   onFailure(target: Target): void {
     const own = this.#failures.get(target) ?? {
-      backoff: new Backoff(),
+      slowdown: new Slowdown(),
       askedMs: NEVER,
       turnMs: NEVER,
     };
     this.#failures.set(target, own);
-    own.backoff.onFailure();
+    own.slowdown.onFailure();
   }
 
   /**
@@ -73,6 +73,6 @@ export class RequestPacer {
   }
 
   #isSlowedDown(target: Target): boolean {
-    return this.#failures.get(target)?.backoff.isSlowedDown === true;
+    return this.#failures.get(target)?.slowdown.isSlowedDown === true;
   }
 }
