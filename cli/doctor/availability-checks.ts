@@ -1,6 +1,6 @@
 // Checks that the quorum works, and that no single failure can stop it.
 
-import { capitalized, counted, duration } from "../../client/sentences/words.ts";
+import { brokerList, capitalized, counted, duration } from "../../client/sentences/words.ts";
 import { majorityOf } from "../../src/raft/progress/high-watermark.ts";
 import { isLoopbackName } from "../../workers/gateway/auth/access.ts";
 import { type Facts, type MeasuredFacts, Missing } from "./facts.ts";
@@ -110,8 +110,7 @@ export function checkListeners({ partitions }: Facts): Outcome {
   const unchecked = idsWith(false);
   if (checked.length + unchecked.length === 0)
     return notApplicable("no active broker has a Kafka connection, or early fencing is off");
-  const brokers = `${unchecked.length === 1 ? "broker" : "brokers"} ${unchecked.join(", ")}`;
-  const message = `The listeners of ${brokers} cannot be checked, so a crash is noticed only when the session expires. See docs/operating/broker-failures.md#brokers-that-cannot-be-checked.`;
+  const message = `The listeners of ${brokerList(unchecked)} cannot be checked, so a crash is noticed only when the session expires. See docs/operating/broker-failures.md#brokers-that-cannot-be-checked.`;
   return {
     observed: `${checked.length} of ${counted(checked.length + unchecked.length, "broker")} can be checked`,
     findings: unchecked.length > 0 ? [warning(message)] : [],
@@ -123,7 +122,7 @@ export function checkHeartbeats({ partitions }: Facts): Outcome {
   if (partitions.brokers.length === 0) return notApplicable("no broker is registered");
   const slow = partitions.brokers.filter((one) => one.slow_heartbeat_interval_ms);
   if (slow.length === 0) return { observed: "frequent enough for the session", findings: [] };
-  const brokers = `${slow.length === 1 ? "broker" : "brokers"} ${slow.map((one) => one.broker_id).join(", ")}`;
+  const brokers = brokerList(slow.map((one) => one.broker_id));
   const longestMs = Math.max(...slow.map((one) => one.slow_heartbeat_interval_ms ?? 0));
   const message = `The last two heartbeats of ${brokers} were up to ${longestMs} ms apart, which is more than half the session. One lost heartbeat can then get a healthy broker fenced, and a crashed broker can keep its partitions for 30 s longer. Send at least three heartbeats per session, or raise broker.session.timeout.ms.`;
   return {

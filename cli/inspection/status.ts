@@ -10,6 +10,7 @@ import type {
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import {
   type FailedRead,
+  MEMBERS_SUBJECT,
   noteFailure,
   outageOf,
   unlessUnavailable,
@@ -71,7 +72,7 @@ async function readStoredCluster(client: QuorateClient): Promise<Status> {
   const first = await listMembers(client).catch((error: unknown) => {
     // If the gateway does not respond at all, do not wait for the other reads too.
     if (error instanceof QuorateError && error.status === null) throw error;
-    return onFailure("for faults and overdue backups")(error);
+    return onFailure(MEMBERS_SUBJECT)(error);
   });
   if (first === null) return statusWithoutMembers(client);
   if (first && !canHaveLeader(first)) return statusWithoutLeader(first);

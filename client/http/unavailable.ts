@@ -12,6 +12,9 @@ export interface FailedRead {
   readonly error: unknown;
 }
 
+/** The subject of a failed read of the quorum's members. */
+export const MEMBERS_SUBJECT = "for faults and overdue backups";
+
 /**
  * Returns the call's result, or null if it fails with 503. Throws if the reason is a limit of the
  * Cloudflare account, because the advice for failed controllers would then mislead.

@@ -1,6 +1,6 @@
 /** The first screen: is the cluster healthy, which controller leads, and what has just happened? */
 
-import { type FailedRead, outageOf } from "../../client/http/unavailable.ts";
+import { type FailedRead, MEMBERS_SUBJECT, outageOf } from "../../client/http/unavailable.ts";
 import type { KafkaBroker, KafkaClusterCounts } from "../../client/quorate-client.ts";
 import { backupAgeOf } from "../../client/sentences/backups.ts";
 import { replicaDiskSentences } from "../../client/sentences/disks.ts";
@@ -101,7 +101,7 @@ export function NowScreen() {
   const failedReads = [
     { subject: "the controllers", error: quorum.error },
     { subject: "the brokers and partitions", error: metadata.error },
-    { subject: "for faults and overdue backups", error: at === undefined && membersError.value },
+    { subject: MEMBERS_SUBJECT, error: at === undefined && membersError.value },
   ].filter(({ error }) => error);
   return (
     <div class="now">
