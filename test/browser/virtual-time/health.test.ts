@@ -236,6 +236,7 @@ test("status and the console mark silent brokers during the hold, until they ret
   await expect.poll(headline).toBe("No broker is active. Broker 11 is fenced.");
   expect(await page.getByRole("row", { name: /^broker 1[23].*silent/ }).count()).toBe(2);
   await page.getByText("0 of 3 active").waitFor();
+  // The controller clears the fault at its next check of the sessions, which is up to 37.5 s away.
   await cluster.runSeconds(40);
   await expect.poll(headline).toBe("Broker 11 is fenced. 2 partitions are at min ISR.");
 });
