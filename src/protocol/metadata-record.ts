@@ -108,6 +108,13 @@ export type NewRecord = NewKafkaRecord | NewExtensionRecord | CauseRecord;
 /** A decoded record, with all fields. */
 export type MetadataRecord = KafkaRecord | ExtensionRecord;
 
+/**
+ * The data of a new record, with no field left out. A field that a new Kafka release adds would
+ * otherwise get its default value unnoticed, and so vanish from the log or from snapshots.
+ */
+export type EveryField<T extends RecordName> = Extract<NewRecord, { type: T }>["data"] &
+  Record<keyof Extract<MetadataRecord, { type: T }>["data"], unknown>;
+
 const BY_KEY: ReadonlyMap<number, KafkaRecordName> = new Map(
   Object.entries(RECORDS).map(([name, { key }]) => [key, name as KafkaRecordName]),
 );

@@ -16,7 +16,7 @@ import {
   WILDCARD,
 } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
-import type { NewRecord } from "../../protocol/metadata-record.ts";
+import type { EveryField, NewRecord } from "../../protocol/metadata-record.ts";
 import { levelName, MetadataVersion } from "../features/metadata-version.ts";
 import {
   BATCH_TOO_LARGE,
@@ -170,6 +170,7 @@ function entryText({
 }
 
 function recordOf({ resourcePatternType, ...entry }: Creation, prng: Prng): NewRecord {
-  const data = { ...entry, id: randomUuid(prng), patternType: resourcePatternType };
+  const id = randomUuid(prng);
+  const data: EveryField<"accessControlEntry"> = { ...entry, id, patternType: resourcePatternType };
   return { type: "accessControlEntry", version: 0, data };
 }

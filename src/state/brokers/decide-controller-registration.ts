@@ -6,6 +6,7 @@
 import { ErrorCode, errorText } from "../../base/error-code.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
+import type { EveryField } from "../../protocol/metadata-record.ts";
 import { recordVersion } from "../features/metadata-version.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
@@ -37,7 +38,7 @@ export function decideControllerRegistration(
   const errorCode = ErrorCode.INVALID_REGISTRATION;
   if (isRegistrationTooLarge(request))
     return responseOnly({ errorCode, errorMessage: REGISTRATION_TOO_LARGE });
-  const data = {
+  const data: EveryField<"registerController"> = {
     controllerId,
     incarnationId,
     // Migrations from ZooKeeper are not supported, whatever the request says.

@@ -1,6 +1,6 @@
 /** The records that change configs. */
 
-import type { NewRecord } from "../../protocol/metadata-record.ts";
+import type { EveryField, NewRecord } from "../../protocol/metadata-record.ts";
 import { ELR_FEATURE } from "../features/features.ts";
 import { trimJava } from "../java/java-text.ts";
 import {
@@ -29,7 +29,8 @@ export function configRecord(
   // cannot apply it.
   const isTrimmed = name === UNCLEAN_ELECTION_CONFIG || resourceType === ConfigResource.GROUP;
   const value = text !== null && isTrimmed ? trimJava(text) : text;
-  return { type: "config", version: 0, data: { resourceType, resourceName, name, value } };
+  const data: EveryField<"config"> = { resourceType, resourceName, name, value };
+  return { type: "config", version: 0, data };
 }
 
 /**

@@ -4,7 +4,7 @@ import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
-import type { NewRecord } from "../../protocol/metadata-record.ts";
+import type { EveryField, NewRecord } from "../../protocol/metadata-record.ts";
 import {
   MAX_ITERATIONS,
   MAX_SALT_BYTES,
@@ -58,7 +58,8 @@ export function* decideAlterUserScramCredentials(
     if (keys === null) {
       refusals.set(credential.name, new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR));
     } else {
-      records.push({ type: "userScramCredential", version: 0, data: { ...credential, ...keys } });
+      const data: EveryField<"userScramCredential"> = { ...credential, ...keys };
+      records.push({ type: "userScramCredential", version: 0, data });
       done.push(credential.name);
     }
   }

@@ -5,7 +5,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import type { NewRecord } from "../../protocol/metadata-record.ts";
+import type { EveryField, NewRecord } from "../../protocol/metadata-record.ts";
 import { recordVersion } from "../features/metadata-version.ts";
 import type { DelegationTokenState, MetadataView } from "../model/metadata-view.ts";
 import type { TokenHmacs } from "./token-hmacs.ts";
@@ -75,7 +75,7 @@ export function tokenRecord({
       issueTimestamp: BigInt(issueTimestampMs),
       maxTimestamp: maxTimestampMs,
       expirationTimestamp: expirationTimestampMs,
-    },
+    } satisfies EveryField<"delegationToken">,
   };
 }
 

@@ -8,7 +8,7 @@ import { Refusal } from "../../base/refusal.ts";
 import { CompoundKeys, SeededMap } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
-import type { NewRecord } from "../../protocol/metadata-record.ts";
+import type { EveryField, NewRecord } from "../../protocol/metadata-record.ts";
 import { stringHashCode } from "../java/hash-order.ts";
 import { HashedMap } from "../java/hashed-map.ts";
 import { isHostAddress } from "../java/host-address.ts";
@@ -153,7 +153,8 @@ function quotaRecord(
 ): NewRecord {
   const validated = new HashedMap<QuotaEntityPart>(VALIDATED_CAPACITY);
   for (const part of parts) validated.set(part.entityType, part);
-  return { type: "clientQuota", version: 0, data: { entity: validated.values(), ...quota } };
+  const data: EveryField<"clientQuota"> = { entity: validated.values(), ...quota };
+  return { type: "clientQuota", version: 0, data };
 }
 
 function typeProblem({ names }: Entity): string | null {

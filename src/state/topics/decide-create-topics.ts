@@ -15,7 +15,7 @@ import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
 import { METADATA_TOPIC, orderedUuid, type Uuid } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
-import type { NewRecord } from "../../protocol/metadata-record.ts";
+import type { EveryField, NewRecord } from "../../protocol/metadata-record.ts";
 import { clearElrRecords, configRecord } from "../configs/config-records.ts";
 import { newTopicConfigRefusal, validationSteps } from "../configs/config-validation.ts";
 import { effectiveTopicConfigs } from "../configs/effective-config.ts";
@@ -389,7 +389,8 @@ function addTopicRecords(
   { name, configs }: RequestedTopic,
   topicId: Uuid,
 ): void {
-  records.push({ type: "topic", version: 0, data: { name, topicId } });
+  const data: EveryField<"topic"> = { name, topicId };
+  records.push({ type: "topic", version: 0, data });
   if (configs.length === 0) return;
   const resource = { resourceType: ConfigResource.TOPIC, resourceName: name };
   const configured = [...overridesOf(configs)].map((config) => configRecord(resource, ...config));

@@ -120,8 +120,7 @@ export function recordNewRecords(folder = FIXTURES): void {
 function* currentRecords(): Generator<RecordedRecord> {
   for (const [type, { schema, encode }] of STORED_FORMATS) {
     for (let version = schema.minVersion; version <= schema.maxVersion; version++) {
-      let count = 1;
-      const example = exampleStruct(schema.fields, version, () => ++count);
+      const example = exampleOf(schema, version);
       yield {
         type,
         version,
@@ -153,7 +152,12 @@ export function describeFields(fields: Fields, version: number, prefix = ""): st
   });
 }
 
-/** The values differ, so that two fields cannot change places unnoticed. */
+/** Sets every field. The values differ, so that two fields cannot change places unnoticed. */
+export function exampleOf({ fields }: Schema, version: number): object {
+  let count = 1;
+  return exampleStruct(fields, version, () => ++count);
+}
+
 function exampleStruct(fields: Fields, version: number, nextNumber: () => number): object {
   const entries = fieldsIn(fields, version).map(([name, field]) => {
     const content = contentOf(field);

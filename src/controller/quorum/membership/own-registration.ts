@@ -5,7 +5,7 @@
 
 import type { Prng } from "../../../base/prng.ts";
 import { randomUuid } from "../../../base/uuid.ts";
-import type { NewRecord } from "../../../protocol/metadata-record.ts";
+import type { EveryField, NewRecord } from "../../../protocol/metadata-record.ts";
 import type { Voter } from "../../../raft/membership/voter-set.ts";
 import { SUPPORTED_FEATURES } from "../../../state/features/features.ts";
 import { recordVersion } from "../../../state/features/metadata-version.ts";
@@ -38,7 +38,13 @@ export function missingRegistration(view: MetadataView, parts: RegistrationParts
     maxSupportedVersion: maxVersion,
   }));
   const incarnationId = randomUuid(parts.prng);
-  return { controllerId, incarnationId, zkMigrationReady: false, endPoints, features };
+  return {
+    controllerId,
+    incarnationId,
+    zkMigrationReady: false,
+    endPoints,
+    features,
+  } satisfies EveryField<"registerController">;
 }
 
 /**
