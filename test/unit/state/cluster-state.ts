@@ -4,6 +4,7 @@
  */
 
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
+import type { RequestOf } from "../../../src/protocol/apis.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { ELR_FEATURE } from "../../../src/state/features/features.ts";
 import { bootstrapRecords } from "../../../src/state/features/format-levels.ts";
@@ -36,6 +37,28 @@ export function dirOf(brokerId: number): Uuid {
 /** The epoch with which `clusterState` registers a broker. */
 export function epochOf(brokerId: number): bigint {
   return BigInt(1000 + brokerId);
+}
+
+type Registration = RequestOf<"brokerRegistration">;
+
+/** The request of a new process of broker 1, which supports the features of `clusterState`. */
+export function registrationRequest(changes: Partial<Registration> = {}): Registration {
+  return {
+    brokerId: 1,
+    clusterId: "cluster",
+    incarnationId: uuid(7),
+    listeners: [],
+    features: ["metadata.version", ELR_FEATURE, "kraft.version"].map((name) => ({
+      name,
+      minSupportedVersion: 0,
+      maxSupportedVersion: 99,
+    })),
+    rack: null,
+    isMigratingZkBroker: false,
+    logDirs: [dirOf(1)],
+    previousBrokerEpoch: -1n,
+    ...changes,
+  };
 }
 
 export function clusterState(

@@ -4,8 +4,14 @@ import { expect, test } from "vitest";
 import { WorkBudget } from "../../../../src/base/work-budget.ts";
 import { BrokerSessions } from "../../../../src/state/brokers/broker-sessions.ts";
 import type { BrokerChanges } from "../../../../src/state/brokers/session-change.ts";
-import { ELR_FEATURE } from "../../../../src/state/features/features.ts";
-import { addTopic, clusterState, dirOf, epochOf, uuid } from "../cluster-state.ts";
+import {
+  addTopic,
+  clusterState,
+  dirOf,
+  epochOf,
+  registrationRequest,
+  uuid,
+} from "../cluster-state.ts";
 import { record } from "../records.ts";
 import { decideBrokerHeartbeat, decideBrokerRegistration } from "./at-once.ts";
 
@@ -16,20 +22,6 @@ const HEARTBEAT = {
   wantShutDown: false,
   offlineLogDirs: [],
   cordonedLogDirs: null,
-};
-const REGISTRATION = {
-  brokerId: 1,
-  clusterId: "c",
-  incarnationId: uuid(7),
-  listeners: [],
-  features: ["metadata.version", ELR_FEATURE, "kraft.version"].map((name) => ({
-    name,
-    minSupportedVersion: 0,
-    maxSupportedVersion: 99,
-  })),
-  rack: null,
-  isMigratingZkBroker: false,
-  logDirs: [dirOf(1)],
 };
 const SHUT_DOWN = { wantShutDown: true };
 
@@ -65,9 +57,10 @@ function cluster(partitions: Parameters<typeof addTopic>[2][]) {
       return apply(decideBrokerHeartbeat({ ...request, ...fields }, view(), context())).response;
     },
     register(previousBrokerEpoch: bigint) {
-      const request = { ...REGISTRATION, previousBrokerEpoch };
-      return apply(decideBrokerRegistration(request, view(), { ...context(), clusterId: "c" }))
-        .response;
+      const request = registrationRequest({ previousBrokerEpoch });
+      return apply(
+        decideBrokerRegistration(request, view(), { ...context(), clusterId: "cluster" }),
+      ).response;
     },
     failOver() {
       sessions = new BrokerSessions(9000);
