@@ -164,6 +164,25 @@ test("the end of one controller's repair does not end that of another", () => {
   expect(send("database-failed", 2, { reason: CORRUPT })).toBeNull();
 });
 
+test("a failing database is replaced once the other repair has ended, and then holds up the next", () => {
+  const { guard, send } = newGuard(newFolder().data);
+  send("log-damaged", 1);
+  send("database-failed", 2, { reason: CORRUPT });
+  expect(guard.reconsider()).toBeNull();
+  send("fault-cleared", 1, { fault: "log-damaged" });
+  expect(guard.reconsider()).toBe("the database of controller 2 is damaged");
+  expect(send("database-failed", 3, { reason: CORRUPT })).toBeNull();
+});
+
+test("an error that may not be damage counts only when one controller has it three times in one run", () => {
+  const { guard, send } = newGuard(testFolder());
+  const fail = (id: number) => send("database-failed", id, { reason: "no table: SQLITE_ERROR" });
+  expect([1, 2, 3, 2].map(fail)).toEqual([null, null, null, null]);
+  guard.beforeStart();
+  for (const id of [1, 2, 3]) send("role-changed", id);
+  expect([2, 2, 2].map(fail)).toEqual([null, null, "the database of controller 2 is damaged"]);
+});
+
 const ROLE = { event: "role-changed" };
 const LOST = { event: "storage-lost" };
 const DAMAGED = { event: "log-damaged" };

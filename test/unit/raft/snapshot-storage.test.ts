@@ -108,3 +108,24 @@ test("a batch of Apache that exceeds a row is stored as several, while the posit
     [3, 3],
   ]);
 });
+
+test("a restart finishes the deletion of many snapshots, and keeps one that was written again", () => {
+  const store = new SqlSnapshotStore(new NodeSql());
+  const add = (to: Snapshots, endOffset: number) => {
+    const writer = to.begin({ endOffset, epoch: 1 }, "interval", 0);
+    for (const part of [HEADER, DATA, FOOTER]) writer.append(part);
+    return writer.finish();
+  };
+  const before = new Snapshots(store);
+  const all = Array.from({ length: 30 }, (_, index) => add(before, index + 1));
+  for (const snapshot of all.slice(1, -1)) before.delete(snapshot, "count", 0);
+  const kept = [all[0], add(before, 25), all[29]];
+  expect(before.live).toEqual(kept);
+
+  const after = new Snapshots(store);
+  expect([after.live, after.deleted]).toEqual([kept, before.deleted]);
+  kept.push(add(after, 31));
+  while (after.hasGarbage) after.deleteGarbage();
+  expect(after.live.map((snapshot) => [...after.batches(snapshot)].length)).toEqual([3, 3, 3, 3]);
+  expect(new Set(store.keysWithBatches())).toEqual(new Set(kept.map((one) => one?.key)));
+});
