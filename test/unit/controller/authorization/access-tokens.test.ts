@@ -74,6 +74,33 @@ describe("the first access token", () => {
   });
 });
 
+describe("the administrator's last token that does not expire", () => {
+  const revocation = (tokenId: string) => ({ what: "revoke", tokenId }) as const;
+
+  it("neither a token that expires nor one of another principal can take its place", () => {
+    const brief = { tokenId: "brief-token-", principal: "User:admin", lifetimeMs: 60_000 };
+    admin.change(creation(brief));
+    admin.change(creation());
+    const tokenIds = [ADMIN.tokenId, brief.tokenId, ALICE.tokenId];
+    expect(tokenIds.map((tokenId) => verdict(admin.change(revocation(tokenId))))).toEqual([
+      "POLICY_VIOLATION",
+      "token-changed",
+      "token-changed",
+    ]);
+  });
+
+  it("it is kept if the revocation of the only other one is not committed yet", () => {
+    cluster = guardedCluster({ controllers: 3 });
+    admin = new HttpClient(cluster);
+    admin.addAdministratorToken();
+    const { target, sender } = admin;
+    const replies = ["spare-token-", ADMIN.tokenId].map((tokenId) =>
+      cluster.post(target, { kind: "change-token", sender, change: revocation(tokenId) }),
+    );
+    expect(replies.map((reply) => verdict(reply()))).toEqual(["token-changed", "POLICY_VIOLATION"]);
+  });
+});
+
 describe("access token creation and expiration", () => {
   it("an access token is created, and the response does not contain its secret", () => {
     const reply = admin.change(creation({ lifetimeMs: 60_000 }));
@@ -259,6 +286,13 @@ describe("access token permissions", () => {
       // Repeating an existing token is refused too: success would reveal that it exists.
       alice.change(creation({ secretHash: hashOf("secret of alice"), description: "" })),
     ];
+    expect(replies.map(verdict)).toEqual(replies.map(() => "CLUSTER_AUTHORIZATION_FAILED"));
+  });
+
+  it("another access token of the caller's own principal is refused without an ACL", () => {
+    const tokenId = "alices-other";
+    admin.change(creation({ tokenId }));
+    const replies = [alice.change(rotation(tokenId)), alice.change({ what: "revoke", tokenId })];
     expect(replies.map(verdict)).toEqual(replies.map(() => "CLUSTER_AUTHORIZATION_FAILED"));
   });
 

@@ -94,6 +94,20 @@ test("the use of a replaced secret 10 s after the overlap is logged and revokes 
   ]);
 });
 
+test("the late secrets of two tokens revoke both, also under the next leader", () => {
+  const cluster = guardedCluster({ controllers: 3 });
+  const admin = new HttpClient(cluster);
+  const old = ["User:alice", "User:bob"].map((principal) => admin.newClient(principal));
+  const tokenIds = [ALICE, "bob-token---"];
+  for (const tokenId of tokenIds) admin.change(rotation(tokenId, "second", 0));
+  cluster.kill(admin.target);
+  cluster.run(10_000);
+  for (const client of old) client.target = cluster.leader();
+  const current = tokenIds.map((tokenId) => new HttpClient(cluster, { tokenId, secret: "second" }));
+  expect(current.map(isAuthenticated)).toEqual([true, true]);
+  expect([...old, ...current].map(isAuthenticated)).toEqual([false, false, false, false]);
+});
+
 test("a late secret revokes nothing if its token is revoked while that waits for its turn", () => {
   const { cluster, admin, alice } = clusterWithTopic();
   alice.change(rotation(ALICE, "second", 0));

@@ -101,6 +101,25 @@ describe("wrong credentials", () => {
     expect(before.closeReason).toBeNull();
   });
 
+  test("a password is valid only for its own user and mechanism, also after the other is deleted", () => {
+    const strong = scram(BOB.username, "strong", "SCRAM-SHA-512");
+    const cluster = SecuredCluster.formatted({ bootstrap: [BOB, strong] });
+    const deletions = [{ name: BOB.username, mechanism: 1 }];
+    cluster.login(plain("admin")).call("alterUserScramCredentials", { deletions });
+    const logins = [BOB, strong, plain("admin", "alice-secret"), plain(BOB.username, "strong")];
+    expect(logins.map((login) => cluster.verdict(login))).toEqual([
+      INVALID_SCRAM,
+      "authenticated",
+      INVALID_PLAIN,
+      INVALID_PLAIN,
+    ]);
+  });
+
+  test("the password with which a controller logs in itself does not replace the stored one", () => {
+    const cluster = SecuredCluster.formatted();
+    expect(cluster.verdict(scram("voter", "configured"))).toBe(INVALID_SCRAM);
+  });
+
   test("a recorded SCRAM exchange cannot be replayed", () => {
     const cluster = SecuredCluster.formatted({ bootstrap: [BOB] });
     const authenticate = cluster.authenticate.bind(cluster);
@@ -149,6 +168,13 @@ describe("wrong credentials", () => {
     ).toEqual([undefined, 19]);
     cluster.run(1000);
     expect(cluster.verdict(plain("alice"))).toBe("authenticated");
+  });
+
+  test("guesses with PLAIN also block the account for SCRAM", () => {
+    const login = scram("alice", "x");
+    const cluster = SecuredCluster.formatted({ bootstrap: [login] });
+    for (let i = 0; i < 20; i++) guess(cluster, "alice");
+    expect(cluster.verdict(login)).toBe(BLOCKED);
   });
 
   test("guesses for many accounts block their address, and no other", () => {
@@ -228,6 +254,24 @@ describe("tokens", () => {
     expect(cluster.verdict(forged)).toBe(INVALID_SCRAM);
   });
 
+  test("a delegation token that was used and then removed is refused, also by a controller that has missed that", () => {
+    const cluster = SecuredCluster.formatted({ controllers: 3 });
+    const leader = cluster.leader();
+    const follower = (leader % 3) + 1;
+    const alice = cluster.login(plain("alice"), leader);
+    const login = delegationLogin(alice);
+    cluster.run(100);
+    expect(cluster.verdict(login, follower)).toBe("authenticated");
+    cluster.route = (from, to) => ([from, to].includes(follower) ? "lose" : "pass");
+    const hmac = Buffer.from(login.password, "base64");
+    alice.call("expireDelegationToken", { hmac, expiryTimePeriodMs: -1n });
+    cluster.run(5000);
+    expect(cluster.verdict(login, follower)).toBe("disconnected");
+    cluster.route = null;
+    cluster.run(5000);
+    expect(cluster.verdict(login, follower)).toBe(INVALID_SCRAM);
+  });
+
   test("a delegation token does not authenticate an owner that is no user", () => {
     const cluster = SecuredCluster.formatted();
     const owner = { ownerPrincipalType: "Broker", ownerPrincipalName: "a" };
@@ -267,6 +311,45 @@ describe("re-authentication", () => {
       [],
       "a request came before the authentication that SASL_SSL requires",
     ]);
+  });
+
+  test("a re-authentication with a delegation token takes on the limits of that token", () => {
+    const password = scram("alice", "x");
+    const cluster = SecuredCluster.formatted({ properties, bootstrap: [password] });
+    const stream = cluster.login(password);
+    const token = delegationLogin(stream, { maxLifetimeMs: 8000n });
+    const expiresMs = cluster.nowMs + 8000;
+    expect(cluster.exchange(stream, token)?.sessionLifetimeMs).toBe(5000n);
+    expect(stream.call("describeDelegationToken", { owners: null }).errorCode).toBe(
+      ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
+    );
+    cluster.run(4000);
+    expect(cluster.exchange(stream, token)?.sessionLifetimeMs).toBe(
+      BigInt(expiresMs - cluster.nowMs),
+    );
+    cluster.run(expiresMs - cluster.nowMs);
+    stream.post("apiVersions", SOFTWARE);
+    expect(stream.closeReason).toBe("the SASL session has expired");
+  });
+
+  test("after a re-authentication with another access token, only that token keeps the connection open", () => {
+    const cluster = SecuredCluster.formatted({ properties });
+    const admin = new HttpClient(cluster);
+    const secret = "s".repeat(43);
+    const tokenIds = ["first-token-", "second-token"];
+    const fields = { principal: "User:bob", description: "", lifetimeMs: null };
+    const [first, second] = tokenIds.map((tokenId) => {
+      admin.change({ what: "create", tokenId, secretHash: hashOf(secret), ...fields });
+      return plain("bob", tokenText({ tokenId, secret }));
+    });
+    const stream = cluster.login(first!);
+    cluster.exchange(stream, second!);
+    const reasons = tokenIds.map((tokenId) => {
+      admin.change({ what: "revoke", tokenId });
+      cluster.run(1100);
+      return stream.closeReason;
+    });
+    expect(reasons).toEqual([null, "its access token has expired or was revoked"]);
   });
 
   test("a session without a lifetime refuses a further handshake", () => {

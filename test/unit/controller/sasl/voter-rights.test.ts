@@ -5,7 +5,7 @@ import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
 import { tokenText } from "../../../../src/controller/call-data/access-token-text.ts";
 import { ConnectionRank } from "../../../../src/limits/connection-limit.ts";
-import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation, Permission } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { RequestInit } from "../../../../src/protocol/apis.ts";
 import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-frame.ts";
 import { inMetadataTopic } from "../../../../src/raft/metadata-partition.ts";
@@ -13,7 +13,7 @@ import type { Stream } from "../../../harness/controller/stream.ts";
 import { onCluster, principalBytes } from "../authorization/permission-row.ts";
 import { HttpClient, hashOf } from "../gateway-calls/http-client.ts";
 import { enveloped } from "../kafka/requests.ts";
-import { HOST, plain, SecuredCluster, scram, upserting } from "./secured-cluster.ts";
+import { HOST, plain, SecuredCluster, scram, upserting, upsertion } from "./secured-cluster.ts";
 
 const DENIED = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
 const BOUND = { "quorate.voter.principals": "1=User:voter;2=User:voter;3=User:admin" };
@@ -227,4 +227,33 @@ test("where voters are bound, a broker cannot register the endpoint to which too
   expect(register(voter, 3)).toBe(DENIED);
   expect(cluster.parts(1).metadata.view().offset).toBe(offset);
   expect(register(voter, 2)).toBe(0);
+});
+
+test("one voter can neither set nor delete the password of another, even along with its own", () => {
+  const bootstrap = [scram("admin", "x")];
+  const cluster = SecuredCluster.formatted({ properties: BOUND, bootstrap });
+  const voter = cluster.login(plain("voter"));
+  const errors = (body: RequestInit<"alterUserScramCredentials">) => {
+    const { results } = voter.call("alterUserScramCredentials", body);
+    return results.map(({ user, errorCode }) => [user, errorCode]);
+  };
+  const upsertions = ["voter", "admin"].map((user) => upsertion(scram(user, "chosen")));
+  expect(errors({ upsertions })).toEqual([
+    ["voter", 0],
+    ["admin", DENIED],
+  ]);
+  expect(errors({ deletions: [{ name: "admin", mechanism: 1 }] })).toEqual([["admin", DENIED]]);
+});
+
+test("a connection that has acted as a voter loses that right with its ACL", () => {
+  const cluster = SecuredCluster.formatted({ controllers: 3 });
+  const admin = new HttpClient(cluster);
+  const granted = { ...onCluster(AclOperation.CLUSTER_ACTION), principal: "User:alice" };
+  admin.allow(granted);
+  cluster.run(100);
+  const alice = cluster.login(plain("alice"));
+  expect(errorsAs(alice, 2)).toEqual(all(0));
+  admin.allow({ ...granted, permissionType: Permission.DENY });
+  cluster.run(100);
+  expect(errorsAs(alice, 2)).toEqual(all(DENIED));
 });
