@@ -317,3 +317,28 @@ it("AlterPartition from an unregistered broker is refused", () => {
     errorCode: ErrorCode.STALE_BROKER_EPOCH,
   });
 });
+
+it("Over HTTP, a refused follower raises the epoch of exactly its partitions, in any topic", () => {
+  addTopic(state, { name: "u", topicId: uuid(2) }, ...Array(3).fill({ replicas: [1, 2, 3] }));
+  const refused = (partitionIndex: number) => requested({ partitionIndex, isr: [1, 3] });
+  const topics = [
+    { topicId: TOPIC, partitions: [refused(0)] },
+    { topicId: uuid(2), partitions: [refused(0), refused(2)] },
+  ];
+  const request = { brokerId: 1, brokerEpoch: epochOf(1), topics };
+  const context = { version: 3, isUnordered: true };
+  state.apply(...decideAlterPartition(request, state.view(), context).records);
+  const epochs = topics.map(({ topicId }) =>
+    Array.from(state.view().partitions(topicId), ({ partition }) => partition.partitionEpoch),
+  );
+  expect(epochs).toEqual([
+    [8, 7, 7],
+    [8, 7, 8],
+  ]);
+});
+
+it("An unregistered broker cannot join an ISR, even if the leader does not know its epoch", () => {
+  state.apply(record("unregisterBroker", { brokerId: 2, brokerEpoch: epochOf(2) }));
+  const { records, answer } = alter(requested({ newIsr: [1, 2] }), { version: 2 });
+  expect([records, answer?.errorCode]).toEqual([[], ErrorCode.INELIGIBLE_REPLICA]);
+});
