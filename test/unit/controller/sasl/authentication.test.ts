@@ -140,10 +140,10 @@ describe("wrong credentials", () => {
   const BLOCKED = "Authentication failed: too many failed authentications from this address";
 
   /** Sends a wrong password, and does not wait for the response. */
-  function guess(cluster: SecuredCluster, user: string): Stream {
+  function guess(cluster: SecuredCluster, user: string, password = "wrong"): Stream {
     const stream = cluster.openSasl();
     stream.call("saslHandshake", { mechanism: "PLAIN" });
-    stream.post("saslAuthenticate", { authBytes: Buffer.from(`\0${user}\0wrong`) });
+    stream.post("saslAuthenticate", { authBytes: Buffer.from(`\0${user}\0${password}`) });
     return stream;
   }
 
@@ -175,6 +175,13 @@ describe("wrong credentials", () => {
     const cluster = SecuredCluster.formatted({ bootstrap: [login] });
     for (let i = 0; i < 20; i++) guess(cluster, "alice");
     expect(cluster.verdict(login)).toBe(BLOCKED);
+  });
+
+  test("guesses for one access token count together, whatever user they name", () => {
+    const cluster = SecuredCluster.formatted();
+    const password = tokenText({ tokenId: "admin-token-", secret: "s".repeat(43) });
+    for (let i = 0; i < 20; i++) guess(cluster, `user-${i}`, password);
+    expect(cluster.verdict(plain("another", password))).toBe(BLOCKED);
   });
 
   test("guesses for many accounts block their address, and no other", () => {
@@ -263,9 +270,9 @@ describe("tokens", () => {
     cluster.run(100);
     expect(cluster.verdict(login, follower)).toBe("authenticated");
     cluster.route = (from, to) => ([from, to].includes(follower) ? "lose" : "pass");
+    cluster.run(5000);
     const hmac = Buffer.from(login.password, "base64");
     alice.call("expireDelegationToken", { hmac, expiryTimePeriodMs: -1n });
-    cluster.run(5000);
     expect(cluster.verdict(login, follower)).toBe("disconnected");
     cluster.route = null;
     cluster.run(5000);

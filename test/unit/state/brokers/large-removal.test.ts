@@ -13,6 +13,7 @@ import {
 } from "../../../../src/protocol/metadata-record.ts";
 import { BrokerSessions } from "../../../../src/state/brokers/broker-sessions.ts";
 import { decideBrokerHeartbeat } from "../../../../src/state/brokers/decide-broker-heartbeat.ts";
+import { removingBroker } from "../../../../src/state/partitions/broker-removal.ts";
 import { OpenPage } from "../../../../src/state/partitions/open-page.ts";
 import { addTopic, clusterState, epochOf } from "../cluster-state.ts";
 import { record, type StateUnderTest } from "../records.ts";
@@ -94,6 +95,28 @@ test("a controlled shutdown is announced in its first batch, and the others must
   const { batches, sessions } = remove(state, { wantShutDown: true });
   expect(batches).toEqual(["broker, 9990 elections, cause controlled-shutdown", "110 elections"]);
   expect(sessions.controlledShutdownOffset(state.view().broker(1)!)).toBe(state.endOffset - 1);
+});
+
+test("after an unclean shutdown, the broker leaves all ISRs and ELRs, which together fill a batch", () => {
+  const state = clusterState([{ id: 1 }, { id: 2 }], { elr: true });
+  const name = "min.insync.replicas";
+  state.apply(record("config", { resourceType: 4, resourceName: "", name, value: "2" }));
+  const eligible = { ...FOLLOWED, isr: [2], eligibleLeaderReplicas: [1] };
+  const partitions = Array.from({ length: 100 }, (_, i) => (i % 2 === 0 ? FOLLOWED : eligible));
+  for (let i = 0; i < 101; i++)
+    addTopic(state, { name: `t${i}`, topicId: topicIdOf(i) }, ...partitions);
+  const steps = removingBroker(() => state.view(), 1, { kind: "unclean-shutdown" });
+  const sizes: number[] = [];
+  for (let isDone = false; !isDone; ) {
+    const { done = false, value } = steps.next();
+    if (value.length > 0) sizes.push(value.length);
+    if (value.length > 0) state.apply(...value);
+    isDone = done;
+  }
+  const left = Array.from(state.view().partitionsOfBroker(1)).filter(({ partition }) =>
+    [...partition.isr, ...partition.elr].includes(1),
+  );
+  expect([sizes, left.length]).toEqual([[9990, 110], 0]);
 });
 
 test("a batch for many topics keeps few pages open, and can change a page again after closing it", () => {
