@@ -5,15 +5,32 @@ import type { Env } from "../../../workers/bindings/env.ts";
 import { ensureSingleInstance } from "../../../workers/bindings/single-instance.ts";
 import { resolverOf } from "../../../workers/gateway/registry/cluster-resolver.ts";
 
-function isAborted(id: object): boolean {
+function isAborted(id: object, ensure = ensureSingleInstance): boolean {
   const abort = vi.fn();
-  ensureSingleInstance({ id: id as DurableObjectId, abort });
+  ensure({ id: id as DurableObjectId, abort });
   return abort.mock.calls.length > 0;
 }
 
 test("an object is never aborted twice in a row, even if the platform reuses or freezes its ID", () => {
-  expect(Array(4).fill({}).map(isAborted)).toEqual([false, true, false, true]);
-  expect(Array(2).fill(Object.freeze({})).map(isAborted)).toEqual([false, false]);
+  expect(
+    Array(4)
+      .fill({})
+      .map((id) => isAborted(id)),
+  ).toEqual([false, true, false, true]);
+  expect(
+    Array(2)
+      .fill(Object.freeze({}))
+      .map((id) => isAborted(id)),
+  ).toEqual([false, false]);
+});
+
+test("a second instance is recognized although a reload has replaced the module", async () => {
+  const url = new URL("../../../workers/bindings/single-instance.ts?reloaded", import.meta.url);
+  const { ensureSingleInstance: reloaded } = await import(url.href);
+  expect(reloaded).not.toBe(ensureSingleInstance);
+  const [id, otherId] = [{}, {}];
+  expect(isAborted(id)).toBe(false);
+  expect([isAborted(otherId, reloaded), isAborted(id, reloaded)]).toEqual([false, true]);
 });
 
 const env = {
