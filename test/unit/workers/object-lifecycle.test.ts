@@ -5,6 +5,7 @@ import { Prng } from "../../../src/base/prng.ts";
 import { createControllerNode } from "../../../src/controller/controller-node.ts";
 import { joiningDocument } from "../../../src/controller/quorum/hosted-quorum.ts";
 import { clusterEnv } from "../../../workers/bindings/cluster-env.ts";
+import { RECORD_KEY } from "../../../workers/bindings/cluster-record.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
 import { HOST_VARIABLE } from "../../../workers/bindings/host.ts";
 import { forgetHostFaults } from "../../../workers/bindings/host-faults.ts";
@@ -30,7 +31,7 @@ function newObject() {
     vi.unstubAllGlobals();
     forgetHostFaults(4, RECORD.key);
   });
-  const { ctx, calls } = new ObjectState(`${RECORD.key}/controller-4`);
+  const { ctx, calls, values } = new ObjectState(`${RECORD.key}/controller-4`);
   const CONTROLLER = { getByName: () => ({ addedIds: async () => [] }) };
   const deployment = { [HOST_VARIABLE]: "single-process", CONTROLLER } as unknown as Env;
   // With its own cluster, the voters that the object learns reach no other test.
@@ -38,15 +39,16 @@ function newObject() {
   const factories = { createNode: createControllerNode, connectPeers: linkPeers };
   const open = () => new ObjectLifecycle(ctx, env, factories);
   const lifecycle = open();
-  const create = async (joining = JOINING) => {
+  const create = async (joining = JOINING, region?: string) => {
     const document = joiningDocument(SOURCE, joining, SOURCE.controllers);
-    const reply = lifecycle.handle({ kind: "create", document });
+    const reply = lifecycle.handle({ kind: "create", document, region });
     await vi.advanceTimersByTimeAsync(10);
     return reply;
   };
   const erase = (directoryId?: string) =>
     lifecycle.handle({ kind: "delete", directoryId, view: undefined });
-  return { lifecycle, calls, open, create, erase, wasErased: () => calls.includes("deleteAll") };
+  const wasErased = () => calls.includes("deleteAll");
+  return { lifecycle, calls, values, open, create, erase, wasErased };
 }
 
 test("a controller that is being added is not erased by another request until the hold has ended", async () => {
@@ -70,6 +72,14 @@ test("a repeated creation keeps the directory ID, and a request that names it ov
   expect(await erase(JOINING.directoryId)).toEqual({ kind: "deleted", hadStorage: true });
 });
 
+test("a creation that is repeated after the hold has ended starts a new hold", async () => {
+  const { create, erase } = newObject();
+  await create();
+  vi.setSystemTime(Date.now() + HOLD_MS);
+  await create();
+  expect(await erase()).toEqual({ kind: "held" });
+});
+
 test("an erased controller stays stopped, also in a new instance of its object", async () => {
   const { open, erase } = newObject();
   await erase();
@@ -77,6 +87,29 @@ test("an erased controller stays stopped, also in a new instance of its object",
     null,
     { kind: "deleted", hadStorage: false },
   ]);
+});
+
+test("after a restart, an erased controller still knows its cluster, and refers to the voters", async () => {
+  const { lifecycle, values, open } = newObject();
+  values.set(RECORD_KEY, RECORD);
+  const endpoints = [{ id: 5, host: "127.0.0.1", port: 9097 }];
+  const view = { endpoints, logEnd: { epoch: 1, endOffset: 5 } };
+  await lifecycle.handle({ kind: "delete", view });
+  expect([values.get(RECORD_KEY), open().referral.view]).toEqual([RECORD, view]);
+});
+
+test("an erased controller that is created again keeps running after a restart", async () => {
+  const { open, create, erase } = newObject();
+  await erase();
+  expect(await create()).toMatchObject({ kind: "joining" });
+  expect(open().ensureRunning()).not.toBeNull();
+});
+
+test("an erased controller stays stopped if its creation in another region is refused", async () => {
+  const { lifecycle, open, create, erase } = newObject();
+  await erase();
+  expect(await create(JOINING, "oc")).toMatchObject({ kind: "refused" });
+  expect([lifecycle.ensureRunning(), open().ensureRunning()]).toEqual([null, null]);
 });
 
 test("the storage of one of the first voters is not offered as a new controller", async () => {

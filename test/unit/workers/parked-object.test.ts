@@ -67,6 +67,14 @@ test.each<[string, () => Promise<unknown>, boolean]>([
   expect(await isAnswered()).toBe(expected);
 });
 
+test("a sole voter wakes for an added controller, although others on the list were deleted", async () => {
+  const { api, state, isAnswered } = parked({ ids: [2, 3, 4] });
+  const deleted = { kind: "not-controller" };
+  const voter = { kind: "status", status: state.status };
+  for (const reply of [deleted, voter, deleted]) api.mockResolvedValueOnce(reply);
+  expect(await isAnswered()).toBe(false);
+});
+
 test("a sole voter wakes if the list cannot be read", async () => {
   const { addedIds, isAnswered } = parked();
   addedIds.mockRejectedValueOnce(new Error("lost"));

@@ -37,6 +37,13 @@ test.each([
   },
 );
 
+test("the backups of a cluster whose folder begins with the same name are not taken for ours", async () => {
+  const bucket = hourlyBackups(1);
+  await bucket.put(backupKey("f2", START_MS + HOUR_MS));
+  expect((await storedKeys(bucket.binding, "f")).backups).toEqual([keyAt(0)]);
+  expect((await newestBackup(bucket.binding, "f", bucket.nowMs)).backup?.key).toBe(keyAt(0));
+});
+
 test("each skipped run is recorded in a locked bucket, even if it is repeated", async () => {
   const bucket = hourlyBackups(1);
   bucket.lockMs = 100 * HOUR_MS;

@@ -1,6 +1,7 @@
 /** The rules by which the registry keeps a cluster from being deleted early or by mistake. */
 
 import { expect, test } from "vitest";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import type { ClusterRecord, RegistryChange } from "../../../../workers/bindings/cluster-record.ts";
 import type { Env } from "../../../../workers/bindings/env.ts";
 import { decideChange } from "../../../../workers/gateway/registry/decide-change.ts";
@@ -122,11 +123,7 @@ test.each([
   ["quorate.http.authentication.required", "false", "only be set for the whole deployment"],
   ["quorate.http.client.address.header", "X-Forged", "only be set for the whole deployment"],
   ["delegation.token.secret.key", "secret", "is a secret"],
-  [
-    "authorizer.class.name",
-    "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-    "super.users",
-  ],
+  ["authorizer.class.name", STANDARD_AUTHORIZER, "super.users"],
   ["authoriser.class.name", "misspelt", "has no effect"],
   ["num.partitions", "many", "num.partitions"],
 ])("a cluster cannot be created with %s=%s, or get it later", (name, value, reason) => {
@@ -134,6 +131,17 @@ test.each([
   const refusal = { status: 400, message: expect.stringContaining(reason) };
   expect(decide(null, { kind: "register", settings })).toEqual(refusal);
   expect(decide(ACTIVE, { kind: "update", settings })).toEqual(refusal);
+});
+
+test("an update cannot lock out the administrator if the authorizer was set elsewhere", () => {
+  const rights = { "authorizer.class.name": STANDARD_AUTHORIZER, "super.users": "User:admin" };
+  const setUsers = (record: ClusterRecord, users: string | null, env: Env) =>
+    decide(record, { kind: "update", settings: { properties: { "super.users": users } } }, env);
+  const [own, deployment] = [{ ...ACTIVE, properties: rights }, { CONTROLLER_PROPERTIES: rights }];
+  const refusal = { status: 400, message: expect.stringContaining("include the administrator") };
+  expect(setUsers(ACTIVE, "User:other", deployment)).toEqual(refusal);
+  expect(setUsers(own, null, {})).toEqual(refusal);
+  expect(setUsers(own, null, deployment)).toMatchObject({ state: "active" });
 });
 
 test("the record remembers each controller that was ever added, so that a purge finds it", () => {

@@ -78,6 +78,27 @@ test("the deletion of a controller that the registry does not know reaches no Du
   expect(await host?.delete(9, undefined)).toEqual({ kind: "deleted", hadStorage: false });
 });
 
+test.each([
+  ["key_a", ["key_a/controller-9"]],
+  ["later", []],
+])(
+  "if the gateway has missed that the cluster with the key %s has added a controller, it erases %j",
+  async (key, expected) => {
+    const record = registered("a");
+    const registry = {
+      find: async () => ({ ...record, key, addedIds: [9] }),
+      change: async () => record,
+    };
+    const erased: string[] = [];
+    const controller = (name: string) => ({
+      lifecycle: async () => ({ kind: "deleted", hadStorage: erased.push(name) > 0 }),
+    });
+    const env = { CONTROLLER: { getByName: controller }, REGISTRY: { getByName: () => registry } };
+    await controllerHostOf(clusterEnv(env as unknown as Env, record))?.delete(9, undefined);
+    expect(erased).toEqual(expected);
+  },
+);
+
 test("the voters of one cluster are not taken for those of another", () => {
   const envs = RECORDS.map((record) => clusterEnv(NAMING, record));
   const endpoints = [{ id: 7, host: "localhost", port: 9093 }];

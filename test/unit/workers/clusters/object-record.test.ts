@@ -29,6 +29,14 @@ test.each([
   expect([calls, canRun()]).toEqual([expected, runs]);
 });
 
+test("a running controller restarts when a property is removed, but not for a repeated record", async () => {
+  const { calls, send } = await runningController();
+  await send({ properties: { "super.users": "User:former" } });
+  calls.length = 0;
+  for (const _ of ["delivery", "retry"]) await send({ version: 7 });
+  expect(calls).toEqual(["put", "sync", "abort"]);
+});
+
 test("a late record neither revives a deleted cluster nor stops an undeleted one", async () => {
   const { send, canRun } = await runningController();
   await send({ state: "deleted", version: 7 });

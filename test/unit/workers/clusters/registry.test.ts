@@ -190,6 +190,36 @@ test.each([
   },
 );
 
+test("a gateway that has missed the reuse of a name passes its request on to the new cluster", async () => {
+  const { registry, send, advance } = await deploy();
+  await registry.change("a", { kind: "delete", purges: true });
+  await advance(1);
+  await registry.change("a", { kind: "register", settings: {} });
+  expect(await send("GET", "/clusters/a/metrics", undefined, TOKEN)).toBe(200);
+});
+
+test("an address that has sent wrong tokens to one cluster is not locked out of the others", async () => {
+  const { env } = await deploy();
+  async function statusAt(path: string, token: string) {
+    const headers = { Authorization: `Bearer ${token}`, "CF-Connecting-IP": "192.0.2.1" };
+    const request = new Request(`https://quorate.test${path}`, { headers });
+    return (await gateway(request, env, {} as ExecutionContext)).status;
+  }
+  for (let i = 0; i < 20; i++) await statusAt(LIST_OF_A, "wrong");
+  expect([
+    await statusAt(LIST_OF_A, "wrong"),
+    await statusAt("/clusters/b/kafka/v3/clusters", "wrong"),
+    await statusAt(A, BOOTSTRAP_TOKEN),
+  ]).toEqual([429, 401, 200]);
+});
+
+test("a second instance of the registry aborts its object", async () => {
+  const { env, object } = await deploy();
+  expect(object.calls).not.toContain("abort");
+  new RegistryObject(object.ctx, env);
+  expect(object.calls.at(-1)).toBe("abort");
+});
+
 test("a deleted cluster stops at once, and is purged after exactly seven days", async () => {
   const { send, advance, state } = await deploy();
   await advance(HOUR_MS);
@@ -216,6 +246,20 @@ test.each(["created", "updated"])(
     expect(states).toEqual(["active", "deleted", "deleted", "absent, purged"]);
   },
 );
+
+test("a cluster that expires while another is purged still gets its grace period", async () => {
+  const { registry, send, advance, state } = await deploy({ expires_in_seconds: WEEK_MS / 1000 });
+  for (const method of ["PUT", "DELETE"]) await send(method, "/registry/clusters/c", {});
+  expect([await advance(WEEK_MS).then(state), await registry.find("c")]).toEqual(["deleted", null]);
+});
+
+test("a change that misses a controller does not postpone the expiry", async () => {
+  const { send, advance, state, outage } = await deploy({ expires_in_seconds: 3600 });
+  await advance(HOUR_MS - 1);
+  outage.suffix = "controller-3";
+  expect(await send("PATCH", A, { properties: { "num.partitions": "2" } })).toBe(503);
+  expect(await advance(1).then(state)).toBe("deleted, active");
+});
 
 test("an expired cluster waits for a valid grace period, without a busy alarm", async () => {
   const invalid = { DELETION_GRACE_SECONDS: "30d" };
@@ -300,6 +344,16 @@ test.each([null, 3600])(
     expect(await advance(RETRY_MS).then(state)).toBe("active");
   },
 );
+
+test("a controller can be added while a voter is down, but not while it is down itself", async () => {
+  const { registry, first, outage } = await deploy();
+  const add = (id: number) =>
+    registry.change("a", { kind: "add-controller", key: first.key, id, region: undefined });
+  outage.suffix = "controller-3";
+  expect(await add(4)).toMatchObject({ addedIds: [4] });
+  outage.suffix = "controller-5";
+  expect(await add(5)).toMatchObject({ status: 503 });
+});
 
 test("a name stays taken until the purge has reached every controller, also an added one", async () => {
   const { registry, first, send, advance, stateAt, outage } = await deploy();
