@@ -70,6 +70,15 @@ test("a log feed from the end of the log keeps its position when its first strea
   expect(positions(gateway)).toEqual([null, "41"]);
 });
 
+test("a log feed resumes with the timestamp of its position, even if a stream repeats older records", async () => {
+  const gateway = new FakeGateway().give(
+    stream([": heartbeat\nid: 41-7000\n\n", event(40)], { headers: { "Quorate-Offset": "41" } }),
+    stream([event(42)]),
+  );
+  expect(await take(gateway.client().log.feed(), 1)).toEqual([42]);
+  expect(positions(gateway)).toEqual([null, "41-7000"]);
+});
+
 test("a log feed from offset 0 starts there again when its first stream breaks before an event", async () => {
   const gateway = new FakeGateway().give(
     stream([], { after: "break", headers: { "Quorate-Offset": "41" } }),

@@ -1,7 +1,7 @@
 /** The client's responses, read consistency and pagination. */
 import { expect, test } from "vitest";
 import { LiveGateway } from "../gateway/live-gateway.ts";
-import { FakeGateway, json, nothing } from "./fake-gateway.ts";
+import { FakeGateway, failure, json, nothing } from "./fake-gateway.ts";
 import { liveClient } from "./live-client.ts";
 
 const HEADERS = {
@@ -92,6 +92,16 @@ test("readYourWrites sends the offset of the newest change as min_offset", async
   await other.client().topics.delete("a");
   await other.client().topics.get("t");
   expect(other.seen[1]?.target).toBe("/kafka/v3/clusters/cluster-1/topics/t");
+});
+
+test("readYourWrites forgets its offset only if the cluster has lost that very offset", async () => {
+  const gateway = new FakeGateway().give(nothing({ "Quorate-Offset": "10" }), failure(410, 41001));
+  const { topics } = gateway.client({ readYourWrites: true });
+  await topics.delete("a");
+  for (const options of [{ minOffset: 12 }, {}, {}])
+    await expect(topics.get("t", options)).rejects.toMatchObject({ errorCode: 41001 });
+  const queries = gateway.seen.slice(1).map(({ target }) => target.split("?")[1]);
+  expect(queries).toEqual(["min_offset=12", "min_offset=10", undefined]);
 });
 
 test("the client requests the cluster id once, and again after a 404", async () => {

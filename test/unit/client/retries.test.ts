@@ -189,6 +189,32 @@ test("revoking an access token succeeds when the token is gone after a lost resp
   expect(error).toMatchObject({ status: 401, isOutcomeUnknown: true });
 });
 
+test.each([401, 404])(
+  "a proxy's page with the status %i does not count as a revocation after a lost response",
+  async (status) => {
+    const gateway = new FakeGateway().give(lost, () => new Response("<html></html>", { status }));
+    const { accessTokens } = gateway.client({ token: `kr_abcdefghijkl_${"s".repeat(43)}` });
+    const error = await failed(accessTokens.revoke("abcdefghijkl", { maxTries: 2 }));
+    expect(error).toMatchObject({ status, isOutcomeUnknown: true });
+  },
+);
+
+test("the outcome of a lost attempt stays unknown through several refusals", async () => {
+  const gateway = new FakeGateway().give(lost, failure(429, 42902), failure(404, 40403));
+  const error = await failed(gateway.client().topics.delete("t"));
+  expect(error).toMatchObject({ status: 404, isOutcomeUnknown: true });
+});
+
+test("a replaced secret is not sent again, even after another token was refused in between", async () => {
+  const replaced = failure(401, 40101, { "Quorate-Error-Reason": "replaced-secret" });
+  const gateway = new FakeGateway().give(replaced, failure(401, 40101));
+  const tokens = ["old", "other", "old", "other"];
+  const { topics } = gateway.client({ token: () => tokens.shift()! });
+  while (tokens.length > 0) await failed(topics.get("t"));
+  const sent = gateway.seen.map(({ headers }) => headers.get("Authorization"));
+  expect(sent).toEqual(["Bearer old", "Bearer other", "Bearer other"]);
+});
+
 test("isOutcomeUnknown stays true for errors after a lost response", async () => {
   const gateway = new FakeGateway().give(lost, failure(401, 40101));
   const error = await failed(gateway.client().topics.delete("t"));
@@ -289,6 +315,12 @@ test("a change whose generated key a mixed quorum refuses is sent once without a
   const gateway = new FakeGateway().give(failure(422, 42202), failure(503, 50003));
   expect((await failed(gateway.client().topics.create(TOPIC))).status).toBe(503);
   expect(gateway.seen.map(({ headers }) => headers.has("Idempotency-Key"))).toEqual([true, false]);
+});
+
+test("a change keeps its If-Match when it is sent again without a key", async () => {
+  const gateway = new FakeGateway().give(failure(422, 42202), nothing());
+  await gateway.client().topics.delete("t", { ifMatch: '"7"' });
+  expect(gateway.seen.map(({ headers }) => headers.get("If-Match"))).toEqual(['"7"', '"7"']);
 });
 
 test.each([

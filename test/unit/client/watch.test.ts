@@ -71,6 +71,13 @@ test("a watch drops an incomplete update from a lost history, and continues at i
   ]);
 });
 
+test("an image that interrupts an incomplete update does not inherit its items", async () => {
+  const image = part("9", { type: "IMAGE" }, topic("kept"), commit(9));
+  expect((await follow(part("5.1", topic("deleted")), image)).updates).toEqual([
+    { offset: 9, id: "9", isImage: true, events: [topic("kept")] },
+  ]);
+});
+
 test("a watch ends within an update if its last COMMIT is lost too, or its token is revoked", async () => {
   const incomplete = part("5.1", topic("a"));
   const lost = await follow(incomplete, LOST, LOST, part("5"));

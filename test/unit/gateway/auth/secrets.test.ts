@@ -15,7 +15,7 @@ import {
 import { bearerText } from "../../../../workers/gateway/auth/bearer.ts";
 import { firstAccessToken, isBootstrapToken } from "../../../../workers/gateway/auth/bootstrap.ts";
 import { webCryptoPbkdf2 } from "../../../../workers/gateway/auth/password-hash.ts";
-import { clientAddress } from "../../../../workers/gateway/auth/request-identity.ts";
+import { clientAddress, requestHost } from "../../../../workers/gateway/auth/request-identity.ts";
 import { saltPassword } from "../../../../workers/gateway/auth/scram.ts";
 
 const SECRET = "s".repeat(40);
@@ -81,6 +81,19 @@ test("only the configured header can set the client's address", () => {
   const headers = new Headers({ "CF-Connecting-IP": "10.0.0.1", "X-Forwarded-For": "10.0.0.2" });
   const read = (addressHeader: string | null) => clientAddress(headers, { addressHeader });
   expect([null, "X-Real-IP", "X-Forwarded-For"].map(read)).toEqual([null, null, "10.0.0.2"]);
+});
+
+test("a request from the internet is not local even if the deployment trusts no header", () => {
+  const headers = { "CF-Connecting-IP": "127.0.0.1" };
+  const hostOf = (cf?: object) =>
+    requestHost(Object.assign(new Request("https://quorate.test", { headers }), { cf }), {
+      addressHeader: null,
+    });
+  expect([hostOf({ colo: "AMS" }), hostOf({}), hostOf()]).toEqual([
+    "unknown",
+    "127.0.0.1",
+    "127.0.0.1",
+  ]);
 });
 
 const CREDENTIALS = { tokenId: "id", secretHash: Uint8Array.of(1, 2) };

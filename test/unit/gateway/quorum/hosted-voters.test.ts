@@ -80,6 +80,21 @@ test("old storage is erased for a new controller, unless that has become a voter
   expect(host.delete.mock.calls).toEqual([[4, undefined]]);
 });
 
+test("old storage is not erased while a change of the voters that began meanwhile is uncommitted", async () => {
+  const { host, add, describe } = await hosted();
+  describe(() => ({ hasCommittedVoters: host.create.mock.calls.length === 0 }));
+  expect((await add({ controller_id: 4 })).body.message).toContain("is not committed yet");
+  expect([host.create.mock.calls.length, host.delete.mock.calls]).toEqual([1, []]);
+});
+
+test("a waiting controller whose port a voter has taken is erased by its directory ID", async () => {
+  const { host, add } = await hosted();
+  const waiting = { directoryId: uuid(4), host: "127.0.0.1", port: 9094 };
+  host.create.mockResolvedValueOnce({ kind: "joining", ...waiting });
+  await add({ controller_id: 4 });
+  expect(host.delete.mock.calls).toEqual([[4, uuid(4)]]);
+});
+
 test("no controller is created with the ID of a voter or a broker, a foreign port, or without ALTER", async () => {
   const { gateway, host, add } = await hosted();
   await gateway.join(101);

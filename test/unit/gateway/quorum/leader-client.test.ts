@@ -6,6 +6,7 @@ import { beforeEach, expect, test, vi } from "vitest";
 import { PARKED } from "../../../../src/controller/call-data/parked.ts";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import type { Timers } from "../../../../workers/bindings/timers.ts";
+import { gatewayIdempotency } from "../../../../workers/gateway/quorum/idempotency.ts";
 import {
   type LeaderCache,
   LeaderClient,
@@ -296,6 +297,14 @@ test("a write has an unknown outcome when its response is lost and no new leader
   expect(timers.nowMs()).toBe(5000);
   const nobody = leaderOf({ 1: follows(-1), 2: follows(-1) });
   expect(await nobody.call(WRITE)).toEqual({ kind: "no-leader" });
+});
+
+test("a write whose response was lost is still a retry after a follower has redirected it", async () => {
+  const last = vi.fn(leads);
+  const leader = leaderOf({ 1: lost, 2: follows(3), 3: last });
+  const outcome = await leader.call({ ...WRITE, idempotency: gatewayIdempotency() });
+  expect(outcome).toEqual({ kind: "answered", reply: WRITTEN, isRepeated: true });
+  expect(last.mock.calls).toMatchObject([[{ idempotency: { isOnlyAttempt: false } }]]);
 });
 
 test("a call reports not-formatted only if every controller is unformatted", async () => {
