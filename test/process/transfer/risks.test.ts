@@ -89,6 +89,11 @@ test("half of the voters do not verify a source", async () => {
   expect((await select(copies)).names).toEqual([]);
 });
 
+test("brokers do not verify a source if one of them is passed twice and another is missing", async () => {
+  const { messages } = await select([11, 12, 12].map((id) => copyOf(id)));
+  expect(messages.unverified).toContain("brokers 13 were not compared");
+});
+
 test("a cluster without brokers is not verified by its brokers", async () => {
   const tail = [11, 12, 13].map((brokerId) => [
     record("registerBroker", { brokerId, brokerEpoch: 9000n }, 3),
@@ -137,11 +142,13 @@ test("of two equal copies, Quorate's is selected, because Kafka's may lack acces
   }
 });
 
-test("a copy that is only compared still counts for the epoch and for authentication", async () => {
-  const other = { ...copyOf(2), highestEpoch: 77, isAuthenticationRequired: true };
+test("a copy that is only compared still counts for the epoch, authentication and the authorizer", async () => {
+  const protection = { isAuthenticationRequired: true, hasAuthorizer: true };
+  const other = { ...copyOf(2), highestEpoch: 77, ...protection };
   expect(await select([copyOf(1), other])).toMatchObject({
     highestEpoch: 77,
     isAuthenticationRequired: true,
+    authorizer: "yes",
   });
   const exhausted = { ...other, highestEpoch: MAX_SOURCE_EPOCH + 1 };
   await expect(select([copyOf(1), exhausted])).rejects.toThrow("Unsupported epoch");

@@ -49,6 +49,18 @@ test.each([
   expect(authorizerOf(viewOf(aclRecord(1)), selected, [selected, other])).toBe(expected);
 });
 
+test("a copy without an authorizer does not outweigh one that has it", () => {
+  const selected = copyAt(20, { hasAuthorizer: false, isRunning: true });
+  const copies = [selected, copyAt(20, { hasAuthorizer: true, isRunning: true })];
+  expect(authorizerOf(viewOf(), selected, copies)).toBe("yes");
+});
+
+test("a longer log of an earlier epoch does not rule out an authorizer for the ACLs that it lacks", () => {
+  const selected = copyAt(20, { end: { endOffset: 20, epoch: 2 } });
+  const copies = [selected, copyAt(30, { hasAuthorizer: false })];
+  expect(authorizerOf(viewOf(aclRecord(1), aclRecord(2)), selected, copies)).toBe("likely");
+});
+
 test("the plan of an import says what a Kafka user named admin gains", async () => {
   const entity = [{ entityType: "user", entityName: "admin" }];
   const data = { entity, key: "producer_byte_rate", value: 1, remove: false };

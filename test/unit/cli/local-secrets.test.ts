@@ -50,6 +50,12 @@ test("the commands use the token in .env, and leave that file alone", () => {
   expect(deploymentTokenFor("http://127.0.0.1:8787")).toBe("token");
 });
 
+test("the local bootstrap token is not sent to a deployment, even if that has no token", () => {
+  enterProject({ ".env": TOKEN });
+  const urls = ["https://quorate.example", "http://localhost.example", "http://localhost:8787"];
+  expect(urls.map(deploymentTokenFor)).toEqual([undefined, undefined, "token"]);
+});
+
 test("a new token is added to the file that .env.local links to", () => {
   enterProject({ shared: "API_KEY=1" });
   symlinkSync("shared", ".env.local");

@@ -1,6 +1,7 @@
 // The quarantine of damaged databases, and the host's decisions about it.
 
 import {
+  copyFileSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -17,14 +18,17 @@ import {
   incompletenessOf,
   singleFolder,
 } from "../../../host/storage/databases/controller-databases.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import {
   completeQuarantine,
+  DATABASE_FILES,
   endLoss,
   lossOf,
   quarantine,
 } from "../../../host/storage/databases/quarantine.ts";
 import { Recoveries } from "../../../host/workerd/recoveries.ts";
 import { StorageGuard } from "../../../host/workerd/storage-guard.ts";
+import { NO_ELECTION, SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
 import { HOST_VARIABLE } from "../../../workers/bindings/host.ts";
 import { needsQuarantine } from "../../../workers/controller/faults/log-quarantine.ts";
@@ -130,6 +134,50 @@ test("committed records are copied before the next start, which fails without th
     write("later");
   }
   expect(readFileSync(join(folder, `${basename(database)}-wal`), "utf8")).toBe("original-wal");
+});
+
+const VOTE = { ...NO_ELECTION, leaderEpoch: 7, votedId: 3 };
+
+/** Gives the controllers the files of a process that was killed after a vote and more commits. */
+function writeDatabases(data: string, ...controllerIds: number[]): void {
+  const source = join(testFolder(), "source");
+  const sql = new NodeSql(source);
+  sql.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = OFF");
+  new SqlElectionStore(sql).save(VOTE);
+  sql.exec("CREATE TABLE later (n); PRAGMA wal_checkpoint(TRUNCATE)");
+  for (const n of [1, 2, 3]) sql.exec("INSERT INTO later VALUES (?)", n);
+  const databases = controllerIds.map((id) => databasePaths(data, id)[0]!);
+  for (const database of databases)
+    for (const suffix of DATABASE_FILES) copyFileSync(source + suffix, database + suffix);
+  sql.close();
+}
+
+function flipBit(path: string, position: number): void {
+  const bytes = readFileSync(path);
+  const index = position < 0 ? bytes.length + position : position;
+  bytes[index]! ^= 1;
+  writeFileSync(path, bytes);
+}
+
+test("storage counts as complete only if the last run had caught up, and no controller lost a commit", () => {
+  const { data, database } = newFolder();
+  writeDatabases(data, 1, 2, 3);
+  const { guard } = newGuard(data);
+  const isComplete = () => guard.beforeStart().IS_STORAGE_COMPLETE;
+  guard.onCaughtUp();
+  expect([isComplete(), isComplete()]).toEqual(["true", undefined]);
+  guard.onCaughtUp();
+  flipBit(`${database}-wal`, -1);
+  expect(isComplete()).toBeUndefined();
+});
+
+test("a rescued vote reaches only the next start, because the controller may vote again", () => {
+  const { data, database } = newFolder();
+  const { guard } = newGuard(data);
+  writeDatabases(data, 2);
+  flipBit(`${database}-wal`, 1000);
+  expect(JSON.parse(guard.beforeStart().SALVAGED!)).toMatchObject({ 2: { election: VOTE } });
+  expect(guard.beforeStart().SALVAGED).toBeUndefined();
 });
 
 test("the same committed records are copied only once, also under another leader", () => {
