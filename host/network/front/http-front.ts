@@ -134,7 +134,7 @@ class Requests {
         console.error("The gateway has failed:", error);
         return new Response(null, { status: 500 });
       },
-      // The faster Response class of @hono/node-server loses changed headers when it is copied.
+      // The gateway also runs in workerd, so it should get the standard Request and Response.
       overrideGlobalObjects: false,
     },
   );
