@@ -1,4 +1,4 @@
-/** The pauses of the loops that retry for ever. Time is virtual, and the jitter is at its least. */
+/** The pauses between retries. Time is virtual, and the jitter is at its least. */
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { waitForQuorum } from "../../../cli/bridge/bridge-command.ts";
@@ -49,6 +49,12 @@ test("a cache doubles its pause, begins again after a success, and slows down in
   const gateway = new FakeGateway().give(read, REFUSAL, REFUSAL, REFUSAL, read, REFUSAL);
   await new MetadataCache(gateway.client()).start();
   expect(await pausesOf(gateway, 7)).toEqual([0, 500, 1000, 1000, 0, 500, 1000, 5000]);
+});
+
+test("the jitter only lengthens the pause that Retry-After asks for", async () => {
+  const gateway = new FakeGateway().give(failure(429, 42902, { "Retry-After": "3" }), json({}));
+  void gateway.client().topics.get("t");
+  expect(await pausesOf(gateway, 0)).toEqual([3050]);
 });
 
 test("a bridge that waits for its cluster asks every 2 s at first", async () => {

@@ -4,8 +4,11 @@ import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
-import type { ResponseOf } from "../../../src/protocol/apis.ts";
+import { APIS, type ResponseOf } from "../../../src/protocol/apis.ts";
+import { decode, encode } from "../../../src/protocol/codec.ts";
 import { readBatch, readBatches } from "../../../src/protocol/record-batch.ts";
+import { MAX_BYTES_PER_EVENT } from "../../../src/raft/fetch-response.ts";
+import { DEFAULT_TIMING } from "../../../src/raft/timeouts/timing.ts";
 import {
   beginEpoch,
   DIRECTORY,
@@ -287,6 +290,17 @@ test("responses to brokers without a leader are delayed until a leader is known"
   });
 });
 
+test("a broker whose first fetch has waited for an election still gets the leader's endpoints", () => {
+  const timing = { ...DEFAULT_TIMING, unknownLeaderWaitMs: 10_000 };
+  const lone = new LoneReplica(1, 3, undefined, undefined, { timing });
+  expect(fetch(lone, 17, { id: BROKER, epoch: 1 })).toBeNull();
+  lone.lead();
+  expect(lone.responseTo(lone.lastToken)).toMatchObject({
+    responses: [{ partitions: [{ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }] }],
+    nodeEndpoints: LEADER_ENDPOINTS,
+  });
+});
+
 test("waiting fetches get a response when the leader resigns, and are dropped when their connection closes", () => {
   const lone = leading();
   fetch(lone, 18, { id: 2, offset: 3, highWatermark: 3 });
@@ -399,6 +413,21 @@ test("a host without room for responses shortens those to brokers, but not those
   expect(batchCount(3, 3)).toBe(400);
   // The first response to a broker with an empty log only names the leader.
   expect([batchCount(BROKER, 0), batchCount(BROKER, 0)]).toEqual([0, 401]);
+});
+
+test("when brokers have read all that one event may, only other brokers wait for the next event", () => {
+  const lone = leading();
+  const record = { key: null, value: new Uint8Array(MAX_BYTES_PER_EVENT) };
+  lone.act((replica) => replica.append([record], lone.nowMs));
+  fetch(lone, 17, { id: 2, offset: 4, maxWaitMs: 0 });
+  const { request: schema } = APIS.fetch;
+  for (const id of [BROKER, BROKER + 1, 3]) {
+    const request = encode(schema, 17, fetchRequest({ id, epoch: 1, offset: 3, maxWaitMs: 0 }));
+    lone.replica.onRequest("fetch", 17, decode(schema, 17, request), id, lone.nowMs);
+  }
+  const answeredIds = () =>
+    lone.replica.takeEffects().flatMap((effect) => ("token" in effect ? [effect.token] : []));
+  expect([answeredIds(), answeredIds()]).toEqual([[BROKER, 3], [BROKER + 1]]);
 });
 
 test("the header of every batch contains the leader's epoch", () => {
