@@ -1,7 +1,8 @@
 /** How the gateway compares, derives and remembers secrets, and whom it serves without one. */
 
 import { pbkdf2Sync } from "node:crypto";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { DEV_GLOBAL } from "../../../../workers/bindings/host.ts";
 import {
   AcceptedTokens,
   acceptedTokensOf,
@@ -25,6 +26,12 @@ test("only the exact bootstrap token is accepted", async () => {
   expect(await isBootstrapToken(SECRET, access)).toBe(true);
   for (const text of ["", SECRET.slice(1), `${SECRET}s`, `${SECRET.slice(1)}S`])
     expect(await isBootstrapToken(text, access), text).toBe(false);
+});
+
+test("a line break after the bootstrap token neither locks it out nor counts towards its length", async () => {
+  const accepts = (text: string) =>
+    isBootstrapToken(text, accessOf({ BOOTSTRAP_TOKEN: `${text}\n` }));
+  expect([await accepts("s".repeat(32)), await accepts("s".repeat(31))]).toEqual([true, false]);
 });
 
 test("a missing or short bootstrap token accepts nothing, not even itself", async () => {
@@ -94,6 +101,15 @@ test("a request from the internet is not local even if the deployment trusts no 
     "127.0.0.1",
     "127.0.0.1",
   ]);
+});
+
+test("a request without the trusted header is local only if Miniflare has made up its data centre", () => {
+  const request = Object.assign(new Request("http://localhost"), { cf: { colo: "AMS" } });
+  const access = { addressHeader: "CF-Connecting-IP" };
+  expect(requestHost(request, access)).toBe("unknown");
+  vi.stubGlobal(Symbol.for(DEV_GLOBAL), true);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  expect(requestHost(request, access)).toBe("127.0.0.1");
 });
 
 const CREDENTIALS = { tokenId: "id", secretHash: Uint8Array.of(1, 2) };

@@ -64,6 +64,17 @@ test("an owner at its own limit delays nobody else, and loses only its own expir
   expect([granted.mock.calls, revoked]).toEqual([[[{ owner: "b", amount: 1 }]], ["b"]]);
 });
 
+test("an owner at its own limit does not hold up those that wait behind it", async () => {
+  const semaphore = new Semaphore(2, LEASE_MS, realTimers, 1);
+  semaphore.tryAcquire(1, "a");
+  const other = semaphore.tryAcquire(1, "b")!;
+  const granted: string[] = [];
+  for (const owner of ["a", "c"]) void semaphore.acquire(owner, 1).then(() => granted.push(owner));
+  semaphore.release(other);
+  await vi.advanceTimersByTimeAsync(0);
+  expect(granted).toEqual(["c"]);
+});
+
 test("a lease expires after its last renewal, and is revoked only for another request", async () => {
   const { semaphore, first } = busySemaphore();
   first.onRevoked = vi.fn();
@@ -79,6 +90,16 @@ test("a lease expires after its last renewal, and is revoked only for another re
   semaphore.renew(first);
   semaphore.release(second);
   expect(semaphore.tryAcquire(1)).toBeNull();
+});
+
+test("a lease that was renewed does not protect a later one that has expired", async () => {
+  const semaphore = new Semaphore(2, LEASE_MS, realTimers);
+  const [renewed, stalled] = [semaphore.tryAcquire(1, "a")!, semaphore.tryAcquire(1, "b")!];
+  const revoked: string[] = [];
+  for (const permit of [renewed, stalled]) permit.onRevoked = () => revoked.push(permit.owner);
+  await vi.advanceTimersByTimeAsync(LEASE_MS);
+  semaphore.renew(renewed);
+  expect([semaphore.tryAcquire(1, "c"), revoked]).toEqual([{ owner: "c", amount: 1 }, ["b"]]);
 });
 
 test("a lease also expires if the clock is set back", () => {
@@ -119,6 +140,17 @@ test("a waiting request that the platform has dropped is skipped", async () => {
   void request("b");
   await vi.advanceTimersByTimeAsync(2000);
   expect(await order()).toBe("b");
+});
+
+test("a request that was skipped because its timer was late still gets a permit", async () => {
+  let pauseMs = 0;
+  const nowMs = () => realTimers.nowMs() + pauseMs;
+  const { request, order, granted } = busySemaphore({ ...realTimers, nowMs });
+  void request("a");
+  pauseMs = 2000;
+  expect(await order()).toBe("");
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(granted).toEqual(["a"]);
 });
 
 test("three requests with lower ranks go ahead of each turn, lowest first", async () => {

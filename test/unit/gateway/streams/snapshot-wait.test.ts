@@ -25,3 +25,14 @@ test("a step of the clock does not end the wait for a snapshot, but its time lim
   expect(await waitAcrossStep(10_000)).toEqual({ endOffset: 7 });
   expect(await waitAcrossStep(21_000)).toBeNull();
 });
+
+test("an older snapshot does not end the wait, and a new leader is asked to create one too", async () => {
+  const latestOffsets = [6, 3, 8];
+  const requests: unknown[] = [];
+  const snapshots = async (request: unknown) => ({
+    snapshots: [{ endOffset: 1 }, { endOffset: latestOffsets[requests.push(request) - 1] }],
+  });
+  const client = { timers: new VirtualTimers(), snapshots } as unknown as SnapshotClient;
+  expect(await createSnapshot(client, 7, 20_000)).toEqual({ endOffset: 8 });
+  expect(requests).toEqual(Array(3).fill({ what: "create", endOffset: 7 }));
+});

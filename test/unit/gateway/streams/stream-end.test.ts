@@ -45,6 +45,11 @@ test("a watch that exceeds the request rate waits a second, and continues where 
   });
 });
 
+test("a watch that stays over the request rate also ends after 400 reads", async () => {
+  const { text } = await stream("5", ...Array(400).fill(new HttpError(429, 42902, "Too fast.")));
+  expect(text).toBe(OPENING + ": too many requests\n\n".repeat(400));
+});
+
 test("an unexpected error breaks the stream, so that the client does not see its message", async () => {
   await expect(stream("5", new Error("A bug."))).rejects.toThrow("A bug.");
 });

@@ -11,7 +11,7 @@ import { registered } from "./records.ts";
 function isolate() {
   const timers = new VirtualTimers();
   const records = new Map<string, ClusterRecord>();
-  const registry = { isDown: false, lookups: 0 };
+  const registry = { isDown: false, lookups: 0, delayMs: 30 };
   const find = async (name: string) => records.get(name) ?? null;
   const lookUp = async (name: string, knownVersion: number) => {
     registry.lookups += 1;
@@ -19,7 +19,7 @@ function isolate() {
     const version = records.size;
     const names = version === knownVersion ? null : [...records.keys()];
     const record = await find(name);
-    await wait(timers, 30);
+    await wait(timers, registry.delayMs);
     return { record, version, names };
   };
   const readCopy = async (name: string) => ({
@@ -95,6 +95,21 @@ test("while the registry is down, invented names do not hide a cluster of its co
   expect(new Set(await Promise.all([...before, ...after]))).toEqual(new Set([503]));
 });
 
+test("the copy also serves a cluster if the registry hangs instead of failing", async () => {
+  const { create, resolve, registry, timers } = isolate();
+  create("a");
+  registry.delayMs = 60_000;
+  expect([await resolve("a"), timers.nowMs()]).toEqual(["a", 2000]);
+});
+
+test("while the registry is down, a cached cluster is served even if the copy lacks it", async () => {
+  const { resolve, resolver, registry, timers } = isolate();
+  resolver.learn(registered("a"));
+  registry.isDown = true;
+  await wait(timers, 120_000);
+  expect([await resolve("a"), registry.lookups]).toEqual(["a", 1]);
+});
+
 test.each(["deleted", "purged"])("a %s cluster leaves the cache within a minute", async (state) => {
   const { create, resolve, records, timers } = isolate();
   create("a");
@@ -133,4 +148,13 @@ test("the cache takes a newer record of a cluster, and ignores a late one", asyn
   resolver.learn({ ...registered("a"), version: 3, state: "deleted" });
   resolver.learn({ ...registered("a"), version: 2, key: "earlier" });
   expect((await resolver.resolve("a"))[SCOPE]?.record).toEqual(newest);
+});
+
+test("a late answer that a name is vacant does not evict a cluster that was created meanwhile", async () => {
+  const { resolve, resolver, registry } = isolate();
+  const early = resolve("a");
+  resolver.learn(registered("a"));
+  expect(await early).toBe(null);
+  registry.isDown = true;
+  expect(await resolve("a")).toBe("a");
 });

@@ -43,6 +43,14 @@ test("a delegation token secret that is not text turns the tokens off, and stops
   expect(controllerProperties(clusterEnv(deployment, registered("default")))[SECRET_KEY]).toBe("");
 });
 
+test("an empty delegation token secret turns the tokens off, even if a property still has one", () => {
+  const deployment = {
+    DELEGATION_TOKEN_SECRET_KEY: "",
+    CONTROLLER_PROPERTIES: { [SECRET_KEY]: "older" },
+  };
+  expect(controllerProperties(clusterEnv(deployment, registered("default")))[SECRET_KEY]).toBe("");
+});
+
 test("a cluster's properties override those of the deployment, and reach no other cluster", () => {
   const shared = { "super.users": "User:owner", "num.partitions": "2" };
   const deployment = { CONTROLLER_PROPERTIES: { ...shared } };
@@ -50,6 +58,14 @@ test("a cluster's properties override those of the deployment, and reach no othe
   const own = clusterEnv(deployment, { ...registered("a"), properties });
   expect(controllerProperties(own)).toMatchObject({ ...shared, ...properties });
   expect(controllerProperties(clusterEnv(deployment, registered("b")))).toMatchObject(shared);
+});
+
+test("a cluster does not run on its own properties alone if those of the deployment are invalid", () => {
+  const CONTROLLER_PROPERTIES = { "delete.topic.enable": "false", "num.partitions": "0" };
+  const record = { ...registered("a"), properties: { "num.partitions": "2" } };
+  expect(() => controllerProperties(clusterEnv({ CONTROLLER_PROPERTIES }, record))).toThrow(
+    "Invalid CONTROLLER_PROPERTIES: num.partitions: expected an integer of at least 1.",
+  );
 });
 
 /** In these bindings, the stub of a Durable Object is just its name. */
