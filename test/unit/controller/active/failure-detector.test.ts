@@ -488,6 +488,14 @@ describe("the silence of all brokers", () => {
     expect(brokers.verdicts).toEqual(["102 hold-ended", "103 hold-ended", "101 hold-ended"]);
   });
 
+  test("a pause of the controller during the hold does not lock out a restarted broker", () => {
+    const brokers = silenced(HOLD);
+    brokers.cluster.setClock(1, 20_000);
+    brokers.pass(2000);
+    expect([brokers.verdicts.length, brokers.register(102)]).toEqual([0, ErrorCode.NONE]);
+    expect(brokers.verdicts).toEqual(["102 hold-ended", "103 hold-ended", "101 hold-ended"]);
+  });
+
   test("the order outlasts the cleaning of the log", () => {
     const brokers = silenced({ ...HOLD, ...TRIMMED_LOG });
     expect(brokers.parts.log.startOffset).toBe(brokers.parts.log.endOffset);
