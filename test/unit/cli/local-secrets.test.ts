@@ -69,6 +69,13 @@ test("a new token joins the other secrets in .env.local", () => {
   expect(readFileSync(".env.local", "utf8")).toMatch(/^API_KEY=1\nBOOTSTRAP_TOKEN=\S{32,}\n$/);
 });
 
+test("a token that is already in .dev.vars is kept, and the file still becomes private", () => {
+  enterProject({ ".dev.vars": `${TOKEN}\nAPI_KEY=1\n` });
+  ensureBootstrapToken(localSecretsFile());
+  expect(readFileSync(".dev.vars", "utf8")).toBe(`${TOKEN}\nAPI_KEY=1\n`);
+  expect(statSync(".dev.vars").mode & 0o777).toBe(0o600);
+});
+
 test("a secret with surrounding whitespace is the same from a variable and from each kind of file", () => {
   enterProject({ secret: " token\r\n", "deployment.env": 'BOOTSTRAP_TOKEN="token\n"' });
   vi.stubEnv("A", " token\r\n").stubEnv("B_FILE", "secret");
@@ -82,4 +89,14 @@ test("a blank variable is refused like a blank file, and an empty one counts as 
   expect(() => secretFromEnvironment("A")).toThrow("A is blank.");
   expect(() => secretFromEnvironment("B")).toThrow("secret is empty.");
   expect(secretFromEnvironment("C")).toBeUndefined();
+});
+
+test("a secret in both a variable and a file is refused, unless the variable is empty", () => {
+  enterProject({ secret: "new" });
+  vi.stubEnv("A", "old").stubEnv("A_FILE", "secret");
+  expect(() => secretFromEnvironment("A")).toThrow(
+    new Error("Both A and A_FILE are set. Unset one of them."),
+  );
+  vi.stubEnv("A", "");
+  expect(secretFromEnvironment("A")).toBe("new");
 });

@@ -54,6 +54,27 @@ test("a known problem decides the health, even if something else cannot be check
   expect([health, problems.length]).toEqual(["degraded", 2]);
 });
 
+test("status still reports a stopped controller if its second read of the members fails", async () => {
+  const gateway = LiveGateway.formatted();
+  gateway.kill((gateway.cluster.leader() % 3) + 1);
+  let reads = 0;
+  const fetch = async (url: string, init: RequestInit) =>
+    new URL(url).pathname.endsWith("/members") && ++reads > 1
+      ? proxyPage()
+      : gateway.raw(url, init);
+  const { health } = await readStatus(liveClient(gateway, { fetch, maxTries: 1 }).client);
+  expect([health, reads]).toEqual(["degraded", 2]);
+});
+
+test("a proxy's 503 is not taken for a cluster without an active controller", async () => {
+  const respond = () => new Response("<h1>Busy</h1>", { status: 503 });
+  const { health, problems } = await readStatus(clientWithout("/quorum", respond));
+  expect([health, ...problems]).toEqual([
+    "unknown",
+    `Cannot check the lag of the controllers. ${FROM_PROXY.replace("403", "503")}`,
+  ]);
+});
+
 test("status reports stopped controllers, even if it cannot read their faults", async () => {
   const gateway = healthyGateway();
   const client = clientWithout("/metrics", proxyPage, gateway);

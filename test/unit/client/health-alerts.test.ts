@@ -125,6 +125,34 @@ test("a voter that lacks few records counts as behind after 30 s", () => {
   expect(severitiesOf(withLag(1, 30_000))).toEqual(["warning"]);
 });
 
+test("a voter's lag is left out only if that voter has a fault of its own", () => {
+  const isReported = (controllerId: number, name: string) =>
+    judgeHealth({
+      ...withLag(50_000),
+      faults: [{ controllerId, name, detail: null }],
+    }).findings.some(({ summary }) => summary === "Controller 2 is behind.");
+  expect([
+    isReported(2, "controller-empty"),
+    isReported(1, "controller-empty"),
+    isReported(2, "broker-stuck"),
+  ]).toEqual([false, true, true]);
+});
+
+test("it is critical if some brokers are fenced and all the others are silent", () => {
+  const brokers = [true, false].map((is_fenced, broker_id) => ({
+    broker_id,
+    is_fenced,
+    is_silent: !is_fenced,
+    is_in_controlled_shutdown: false,
+  }));
+  const { verdict, findings } = judgeHealth({ brokers });
+  expect([verdict, ...findings.map(({ summary }) => summary)]).toEqual([
+    "critical",
+    "No broker is active.",
+    "Broker 0 is fenced.",
+  ]);
+});
+
 test("offline partitions get the advice to start brokers only if one is fenced", () => {
   const counts = { ...NO_PROBLEMS, offline_partitions: 1 };
   const advice = (is_fenced: boolean) =>

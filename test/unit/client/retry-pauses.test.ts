@@ -2,6 +2,7 @@
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { waitForQuorum } from "../../../cli/bridge/bridge-command.ts";
+import { RequestLoop } from "../../../client/broker/request-loop.ts";
 import { BrokerSession, MetadataCache } from "../../../client/quorate-client.ts";
 import { BridgeToken } from "../../../host/bridge/bridge-token.ts";
 import { RequestPacer } from "../../../host/bridge/request-pacer.ts";
@@ -55,6 +56,42 @@ test("the jitter only lengthens the pause that Retry-After asks for", async () =
   const gateway = new FakeGateway().give(failure(429, 42902, { "Retry-After": "3" }), json({}));
   void gateway.client().topics.get("t");
   expect(await pausesOf(gateway, 0)).toEqual([3050]);
+});
+
+/** Runs a loop that pauses for a minute after a success. Returns the times of its requests. */
+function requestTimes(loop: RequestLoop, request: (count: number) => void): number[] {
+  const startMs = performance.now();
+  const timesMs: number[] = [];
+  const step = async () => {
+    request(timesMs.push(performance.now() - startMs));
+    return 60_000;
+  };
+  void loop.run(new AbortController().signal, step, ignore);
+  return timesMs;
+}
+
+test("a broker's loop that is woken during a request skips the next pause, and only that one", async () => {
+  const loop = new RequestLoop({ maxMs: 2000 });
+  const timesMs = requestTimes(loop, (count) => count === 1 && loop.wake());
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(timesMs).toEqual([0, 0, 60_000]);
+});
+
+test("a broker's loop retries quickly again in a second outage that soon follows a long one", async () => {
+  const loop = new RequestLoop({ maxMs: 2000 });
+  let isDown = true;
+  const timesMs = requestTimes(loop, () => {
+    if (isDown) throw new Error("Down.");
+  });
+  await vi.advanceTimersByTimeAsync(70_000);
+  expect(loop.isSlowedDown).toBe(true);
+  isDown = false;
+  await vi.advanceTimersByTimeAsync(5000);
+  isDown = true;
+  timesMs.length = 0;
+  loop.wake();
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(timesMs).toEqual([75_000, 75_250, 75_750]);
 });
 
 test("a bridge that waits for its cluster asks every 2 s at first", async () => {
