@@ -26,6 +26,8 @@ public final class Hooks {
     // What the test has passed to Apache's formatter.
     private static final Set<String> scramArguments = new CopyOnWriteArraySet<>();
     private static volatile Collection<DynamicVoter> initialVoters = List.of();
+    /** The name of the running test method. */
+    static volatile String method = "";
     // Facts about the current test case, for its result.
     static volatile String inapplicable;
     static volatile boolean hasCluster;

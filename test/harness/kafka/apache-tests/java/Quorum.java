@@ -171,6 +171,10 @@ final class Quorum {
         } else if (!result.getProperty("authorizer.class.name", "").isEmpty()) {
             result.merge("super.users", "User:ANONYMOUS", (given, added) -> given + ";" + added);
         }
+        // These methods kill the last in-sync replica, and expect an unclean election to succeed as soon as it is fenced.
+        // After an early fencing, Quorate refuses that election until the session would have expired.
+        if (Hooks.method.matches("testElectUncleanLeaders(For(One|Many|All)Partitions?|AndNoop)"))
+            result.setProperty("quorate.broker.disconnect.grace.ms", "0");
         result.setProperty("controller.listener.names", listener);
         result.setProperty("listeners", listener + "://" + addressOf(config.nodeId()));
         result.setProperty("log.dirs", directoryOf(config.nodeId()).toString());

@@ -50,12 +50,16 @@ public final class Runner implements TestExecutionListener {
             .configurationParameter("junit.jupiter.execution.timeout.default", "300s").build();
     }
 
+    @Override public void executionStarted(TestIdentifier test) {
+        Hooks.method = methodOf(test);
+    }
+
     @Override public void executionFinished(TestIdentifier test, TestExecutionResult result) {
         Throwable error = result.getThrowable().orElse(null);
         if (!test.isTest() && error == null) return;
         if (error != null) error.printStackTrace();
         Map<String, Object> line = new HashMap<>();
-        line.put("method", test.getSource().orElse(null) instanceof MethodSource source ? source.getMethodName() : test.getDisplayName());
+        line.put("method", methodOf(test));
         line.put("variant", test.getUniqueIdObject().getLastSegment().getValue());
         line.put("error", error == null ? null : Objects.requireNonNullElse(Hooks.inapplicable, describe(error)));
         line.put("hasCluster", Hooks.hasCluster);
@@ -69,6 +73,10 @@ public final class Runner implements TestExecutionListener {
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private static String methodOf(TestIdentifier test) {
+        return test.getSource().orElse(null) instanceof MethodSource source ? source.getMethodName() : test.getDisplayName();
     }
 
     private static String endOf(RandomAccessFile file) throws IOException {
