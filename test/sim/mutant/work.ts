@@ -34,6 +34,11 @@ export const WORK_MUTANTS: readonly Mutant[] = [
         find: "    // A heartbeat that arrived before this controller became active does not shorten the session.\n    session.lastContactMs = Math.max(session.lastContactMs, nowMs);\n",
         replace: "",
       },
+      {
+        file: "src/controller/requests/kafka/handlers/broker-handlers.ts",
+        find: "sessions.renew(broker.brokerId, broker.epoch, scope.eventMs());",
+        replace: "",
+      },
     ],
   },
 ];
