@@ -14,6 +14,7 @@ import { SIZE } from "../limits/limits.ts";
 import { PARTITION_RECORDS, type PartialCodec } from "./partition-records.ts";
 import { arrayAhead, ENCODED_ARRAYS, structAhead } from "./schema/encoded-arrays.ts";
 import { defaultOf, isDefault } from "./schema/field-default.ts";
+import { lateArrayCodec } from "./schema/late-array.ts";
 import type { Decoded, Field, Fields, Init, Schema } from "./schema/schema.ts";
 import { holds } from "./schema/schema.ts";
 import { type Codec, scalarCodec, sizedCodec, writeLength } from "./schema/value-codec.ts";
@@ -297,7 +298,10 @@ function writeTags(writer: ByteWriter, members: readonly TaggedMember[], value: 
 
 function fieldCodec(path: string, field: Field, version: number, flexible: boolean): Codec {
   const nullable = holds(field.nullable, version);
-  if (field.type === "array") return arrayCodec(path, field, version, flexible);
+  if (field.type === "array") {
+    const codec = arrayCodec(path, field, version, flexible);
+    return field.isLate ? lateArrayCodec(codec, field.element as Fields, version, flexible) : codec;
+  }
   if (field.type === "struct") {
     assert(field.fields !== null, `${path} has no fields`);
     const inner = structCodec(path, field.fields, version, flexible);

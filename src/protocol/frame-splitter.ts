@@ -10,6 +10,20 @@ import { MalformedError } from "../base/malformed-error.ts";
 export const PREFIX_BYTES = 4;
 const SMALLEST_BUFFER_BYTES = 512;
 
+/** Thrown for a frame that exceeds the maximum length. The splitter keeps none of its bytes. */
+export class FrameTooLargeError extends MalformedError {
+  /** The length of the frame without its prefix. */
+  readonly sizeBytes: number;
+  /** The bytes that have arrived after the prefix. */
+  readonly start: Uint8Array;
+
+  constructor(message: string, sizeBytes: number, start: Uint8Array) {
+    super(message);
+    this.sizeBytes = sizeBytes;
+    this.start = start;
+  }
+}
+
 /** Returns a copy of a message with its length prefix, for short-lived use. */
 export function withLengthPrefix(message: Uint8Array): Uint8Array {
   const frame = allocateBytes(PREFIX_BYTES + message.length);
@@ -42,7 +56,7 @@ export class FrameSplitter {
 
   /**
    * Adds a chunk and returns the frames that are complete. Throws MalformedError for an invalid
-   * length.
+   * length. That is a FrameTooLargeError if the length is too large, and no other frame is lost.
    */
   push(bytes: Uint8Array): Uint8Array[] {
     if (this.#buffered === 0) return this.#split(bytes);
@@ -83,12 +97,10 @@ export class FrameSplitter {
     if (source.length - position < PREFIX_BYTES) return PREFIX_BYTES;
     let length = 0;
     for (let i = 0; i < PREFIX_BYTES; i++) length = (length << 8) | (source[position + i] ?? 0);
-    if (length < 0 || length > this.#maxFrameBytes) {
-      throw new MalformedError(
-        `frame of ${length} bytes: 0 to ${this.#maxFrameBytes} bytes are allowed`,
-      );
-    }
-    return PREFIX_BYTES + length;
+    if (length >= 0 && length <= this.#maxFrameBytes) return PREFIX_BYTES + length;
+    const message = `frame of ${length} bytes: 0 to ${this.#maxFrameBytes} bytes are allowed`;
+    if (length < 0 || position > 0) throw new MalformedError(message);
+    throw new FrameTooLargeError(message, length, source.subarray(PREFIX_BYTES));
   }
 
   #append(bytes: Uint8Array): void {

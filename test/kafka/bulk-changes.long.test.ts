@@ -8,8 +8,6 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { freePorts } from "../../host/ports.ts";
-import { Prng } from "../../src/base/prng.ts";
-import { randomUuid } from "../../src/base/uuid.ts";
 import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
 import { AclOperation, PatternType } from "../../src/protocol/acl-vocabulary.ts";
 import { createApacheQuorum } from "../harness/kafka/apache-quorum.ts";
@@ -20,18 +18,13 @@ import { toolRelease } from "../harness/kafka/releases.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { runToolOk, toolFlags } from "../harness/kafka/tools.ts";
 import { Quorate } from "../harness/quorate.ts";
+import { ABSENT_BROKER, joinAbsentBroker } from "../support/absent-broker.ts";
 import { acl } from "../unit/state/acls/acls.ts";
 
 const PROGRAM = join(import.meta.dirname, "../harness/kafka/java/BulkChanges.java");
 const VERSION = "4.3.1";
 const TIMEOUT_MS = 300_000;
 const PLAIN_LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
-const SASL_PLAINTEXT = 2;
-/**
- * A registered broker without a process. It gets all replicas, so that the real one need not create
- * thousands of logs.
- */
-const ABSENT_BROKER = 99;
 const PROPERTIES = {
   "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:ANONYMOUS",
@@ -76,31 +69,7 @@ async function prepare({ clusterId, activePort }: Quorum, saslPort: number): Pro
     }),
   ];
   await client.call("createAcls", { creations });
-  const prng = Prng.fromNumber(1);
-  const { brokerEpoch } = await client.call("brokerRegistration", {
-    brokerId: ABSENT_BROKER,
-    clusterId,
-    incarnationId: randomUuid(prng),
-    listeners: [
-      {
-        name: "SASL_PLAINTEXT",
-        host: "127.0.0.1",
-        port: saslPort,
-        securityProtocol: SASL_PLAINTEXT,
-      },
-    ],
-    features: ["metadata", "kraft", "group", "transaction"].map((name) => ({
-      name: `${name}.version`,
-      minSupportedVersion: 0,
-      maxSupportedVersion: 30,
-    })),
-    logDirs: [randomUuid(prng)],
-  });
-  const heartbeat = { brokerId: ABSENT_BROKER, brokerEpoch, currentMetadataOffset: brokerEpoch };
-  expect(await client.call("brokerHeartbeat", heartbeat)).toMatchObject({
-    errorCode: 0,
-    isFenced: false,
-  });
+  await joinAbsentBroker(client, clusterId, { name: "SASL_PLAINTEXT", port: saslPort });
   client.close();
 }
 

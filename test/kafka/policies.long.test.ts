@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { type Broker, createBroker } from "../harness/kafka/broker.ts";
 import { runJava } from "../harness/kafka/jvm.ts";
-import { fetchRelease, fetchStreams, TOOL_VERSION } from "../harness/kafka/releases.ts";
+import { fetchLibrary, fetchRelease, TOOL_VERSION } from "../harness/kafka/releases.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { runTool, runToolOk, type ToolName, toolFlags } from "../harness/kafka/tools.ts";
 import { Quorate } from "../harness/quorate.ts";
@@ -96,7 +96,7 @@ test(
     });
     await tool("TopicCommand", "--create --topic app-words --partitions 2");
     await tool("ConsoleProducer", "--topic app-words", "a\nb\na\n");
-    const streams = await fetchStreams(folder.path);
+    const streams = await fetchLibrary(folder.path, "kafka-streams");
     const command = [
       join(PROGRAMS, "WordCount.java"),
       broker.bootstrap,

@@ -3,7 +3,17 @@
  * https://kafka.apache.org/protocol
  */
 
-import { array, bool, float64, int8, int16, int32, schema, string } from "../schema/schema.ts";
+import {
+  array,
+  bool,
+  float64,
+  int8,
+  int16,
+  int32,
+  lateArray,
+  schema,
+  string,
+} from "../schema/schema.ts";
 
 /** AlterClientQuotas (API key 49). */
 export const alterClientQuotasRequest = schema("AlterClientQuotasRequest", "0-1", "1+", {
@@ -104,7 +114,7 @@ export const incrementalAlterConfigsRequest = schema(
     resources: array("0+", {
       resourceType: int8("0+"),
       resourceName: string("0+"),
-      configs: array("0+", {
+      configs: lateArray("0+", {
         name: string("0+"),
         configOperation: int8("0+"),
         value: string("0+", { nullable: "0+" }),

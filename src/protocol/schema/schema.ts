@@ -39,6 +39,8 @@ export interface Field<Out = unknown, In = never> {
   readonly ignorable: boolean;
   /** The string has a two-byte length in flexible versions too (RequestHeader.ClientId). */
   readonly neverFlexible: boolean;
+  /** See `lateArray`. */
+  readonly isLate?: boolean;
   readonly fields: Fields | null;
   readonly element: ScalarType | Fields | null;
   readonly phantom?: (given: In) => Out;
@@ -159,6 +161,16 @@ export function array<const E extends ScalarType | Fields, const O extends Optio
   options?: O,
 ): Field<OrNull<ElementOut<E>[], O>, OrNull<readonly ElementIn<E>[], O>> {
   return field("array", versions, options ?? {}, [], { element }) as never;
+}
+
+/**
+ * An array of structs that a controller decodes only when it iterates over it. See `late-array.ts`.
+ */
+export function lateArray<const F extends Fields>(
+  versions: Versions,
+  element: F,
+): Field<Iterable<Decoded<F>>, readonly Init<F>[]> {
+  return { ...array(versions, element), isLate: true } as never;
 }
 
 /**

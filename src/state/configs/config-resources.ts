@@ -132,7 +132,7 @@ interface LoggerChange {
  * valid request that changes nothing.
  */
 export function loggerRefusal(
-  { resourceName, configs }: RequestedResource & { readonly configs: readonly LoggerChange[] },
+  { resourceName, configs }: RequestedResource & { readonly configs: Iterable<LoggerChange> },
   { nodeId, permissions }: { readonly nodeId: number; readonly permissions: ConfigPermissions },
 ): Refusal | null {
   const { on, denied } = requiredPermission({ resourceType: BROKER_LOGGER, resourceName });

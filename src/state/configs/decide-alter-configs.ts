@@ -31,7 +31,7 @@ export function* decideAlterConfigs(
   const decided = yield* decideAlterations(resources, view, {
     ...context,
     validateOnly,
-    plan: (resource) => plan(view, resource, resource.configs),
+    plan: (resource, configs) => plan(view, resource, configs),
   });
   if (decided instanceof Refusal) {
     const responses = resources.map((resource) => alterConfigsResult(resource, decided));

@@ -31,7 +31,10 @@ import {
 import { TOPIC_CONFIGS } from "./topic-config.ts";
 
 type Request = RequestOf<"incrementalAlterConfigs">;
-type RequestedConfig = Request["resources"][number]["configs"][number];
+
+interface RequestedConfig extends ConfigChange {
+  readonly configOperation: number;
+}
 
 /**
  * Error codes for one resource: UNSUPPORTED_VERSION, INVALID_REQUEST, INVALID_CONFIG,
@@ -53,7 +56,7 @@ export function* decideIncrementalAlterConfigs(
   const decision = yield* decideAlterations(others, view, {
     ...context,
     validateOnly: request.validateOnly,
-    plan: (resource) => plan(view, resource, resource.configs),
+    plan: (resource, configs) => plan(view, resource, configs),
   });
   if (decision instanceof Refusal) {
     const responses = request.resources.map((resource) => alterConfigsResult(resource, decision));

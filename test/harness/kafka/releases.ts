@@ -166,10 +166,10 @@ async function fetchInto(libs: string, version: string): Promise<void> {
   }
 }
 
-/** Downloads Kafka Streams into `folder`, and returns what it adds to a class path. */
-export async function fetchStreams(folder: string): Promise<string> {
-  const jars = join(folder, "streams");
-  writeFileSync(join(folder, "pom.xml"), pomOf([`org.apache.kafka:kafka-streams:${TOOL_VERSION}`]));
+/** Downloads a library such as `kafka-streams` into `folder`. Returns what it adds to a class path. */
+export async function fetchLibrary(folder: string, name: string): Promise<string> {
+  const jars = join(folder, name);
+  writeFileSync(join(folder, "pom.xml"), pomOf([`org.apache.kafka:${name}:${TOOL_VERSION}`]));
   await withLock(join(cacheFolder(), "fetch.lock"), FETCH_TIMEOUT_MS, () =>
     runMaven(folder, jars, TOOL_VERSION),
   );

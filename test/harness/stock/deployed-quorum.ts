@@ -7,7 +7,13 @@ import { freePorts, LOOPBACK } from "../../../host/ports.ts";
 import { type Deployment, deploy } from "../deployment/deployment.ts";
 import { Link } from "../network/link.ts";
 import { BridgeProcess } from "./bridge-process.ts";
-import { CONTROLLER_HOST, CONTROLLER_IDS, type Quorum, type QuorumOptions } from "./quorum.ts";
+import {
+  CONTROLLER_HOST,
+  CONTROLLER_IDS,
+  type Properties,
+  type Quorum,
+  type QuorumOptions,
+} from "./quorum.ts";
 
 const ROUND_TRIP_MS = 40;
 
@@ -28,11 +34,16 @@ export async function quorumIn(
   deployment: Pick<Deployment, "url" | "lines" | "owner" | "clientOf" | "abortObject" | "close">,
   release: string,
   controllerCount: number,
+  properties?: Properties,
 ): Promise<Quorum> {
   const { url, lines } = deployment;
   const ports = await freePorts(controllerCount);
   const controllers = ports.map((port, index) => ({ id: index + 1, host: CONTROLLER_HOST, port }));
-  const { value: created } = await deployment.owner.cluster.create({ controllers, release });
+  const { value: created } = await deployment.owner.cluster.create({
+    controllers,
+    release,
+    properties,
+  });
   const token = created.access_token ?? "";
   const admin = deployment.clientOf(token);
   const { value: restricted } = await admin.accessTokens.create({ principal: "Broker:bridge" });

@@ -4,7 +4,7 @@
  */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { fetchStreams, NEWEST_VERSION, toolRelease } from "../../harness/kafka/releases.ts";
+import { fetchLibrary, NEWEST_VERSION, toolRelease } from "../../harness/kafka/releases.ts";
 import { SessionProcess } from "../../harness/kafka/session-process.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { StockCluster } from "../../harness/stock/stock-cluster.ts";
@@ -29,7 +29,10 @@ let applications: SessionProcess;
 
 beforeAll(async () => {
   const tools = await toolRelease();
-  const release = { ...tools, classpath: tools.classpath + (await fetchStreams(folder.path)) };
+  const release = {
+    ...tools,
+    classpath: tools.classpath + (await fetchLibrary(folder.path, "kafka-streams")),
+  };
   await cluster.start();
   const { session, client, brokers } = cluster;
   await session.createTopic("jobs", { assignments: [[11, 12, FAILING]], configs });

@@ -5,8 +5,8 @@
  */
 
 import { expect, test } from "vitest";
-import { TOPIC_CONFIGS } from "../../../src/state/configs/topic-config.ts";
 import { ConfigResource } from "../../../src/state/model/metadata-view.ts";
+import { MIRRORED, mirroredConfigs } from "../../support/mirror-requests.ts";
 import {
   altering,
   creating,
@@ -19,7 +19,6 @@ import {
 } from "./tenant-cluster.ts";
 
 const RETENTION = { name: "retention.ms", value: "1000" };
-const DELETE = 1;
 const THROTTLED = {
   name: "leader.replication.throttled.replicas",
   value: many(64, (partition) => [101, 102, 103].map((id) => `${partition}:${id}`)).join(),
@@ -60,17 +59,20 @@ test("one DescribeConfigs returns all configs of 3,000 topics", () => {
   expect(errorCounts(stream.call("describeConfigs", describing(names)))).toEqual({ NONE: 3000 });
 });
 
-test("one request sets a config of 1,100 topics and resets all their other configs, as MirrorMaker does", () => {
+test("MirrorMaker syncs the configs of 20,000 topics without an election or a fenced broker", () => {
   const tenant = new TenantCluster();
-  const names = topicNames(1100);
-  tenant.forward("createTopics", creating(names));
-  const configs = TOPIC_CONFIGS.map(({ name }) =>
-    name === RETENTION.name ? RETENTION : { name, value: null, configOperation: DELETE },
-  );
-  expect(errorCounts(tenant.forward("incrementalAlterConfigs", altering(names, configs)))).toEqual({
-    NONE: 1100,
-  });
-  expect(storedValues(tenant, names, RETENTION.name)).toEqual(new Set([RETENTION.value]));
+  const names = topicNames(MIRRORED.topics);
+  for (let start = 0; start < names.length; start += 4000)
+    tenant.forward("createTopics", creating(names.slice(start, start + 4000)));
+  const before = tenant.settle();
+  const changed = new Set(names.slice(-1100));
+  const source = { [RETENTION.name]: RETENTION.value };
+  const request = mirroredConfigs(names, (name) => (changed.has(name) ? source : null));
+
+  expect(errorCounts(tenant.forward("incrementalAlterConfigs", request))).toEqual({ NONE: 20_000 });
+
+  expect(storedValues(tenant, [...changed], RETENTION.name)).toEqual(new Set([RETENTION.value]));
+  expect(tenant.settle()).toEqual(before);
 });
 
 test("one request creates 500 topics with five configs each", () => {

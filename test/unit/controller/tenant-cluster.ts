@@ -25,7 +25,7 @@ import { enveloped, heartbeat, joinBroker } from "./kafka/requests.ts";
 export const BROKER_ID = 101;
 const MS_PER_UNIT = 0.008;
 const HEARTBEAT_INTERVAL_MS = 250;
-export const SESSION_TIMEOUT_MS = 1000;
+const SESSION_TIMEOUT_MS = 1000;
 const TENANT = Uint8Array.of(
   0,
   0,
@@ -62,6 +62,20 @@ export class TenantCluster {
     const { log, metadata } = this.cluster.parts(this.leaderId);
     this.cluster.runUntil(() => log.isApplied, "the log is applied");
     return metadata.committedView();
+  }
+
+  /**
+   * Waits until a session could have expired. The result differs from an earlier one if there has
+   * been an election, or if the broker has been fenced.
+   */
+  settle() {
+    const { cluster, leaderId } = this;
+    const endMs = cluster.nowMs + 2 * SESSION_TIMEOUT_MS;
+    cluster.runUntil(() => cluster.nowMs > endMs, "a session could have expired");
+    return {
+      epochs: cluster.ids.map((id) => cluster.parts(id).replica.epoch),
+      lastBrokerChange: cluster.parts(leaderId).log.changeOffset("brokers"),
+    };
   }
 
   /** Opens a Kafka connection to the active controller with the token of a client. */

@@ -1,6 +1,7 @@
-/** Generates arbitrary decoded messages of any schema. */
+/** Generates arbitrary decoded messages of any schema, and damages encoded ones. */
 
 import fc from "fast-check";
+import type { Prng } from "../../../src/base/prng.ts";
 import { uuidFromBytes } from "../../../src/base/uuid.ts";
 import { defaultOf } from "../../../src/protocol/schema/field-default.ts";
 import {
@@ -66,4 +67,18 @@ function arbitraryPresent(field: Field, version: number): Value {
   const item =
     typeof element === "string" ? SCALARS[element] : arbitraryStruct(element ?? {}, version);
   return fc.array(item, { maxLength: 3 });
+}
+
+/** Returns a copy that may be truncated, with up to three changed bytes. */
+export function damaged(bytes: Uint8Array, prng: Prng): Uint8Array {
+  const copy = bytes.slice(0, prng.below(4) === 0 ? prng.below(bytes.length + 1) : bytes.length);
+  if (copy.length === 0) return copy;
+  const edits = prng.below(4);
+  // Extreme bytes produce large and negative lengths.
+  const extremes = [0x00, 0x01, 0x7f, 0x80, 0xff];
+  for (let i = 0; i < edits; i++) {
+    const at = prng.below(copy.length);
+    copy[at] = prng.below(2) === 0 ? prng.below(256) : extremes[prng.below(extremes.length)]!;
+  }
+  return copy;
 }

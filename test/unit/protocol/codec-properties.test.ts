@@ -7,7 +7,7 @@ import { MalformedError } from "../../../src/base/malformed-error.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { decode, encode } from "../../../src/protocol/codec.ts";
 import type { Schema } from "../../../src/protocol/schema/schema.ts";
-import { arbitraryMessage } from "./arbitrary-message.ts";
+import { arbitraryMessage, damaged } from "./arbitrary-message.ts";
 import { EVERY_SCHEMA, EVERY_VERSION } from "./every-schema.ts";
 
 const VERSIONS_BY_NAME = EVERY_SCHEMA.map(
@@ -49,19 +49,6 @@ function outcome(schema: Schema, version: number, bytes: Uint8Array): "read" | "
     if (error instanceof MalformedError) return "refused";
     throw error;
   }
-}
-
-function damaged(bytes: Uint8Array, prng: Prng): Uint8Array {
-  const copy = bytes.slice(0, prng.below(4) === 0 ? prng.below(bytes.length + 1) : bytes.length);
-  if (copy.length === 0) return copy;
-  const edits = prng.below(4);
-  // Extreme bytes produce large and negative lengths.
-  const extremes = [0x00, 0x01, 0x7f, 0x80, 0xff];
-  for (let i = 0; i < edits; i++) {
-    const at = prng.below(copy.length);
-    copy[at] = prng.below(2) === 0 ? prng.below(256) : extremes[prng.below(extremes.length)]!;
-  }
-  return copy;
 }
 
 test("decoding damaged bytes throws nothing but MalformedError, for every message", () => {

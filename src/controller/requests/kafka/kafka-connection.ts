@@ -7,6 +7,7 @@
 import { allocateBytes } from "../../../base/byte-slab.ts";
 import { ConnectionRank } from "../../../limits/connection-limit.ts";
 import { FrameSplitter } from "../../../protocol/frame-splitter.ts";
+import type { OversizedEnvelope } from "../../../protocol/oversized-envelope.ts";
 import { ANONYMOUS } from "../../../state/model/principal.ts";
 import type { VerifiedCredentials } from "../../call-data/request-identity.ts";
 import type { ControllerConfig } from "../../config/controller-config.ts";
@@ -93,6 +94,7 @@ export class KafkaConnection {
   readonly connectionId: number;
   readonly openedMs: number;
   readonly isBridged: boolean;
+  readonly maxRequestBytes: number;
   /** Changes when SASL is complete. */
   client: ConnectionClient;
   /** The access token with which the client has authenticated, or null. */
@@ -108,6 +110,8 @@ export class KafkaConnection {
   generation: number | null = 0;
   /** The requests that wait to be decoded. Later ones must not overtake them. */
   readonly undecoded: UndecodedRequest[] = [];
+  /** Takes the arriving bytes while a broker sends more than `maxRequestBytes`. */
+  oversized: OversizedEnvelope | null = null;
   isClosed = false;
   /** The longest gap so far between two complete requests. */
   longestSilenceMs = 0;
@@ -132,6 +136,7 @@ export class KafkaConnection {
     this.client = options.client;
     this.credentials = options.credentials;
     this.rank = initialRank(options.client);
+    this.maxRequestBytes = options.maxRequestBytes;
     this.#splitter = new FrameSplitter(options.maxRequestBytes);
   }
 

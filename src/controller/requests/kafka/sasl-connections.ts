@@ -10,8 +10,8 @@ import { attempt, MalformedError } from "../../../base/malformed-error.ts";
 import { complete, type Steps } from "../../../base/steps.ts";
 import { UNCOUNTED_BYTES } from "../../../limits/buffer-limit.ts";
 import { CONNECTIONS } from "../../../limits/limits.ts";
-import { APIS, type Api, apiNameOf, type RequestOf } from "../../../protocol/apis.ts";
-import { encodeResponseFrame } from "../../../protocol/request-frame.ts";
+import { APIS, type Api, type RequestOf } from "../../../protocol/apis.ts";
+import { apiOf, encodeResponseFrame } from "../../../protocol/request-frame.ts";
 import type { ListenerSecurity } from "../../config/properties/sasl-config.ts";
 import type { ControllerMetrics } from "../../engine/reporting/controller-metrics.ts";
 import { clipped } from "../../engine/reporting/event-lines.ts";
@@ -102,7 +102,7 @@ export class SaslConnections {
   intercepts(connection: KafkaConnection, frame: Uint8Array, nowMs: number): boolean {
     const session = this.#sessions.get(connection);
     if (session === undefined) return false;
-    const route = session.route(apiNameOf(((frame[0] ?? 0) << 8) | (frame[1] ?? 0)), nowMs);
+    const route = session.route(apiOf(frame), nowMs);
     if (route === "handler") return false;
     if (route !== "session") {
       this.#refuse(connection, route.reason, nowMs);

@@ -7,13 +7,15 @@ import { ErrorCode } from "../../../../base/error-code.ts";
 import type { Steps } from "../../../../base/steps.ts";
 import { type WorkBudget, WorkCost } from "../../../../base/work-budget.ts";
 import { WORK } from "../../../../limits/limits.ts";
+import type { ApiName } from "../../../../protocol/apis.ts";
 import type { LocalMetadata } from "../../../engine/metadata/local-metadata.ts";
 import type { Turn } from "../../dispatch/request.ts";
+import { type LoggingParts, logTooLarge } from "../request-size.ts";
 
 const TOO_MUCH_WORK =
   "The request needs too much work. Nothing was changed. Split it into smaller requests.";
 
-interface Parts {
+interface Parts extends LoggingParts {
   readonly budget: WorkBudget;
   readonly metadata: Pick<LocalMetadata, "log">;
 }
@@ -23,10 +25,11 @@ interface Parts {
  * and returns null. A decision that has already appended records always runs to its end.
  */
 export function* withinWorkLimit<T>(
-  { budget, metadata }: Parts,
+  parts: Parts,
   steps: Steps<T>,
-  { responder }: Pick<Turn, "responder">,
+  { api, caller, responder }: Pick<Turn, "caller" | "responder"> & { readonly api: ApiName },
 ): Steps<T | null> {
+  const { budget, metadata } = parts;
   for (let units = 0; units < WORK.requestUnits; units += WorkCost.STEP) {
     const { spent } = budget;
     const { endOffset } = metadata.log;
@@ -37,6 +40,7 @@ export function* withinWorkLimit<T>(
     yield;
     if (hasAppended) return yield* steps;
   }
+  logTooLarge(parts, api, caller, TOO_MUCH_WORK);
   responder.refuse(ErrorCode.POLICY_VIOLATION, TOO_MUCH_WORK, true);
   return null;
 }
