@@ -8,24 +8,22 @@
 import type { ControllerStatus } from "../../../src/controller/call-data/controller-status.ts";
 import { PARKED } from "../../../src/controller/call-data/parked.ts";
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
-import { type Timers, withDeadline } from "../../bindings/timers.ts";
-import type { ControllerTransport } from "./controller-transport.ts";
+import { withDeadline } from "../../bindings/timers.ts";
+import type { Attempt } from "./call-deadline.ts";
+import type { SearchContext } from "./leader-client.ts";
 
 /** Longer than nearly every call takes, so that most calls need no probe. */
 const PROBE_INTERVAL_MS = 500;
 const STATUS_TIMEOUT_MS = 300;
+/**
+ * A long poll is expected to wait, so it probes only once its reply is this much overdue. It must
+ * probe before its client gives up. Cloudflare would then cancel the request, and the client's next
+ * request would go to the same unresponsive controller.
+ */
+const OVERDUE_MS = 900;
 
-interface ProbeOptions {
-  readonly transport: ControllerTransport;
-  readonly timers: Timers;
-  /**
-   * This call's unanswered probes, by controller. We never send a second probe to the same
-   * controller, because an RPC cannot be cancelled, and occupies one of the request's six
-   * connections for as long as it is unanswered.
-   */
+interface ProbeOptions extends SearchContext {
   readonly pending: Map<number, Promise<ApiReply>>;
-  /** The cached leader id; null when unknown. */
-  readonly cachedLeaderId: () => number | null;
   /** Whether to ask the controllers for the leader now. Otherwise only the cache is read. */
   readonly canProbe: () => boolean;
 }
@@ -36,50 +34,67 @@ interface ProbeOptions {
  */
 type ProbeResult = { readonly leaderId: number } | "parked" | "late";
 
-/**
- * Watches a call to controller `id`, and calls `onEnd` at most once, when the call should be
- * abandoned. Call the returned function when the reply arrives. A quick call costs only one timer.
- */
-export function probeForNewLeader(
-  id: number,
-  timeoutMs: number,
-  options: ProbeOptions & { onEnd(result: ProbeResult): void },
-): () => void {
-  const { timers, onEnd } = options;
-  const initialId = options.cachedLeaderId();
-  let isOver = false;
-  let cancelProbe = (): void => {};
-  let cancelDeadline = (): void => {};
-  function end(): void {
-    isOver = true;
-    cancelProbe();
-    cancelDeadline();
+/** Watches the attempts of one call. */
+export class NewLeaderProbe {
+  readonly #context: SearchContext;
+  /**
+   * This call's unanswered probes, by controller. We never send a second probe to the same
+   * controller, because an RPC cannot be cancelled, and occupies one of the request's six
+   * connections for as long as it is unanswered.
+   */
+  readonly #pending = new Map<number, Promise<ApiReply>>();
+
+  constructor(context: SearchContext) {
+    this.#context = context;
   }
-  function finish(result: ProbeResult): void {
-    if (isOver) return;
-    end();
-    onEnd(result);
+
+  /**
+   * Watches an attempt at controller `id`, and calls `abandon` at most once, when there is no point
+   * in waiting any longer. If another controller leads, it is the cached leader by then. Call the
+   * returned function when the reply arrives. A quick attempt costs only one timer.
+   */
+  watch(id: number, { maxWaitMs, timeoutMs }: Attempt, abandon: () => void): () => void {
+    const { timers, cache, backoff } = this.#context;
+    const overdueAtMs = timers.nowMs() + maxWaitMs + OVERDUE_MS;
+    const canProbe = (): boolean =>
+      (maxWaitMs === 0 || timers.nowMs() >= overdueAtMs) && backoff.takeProbeTurn();
+    const options = { ...this.#context, pending: this.#pending, canProbe };
+    const initialId = cache.leaderId;
+    let isOver = false;
+    let cancelProbe = (): void => {};
+    let cancelDeadline = (): void => {};
+    function end(): void {
+      isOver = true;
+      cancelProbe();
+      cancelDeadline();
+    }
+    function finish(result: ProbeResult): void {
+      if (isOver) return;
+      end();
+      if (typeof result === "object") cache.leaderId = result.leaderId;
+      abandon();
+    }
+    async function probe(): Promise<void> {
+      const nextMs = timers.nowMs() + PROBE_INTERVAL_MS;
+      const cachedId = cache.leaderId;
+      const isNewLeader = cachedId !== null && cachedId !== id && cachedId !== initialId;
+      const found = isNewLeader ? { leaderId: cachedId } : await findNewLeader(id, options);
+      // The clock may have been set in between.
+      const pauseMs = Math.min(Math.max(nextMs - timers.nowMs(), 0), PROBE_INTERVAL_MS);
+      if (found !== null) finish(found);
+      else if (!isOver) cancelProbe = timers.after(pauseMs, probe);
+    }
+    const late = (): void => finish("late");
+    if (timeoutMs <= PROBE_INTERVAL_MS) {
+      cancelDeadline = timers.after(timeoutMs, late);
+    } else {
+      cancelProbe = timers.after(PROBE_INTERVAL_MS, () => {
+        cancelDeadline = timers.after(timeoutMs - PROBE_INTERVAL_MS, late);
+        void probe();
+      });
+    }
+    return end;
   }
-  async function probe(): Promise<void> {
-    const nextMs = timers.nowMs() + PROBE_INTERVAL_MS;
-    const cachedId = options.cachedLeaderId();
-    const isNewLeader = cachedId !== null && cachedId !== id && cachedId !== initialId;
-    const found = isNewLeader ? { leaderId: cachedId } : await findNewLeader(id, options);
-    // The clock may have been set in between.
-    const pauseMs = Math.min(Math.max(nextMs - timers.nowMs(), 0), PROBE_INTERVAL_MS);
-    if (found !== null) finish(found);
-    else if (!isOver) cancelProbe = timers.after(pauseMs, probe);
-  }
-  const late = (): void => finish("late");
-  if (timeoutMs <= PROBE_INTERVAL_MS) {
-    cancelDeadline = timers.after(timeoutMs, late);
-  } else {
-    cancelProbe = timers.after(PROBE_INTERVAL_MS, () => {
-      cancelDeadline = timers.after(timeoutMs - PROBE_INTERVAL_MS, late);
-      void probe();
-    });
-  }
-  return end;
 }
 
 async function findNewLeader(id: number, options: ProbeOptions): Promise<ProbeResult | null> {

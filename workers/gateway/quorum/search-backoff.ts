@@ -6,6 +6,7 @@
  * answer and calls `reset`. See docs/internals/leadership.md#waiting-for-a-leader.
  */
 
+import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import type { Timers } from "../../bindings/timers.ts";
 
 /**
@@ -28,10 +29,18 @@ const MAX_LEFT_MS = 2500;
 const FORGET_MS = 10_000;
 /** How long we skip a controller after it fails to reply, unless all of them have failed. */
 const SKIP_MS = 2000;
+/**
+ * While a call waits for a slow reply, it probes for a new leader (`new-leader-probe.ts`). This
+ * limit applies to all calls together, even while a slow leader still answers some of them.
+ */
+export const PROBES_PER_SECOND = 4;
+/** A probe calls several controllers, so it is followed by a longer pause. */
+const PAUSES_PER_PROBE = 2;
 
 export class SearchBackoff {
   readonly #timers: Timers;
   readonly #failedAtMs = new Map<number, number>();
+  readonly #probes = new RateLimit(PROBES_PER_SECOND);
   #askedId = -1;
   #outage: { readonly sinceMs: number; readonly turnMs: number; readonly dueMs: number } | null =
     null;
@@ -58,6 +67,11 @@ export class SearchBackoff {
     if (this.#leftMs > 0) return false;
     this.pause(pauses);
     return true;
+  }
+
+  /** Like `takeTurn`, for a call that wants to probe. */
+  takeProbeTurn(): boolean {
+    return this.#probes.take("", this.#timers.nowMs()) === 0 && this.takeTurn(PAUSES_PER_PROBE);
   }
 
   /** Begins a pause of `count` times the current length. */

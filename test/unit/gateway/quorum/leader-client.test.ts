@@ -10,8 +10,8 @@ import { gatewayIdempotency } from "../../../../workers/gateway/quorum/idempoten
 import {
   type LeaderCache,
   LeaderClient,
-  PROBES_PER_SECOND,
 } from "../../../../workers/gateway/quorum/leader-client.ts";
+import { PROBES_PER_SECOND } from "../../../../workers/gateway/quorum/search-backoff.ts";
 import { VirtualTimers } from "../http/virtual-timers.ts";
 
 const READ: ApiRequest = { kind: "read", sender: null, read: { what: "brokers" } };
