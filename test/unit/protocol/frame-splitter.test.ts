@@ -2,8 +2,8 @@
 
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { MalformedError } from "../../../src/base/malformed-error.ts";
-import { FrameSplitter } from "../../../src/protocol/frame-splitter.ts";
+import { attempt, MalformedError } from "../../../src/base/malformed-error.ts";
+import { FrameSplitter, FrameTooLargeError } from "../../../src/protocol/frame-splitter.ts";
 
 function stream(frames: readonly Uint8Array[]): Uint8Array {
   const parts = frames.flatMap((frame) => {
@@ -79,6 +79,15 @@ test.each([
   const splitter = new FrameSplitter(1000);
   expect(splitter.push(bytes.subarray(0, 3))).toEqual([]);
   expect(() => splitter.push(bytes.subarray(3))).toThrow(MalformedError);
+});
+
+test.each([
+  ["is too large", "000003e9003a", FrameTooLargeError],
+  ["is negative", "ffffffff003a", MalformedError],
+  ["is too large, but follows a frame that is now lost", "0000000107000003e9003a", MalformedError],
+])("FrameSplitter tells whether the stream can go on after a length that %s", (_, bytes, kind) => {
+  const error = attempt(() => new FrameSplitter(1000).push(Buffer.from(bytes, "hex")));
+  expect(error.constructor).toBe(kind);
 });
 
 test("FrameSplitter accepts an empty frame and a frame of the maximum length", () => {

@@ -164,6 +164,41 @@ describe("a request that exceeds the buffer", () => {
     ]);
   });
 
+  test("closes the broker's connection if the Envelope's header is damaged", () => {
+    const { admin, connect } = tenantWithSmallBuffer();
+    const stream = connect(admin, "User:admin");
+    const clientIdAt = 12;
+    stream.send(envelopeOf().fill(0x80, clientIdAt, clientIdAt + 2));
+    expect([stream.frames, stream.closeReason]).toEqual([
+      [],
+      "an Envelope is too large, and cannot be answered",
+    ]);
+  });
+
+  test.each([4, 5])("closes the connection if its first %i bytes lack the API key", (bytes) => {
+    const { cluster, tenant } = tenantWithSmallBuffer();
+    const stream = cluster.connect(tenant.leaderId);
+    stream.send(envelopeOf().subarray(0, bytes));
+    expect([stream.closeReason?.slice(0, 8), linesOf(cluster)]).toEqual(["frame of", []]);
+  });
+
+  test("is logged once, however often its client repeats it within a minute", () => {
+    const { cluster, tenant } = tenantWithSmallBuffer();
+    const start = envelopeOf().subarray(0, 100);
+    for (let i = 0; i < 5; i++) cluster.connect(tenant.leaderId).send(start);
+    expect(linesOf(cluster)).toEqual([
+      { ...lineOf("Envelope", BUFFER), principal: "User:ANONYMOUS" },
+    ]);
+  });
+
+  test("is logged with only the start of a long principal", () => {
+    const { cluster, admin, connect } = tenantWithSmallBuffer();
+    connect(admin, "User:admin").send(envelopeOf("a".repeat(1000)));
+    expect(linesOf(cluster).map(({ principal }) => principal)).toEqual([
+      `${"User:".padEnd(300, "a")}...`,
+    ]);
+  });
+
   test.each([
     ["a client sends it itself", "IncrementalAlterConfigs"],
     ["a client without CLUSTER_ACTION forwards it", "Envelope"],
