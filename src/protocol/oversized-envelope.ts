@@ -14,6 +14,10 @@ import { readRequest } from "./request-frame.ts";
 const HEAD_BYTES = 1024;
 const TAIL_BYTES = 7168;
 
+/** A client could hide behind a client ID that is longer than the head, so we read it as null. */
+const BYTES_BEFORE_CLIENT_ID = 8;
+const WITHOUT_CLIENT_ID = [0xff, 0xff, 0];
+
 const { requestData: _, ...FIELDS_AFTER_DATA } = APIS.envelope.request.fields;
 const AFTER_DATA = { ...APIS.envelope.request, fields: FIELDS_AFTER_DATA };
 
@@ -45,7 +49,7 @@ export class OversizedEnvelope {
   }
 
   /**
-   * Decodes the complete Envelope, with only the start of its `requestData`. Throws MalformedError,
+   * Decodes the complete Envelope, with only a header as its `requestData`. Throws MalformedError,
    * also if the principal is too large for the end that we have kept.
    */
   read(): RequestOf<"envelope"> {
@@ -53,6 +57,7 @@ export class OversizedEnvelope {
     const dataBytes = body.uvarint() - 1;
     const tail = new ByteReader(this.#tail);
     tail.skip(body.position + dataBytes - (this.#sizeBytes - TAIL_BYTES));
-    return { ...decodeFrom(tail, AFTER_DATA, version), requestData: body.take(body.remaining) };
+    const requestData = Uint8Array.of(...body.take(BYTES_BEFORE_CLIENT_ID), ...WITHOUT_CLIENT_ID);
+    return { ...decodeFrom(tail, AFTER_DATA, version), requestData };
   }
 }

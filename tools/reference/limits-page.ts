@@ -34,7 +34,7 @@ const SECTIONS: readonly (readonly [LimitGroup, heading: string, introduction: s
   [
     "SIZE",
     "Request and response sizes",
-    "These limits apply to a single request or response. If a change is too large, split it into several requests.\n\nThe controller stops decoding a Kafka request that has too many elements or strings, or [exceeds the request buffers](#memory), and logs [`request-too-large`](logs.md).\nIf a broker has forwarded the request, its client gets `UNKNOWN_SERVER_ERROR` at once. If the client has sent it directly, its connection is closed.",
+    "These limits apply to a single request or response. If a change is too large, split it into several requests.\n\nThe controller stops decoding a Kafka request that has too many elements or strings, or [exceeds the request buffers](#memory), and logs [`request-too-large`](logs.md).\nIf a broker has forwarded the request, its client gets an error at once, usually `UNKNOWN_SERVER_ERROR`. If the client has sent it directly, its connection is closed.",
   ],
   [
     "RATE",

@@ -17,6 +17,9 @@ import type { KafkaConnection } from "./kafka-connection.ts";
 import { type FrameParts, openEnvelope } from "./kafka-requests.ts";
 import { logTooLarge } from "./request-size.ts";
 
+/** The first two bytes from a TLS client. Later ones can look like a Fetch. */
+const TLS_HANDSHAKE = 0x1603;
+
 /**
  * Handles the start of a frame that is too large. Returns the object that receives the frame if it
  * is a broker's Envelope, and null if the connection must be closed. The API key must have arrived
@@ -29,7 +32,7 @@ export function beginOversized(
 ): OversizedEnvelope | null {
   const api = apiOf(start);
   // Other protocols, such as HTTP and TLS, also look like huge frames. They do not belong in the log.
-  if (api === null || client.proof === "pending") return null;
+  if (api === null || sizeBytes >>> 16 === TLS_HANDSHAKE || client.proof === "pending") return null;
   if (api === "envelope" && mayActAsBroker(parts.callers, client))
     return new OversizedEnvelope(sizeBytes);
   logTooLarge(parts, api, client, reasonOf(maxRequestBytes));

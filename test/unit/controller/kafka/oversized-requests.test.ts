@@ -104,8 +104,8 @@ describe("a request that exceeds the buffer", () => {
   const api = "incrementalAlterConfigs";
 
   /** The frame of an Envelope with the correlation ID 77. */
-  function envelopeOf(name = "alice"): Uint8Array {
-    const request = encodeRequest({ api, version: 1, correlationId: 1, clientId: "", body: HUGE });
+  function envelopeOf(name = "alice", clientId = ""): Uint8Array {
+    const request = encodeRequest({ api, version: 1, correlationId: 1, clientId, body: HUGE });
     const principal = encode(defaultPrincipalData, 0, { type: "User", name });
     const body: RequestInit<"envelope"> = {
       ...enveloped(request),
@@ -141,6 +141,12 @@ describe("a request that exceeds the buffer", () => {
     stream.send(frame.subarray(0, bytes));
     stream.send(frame.subarray(bytes));
     expect([stream.closeReason, stream.frames.length]).toEqual([null, 1]);
+    expect(linesOf(cluster)).toEqual([lineOf("IncrementalAlterConfigs", BUFFER)]);
+  });
+
+  test("is logged under the client's name, however long its client ID is", () => {
+    const { cluster, admin, connect } = tenantWithSmallBuffer();
+    connect(admin, "User:admin").send(envelopeOf("alice", "c".repeat(30_000)));
     expect(linesOf(cluster)).toEqual([lineOf("IncrementalAlterConfigs", BUFFER)]);
   });
 
@@ -219,10 +225,13 @@ describe("a request that exceeds the buffer", () => {
     expect([stream.closeReason?.slice(0, 8), linesOf(cluster)]).toEqual(["frame of", []]);
   });
 
-  test("is not logged if it is really HTTP", () => {
+  test.each([
+    ["HTTP", Buffer.from("GET / HTTP/1.1\r\n")],
+    ["TLS", Buffer.from("1603010200010001fc0303", "hex")],
+  ])("is not logged if it is really %s", (_, bytes) => {
     const { cluster, tenant } = tenantWithSmallBuffer();
     const stream = cluster.connect(tenant.leaderId);
-    stream.send(Buffer.from("GET / HTTP/1.1\r\n"));
+    stream.send(bytes);
     expect([stream.closeReason?.slice(0, 8), linesOf(cluster)]).toEqual(["frame of", []]);
   });
 });
