@@ -7,6 +7,7 @@
 import { cleanUpOnExit } from "../harness/exit-cleanup.ts";
 import { checkWritable, writeProfiles, writeRun } from "./json.ts";
 import { type Options, readOptions, USAGE } from "./options.ts";
+import { FULL } from "./plan.ts";
 import { Recorder } from "./recorder.ts";
 import { runAll } from "./run.ts";
 import { rowsOf, tableText } from "./table.ts";
@@ -39,8 +40,8 @@ async function main(options: Options): Promise<void> {
   // An error of one connection must not end a long run.
   process.on("uncaughtException", (error) => recorder.miss(`unknown, after ${error.stack}`));
   await runAll(options, recorder);
-  // etcd is optional, and `network` may leave out repetitions.
-  const hasPassed = recorder.missing.every((what) => /^etcd|no time$/.test(what));
+  // etcd is optional.
+  const hasPassed = recorder.missing.every((what) => what.startsWith("etcd"));
   process.once("exit", removeFolder);
   // A step that has timed out may still wait.
   process.exit(hasPassed ? 0 : 1);
@@ -49,12 +50,10 @@ async function main(options: Options): Promise<void> {
 function report({ cases, plan, jsonPath }: Options, recorder: Recorder): void {
   const { samples, missing, profiles } = recorder;
   const rows = cases.flatMap((one) => rowsOf(one, plan, samples));
-  const minutes = recorder.elapsedMs / 60_000;
-  const startedAt = recorder.startedAt.toISOString();
-  writeRun(jsonPath, { startedAt, minutes, plan, missing, rows, samples: samples.all });
   console.log(tableText(rows));
   for (const what of missing) console.log(`\nNot measured: ${what}`);
   for (const path of writeProfiles(jsonPath, profiles))
     console.log(`\nA CPU profile of the active controller is in ${path}`);
-  console.log(`\n${minutes.toFixed(1)} minutes; all samples are in ${jsonPath}`);
+  const isFullSize = !plan.smoke && plan.largest.partitions === FULL.largest.partitions;
+  writeRun(jsonPath, recorder, { isFullSize, plan, rows });
 }

@@ -7,6 +7,7 @@ import { parseArgs } from "node:util";
 import { COLUMNS, FAULT_NAMES } from "./applications/results.ts";
 import type { Case } from "./case/case.ts";
 import { EVERY_CASE } from "./case/every-case.ts";
+import { defaultJsonPath } from "./json.ts";
 import { FULL, type Plan, SMOKE } from "./plan.ts";
 
 export const USAGE = `npm run bench -- [case...] [options]
@@ -62,7 +63,6 @@ export function readOptions(args: readonly string[]): Options {
     },
   });
   const base = withStates(values.smoke ? SMOKE : FULL, values.states);
-  const time = new Date().toISOString().replaceAll(":", "-").slice(0, 19);
   return {
     cases: casesOf(positionals),
     plan: {
@@ -82,7 +82,7 @@ export function readOptions(args: readonly string[]): Options {
         controllers: namesOf("--controllers", values.controllers, CONTROLLERS),
       }),
     },
-    jsonPath: values.json ?? new URL(`results/${time}.json`, import.meta.url).pathname,
+    jsonPath: values.json ?? defaultJsonPath(),
     against: values.ours
       ? []
       : namesOf("--against", values.against ?? OTHER_SYSTEMS.join(), OTHER_SYSTEMS),

@@ -12,7 +12,7 @@ import { Load } from "./load/load.ts";
 import type { Options } from "./options.ts";
 import { profileMetric, profileOf } from "./profiled.ts";
 import type { Recorder } from "./recorder.ts";
-import { SMALL_HEAP_MB, startApache } from "./side/apache-side.ts";
+import { APACHE_RELEASE, SMALL_HEAP_MB, startApache } from "./side/apache-side.ts";
 import { startEtcd } from "./side/etcd-side.ts";
 
 /** Measures the selected cases. A failed measurement is recorded, and the run continues. */
@@ -177,7 +177,9 @@ class BenchmarkRun {
     heapMb: number,
     use: (cluster: Cluster) => Promise<void>,
   ): Promise<void> {
-    const side = await (name === "quorate" ? startQuorate() : startApache(name, heapMb));
+    const side = await (name === "quorate"
+      ? startQuorate({ release: APACHE_RELEASE })
+      : startApache(name, heapMb));
     const cluster = await Cluster.on(side);
     try {
       await use(cluster);

@@ -8,13 +8,12 @@ const TIMEOUT_MS = 1_800_000;
 test.for([
   "large-clusters --ours --only leader-changes --topics 30 --rounds 1",
   "idle-elections --ours --smoke",
+  "network --ours --smoke",
 ])("npm run bench -- %s has a number in each row", { timeout: TIMEOUT_MS }, (args, { signal }) =>
   expectNumbers(args, signal),
 );
 
 test.for([
-  // Its small form leaves out one round trip.
-  ["network --ours --smoke", "| network |"],
   [
     "http --layout processes --read topic --connections 1 --rounds 1 --round-ms 200",
     "| processes | topic, committed |",

@@ -51,8 +51,11 @@ test("a short run of the default benchmark cases writes a table and a JSON file"
   }
 });
 
-test.for(["applications --ours --smoke", "admin-client --smoke", "most-partitions --smoke"])(
-  "npm run bench -- %s has a number in each row",
-  { timeout: 1_800_000 },
-  (args, { signal }) => expectNumbers(args, signal),
+test.for([
+  "applications --ours --smoke",
+  "admin-client --smoke",
+  "broker-calls --smoke",
+  "most-partitions --smoke",
+])("npm run bench -- %s has a number in each row", { timeout: 1_800_000 }, (args, { signal }) =>
+  expectNumbers(args, signal),
 );

@@ -9,11 +9,20 @@ export const WITHOUT_LINGER = "apache, linger 0" as const;
 /** Quorate under Miniflare, which brokers reach through bridges. */
 export const WITH_BRIDGES = "quorate, bridges" as const;
 
+/** Quorate under Miniflare, with clients of its HTTP API. */
+export const UNDER_MINIFLARE = "quorate, miniflare" as const;
+
 /** Quorums with the Kafka protocol. */
 export type KafkaSideName = "quorate" | "apache" | typeof WITHOUT_LINGER;
 
 /** The measured side; "floor" is the machine itself, "bare" the minimal Worker. */
-export type SideName = KafkaSideName | typeof WITH_BRIDGES | "etcd" | "floor" | "bare";
+export type SideName =
+  | KafkaSideName
+  | typeof WITH_BRIDGES
+  | typeof UNDER_MINIFLARE
+  | "etcd"
+  | "floor"
+  | "bare";
 
 export interface Sample {
   readonly case: string;

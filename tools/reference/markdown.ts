@@ -16,3 +16,10 @@ export function table(headings: readonly string[], rows: readonly (readonly stri
   const line = (cells: readonly string[]) => `| ${cells.join(" | ")} |`;
   return [line(headings), `|${"---|".repeat(headings.length)}`, ...rows.map(line)].join("\n");
 }
+
+/** Replaces the paragraph that follows the paragraph `marker`, if the page has that marker. */
+export function withParagraphAfter(page: string, marker: string, text: string): string {
+  const paragraphs = page.split("\n\n");
+  const index = paragraphs.indexOf(marker);
+  return index === -1 ? page : paragraphs.with(index + 1, text).join("\n\n");
+}

@@ -1,8 +1,16 @@
-/** The samples of `applications`, and their tables on the performance page. */
+/** The samples of `applications`, and their table on the performance page. */
 
-import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
-import { median, type SideName, WITH_BRIDGES } from "../../harness/sample.ts";
-import type { Run } from "../json.ts";
+import { median } from "../../harness/sample.ts";
+import {
+  APACHE,
+  BRIDGES,
+  NUMBER,
+  type PageRow,
+  type PageTable,
+  SECONDS,
+  SELF_HOSTED,
+  type ValuesOf,
+} from "../page-table.ts";
 
 export const FAULT_LABELS = {
   crash: "A broker crashes (`kill -9`)",
@@ -17,6 +25,8 @@ export const FAULT_LABELS = {
 };
 export type FaultName = keyof typeof FAULT_LABELS;
 export const FAULT_NAMES = Object.keys(FAULT_LABELS) as FaultName[];
+/** The README quotes this fault. The others occur once, because a recovery takes half a minute. */
+export const REPEATED: FaultName = "crash";
 
 export const WAIT_NAMES = ["producer", "consumer", "offset commit", "transaction"] as const;
 export type WaitName = (typeof WAIT_NAMES)[number];
@@ -26,86 +36,62 @@ export const REBALANCES = "rebalances";
 export const LOST_MESSAGES = "lost messages";
 
 type Measure = `${WaitName}, ms` | "wrong fencings";
-export type ApplicationRun = Pick<Run, "startedAt" | "build" | "machine" | "samples">;
 
 export const COLUMNS = [
-  { side: "quorate", controllers: "machines", title: "Self-hosted Quorate" },
-  {
-    side: WITH_BRIDGES,
-    controllers: "miniflare",
-    title: "Quorate under Miniflare, behind bridges",
-  },
-  { side: "apache", controllers: "apache", title: `Apache Kafka ${NEWEST_VERSION}` },
+  { ...SELF_HOSTED, controllers: "machines" },
+  { ...BRIDGES, controllers: "miniflare" },
+  { ...APACHE, controllers: "apache" },
 ] as const;
-const HEADING = "Longest producer wait, in seconds";
-const TABLES: readonly (readonly [readonly Measure[], heading: string])[] = [
-  [["producer, ms"], HEADING],
-  [["consumer, ms"], "Longest consumer wait, in seconds"],
-  [["offset commit, ms", "transaction, ms"], "Longest offset commit / transaction, in seconds"],
-  [["wrong fencings"], "Brokers fenced by mistake"],
-];
 
 /** The name of a metric in the samples. */
 export function faultMetric(fault: FaultName, measure: Measure): string {
   return `${FAULT_LABELS[fault]}: ${measure}`;
 }
 
-/** Writes the tables and their notes into the performance page, if the run has this case. */
-export function withApplicationRun(page: string, run: ApplicationRun): string {
-  if (!run.samples.some((sample) => sample.case === "applications")) return page;
-  const blocks = page.split("\n\n");
-  const index = blocks.findIndex((block) => block.startsWith(`| ${HEADING} |`));
-  if (index === -1) throw new Error(`The performance page has no table "${HEADING}"`);
-  const tables = TABLES.map(([measures, heading]) => tableLines(run, measures, heading).join("\n"));
-  blocks.splice(index, tables.length + 1, ...tables, noteLines(run).join("\n"));
-  return blocks.join("\n\n");
-}
-
-function valuesOf({ samples }: ApplicationRun, side: SideName, metric: string): number[] {
-  return samples
-    .filter((one) => one.side === side && one.metric === metric)
-    .map(({ value }) => value);
-}
-
-/** NaN without samples. */
-function sumOf(values: readonly number[]): number {
-  return values.length === 0 ? Number.NaN : values.reduce((sum, value) => sum + value);
-}
-
-function seconds(ms: number): string {
-  return (ms / 1000).toFixed(ms < 2000 ? 2 : 1);
-}
-
-function tableLines(run: ApplicationRun, measures: readonly Measure[], heading: string): string[] {
-  const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
-  const figure = (side: SideName, fault: FaultName, measure: Measure): string => {
-    const values = valuesOf(run, side, faultMetric(fault, measure));
-    if (values.length === 0) return "–";
-    return measure === "wrong fencings" ? String(sumOf(values)) : seconds(median(values));
-  };
-  const cell = (side: SideName, fault: FaultName): string =>
-    measures.map((measure) => figure(side, fault, measure)).join(" / ");
-  return [
-    line([heading, ...COLUMNS.map(({ title }) => title)]),
-    `|${"---|".repeat(COLUMNS.length + 1)}`,
-    ...FAULT_NAMES.map((fault) =>
-      line([FAULT_LABELS[fault], ...COLUMNS.map(({ side }) => cell(side, fault))]),
-    ),
-  ];
-}
-
-function noteLines(run: ApplicationRun): string[] {
-  const { cpu, cores, memoryGib } = run.machine;
-  const crashWaits = COLUMNS.map(({ side }) =>
-    valuesOf(run, side, faultMetric("crash", "producer, ms")).map(seconds).join(", "),
+/** By how much any other client has waited longer than the producers, in the worst fault. */
+function longestExtraWait(valuesOf: ValuesOf): number[] {
+  const waitMs = (fault: FaultName, name: WaitName): number =>
+    median(valuesOf(faultMetric(fault, `${name}, ms`)));
+  const extrasMs = FAULT_NAMES.flatMap((fault) =>
+    WAIT_NAMES.map((name) => waitMs(fault, name) - waitMs(fault, "producer")),
   );
-  const totals = (metric: string): string =>
-    COLUMNS.map(({ side }) => sumOf(valuesOf(run, side, metric)))
-      .map((total) => (Number.isNaN(total) ? "–" : total))
-      .join(", ");
-  return [
-    `- The producers' waits after each single broker crash, by column: ${crashWaits.map((waits) => waits || "–").join("; ")}.`,
-    `- Failed sends, offset commits and transactions: ${totals(FAILURES)}. Rebalances: ${totals(REBALANCES)}. Acknowledged messages that were lost: ${totals(LOST_MESSAGES)}.`,
-    `- Measured on ${run.startedAt.slice(0, 10)} with build ${run.build} on ${cores} cores (${cpu}), ${memoryGib} GiB.`,
-  ];
+  return [Math.max(...extrasMs)];
 }
+
+function totalRow(label: string, metrics: readonly string[]): PageRow {
+  const metric = (valuesOf: ValuesOf): number[] => {
+    const values = metrics.flatMap((name) => valuesOf(name));
+    return values.length === 0 ? [] : [values.reduce((sum, value) => sum + value)];
+  };
+  return { label, metric, unit: NUMBER, isSingle: true };
+}
+
+const wrongFencings = (fault: FaultName): string => faultMetric(fault, "wrong fencings");
+
+export const APPLICATIONS_TABLE: PageTable = {
+  case: "applications",
+  heading: "Longest producer wait",
+  columns: COLUMNS,
+  rows: [
+    ...FAULT_NAMES.map((fault) => ({
+      label: FAULT_LABELS[fault],
+      metric: faultMetric(fault, "producer, ms"),
+      unit: SECONDS,
+      isSingle: fault !== REPEATED,
+    })),
+    {
+      label: "Longest extra wait of a consumer, offset commit or transaction",
+      metric: longestExtraWait,
+      unit: SECONDS,
+      isSingle: true,
+    },
+    totalRow("Brokers fenced by mistake while all links are down", [wrongFencings("lostLinks")]),
+    totalRow(
+      "Brokers fenced by mistake in all other faults",
+      FAULT_NAMES.filter((fault) => fault !== "lostLinks").map(wrongFencings),
+    ),
+    totalRow("Failed sends, offset commits and transactions", [FAILURES]),
+    totalRow("Rebalances", [REBALANCES]),
+    totalRow("Acknowledged messages that were lost", [LOST_MESSAGES]),
+  ],
+};

@@ -3,6 +3,7 @@
 import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { type SideName, WITH_BRIDGES } from "../../harness/sample.ts";
 import { StockCluster } from "../../harness/stock/stock-cluster.ts";
+import { APACHE, BRIDGES, NUMBER, type PageTable, SELF_HOSTED } from "../page-table.ts";
 import type { Case, Measuring, RowSpec } from "./case.ts";
 
 const SIDES = [
@@ -25,6 +26,16 @@ const LOADS = [ONE_CLIENT, MANY_CLIENTS];
  * number of calls, so a fixed time would warm up the slower side less.
  */
 const WARM_UPS = 5;
+
+export const ADMIN_CLIENT_TABLE: PageTable = {
+  case: "admin-client",
+  heading: "Topics created per second",
+  columns: [SELF_HOSTED, BRIDGES, APACHE],
+  rows: [
+    { label: "1 Admin client", metric: ONE_CLIENT.metric, unit: NUMBER },
+    { label: "32 Admin clients", metric: MANY_CLIENTS.metric, unit: NUMBER },
+  ],
+};
 
 export const adminClient: Case = {
   id: "admin-client",

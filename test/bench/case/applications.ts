@@ -19,6 +19,7 @@ import {
   faultMetric,
   LOST_MESSAGES,
   REBALANCES,
+  REPEATED,
   WAIT_NAMES,
 } from "../applications/results.ts";
 import type { Plan } from "../plan.ts";
@@ -30,8 +31,6 @@ import type { Case, Measuring, RowSpec } from "./case.ts";
 const FENCING_TIME = "time from the crash of a broker to its fencing, ms";
 /** A cluster is calm if no client has waited longer than `waitMs` in a period. */
 const CALM = { periodMs: 2000, waitMs: 500, maxPeriods: 10 };
-/** The other faults occur once, so that a whole run takes about half an hour. */
-const REPEATED: readonly FaultName[] = ["crash", "quickRestart", "controllerAndBroker"];
 /** How many times as long a producer should wait with Apache's controllers. */
 const TARGET_TIMES: Partial<Record<FaultName, number>> = {
   crash: 10,
@@ -72,7 +71,7 @@ function goalOf(fault: FaultName): RowSpec["goal"] {
 
 function roundsOf(fault: FaultName, { faults, rounds }: Plan): number {
   if (faults !== undefined) return faults.includes(fault) ? rounds : 0;
-  return REPEATED.includes(fault) ? rounds : 1;
+  return fault === REPEATED ? rounds : 1;
 }
 
 async function measure(

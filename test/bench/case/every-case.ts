@@ -2,6 +2,7 @@
 
 import { adminClient } from "./admin-client.ts";
 import { applications } from "./applications.ts";
+import { brokerCalls } from "./broker-calls.ts";
 import type { Case } from "./case.ts";
 import { commit } from "./commit.ts";
 import { failover } from "./failover.ts";
@@ -32,5 +33,6 @@ export const EVERY_CASE: readonly Case[] = [
   idleElections,
   applications,
   adminClient,
+  brokerCalls,
   mostPartitions,
 ];

@@ -8,9 +8,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createMachines, type Machines } from "../network/machines.ts";
 import { type Quorum, settle, startQuorateQuorum } from "../network/quorums.ts";
-import { networkMetric, ROUND_TRIPS_MS } from "../network/results.ts";
+import { networkMetric } from "../network/results.ts";
 import type { Case } from "./case.ts";
 
+const ROUND_TRIPS_MS = [1, 20, 80];
 const METRICS = ROUND_TRIPS_MS.map((roundTripMs) => networkMetric("elections", roundTripMs));
 
 export const idleElections: Case = {

@@ -9,6 +9,7 @@ import { describeQuorum } from "../../harness/side/kafka-side.ts";
 import { PartitionImage } from "../../harness/side/partition-image.ts";
 import { msUntilInSync, msUntilReleased } from "../failures/stopped-broker.ts";
 import { untilLevel } from "../level.ts";
+import { APACHE, MEGABYTES, NUMBER, type PageTable, SECONDS, SELF_HOSTED } from "../page-table.ts";
 import { type Plan, sizeName } from "../plan.ts";
 import { treeRssMb } from "../processes.ts";
 import { stabilityDuring } from "../scenarios/measure.ts";
@@ -17,7 +18,6 @@ import { msAfterKill } from "./failover.ts";
 import { msAfterRestart } from "./restart.ts";
 
 const FIRST_BROKER_ID = 101;
-const [STOPPED, CRASHED] = [FIRST_BROKER_ID, FIRST_BROKER_ID + 1];
 const PARTITIONS_PER_TOPIC = 1000;
 /** The image reads the log after each part, before a snapshot replaces it. */
 const PARTITIONS_PER_PART = 50_000;
@@ -28,80 +28,96 @@ const TIMEOUT_MS = 900_000;
  */
 const STOCK_BROKER = { intervalMs: 2000, retryMs: 2000, timeoutMs: TIMEOUT_MS };
 
-/** Reports a reason to doubt a measurement. */
-type Warn = (text: string) => void;
-
-/** The measurements, in their order and by their names. */
-type Stages = Readonly<
-  Record<string, (cluster: Cluster, image: PartitionImage, warn: Warn) => Promise<number>>
->;
-
-const BROKER_STAGES: Stages = {
-  "a broker stops, ms until it is released": (cluster) =>
-    msUntilReleased(cluster, STOPPED, TIMEOUT_MS),
-  "it returns, ms until it is in all ISRs again": msAfterReturn,
-  "a broker crashes, ms until it is in no ISR, including its session of 9 s": msAfterCrash,
+const METRICS = {
+  shutdown: "A broker shuts down, until it may stop",
+  comeback: "It returns, until it is in all ISRs",
+  crash: "A broker fails, until it is in no ISR, including its session of 9 s",
+  heartbeat: "Longest wait of another broker's heartbeat meanwhile",
+  elections: "Elections in the quorum meanwhile",
+  memory: "Memory of the leader",
+  failover: "Failover time after `kill -9` of the leader",
+  restart: "Restart of all controllers",
 };
+/** The other metrics are in milliseconds. */
+const UNITS = { [METRICS.elections]: NUMBER, [METRICS.memory]: MEGABYTES };
 
-const HEARTBEAT_WAIT = "longest wait of a routine heartbeat meanwhile, ms";
-const LEADER_CHANGES = "leader changes of the quorum meanwhile";
+/** A filled cluster, and the place for its results. */
+interface Subject {
+  readonly cluster: Cluster;
+  readonly image: PartitionImage;
+  add(metric: string, round: number, value: number): void;
+  /** Reports a reason to doubt a measurement. */
+  warn(text: string): void;
+}
 
-const CONTROLLER_STAGES: Stages = {
-  "RSS of the active controller in MB": async (cluster) =>
-    treeRssMb((await cluster.active()).pid ?? 0),
-  "kill -9 of the active controller, ms until the next write": msAfterKill,
-  "restart of all controllers, ms until the first write": msAfterRestart,
+export const MOST_PARTITIONS_TABLE: PageTable = {
+  case: "most-partitions",
+  heading: "Two million partitions",
+  columns: [SELF_HOSTED, APACHE],
+  rows: Object.values(METRICS).map((label) => ({
+    label,
+    unit: UNITS[label] ?? SECONDS,
+    isSingle: label === METRICS.failover,
+  })),
 };
-
-const metricOf = (stage: string, { largest }: Plan): string =>
-  `${sizeName(largest.partitions)} on ${largest.brokers} brokers: ${stage}`;
 
 export const mostPartitions: Case = {
   id: "most-partitions",
   title: "failures with two million partitions",
   isOnRequest: true,
-  rows: (plan) =>
-    [
-      ...Object.keys(BROKER_STAGES),
-      HEARTBEAT_WAIT,
-      LEADER_CHANGES,
-      ...Object.keys(CONTROLLER_STAGES),
-    ].map((stage) => ({
-      metric: metricOf(stage, plan),
+  rows: () =>
+    Object.values(METRICS).map((metric) => ({
+      metric,
       against: "apache",
       better: "less",
-      goal: stage === LEADER_CHANGES ? { kind: "limit", atMost: 0 } : { kind: "times", atLeast: 1 },
+      goal:
+        metric === METRICS.elections ? { kind: "limit", atMost: 0 } : { kind: "times", atLeast: 1 },
     })),
-  apart: (withCluster, { samples, recorder, plan, round }) =>
+  // A cluster takes minutes to fill, so each one serves all rounds.
+  apart: (withCluster, { samples, recorder, plan }) =>
     withCluster(async (cluster) => {
       const side = cluster.side.name;
       const image = await fill(cluster, plan.largest);
       recorder.progress(`${side} has ${sizeName(cluster.partitions)}`);
-      const add = (stage: string, value: number): void => {
-        samples.add({
-          case: "most-partitions",
-          metric: metricOf(stage, plan),
-          side,
-          round,
-          value,
-          unit: "",
-        });
-        recorder.progress(`${side}, ${stage}: ${Math.round(value)}`);
+      const add: Subject["add"] = (metric, round, value) => {
+        const unit = UNITS[metric]?.symbol.trim() ?? "ms";
+        samples.add({ case: "most-partitions", metric, side, round, value, unit });
+        recorder.progress(`${side}, round ${round + 1}, ${metric}: ${Math.round(value)} ${unit}`);
       };
-      const run = async (stages: Stages): Promise<void> => {
-        for (const [stage, measure] of Object.entries(stages)) {
-          await untilLevel(cluster.side);
-          const warn: Warn = (text) => recorder.progress(`${side}, ${stage}: ${text}`);
-          add(stage, await measure(cluster, image, warn));
-        }
-        await untilLevel(cluster.side);
-      };
-      const stability = await stabilityDuring(cluster.side, () => run(BROKER_STAGES));
-      add(HEARTBEAT_WAIT, stability.longestHeartbeatMs);
-      add(LEADER_CHANGES, stability.leaderChanges);
-      await run(CONTROLLER_STAGES);
+      const warn = (text: string): void => recorder.progress(`${side}: ${text}`);
+      for (let round = 0; round < plan.rounds; round++)
+        await failBrokers({ cluster, image, add, warn }, round);
+      // Only once, because Apache's controller then needs minutes to load its metadata again.
+      add(METRICS.failover, 0, await msAfterKill(cluster));
+      for (let round = 0; round < plan.rounds; round++)
+        add(METRICS.restart, round, await msAfterRestart(cluster));
     }),
 };
+
+/** Each round takes two other brokers, because a broker that has returned leads no partitions. */
+async function failBrokers(subject: Subject, round: number): Promise<void> {
+  const { cluster, image, add } = subject;
+  const idAt = (index: number): number => FIRST_BROKER_ID + (index % cluster.brokerIds.length);
+  const [stoppedId, crashedId] = [idAt(2 * round), idAt(2 * round + 1)];
+  const stages = {
+    [METRICS.shutdown]: () => msUntilReleased(cluster, stoppedId, TIMEOUT_MS),
+    [METRICS.comeback]: () => msAfterReturn(subject, stoppedId),
+    [METRICS.crash]: () => msAfterCrash(subject, crashedId),
+  };
+  await untilLevel(cluster.side);
+  const stability = await stabilityDuring(cluster.side, async () => {
+    for (const [metric, measure] of Object.entries(stages)) {
+      add(metric, round, await measure());
+      await untilLevel(cluster.side);
+    }
+  });
+  add(METRICS.heartbeat, round, stability.longestHeartbeatMs);
+  add(METRICS.elections, round, stability.leaderChanges);
+  add(METRICS.memory, round, treeRssMb((await cluster.active()).pid ?? 0));
+  await msAfterReturn(subject, crashedId);
+  await image.catchUp();
+  await untilLevel(cluster.side);
+}
 
 async function fill(
   cluster: Cluster,
@@ -119,26 +135,29 @@ async function fill(
   return image;
 }
 
-async function msAfterReturn(cluster: Cluster, image: PartitionImage, warn: Warn): Promise<number> {
+async function msAfterReturn({ cluster, image, warn }: Subject, brokerId: number): Promise<number> {
   const startMs = performance.now();
-  await cluster.addBroker(STOPPED, STOCK_BROKER);
-  warn(`not counted are ${Math.round(performance.now() - startMs)} ms until it was unfenced`);
-  return await msUntilInSync(cluster, image, STOPPED, { timeoutMs: TIMEOUT_MS });
+  await cluster.addBroker(brokerId, STOCK_BROKER);
+  warn(
+    `not counted are ${Math.round(performance.now() - startMs)} ms until broker ${brokerId} was unfenced`,
+  );
+  return await msUntilInSync(cluster, image, brokerId, { timeoutMs: TIMEOUT_MS });
 }
 
 /**
  * Watches the high watermark, because a pass over the image takes longer than the differences
  * between the sides. Periodic elections advance it too, so the image has to confirm the end.
  */
-async function msAfterCrash(cluster: Cluster, image: PartitionImage, warn: Warn): Promise<number> {
+async function msAfterCrash({ cluster, image, warn }: Subject, brokerId: number): Promise<number> {
   const countIsrs = async (): Promise<number> => {
     await image.catchUp();
     let count = 0;
-    for (const { partition } of image.partitions()) if (partition.isr.includes(CRASHED)) count += 1;
+    for (const { partition } of image.partitions())
+      if (partition.isr.includes(brokerId)) count += 1;
     return count;
   };
   let changes = await countIsrs();
-  const broker = cluster.broker(CRASHED);
+  const broker = cluster.broker(brokerId);
   await broker.stop();
   await broker.sendHeartbeat();
   const startMs = performance.now();
@@ -153,7 +172,8 @@ async function msAfterCrash(cluster: Cluster, image: PartitionImage, warn: Warn)
   try {
     let elapsedMs = 0;
     for (; changes > 0; changes = await countIsrs()) {
-      if (elapsedMs > 0) warn("the time includes a pass over the image, and may be too high");
+      if (elapsedMs > 0)
+        warn("the time of the failure includes a pass over the image, and may be too high");
       const endOffset = image.endOffset + changes;
       while ((await highWatermark()) < endOffset) {
         if (performance.now() - startMs > TIMEOUT_MS) throw new Error("The broker is not fenced");

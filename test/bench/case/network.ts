@@ -1,5 +1,5 @@
 /**
- * Quorate, Apache and etcd with TLS and round trips of 1, 20 and 80 ms between their members.
+ * Quorate, Apache and etcd with TLS and round trips of 1 and 80 ms between their members.
  */
 
 import { tmpdir } from "node:os";
@@ -59,7 +59,7 @@ async function compare({ recorder, against, plan: { smoke } }: Measuring): Promi
   try {
     for (const [name, start] of Object.entries(STARTS)) {
       if (name !== "quorate" && !against.includes(name)) continue;
-      const machines = await createMachines(join(tmpdir(), name), Math.max(...plan.roundTripsMs));
+      const machines = await createMachines(join(tmpdir(), name), Math.max(...ROUND_TRIPS_MS));
       created.push(machines);
       const addSystem = async (): Promise<void> => {
         const system = await start(machines);

@@ -1,24 +1,31 @@
 /**
- * `npm run bench -- document <run.json>...`: writes the results of the cases `applications` and
- * `network` into the performance page. The columns of `applications` may come from separate runs.
+ * `npm run bench -- document <run.json>...`: prints the tables of these runs. If they are complete,
+ * it also writes them below their markers on the performance page, and updates the README.
  */
 
 import { readFileSync, writeFileSync } from "node:fs";
-import { withApplicationRun } from "../applications/results.ts";
+import { withMeasuredResults } from "../../../tools/reference/measured-results.ts";
 import type { Run } from "../json.ts";
-import { withNetworkRun } from "../network/results.ts";
+import { resultsOf, withResults } from "./page.ts";
 
 const PAGE = new URL("../../../docs/reference/performance.md", import.meta.url);
+const README = new URL("../../../README.md", import.meta.url);
 
-const paths = process.argv.slice(2);
-if (paths.length === 0) throw new Error("Usage: npm run bench -- document <run.json>...");
-const samples: Run["samples"][number][] = [];
-for (const path of paths) {
-  const run = JSON.parse(readFileSync(path, "utf8")) as Run;
-  const own = run.samples.filter((sample) => sample.case === "applications");
-  samples.push(...own);
-  const merged = own.length === 0 ? run : { ...run, samples };
-  const page = withNetworkRun(withApplicationRun(readFileSync(PAGE, "utf8"), merged), run);
+try {
+  const paths = process.argv.slice(2);
+  if (paths.length === 0) throw new Error("Usage: npm run bench -- document <run.json>...");
+  const runs = paths.map((path) => ({ ...(JSON.parse(readFileSync(path, "utf8")) as Run), path }));
+  const results = resultsOf(runs);
+  console.log([...results.paragraphs.values()].join("\n\n"));
+  for (const { path, missing } of runs)
+    for (const what of missing) console.error(`Not measured in ${path}: ${what}`);
+  if (results.objections.length > 0)
+    throw new Error(`\nNothing was written:\n  ${results.objections.join("\n  ")}`);
+  const page = withResults(readFileSync(PAGE, "utf8"), results);
+  const readme = withMeasuredResults(readFileSync(README, "utf8"), page);
   writeFileSync(PAGE, page);
-  for (const what of run.missing) console.log(`Not measured in ${path}: ${what}`);
+  writeFileSync(README, readme);
+} catch (error) {
+  console.error((error as Error).message);
+  process.exitCode = 1;
 }

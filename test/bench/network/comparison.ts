@@ -22,8 +22,7 @@ import {
 import type { System } from "./system.ts";
 
 export interface NetworkPlan {
-  readonly roundTripsMs: readonly number[];
-  /** For each round trip. The last one waits for the broker with default timeouts. */
+  /** For each round trip. */
   readonly losses: number;
   /** Without writes before each loss. */
   readonly idleMs: number;
@@ -31,23 +30,18 @@ export interface NetworkPlan {
   readonly warmUpMs: Readonly<Record<SystemName, number>>;
   readonly rounds: number;
   readonly loadMs: number;
-  /** Repetitions are left out so that the comparison ends within this time. */
-  readonly limitMs: number;
 }
 
 export const FULL: NetworkPlan = {
-  roundTripsMs: ROUND_TRIPS_MS,
   losses: 3,
   idleMs: 6000,
   warmUpMs: { quorate: 30_000, apache: 80_000, etcd: 1000 },
   rounds: 3,
   loadMs: 3000,
-  limitMs: 14.5 * 60_000,
 };
 
 export const SMOKE: NetworkPlan = {
   ...FULL,
-  roundTripsMs: [20, 80],
   losses: 1,
   idleMs: 1000,
   warmUpMs: { quorate: 1, apache: 1, etcd: 1 },
@@ -55,10 +49,6 @@ export const SMOKE: NetworkPlan = {
   loadMs: 300,
 };
 
-/** The part of the time that the losses may take. */
-const LOSS_SHARE = 0.47;
-/** The broker with default timeouts needs 30 s. */
-const LONG_LOSS_MS = 45_000;
 const STEP_TIMEOUT_MS = 90_000;
 export const START_TIMEOUT_MS = 200_000;
 /** A leader answers idle fetches at this interval, and a loss can happen at any time in between. */
@@ -69,7 +59,6 @@ export class Comparison {
   readonly #recorder: Recorder;
   #systems: readonly System[];
   #roundTripMs = 0;
-  readonly #startMs = performance.now();
 
   constructor(systems: readonly System[], plan: NetworkPlan, recorder: Recorder) {
     this.#systems = systems;
@@ -77,35 +66,27 @@ export class Comparison {
     this.#recorder = recorder;
   }
 
-  get #elapsedMs(): number {
-    return performance.now() - this.#startMs;
-  }
-
   /** The systems mostly wait for timeouts here, so they lose their leaders at the same time. */
   async losses(): Promise<void> {
-    const { roundTripsMs, losses, limitMs } = this.#plan;
-    const recorder = this.#recorder;
     let systems = await this.#each(this.#systems, "brokers", START_TIMEOUT_MS, (system) =>
       system.prepareLoss(),
     );
     // Longest first: Quorate's estimate of the round trip follows a shorter one at once.
-    for (const [index, roundTripMs] of roundTripsMs.toReversed().entries()) {
+    for (const roundTripMs of ROUND_TRIPS_MS.toReversed()) {
       await this.#setRoundTrip(roundTripMs);
       await this.#each(this.#systems.slice(0, 1), "round trip", STEP_TIMEOUT_MS, async (system) => {
         this.#add(system, "round trip", await measureRoundTripMs(system.machines));
       });
-      const endMs = LOSS_SHARE * limitMs - (roundTripsMs.length - index) * LONG_LOSS_MS;
-      for (let left = losses; left > 0; left--) {
-        if (left === 1 || this.#elapsedMs < endMs) systems = await this.#lose(systems, left === 1);
-        else recorder.miss(`a repetition of the loss at ${roundTripMs} ms: no time`);
+      for (let left = this.#plan.losses; left > 0; left--) {
+        // The broker with default timeouts needs 30 s at any round trip, so it takes part once.
+        const isLast = left === 1 && roundTripMs === ROUND_TRIPS_MS[0];
+        systems = await this.#lose(systems, isLast);
       }
     }
   }
 
   /** One system at a time has load, and their order is reversed in each round. */
   async loads(): Promise<void> {
-    const { roundTripsMs, rounds, limitMs } = this.#plan;
-    const recorder = this.#recorder;
     await this.#setRoundTrip(ROUND_TRIPS_MS[0]!);
     this.#systems = await this.#each(
       this.#systems,
@@ -122,17 +103,14 @@ export class Comparison {
       a.system.name.localeCompare(b.system.name),
     ))
       await this.#warmUp(system, load);
-    for (let round = 1, roundMs = 0; round <= rounds; round++, turns.reverse()) {
-      const startMs = this.#elapsedMs;
-      if (startMs + roundMs > limitMs) return recorder.miss(`the rounds from ${round} on: no time`);
-      for (const roundTripMs of roundTripsMs) {
+    for (let round = 1; round <= this.#plan.rounds; round++, turns.reverse()) {
+      for (const roundTripMs of ROUND_TRIPS_MS) {
         await this.#setRoundTrip(roundTripMs);
         for (const { system, load } of turns)
           await this.#each([system], "load", STEP_TIMEOUT_MS, () =>
             this.#measureLoad(system, load),
           );
       }
-      roundMs = this.#elapsedMs - startMs;
     }
   }
 

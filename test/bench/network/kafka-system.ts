@@ -4,7 +4,7 @@
  */
 
 import { type Broker, createBroker } from "../../harness/kafka/broker.ts";
-import { TOOL_VERSION } from "../../harness/kafka/releases.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { Cluster, REPLICATION_FACTOR } from "../../harness/side/cluster.ts";
 import { connectActive, duringOneLeadership } from "../../harness/side/kafka-side.ts";
 import { msUntilFirstWrite } from "../first-write.ts";
@@ -126,7 +126,7 @@ export class KafkaSystem implements System {
     const { clusterId, bootstrap: controllers } = this.#quorum;
     const starts = STOCK_BROKERS.map(async ({ metric, nodeId, properties }) => {
       const broker = await createBroker({
-        version: TOOL_VERSION,
+        version: NEWEST_VERSION,
         nodeId,
         clusterId,
         controllers,

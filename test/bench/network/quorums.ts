@@ -11,12 +11,12 @@ import { MAIN } from "../../harness/command.ts";
 import { formatControllers } from "../../harness/controllers.ts";
 import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
 import { waitUntil } from "../../harness/kafka/deadline.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import type { KafkaSide, Member } from "../../harness/side/kafka-side.ts";
 import { describeQuorum, leaderOf } from "../../harness/side/kafka-side.ts";
-import { RELEASE } from "../../harness/side/quorate-side.ts";
 import { withTimeout } from "../../harness/wait.ts";
 import { processTree, spawnLogged } from "../processes.ts";
-import { JVM_FLAGS, SMALL_HEAP_MB } from "../side/apache-side.ts";
+import { APACHE_RELEASE, JVM_FLAGS, SMALL_HEAP_MB } from "../side/apache-side.ts";
 import { localPort, type Machines } from "./machines.ts";
 
 const SETTLE_TIMEOUT_MS = 120_000;
@@ -44,7 +44,7 @@ export async function startQuorateQuorum(machines: Machines): Promise<Quorum> {
     ids: [1, 2, 3],
     hosts: servers,
     properties: tlsProperties(machines),
-    format: { releaseVersion: RELEASE },
+    format: { releaseVersion: APACHE_RELEASE },
   });
   const members: Member[] = [];
   for (const { id, host, port, file } of controllers) {
@@ -73,6 +73,7 @@ export async function startQuorateQuorum(machines: Machines): Promise<Quorum> {
 
 export async function startApacheQuorum(machines: Machines): Promise<Quorum> {
   const quorum = await createApacheQuorum({
+    version: NEWEST_VERSION,
     folder: machines.folder,
     hosts: machines.servers,
     properties: tlsProperties(machines),

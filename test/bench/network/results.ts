@@ -1,15 +1,21 @@
-/** The samples of the benchmark with a network, and their tables on the performance page. */
+/** The samples of the benchmark with a network, and their table on the performance page. */
 
-import { median } from "../../harness/sample.ts";
-import type { Run } from "../json.ts";
-import { short } from "../table.ts";
+import {
+  APACHE,
+  MEGABYTES,
+  MILLISECONDS,
+  NUMBER,
+  type PageRow,
+  type PageTable,
+  SECONDS,
+  SELF_HOSTED,
+} from "../page-table.ts";
 
-export const ROUND_TRIPS_MS = [1, 20, 80];
+/** Within one data centre, and between distant regions. */
+export const ROUND_TRIPS_MS = [1, 80];
 export const CLIENTS = [1, 32, 384] as const;
-const HEADING = "Round trip of";
-const SYSTEMS = ["quorate", "apache", "etcd"] as const;
 
-export type SystemName = (typeof SYSTEMS)[number];
+export type SystemName = "quorate" | "apache" | "etcd";
 /**
  * The client that waits for a new leader: one of the members, or one of a stock broker with short
  * or default timeouts.
@@ -22,8 +28,6 @@ export type Metric =
   | "memory"
   | LossMetric
   | "elections";
-
-export type NetworkRun = Pick<Run, "startedAt" | "build" | "machine" | "samples">;
 
 export const FLUSH = "flush of 4 KB, p50 ms";
 
@@ -48,52 +52,39 @@ export function networkMetric(metric: Metric, roundTripMs: number): string {
   return `${label} (round trip of ${roundTripMs} ms)`;
 }
 
-function valueIn({ samples }: NetworkRun, metric: string): number {
-  return samples.find((one) => one.metric === metric)?.value ?? Number.NaN;
-}
-
-/** The median; NaN without samples. */
-function medianOf(
-  run: NetworkRun,
+function rowsOf(
   metric: Metric,
-  system: SystemName,
-  roundTripMs: number,
-): number {
-  const own = run.samples.filter(
-    (one) => one.metric === networkMetric(metric, roundTripMs) && one.side === system,
-  );
-  return median(own.map(({ value }) => value));
+  label: string,
+  details: Omit<PageRow, "label" | "metric">,
+  roundTripsMs = ROUND_TRIPS_MS,
+): PageRow[] {
+  return roundTripsMs.map((roundTripMs) => ({
+    label: `${label}, at ${roundTripMs} ms`,
+    metric: networkMetric(metric, roundTripMs),
+    ...details,
+  }));
 }
 
-function cell(value: number): string {
-  return Number.isNaN(value) ? "–" : short(value);
-}
+/** For the rows that hardly depend on the round trip. */
+const SHORTEST = ROUND_TRIPS_MS.slice(0, 1);
+const THROUGH_BROKER = { unit: SECONDS, without: "etcd" } as const;
 
-function tableLines(run: NetworkRun, roundTripMs: number): string[] {
-  const value = (metric: Metric, system: SystemName) =>
-    cell(medianOf(run, metric, system, roundTripMs));
-  const title = `${HEADING} ${roundTripMs} ms (measured: ${value("round trip", "quorate")} ms)`;
-  return [
-    `| ${title} | Quorate | Apache Kafka 4.3.1 | etcd |`,
-    "|---|---|---|---|",
-    ...ROWS.map(
-      ([metric, label]) => `| ${label} | ${SYSTEMS.map((one) => value(metric, one)).join(" | ")} |`,
+export const NETWORK_TABLE: PageTable = {
+  case: "network",
+  heading: "With a round trip between the controllers",
+  columns: [SELF_HOSTED, APACHE, { side: "etcd", title: "etcd" }],
+  rows: [
+    ...rowsOf("latency", "Commit latency of 1 client", { unit: MILLISECONDS }),
+    ...rowsOf("32 clients", "Writes per second of 32 clients", { unit: NUMBER }),
+    ...rowsOf("384 clients", "Writes per second of 384 clients", { unit: NUMBER }),
+    ...rowsOf("memory", "Memory of the leader after the load", { unit: MEGABYTES }, SHORTEST),
+    ...rowsOf("direct", "Failover after the leader's machine fails", { unit: SECONDS }),
+    ...rowsOf("impatient broker", "Failover for a broker with timeouts of 1 s", THROUGH_BROKER),
+    ...rowsOf(
+      "default broker",
+      "Failover for a broker with default timeouts",
+      { ...THROUGH_BROKER, isSingle: true },
+      SHORTEST,
     ),
-  ];
-}
-
-function originLine(run: NetworkRun): string {
-  const { cpu, cores, memoryGib, kernel, node } = run.machine;
-  return `Measured on ${run.startedAt.slice(0, 10)} with build ${run.build} on ${cores} cores (${cpu}), ${memoryGib} GiB, Linux ${kernel}, Node ${node}. A flush takes ${short(valueIn(run, FLUSH))} ms.`;
-}
-
-/** Writes the tables and their origin into the performance page, if the run has this case. */
-export function withNetworkRun(page: string, run: NetworkRun): string {
-  if (!run.samples.some((sample) => sample.case === "network")) return page;
-  const blocks = page.split("\n\n");
-  const index = blocks.findIndex((block) => block.startsWith(`| ${HEADING} `));
-  if (index === -1) throw new Error(`The performance page has no table "${HEADING}"`);
-  const tables = ROUND_TRIPS_MS.map((ms) => tableLines(run, ms).join("\n"));
-  blocks.splice(index, tables.length + 1, ...tables, originLine(run));
-  return blocks.join("\n\n");
-}
+  ],
+};

@@ -7,8 +7,17 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import { type KafkaSideName, WITHOUT_LINGER } from "../../harness/sample.ts";
 import type { KafkaSide, Member } from "../../harness/side/kafka-side.ts";
+
+/**
+ * Every benchmark compares with the newest release of Apache. Quorate is formatted for the same
+ * release, such as `4.4`, so that both sides have the same features.
+ */
+export const APACHE_RELEASE = NEWEST_VERSION.split(".").slice(0, 2).join(".");
+
+export type ApacheName = Exclude<KafkaSideName, "quorate">;
 
 /**
  * The flags of kafka-run-class.sh, which override those for a quick start. The heap is large enough
@@ -30,13 +39,19 @@ const LINGER = "controller.quorum.append.linger.ms";
 
 /** `heapMb` is the maximum heap of each controller. */
 export async function startApache(
-  name: Exclude<KafkaSideName, "quorate">,
+  name: ApacheName,
   heapMb: number,
+  otherProperties: Readonly<Record<string, string>> = {},
 ): Promise<KafkaSide> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-apache-"));
   const jvmFlags = [...JVM_FLAGS, `-Xmx${heapMb}m`];
-  const properties = name === WITHOUT_LINGER ? { [LINGER]: "0" } : {};
-  const quorum = await createApacheQuorum({ folder, jvmFlags, properties });
+  const properties = { ...otherProperties, ...(name === WITHOUT_LINGER && { [LINGER]: "0" }) };
+  const quorum = await createApacheQuorum({
+    version: NEWEST_VERSION,
+    folder,
+    jvmFlags,
+    properties,
+  });
   const close = async (): Promise<void> => {
     await quorum.kill();
     rmSync(folder, { recursive: true, force: true });

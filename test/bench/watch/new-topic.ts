@@ -41,7 +41,7 @@ interface Target {
 }
 
 async function startTarget(): Promise<Target> {
-  if (values.layout === "miniflare") {
+  if (values.layout !== "processes") {
     const deployment = await deploy({ controllerCount: 3, properties });
     const token = await deployment.createCluster();
     const client = deployment.clientOf(token);
@@ -49,8 +49,6 @@ async function startTarget(): Promise<Target> {
     const headers = { Authorization: `Bearer ${token}` };
     return { host: "under Miniflare", client, urls, headers, close: deployment.close };
   }
-  if (values.layout !== "processes")
-    throw new Error(`--layout takes miniflare or processes, not ${values.layout}`);
   const quorate = await Quorate.start({ properties });
   const gateways = values.spread ? quorate.controllers : [await quorate.active()];
   const urls = gateways.map(({ baseUrl }) => `${baseUrl}/kafka/v3/clusters/${quorate.clusterId}`);

@@ -1,0 +1,49 @@
+/** The calls that the case `broker-calls` makes, in either protocol. */
+
+export const BROKER_IDS = [101, 102, 103];
+/** The broker that waits for changes. It has a replica of every topic. */
+export const WAITING_ID = 101;
+/** The brokers send a single heartbeat and must stay unfenced. */
+export const LONG_SESSIONS = { "broker.session.timeout.ms": "3600000" };
+
+/** A connection to the active controller. Each method makes one request, and throws on failure. */
+export interface Caller {
+  register(brokerId: number): Promise<void>;
+  unregister(brokerId: number): Promise<void>;
+  createTopic(name: string): Promise<void>;
+  deleteTopic(name: string): Promise<void>;
+  close(): void;
+}
+
+export interface Controllers {
+  connect(): Promise<Caller>;
+  /** Resolves when the waiting broker knows that the topic is committed. Call it beforehand. */
+  untilFetched(topicName: string): Promise<void>;
+}
+
+/** Starts three controllers with their brokers, and stops them when `use` has finished. */
+export type WithControllers = (use: (controllers: Controllers) => Promise<void>) => Promise<void>;
+
+/** The topics that are expected at the waiting broker. */
+export class Arrivals {
+  readonly #expected = new Map<string, PromiseWithResolvers<void>>();
+  #failure: Error | null = null;
+
+  until(name: string): Promise<void> {
+    if (this.#failure !== null) return Promise.reject(this.#failure);
+    const arrival = Promise.withResolvers<void>();
+    this.#expected.set(name, arrival);
+    return arrival.promise;
+  }
+
+  add(name: string): void {
+    this.#expected.get(name)?.resolve();
+    this.#expected.delete(name);
+  }
+
+  /** The broker has stopped fetching, so nothing more will arrive. */
+  fail(error: Error): void {
+    this.#failure = error;
+    for (const { reject } of this.#expected.values()) reject(error);
+  }
+}

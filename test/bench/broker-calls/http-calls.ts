@@ -1,0 +1,145 @@
+/**
+ * The calls of a broker through Quorate's HTTP API. They use `node:http`, because `fetch` would
+ * take much more CPU time than the Kafka client of the other side.
+ */
+
+import { once } from "node:events";
+import { Agent, type IncomingMessage, request } from "node:http";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { Watch } from "../../../client/calls/watch.ts";
+import { LOOPBACK } from "../../../host/ports.ts";
+import { Quorate } from "../../harness/quorate.ts";
+import { APACHE_RELEASE } from "../side/apache-side.ts";
+import { withNpmStart } from "../start/npm-start.ts";
+import {
+  Arrivals,
+  BROKER_IDS,
+  type Caller,
+  LONG_SESSIONS,
+  WAITING_ID,
+  type WithControllers,
+} from "./calls.ts";
+
+interface Gateway {
+  readonly clusterUrl: URL;
+  readonly token?: string;
+}
+
+export const withSelfHosted: WithControllers = async (use) => {
+  const quorate = await Quorate.start({ release: APACHE_RELEASE, properties: LONG_SESSIONS });
+  try {
+    const { baseUrl } = quorate.controller(await quorate.activeId());
+    const clusterUrl = new URL(`/kafka/v3/clusters/${quorate.clusterId}`, baseUrl);
+    await withBrokers({ clusterUrl }, use);
+  } finally {
+    await quorate.close();
+  }
+};
+
+/** `npm start` runs the Worker as it is deployed, without the counters that tests add. */
+export const withWorker: WithControllers = (use) =>
+  withNpmStart({ checkout: join(import.meta.dirname, "../../..") }, (started) =>
+    withBrokers(started, use),
+  );
+
+async function withBrokers(gateway: Gateway, use: Parameters<WithControllers>[0]): Promise<void> {
+  const waiting = new HttpCaller(gateway);
+  const arrivals = new Arrivals();
+  const closed = new AbortController();
+  const watch = new Watch(async ({ position = "", waitMs }) => {
+    const query = `broker=${WAITING_ID}&position=${position}&wait_ms=${waitMs}`;
+    return { value: JSON.parse(await waiting.send("GET", `/updates?${query}`)) };
+  });
+  const follow = async (): Promise<void> => {
+    while (!closed.signal.aborted) {
+      for (const event of (await watch.next(closed.signal)).flatMap(({ events }) => events))
+        if (event.type === "TOPIC") arrivals.add(event.topic_name);
+    }
+  };
+  try {
+    for (const id of BROKER_IDS) await waiting.join(id);
+    follow().catch((error) => arrivals.fail(error));
+    await use({
+      connect: () => new HttpCaller(gateway).open(),
+      untilFetched: (name) => arrivals.until(name),
+    });
+  } finally {
+    closed.abort();
+    waiting.close();
+  }
+}
+
+class HttpCaller implements Caller {
+  readonly #gateway: Gateway;
+  readonly #agent = new Agent({ keepAlive: true, noDelay: true });
+  /** From the last response. */
+  #offset: number | null = null;
+
+  constructor(gateway: Gateway) {
+    this.#gateway = gateway;
+  }
+
+  async open(): Promise<this> {
+    await this.send("GET", `/brokers/${WAITING_ID}`);
+    return this;
+  }
+
+  async join(brokerId: number): Promise<void> {
+    const { broker_epoch } = JSON.parse(await this.#register(brokerId));
+    const heartbeat = { broker_epoch, current_metadata_offset: Number.MAX_SAFE_INTEGER };
+    await this.send("POST", `/brokers/${brokerId}/heartbeats`, heartbeat);
+  }
+
+  async register(brokerId: number): Promise<void> {
+    await this.#register(brokerId);
+  }
+
+  /** The fields that a `BrokerSession` sends. */
+  #register(brokerId: number): Promise<string> {
+    return this.send("POST", "/brokers", {
+      broker_id: brokerId,
+      incarnation_id: crypto.randomUUID(),
+      listeners: [{ name: "PLAINTEXT", host: LOOPBACK, port: 9092 }],
+      log_dirs: [crypto.randomUUID()],
+      observed_offset: this.#offset,
+    });
+  }
+
+  async unregister(brokerId: number): Promise<void> {
+    await this.send("POST", `/brokers/${brokerId}:unregister`);
+  }
+
+  async createTopic(name: string): Promise<void> {
+    const topic = { topic_name: name, replicas_assignments: { 0: BROKER_IDS } };
+    await this.send("POST", "/topics", topic);
+  }
+
+  async deleteTopic(name: string): Promise<void> {
+    await this.send("DELETE", `/topics/${name}`);
+  }
+
+  /** Returns the body of the response. */
+  async send(method: string, path: string, body?: object): Promise<string> {
+    const { clusterUrl, token } = this.#gateway;
+    const headers = {
+      ...(body && { "Content-Type": "application/json" }),
+      ...(token && { Authorization: `Bearer ${token}` }),
+    };
+    const sent = request(clusterUrl.href + path, { method, headers, agent: this.#agent });
+    sent.end(body && JSON.stringify(body));
+    const [response] = (await once(sent, "response")) as [IncomingMessage];
+    const received = await text(response);
+    const {
+      statusCode = 500,
+      headers: { "quorate-offset": offset },
+    } = response;
+    if (statusCode >= 300) throw new Error(`${method} ${path}: ${statusCode} ${received}`);
+    if (offset !== undefined) this.#offset = Number(offset);
+    return received;
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+}

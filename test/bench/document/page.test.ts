@@ -1,0 +1,185 @@
+/** What `npm run bench -- document` writes, and what it refuses. */
+
+import { expect, test } from "vitest";
+import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
+import type { Sample, SideName } from "../../harness/sample.ts";
+import { FAULT_NAMES, faultMetric, WAIT_NAMES } from "../applications/results.ts";
+import { networkMetric } from "../network/results.ts";
+import type { PageTable } from "../page-table.ts";
+import { markerOf, ORIGIN, type RunFile, resultsOf, withResults } from "./page.ts";
+import { PAGE_TABLES } from "./tables.ts";
+
+const NAMES = [ORIGIN, ...PAGE_TABLES.map((spec) => spec.case)];
+const MACHINE = { cpu: "a CPU", cores: 2, memoryGib: 8, kernel: "7.0", node: "v22" };
+/** The metrics from which the rows with a function compute their values. */
+const OTHER_METRICS = [
+  ...FAULT_NAMES.flatMap((fault) => [
+    ...WAIT_NAMES.map((name) => faultMetric(fault, `${name}, ms`)),
+    faultMetric(fault, "wrong fencings"),
+  ]),
+  "failed sends, offset commits and transactions",
+  "rebalances",
+  "lost messages",
+];
+
+function samplesOf(id: string, metric: string, side: SideName, values: number[]): Sample[] {
+  return values.map((value, round) => ({ case: id, metric, side, round, value, unit: "" }));
+}
+
+/** Every metric has the same values. */
+function runOf(spec: PageTable, values = [900, 500, 600]): RunFile {
+  const metrics = new Set([
+    ...spec.rows.map(({ label, metric }) => (typeof metric === "string" ? metric : label)),
+    ...OTHER_METRICS,
+  ]);
+  return {
+    path: `${spec.case}.json`,
+    startedAt: "2030-01-01T10:00:00Z",
+    build: "1234abcd",
+    machine: MACHINE,
+    apacheVersion: NEWEST_VERSION,
+    isFullSize: true,
+    samples: spec.columns.flatMap(({ side }) =>
+      [...metrics].flatMap((metric) => samplesOf(spec.case, metric, side, values)),
+    ),
+  };
+}
+
+const RUNS = PAGE_TABLES.map((spec) => runOf(spec));
+const tableOf = (id: string) => PAGE_TABLES.find((spec) => spec.case === id)!;
+const ADMIN = runOf(tableOf("admin-client"));
+
+function changed(id: string, change: Partial<RunFile>): RunFile[] {
+  return RUNS.map((run) => (run.path === `${id}.json` ? { ...run, ...change } : run));
+}
+
+function rowsOf(runs: readonly RunFile[], start: string): string[] {
+  const lines = [...resultsOf(runs).paragraphs.values()].join("\n").split("\n");
+  return lines.filter((line) => line.startsWith(`| ${start}`));
+}
+
+test("complete runs replace the paragraph below each marker, and nothing else", () => {
+  const pageOf = (textOf: (name: string) => string | undefined): string =>
+    NAMES.flatMap((name) => [markerOf(name), textOf(name), "Its conditions."]).join("\n\n");
+  const results = resultsOf(RUNS);
+  expect(results.objections).toEqual([]);
+  const page = withResults(
+    pageOf(() => "| old |\n|---|"),
+    results,
+  );
+  expect(page).toBe(pageOf((name) => results.paragraphs.get(name)));
+  expect(withResults(page, results)).toBe(page);
+});
+
+test("a cell has the median and the range of its own system and round trip", () => {
+  const latencies = (side: SideName, roundTripMs: number, values: number[]) =>
+    samplesOf("network", networkMetric("latency", roundTripMs), side, values);
+  const samples = [
+    ...latencies("quorate", 1, [9, 0.5, 7.74]),
+    ...latencies("apache", 1, [30, 32.4, 1500]),
+    ...latencies("quorate", 80, [93.3]),
+    ...latencies("etcd", 80, [100, 104]),
+  ];
+  expect(rowsOf(changed("network", { samples }), "Commit latency")).toEqual([
+    "| Commit latency of 1 client, at 1 ms | 7.7 ms (0.50–9.0) | 32 ms (30–1,500) | – |",
+    "| Commit latency of 1 client, at 80 ms | 93 ms | – | 102 ms (100–104) |",
+  ]);
+});
+
+test("one sentence names the days, the build and the machine", () => {
+  const { paragraphs } = resultsOf(changed("network", { startedAt: "2030-01-02T00:10:00Z" }));
+  expect([...paragraphs.values()].filter((text) => /1234abcd|a CPU/.test(text))).toEqual([
+    "All tables were measured from 2030-01-01 to 2030-01-02 with build 1234abcd, on 2 cores (a CPU) with 8 GiB of memory, Linux 7.0 and Node v22.",
+  ]);
+});
+
+test("the table of applications has the producers' waits, the largest extra wait and the sum of mistakes", () => {
+  const ofApache = {
+    [faultMetric("crash", "producer, ms")]: 9000,
+    [faultMetric("controller", "transaction, ms")]: 2000,
+    [faultMetric("lostLinks", "wrong fencings")]: 1,
+    [faultMetric("crash", "wrong fencings")]: 2,
+    [faultMetric("none", "wrong fencings")]: 3,
+  };
+  const samples = runOf(tableOf("applications"), [0, 0])
+    .samples.filter(({ side }) => side !== "quorate, bridges")
+    .map((one) => ({ ...one, value: one.side === "apache" ? (ofApache[one.metric] ?? 0) : 0 }));
+  const starts = ["A broker crashes (", "Longest extra wait", "Brokers fenced"];
+  expect(starts.flatMap((start) => rowsOf(changed("applications", { samples }), start))).toEqual([
+    "| A broker crashes (`kill -9`) | 0.00 s (0.00–0.00) | – | 9.0 s (9.0–9.0) |",
+    "| Longest extra wait of a consumer, offset commit or transaction | 0.00 s | – | 2.0 s |",
+    "| Brokers fenced by mistake while all links are down | 0 | – | 2 |",
+    "| Brokers fenced by mistake in all other faults | 0 | – | 10 |",
+  ]);
+});
+
+test("figures from different builds are refused", () => {
+  expect(() => resultsOf([ADMIN, { ...ADMIN, path: "b.json", build: "5678" }])).toThrow(
+    "Cannot compare figures from different builds:\n  admin-client.json: 1234abcd\n  b.json: 5678",
+  );
+});
+
+test.each([
+  { cpu: "another CPU" },
+  { cores: 4 },
+  { memoryGib: 9 },
+  { kernel: "8" },
+  { node: "v26" },
+])("figures from a machine with %j are refused", (change) => {
+  const runs = changed("network", { machine: { ...MACHINE, ...change } });
+  expect(() => resultsOf(runs)).toThrow("Cannot compare figures from different machines");
+});
+
+test("figures for another release of Apache are refused", () => {
+  expect(() => resultsOf(changed("network", { apacheVersion: "4.3.1" }))).toThrow(
+    `network.json was not measured against Apache Kafka ${NEWEST_VERSION}.`,
+  );
+});
+
+test("uncommitted changes, a small run and a missing benchmark are objections", () => {
+  const runs = changed("network", { isFullSize: false })
+    .filter(({ path }) => path !== "writer-wait.json")
+    .map((run) => ({ ...run, build: "1234abcd-dirty" }));
+  expect(resultsOf(runs).objections).toEqual([
+    "No file has results of writer-wait.",
+    "network.json is from a run of another size than the page states.",
+    "The build 1234abcd-dirty is not a commit. Commit your changes, and measure again.",
+  ]);
+});
+
+test("two rounds are too few", () => {
+  const samples = ADMIN.samples.filter(({ side, round }) => side !== "quorate" || round < 2);
+  expect(resultsOf(changed("admin-client", { samples })).objections).toEqual([
+    'admin-client.json: admin-client has 2 of 3 rounds for "1 Admin client" in the column "Self-hosted Quorate".',
+  ]);
+});
+
+test("one round is enough for a fault that occurs once, and etcd needs no figure for brokers", () => {
+  const isUnmeasured = ({ case: id, metric, side, round }: Sample): boolean =>
+    (id === "applications" && round > 0 && metric !== faultMetric("crash", "producer, ms")) ||
+    (side === "etcd" && metric.includes("broker"));
+  const runs = RUNS.map((run) => ({
+    ...run,
+    samples: run.samples.filter((one) => !isUnmeasured(one)),
+  }));
+  expect(resultsOf(runs).objections).toEqual([]);
+});
+
+test("a newer run replaces a whole table, so a peer from an older run does not fill its gap", () => {
+  const { samples } = runOf(tableOf("admin-client"), [10, 20, 30]);
+  const newer = {
+    ...ADMIN,
+    path: "newer.json",
+    startedAt: "2030-01-01T11:00:00Z",
+    samples: samples.filter(({ side }) => side !== "apache"),
+  };
+  for (const runs of [
+    [newer, ...RUNS],
+    [...RUNS, newer],
+  ]) {
+    expect(rowsOf(runs, "1 Admin")).toEqual(["| 1 Admin client | 20 (10–30) | 20 (10–30) | – |"]);
+    expect(resultsOf(runs).objections).toEqual([
+      `newer.json: admin-client has 0 of 3 rounds for "1 Admin client" in the column "Apache Kafka ${NEWEST_VERSION}".`,
+    ]);
+  }
+});
