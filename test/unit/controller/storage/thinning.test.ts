@@ -165,6 +165,32 @@ test("a snapshot is not written again from states that have been pruned", () => 
   }
 });
 
+/** Two snapshots fit, but not three. */
+const ROOM_FOR_TWO = { "metadata.max.retention.bytes": "90000" };
+
+test("records whose snapshots cannot be written again stay for less than three retentions", () => {
+  const cluster = new LargeCluster({
+    ...ROOM_FOR_TWO,
+    "metadata.max.retention.ms": `${6 * HOUR_MS}`,
+    "quorate.history.records": "1",
+  });
+  for (let hour = 0; hour < 24; hour++) {
+    cluster.runHours(1);
+    expect(cluster.keptHours(cluster.active)[0]).toBeLessThan(3 * 6);
+  }
+});
+
+test("a long time without changes does not cost the changes after it", () => {
+  const cluster = new LargeCluster({
+    ...ROOM_FOR_TWO,
+    "metadata.max.retention.ms": `${6 * HOUR_MS}`,
+  });
+  cluster.runHours(1);
+  cluster.run(3 * 6 * HOUR_MS);
+  cluster.runHours(4);
+  expect(cluster.keptHours(cluster.active)).toEqual([4, 4]);
+});
+
 test("an expired snapshot waits for the snapshot in progress before it is written again", () => {
   const cluster = new LargeCluster();
   const [first] = cluster.runHours(2);

@@ -91,7 +91,7 @@ export const SNAPSHOT_PROPERTIES = {
   "metadata.max.retention.ms": {
     byDefault: 604_800_000,
     min: Number.NEGATIVE_INFINITY,
-    doc: "How long a change stays in [the history](../operating/history.md#how-far-back), unless a limit on size removes it sooner. Its record and the earlier states of the metadata are then deleted, up to one snapshot interval later. `-1` means no limit.",
+    doc: "How long a change stays in [the history](../operating/history.md#how-far-back), unless a limit on size removes it sooner. Its record and the earlier states of the metadata are then deleted, normally up to one snapshot interval later. In a large cluster, the record can stay for up to three times the retention. `-1` means no limit.",
   },
   "quorate.history.records": {
     byDefault: 250_000,
