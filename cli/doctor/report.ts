@@ -16,6 +16,7 @@ import {
   checkBrokerTokens,
   checkCertificates,
   checkHistory,
+  checkProperties,
   checkProtection,
 } from "./protection-checks.ts";
 import { checkClocks, checkFlush, checkRoundTrips } from "./timing-checks.ts";
@@ -31,6 +32,7 @@ const CHECKS = {
   "broker-tokens": checkBrokerTokens,
   backup: measured(checkBackup),
   history: measured(checkHistory),
+  properties: measured(checkProperties),
   access: measured(checkAccess),
   protection: checkProtection,
   listeners: checkListeners,

@@ -91,6 +91,7 @@ test("quorate doctor finds the mistakes of self-hosted controllers, and exits wi
       isolates: ["ok"],
       partitions: ["ok"],
       history: ["ok"],
+      properties: ["ok"],
       protection: ["ok"],
       certificates: [
         "warning",
@@ -127,6 +128,7 @@ test("quorate doctor finds the mistakes of self-hosted controllers, and exits wi
       isolates: ["unknown", "Controller 3 was not measured: it does not respond."],
       partitions: ["ok"],
       history: ["ok"],
+      properties: ["ok"],
       protection: ["ok"],
       certificates: [
         "unknown",

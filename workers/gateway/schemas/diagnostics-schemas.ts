@@ -19,6 +19,11 @@ const HistoryReach = v.strictObject({
   ),
 });
 
+const Property = v.strictObject({
+  name: described(v.string(), "The name of the property."),
+  value: described(v.nullable(v.string()), "Its value. Null if it may be secret."),
+});
+
 const Probe = v.strictObject({
   isolate_id: described(v.string(), "Controllers that share an isolate have the same value."),
   location: described(
@@ -39,6 +44,10 @@ const Probe = v.strictObject({
   configuration_warnings: described(
     v.array(v.string()),
     "Warnings about the controller's properties, such as an authorizer that is no longer set.",
+  ),
+  properties: described(
+    v.nullable(v.array(Property)),
+    "The properties that differ from their defaults. Null without DESCRIBE_CONFIGS on the cluster.",
   ),
   history: described(
     v.nullable(HistoryReach),

@@ -59,6 +59,7 @@ function factsOf(changes: Changes = {}): Facts {
       clock_offset: { min_ms: -10, max_ms: 10 },
       network_warnings: [],
       configuration_warnings: [],
+      properties: [],
       history: { start_timestamp_ms: NOW_MS - 7 * DAY_MS, shortened_by: null },
     };
     return { controller_id: id, probe: { ...probe, ...probes[id] }, error: null };
@@ -126,7 +127,8 @@ test("a sound cluster passes every check, and each line shows what was observed"
     "ok        certificates  1 read; first, the key expires in 30 days",
     "ok        broker-tokens 1 read; none expires",
     "ok        backup        the newest in R2 is 60 min old",
-    "ok        history       reaches back 7 days",
+    "ok        history       reaches back 7 days; the retention is 7 days",
+    "ok        properties    all have their defaults",
     "ok        access        tokens required, with authorizer",
     "ok        protection    no internal topic can be deleted",
     "ok        listeners     2 of 2 brokers can be checked",
@@ -134,7 +136,7 @@ test("a sound cluster passes every check, and each line shows what was observed"
     "ok        partitions    9 partitions on 2 brokers",
     "ok        racks         2 racks",
     "",
-    "16 ok",
+    "17 ok",
   ]);
 });
 
@@ -144,7 +146,7 @@ test("a history that a limit on size has shortened is a warning, if it is the le
   expect(check("history", { probes: { 2: probe } })).toEqual(["ok"]);
   expect(check("history", { probes: { 1: probe } })).toEqual([
     "warning",
-    "The limit metadata.max.retention.bytes has made the history shorter than metadata.max.retention.ms. Raise the limit, or lower the retention (docs/operating/history.md#how-far-back).",
+    "The limit metadata.max.retention.bytes has made the history shorter than metadata.max.retention.ms. Raise the limit, or lower the retention (docs/operating/history.md#how-far-back). After you raise it, this warning stays until the history has grown back.",
   ]);
   expect(check("history", { probes: { 1: null } })[0]).toBe("unknown");
 });

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { collectFacts, readBackupFiles } from "../../../../cli/doctor/collect-facts.ts";
 import { Missing } from "../../../../cli/doctor/facts.ts";
-import { reportOf } from "../../../../cli/doctor/report.ts";
+import { reportLines, reportOf } from "../../../../cli/doctor/report.ts";
 import { encodeBackupHeader } from "../../../../workers/gateway/backup/backup-header.ts";
 import { testFolder } from "../../../support/command.ts";
 import { liveClient } from "../../client/live-client.ts";
@@ -55,6 +55,60 @@ test("a clock that is ahead of the gateway's has a positive offset", async () =>
   const { body } = await gateway.get("/quorum/diagnostics");
   const { min_ms, max_ms } = body.voters[0].probe.clock_offset;
   expect([min_ms, max_ms].map((ms) => Math.round(ms / 10_000))).toEqual([6, 6]);
+});
+
+/** The lines of `quorate doctor` about the history and the properties. */
+async function propertyLines(gateway: LiveGateway, options: { token?: string } = {}) {
+  const probe = {
+    isolateId: "",
+    location: null,
+    roundTrips: [],
+    flushMs: 0,
+    networkWarnings: null,
+  };
+  gateway.intercept = (call, request) =>
+    "probe" in request ? { ...call(), probe: { ...probe, receivedMs: 0, repliedMs: 0 } } : call();
+  const lines = reportLines(reportOf(await collect(gateway, options)));
+  return lines.filter((line) => /^\w+ +(history|properties) /.test(line));
+}
+
+test("the properties that differ from their defaults are listed without their secrets", async () => {
+  const properties = {
+    "delete.topic.enable": "false",
+    "num.partitions": "1",
+    "log.retention.hours": "24",
+    "metadata.max.retention.ms": "7776000000",
+    "quorate.history.records": "-1",
+    "delegation.token.secret.key": "hunter2",
+    "super.users": "User:admin",
+    "a-stray-line-of-a-key": "",
+  };
+  expect(await propertyLines(LiveGateway.formatted(1, { properties }))).toEqual([
+    "ok        history       complete since the cluster was created; the retention is 90 days",
+    "ok        properties    delegation.token.secret.key=(hidden), delete.topic.enable=false, log.retention.hours=24, metadata.max.retention.ms=7776000000, quorate.history.records=-1, quorate.http.authentication.required=false, super.users=(hidden)",
+  ]);
+});
+
+test("the properties are shown only to a client that may describe the cluster's configs", async () => {
+  const gateway = await LiveGateway.secured();
+  const { client } = liveClient(gateway);
+  const principal = "User:monitor";
+  const { access_token: token } = (await client.accessTokens.create({ principal })).value;
+  const acl = {
+    resource_type: "CLUSTER",
+    resource_name: "kafka-cluster",
+    pattern_type: "LITERAL",
+    principal,
+    host: "*",
+    permission: "ALLOW",
+  } as const;
+  await client.acls.create({ ...acl, operation: "DESCRIBE" });
+  expect(await propertyLines(gateway, { token })).toEqual([
+    "ok        history       complete since the cluster was created",
+    "skipped   properties    you may not describe the cluster's configs",
+  ]);
+  await client.acls.create({ ...acl, operation: "DESCRIBE_CONFIGS" });
+  expect((await propertyLines(gateway, { token }))[1]).toMatch(/^ok +properties/);
 });
 
 test("a client that is refused causes no measurement", async () => {

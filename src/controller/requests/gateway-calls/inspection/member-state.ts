@@ -12,6 +12,10 @@ import { ApiRefusal } from "../../../call-data/api-refusal.ts";
 import type { MemberState } from "../../../call-data/controller-facts.ts";
 import { PROBE_REQUEST } from "../../../call-data/probe.ts";
 import type { HistoryReach } from "../../../call-data/snapshots.ts";
+import {
+  type ChangedProperty,
+  changedProperties,
+} from "../../../config/properties/changed-properties.ts";
 import type { Settings } from "../../../config/settings.ts";
 import type { LocalMetadata } from "../../../engine/metadata/local-metadata.ts";
 import type { Scheduler } from "../../../engine/scheduling/scheduler.ts";
@@ -42,10 +46,12 @@ interface MemberReply {
   readonly refusal: ApiFailure | null;
   /** Only in the reply to a probe that is authorized. */
   readonly history?: HistoryReach;
+  /** Like `history`. Null unless the sender may also describe the cluster's configs. */
+  readonly properties?: readonly ChangedProperty[] | null;
 }
 
 export const memberCalls = {
-  /** For a `probe`, the node adds only `history`. Its host adds the measurements. */
+  /** For a `probe`, the node adds `history` and `properties`. Its host adds the measurements. */
   member: gatewayCall({
     input: { sender: SENDER, probe: v.optional(PROBE_REQUEST) },
     servedBy: "member",
@@ -57,9 +63,13 @@ export const memberCalls = {
     ) {
       parts.scheduler.whenApplied((nowMs) => {
         const context = { request: "Read members", nowMs, allowsStaleState: true };
-        const member = memberState(parts, parts.authentication.admit(sender, context));
+        const caller = parts.authentication.admit(sender, context);
+        const member = memberState(parts, caller);
         const isProbed = probe !== undefined && member.refusal === null && !member.isRebuilding;
-        reply(isProbed ? { ...member, history: parts.storageTasks.historyReach(nowMs) } : member);
+        if (!isProbed || caller instanceof ApiRefusal) return reply(member);
+        const mayRead = caller.authorize(onCluster(AclOperation.DESCRIBE_CONFIGS), { quiet: true });
+        const properties = mayRead ? changedProperties(parts.settings.config.properties) : null;
+        reply({ ...member, history: parts.storageTasks.historyReach(nowMs), properties });
       });
     },
   }),
