@@ -55,6 +55,7 @@ jobs:
       - name: Chart
         run: |
           helm lint --strict --kube-version 1.28.0 ops/chart --set clusterId=a,bootstrapTokenSecret=a,image.repository=a
+          cp LICENSE NOTICE ops/chart
           helm package ops/chart --destination "$RUNNER_TEMP"
           mv "$RUNNER_TEMP/quorate-$VERSION.tgz" "release/quorate-chart-$VERSION.tgz"
       - name: Checksums

@@ -1,12 +1,14 @@
-/** The chart and the examples repeat settings of the project. */
+/** The chart and the examples repeat settings of the project, and release files have notices. */
 
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { globSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import { consoleJson } from "../../tools/build/console.ts";
+import { buildBridge } from "../../tools/build/package.ts";
+import { ROOT, testFolder } from "../support/command.ts";
 
-const textOf = (path: string): string =>
-  readFileSync(join(import.meta.dirname, "../..", path), "utf8");
-const { version, devDependencies } = JSON.parse(textOf("package.json"));
+const textOf = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+const { version, devDependencies, files } = JSON.parse(textOf("package.json"));
 
 test("the chart has the version of the package", () => {
   expect(textOf("ops/chart/Chart.yaml")).toContain(
@@ -37,3 +39,41 @@ test.each([".", "examples/cloudflare"])(
     expect(Object.keys(bindings)).toEqual(settings.match(/^[A-Z_]+(?= ?=)/gm));
   },
 );
+
+/** The names of the notices in the comments of a script. */
+const noticesIn = (script: string) => script.match(/(?<=^\/\/ ===== )\S+/gm);
+
+test("the standalone bridge contains our notices, and those of its libraries", async () => {
+  const path = join(testFolder(), "bridge.cjs");
+  await buildBridge(path);
+  const script = readFileSync(path, "utf8");
+  expect(noticesIn(script)).toEqual([
+    "NOTICE",
+    "LICENSE",
+    "commander",
+    "eventsource-parser",
+    "valibot",
+    "ws",
+  ]);
+  expect(script).toMatch(/^\/\/ Copyright .* TJ Holowaychuk/m);
+  expect(script).toMatch(/^\/\/ Copyright .* The Apache Software Foundation/m);
+});
+
+test("the console's script contains the notices of its libraries", async () => {
+  const served = Object.values<string>(JSON.parse(await consoleJson())).join("\n");
+  expect(noticesIn(served)).toEqual([
+    "@preact/signals",
+    "@preact/signals-core",
+    "eventsource-parser",
+    "preact",
+  ]);
+});
+
+test("the package contains NOTICE, and the top-level pages to which its guides link", () => {
+  const linked = globSync("docs/**/*.md", { cwd: ROOT })
+    .flatMap((page) =>
+      (textOf(page).match(/(?<=\]\()[\w./-]+\.md/g) ?? []).map((link) => join(dirname(page), link)),
+    )
+    .filter((path) => dirname(path) === "." && path !== "README.md");
+  expect(files).toEqual(expect.arrayContaining(["NOTICE", ...new Set(linked)]));
+});

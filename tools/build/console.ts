@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build, type Plugin } from "esbuild";
+import { licenseComment } from "./licenses.ts";
 
 const SOURCES = fileURLToPath(new URL("../../console", import.meta.url));
 const DIST = join(SOURCES, "dist");
@@ -15,20 +16,22 @@ async function consoleModule(): Promise<string> {
 
 /** An object with the page at "/", and the other files at paths that contain their hash. */
 export async function consoleJson(): Promise<string> {
-  const { outputFiles } = await build({
+  const { outputFiles, metafile } = await build({
     entryPoints: ["main.tsx", "styles/style.css", "icon.svg"].map((name) => join(SOURCES, name)),
     outdir: DIST,
     loader: { ".svg": "copy" },
     bundle: true,
     minify: true,
     write: false,
+    metafile: true,
     format: "esm",
     target: "es2024",
     logLevel: "silent",
   });
   let page = readFileSync(join(SOURCES, "index.html"), "utf8");
   const files: Record<string, string> = {};
-  for (const { path, text } of outputFiles) {
+  for (const { path, text: built } of outputFiles) {
+    const text = path.endsWith(".js") ? built + licenseComment(metafile) : built;
     const hash = createHash("sha256").update(text).digest("hex").slice(0, 12);
     const served = `/assets/${hash}/${basename(path)}`;
     files[served] = text;
