@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { chmodSync, statSync } from "node:fs";
 import { devNull } from "node:os";
 import { type WriteLine, writeEvent } from "../../output/write-event.ts";
+import { requireAccess } from "../../storage/data/data-lock.ts";
 import { readMetaProperties } from "../../storage/data/meta-properties.ts";
 import {
   endFirstStart,
@@ -47,6 +48,7 @@ export async function prepareDirectory(
 ): Promise<void> {
   const file = readControllerFile(devNull, overrides);
   const directory = file.metadataDirectory;
+  requireAccess(directory);
   revokeGroupAccess(processFolder(directory));
   await completeWhileStopped(directory);
   if (options.adopt === "true" && hasApacheLog(directory)) return;

@@ -12,6 +12,7 @@ import {
   readdirSync,
   renameSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -55,10 +56,20 @@ export function writePrivateFile(path: string, text: string | Uint8Array): void 
  */
 export function writeDurableFile(path: string, text: string | Uint8Array, mode?: number): void {
   writePrivateFile(`${path}.new`, text);
-  if (mode !== undefined) chmodSync(`${path}.new`, mode);
+  if (mode !== undefined) setMode(`${path}.new`, mode);
   flush(`${path}.new`);
   renameSync(`${path}.new`, path);
   flush(dirname(path));
+}
+
+function setMode(path: string, mode: number): void {
+  try {
+    chmodSync(path, mode);
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code !== "EPERM") throw cause;
+    const message = `Cannot set the permissions of ${path}, which belongs to user ${statSync(path).uid}. Change its owner. Windows folders and SMB shares do not allow that, so use a Linux file system instead, such as a named volume.`;
+    throw new Error(message, { cause });
+  }
 }
 
 /** Returns when a file, or the list of names in a folder, is on disk. */
@@ -80,7 +91,7 @@ export function flush(path: string): void {
 export function makePrivate(path: string): void {
   const stats = lstatSync(path);
   if (stats.isSymbolicLink()) return;
-  chmodSync(path, stats.isDirectory() ? FOLDER_MODE : FILE_MODE);
+  setMode(path, stats.isDirectory() ? FOLDER_MODE : FILE_MODE);
   for (const name of stats.isDirectory() ? readdirSync(path) : []) {
     try {
       makePrivate(join(path, name));
