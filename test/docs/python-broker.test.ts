@@ -1,6 +1,6 @@
 /** "Write a broker", which runs examples/python/broker.py against `npm start`. */
 
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -63,7 +63,8 @@ test("with a short session and Cloudflare's hold, a killed Python broker is fenc
   const token = await deployment.createCluster();
   const client = deployment.clientOf(token);
   const clusterUrl = `${deployment.url}/kafka/v3/clusters/${await client.cluster.id()}`;
-  const env = { ...process.env, CLUSTER_URL: clusterUrl, QUORATE_TOKEN: token };
+  // The token ends with a line break, as it often does in a Kubernetes Secret.
+  const env = { ...process.env, CLUSTER_URL: clusterUrl, QUORATE_TOKEN: `${token}\n` };
   const [killed] = ["101", "102", "103"].map((id) => {
     const child = spawn("python3", ["examples/python/broker.py", id], { cwd: ROOT, env });
     onTestFinished(() => void child.kill("SIGKILL"));
@@ -73,4 +74,14 @@ test("with a short session and Cloudflare's hold, a killed Python broker is fenc
   await expect.poll(fenced).toEqual([false, false, false]);
   killed!.kill("SIGKILL");
   await expect.poll(fenced).toEqual([true, false, false]);
+});
+
+test("the Python broker refuses a token with two lines, and does not print it", () => {
+  const env = { ...process.env, CLUSTER_URL: "http://127.0.0.1:1", QUORATE_TOKEN: "kr_a\nkr_b" };
+  const options = { cwd: ROOT, env, encoding: "utf8", timeout: 30_000 } as const;
+  expect(spawnSync("python3", ["examples/python/broker.py", "101"], options)).toMatchObject({
+    status: 1,
+    stdout: "",
+    stderr: "QUORATE_TOKEN must be one line of ASCII.\n",
+  });
 });
