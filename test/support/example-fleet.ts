@@ -130,7 +130,8 @@ export class ExampleFleet {
       .replaceAll("/etc/broker", this.#folder)
       .replaceAll("%i", String(id))
       .replaceAll(/\$\{(\w+)\}/g, (_, name) => variables[name]!);
-    return JSON.parse(await this.shell(command));
+    // The `-` before the command tells systemd to ignore its exit status.
+    return JSON.parse(await this.shell(`${command} || true`));
   }
 
   signal(id: number, signal: "SIGSTOP" | "SIGCONT"): void {

@@ -21,7 +21,7 @@ import { responseAt } from "./kafka-response.ts";
 const LOGIN = "https://team.invalid/cdn-cgi/access/login/quorate.invalid?kid=1";
 const HEADERS = { "cf-access-client-id": "id.access", "cf-access-client-secret": "s3cret" };
 const ADVICE =
-  "Cloudflare Access has stopped the request. Either send a service token that a Service Auth policy accepts, or give Quorate's address a Bypass policy. The bridge and the commands send one if both CLOUDFLARE_ACCESS_CLIENT_ID and CLOUDFLARE_ACCESS_CLIENT_SECRET are set.";
+  "Cloudflare Access has stopped the request. If you sent a service token, it has expired or no Service Auth policy accepts it. If not, set CLOUDFLARE_ACCESS_CLIENT_ID and CLOUDFLARE_ACCESS_CLIENT_SECRET for the bridge and the commands, or give Quorate's address a Bypass policy.";
 
 let deployment: Deployment;
 let url: string;
