@@ -43,6 +43,8 @@ export const QUICK_TESTS = [
   "test/unit/gateway/routing/request-bodies.test.ts",
   // How the gateway handles secrets.
   "test/unit/gateway/auth/secrets.test.ts",
+  // The permissions of files with secrets.
+  "test/unit/cli/secret-files.test.ts",
   // The search for the leader, with imitated controllers.
   "test/unit/gateway/quorum/leader-client.test.ts",
   // Some seeds, and the source text that the planted bugs quote.

@@ -17,6 +17,7 @@ import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
 import { ensureBootstrapToken } from "../../../host/storage/secrets/secret-sources.ts";
 import { quorate, ROOT, runUntil, startArguments, testFolder } from "../../support/command.ts";
+import { project, startDev } from "../../support/dev-project.ts";
 import { createTokenForAlice } from "../../support/every-record.ts";
 
 const BOOTSTRAP = "a-bootstrap-token-of-more-than-32-characters";
@@ -59,6 +60,26 @@ test.each([[[]], [["--processes"]]])(
     ).toEqual([]);
   },
 );
+
+test("npm start and the commands create their files with secrets as private, whatever the umask", async () => {
+  const cwd = project(1);
+  writeFileSync(join(cwd, ".env"), "API_KEY=1");
+  const umask = process.umask(0);
+  onTestFinished(() => void process.umask(umask));
+  const { client, url } = await startDev(["--data=data"], cwd);
+  const { name: snapshot } = (await client.snapshots.create()).value;
+  for (const line of [
+    "backup metadata.backup",
+    `snapshot download ${snapshot}`,
+    `cluster create other --url ${url} --size 1 --bridge-token-file other.token`,
+  ])
+    expect(quorate(line.split(" "), { cwd })).toMatchObject({ status: 0 });
+  const ofStart = [".env.local", ".wrangler/quorate/env", "data/admin.token", "data/bridge.token"];
+  for (const path of [...ofStart, "metadata.backup", snapshot, "other.token"])
+    expect([path, lstatSync(join(cwd, path)).mode & 0o777]).toEqual([path, 0o600]);
+  // The databases are in this folder.
+  expect(lstatSync(join(cwd, "data")).mode & 0o777).toBe(0o700);
+});
 
 test("quorate start refuses a shared folder that other users can write to", () => {
   const folder = testFolder();

@@ -36,15 +36,15 @@ test("a second instance is recognized although a reload has replaced the module"
 const env = {
   CONTROLLER: {},
   REGISTRY: {},
-  BOOTSTRAP_TOKEN: "one",
+  BOOTSTRAP_TOKEN: "1".repeat(32),
   CONTROLLER_PROPERTIES: { "super.users": "User:a" } as object,
 } as Env;
 
 test.each<object>([
   { CONTROLLER: {} },
   { REGISTRY: {} },
-  { BACKUPS: {} },
-  { BOOTSTRAP_TOKEN: "two" },
+  { BACKUPS: { head() {} } },
+  { BOOTSTRAP_TOKEN: "2".repeat(32) },
   { BOOTSTRAP_TOKEN: undefined },
   { DELEGATION_TOKEN_SECRET_KEY: "key" },
   { CONTROLLER_PROPERTIES: { "super.users": "User:b" } },
