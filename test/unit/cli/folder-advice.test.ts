@@ -83,6 +83,15 @@ test("the owner is named if a folder belongs to another user", async () => {
   await expect(startContainer(data)).rejects.toThrow(message);
 });
 
+test("a data folder may belong to root, as the mount point of a volume does", async () => {
+  const data = usedFolder(0o755);
+  vi.spyOn(process, "getuid").mockReturnValue(4242);
+  showInEveryStatus({ uid: 0 });
+  const lock = await lockDataFolder(data);
+  expect(readdirSync(data)).toContain("pid");
+  lock.release();
+});
+
 test("a container on a share that refuses to set permissions is told to use a volume", async () => {
   const data = testFolder();
   showInEveryStatus({ uid: 0 });

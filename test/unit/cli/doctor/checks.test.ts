@@ -140,6 +140,13 @@ test("a sound cluster passes every check, and each line shows what was observed"
   ]);
 });
 
+test("the properties are those of the leader, although the other voters have different ones", () => {
+  const probe = { properties: [{ name: "delete.topic.enable", value: "false" }] };
+  const facts = factsOf({ probes: { 2: probe } });
+  const lines = reportLines(reportOf({ ...facts, quorum: { ...facts.quorum, leaderId: 2 } }));
+  expect(lines).toContain("ok        properties    delete.topic.enable=false");
+});
+
 test("a history that a limit on size has shortened is a warning, if it is the leader's", () => {
   const shortened_by = "metadata.max.retention.bytes";
   const probe = { history: { start_timestamp_ms: NOW_MS - HOUR_MS, shortened_by } } as const;

@@ -180,6 +180,19 @@ test("records whose snapshots cannot be written again stay for less than three r
   }
 });
 
+test("room for two snapshots does not cut the log before it spans two retentions", () => {
+  const cluster = new LargeCluster({
+    ...ROOM_FOR_TWO,
+    "metadata.max.retention.ms": `${6 * HOUR_MS}`,
+    "quorate.history.records": "1",
+  });
+  cluster.runHours(6);
+  for (let hour = 6; hour < 2 * 6; hour++) {
+    cluster.runHours(1);
+    expect(cluster.keptHours(cluster.active)[0]).toBeGreaterThanOrEqual(6);
+  }
+});
+
 test("a long time without changes does not cost the changes after it", () => {
   const cluster = new LargeCluster({
     ...ROOM_FOR_TWO,

@@ -239,6 +239,16 @@ test("the time for which the gateway was suspended does not count towards the ti
   expect(await callWhileFrozen(9000, READ)).toEqual({ kind: "answered", nowMs: 13_000 });
 });
 
+test("the transport learns that an attempt was given up, so that it does not send it later", async () => {
+  const attempts: (() => boolean)[] = [];
+  const call = (id: number, { kind }: ApiRequest, isAbandoned = () => false): Promise<ApiReply> => {
+    if (kind === "write") attempts.push(isAbandoned);
+    return id === 1 ? new Promise(() => {}) : Promise.resolve(WRITTEN);
+  };
+  await new LeaderClient({ ids: () => [1, 2], call }, memory, timers).call(WRITE);
+  expect(attempts.map((isAbandoned) => isAbandoned())).toEqual([true, false]);
+});
+
 test("a step of the clock between two attempts does not end the search for a leader", async () => {
   const clock: Timers = {
     nowMs: () => timers.nowMs() + (timers.nowMs() > 0 ? 3_600_000 : 0),

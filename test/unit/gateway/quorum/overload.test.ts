@@ -25,6 +25,14 @@ test.each([
   expect(call.mock.calls.map(([id]) => id)).toEqual([1, 2]);
 });
 
+test("an overloaded object is called once, although the next controller fails for another reason", async () => {
+  const call = vi.fn((id: number) => Promise.reject(id === 1 ? OVERLOADED : new Error("lost")));
+  const cache = { leaderId: 1, clusterId: null };
+  const client = new LeaderClient({ ids: () => [1, 2], call }, cache, new VirtualTimers());
+  expect(await client.call(READ)).toEqual({ kind: "overloaded" });
+  expect(call.mock.calls.map(([id]) => id)).toEqual([1, 2]);
+});
+
 test.each([
   ["stays at a controller that reports its status", 100, [RESULT, 3000]],
   ["leaves a silent controller", 3000, [null, 1500]],
