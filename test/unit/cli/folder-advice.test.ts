@@ -63,6 +63,13 @@ test("only a command with --data recommends it for a shared folder", async () =>
   );
 });
 
+test("a folder that is shared on purpose, such as /tmp, is not to be made private", async () => {
+  const data = usedFolder(0o1777);
+  await expect(lockDataFolder(data)).rejects.toThrow(
+    `Other users can write to the data folder ${data}, so use --data for a new folder.`,
+  );
+});
+
 test("a file system that ignores permissions is named as the cause", async () => {
   const data = usedFolder(0o700);
   showInEveryStatus({ mode: 0o40777 });
