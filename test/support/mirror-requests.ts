@@ -12,12 +12,12 @@ const SET = 0;
 const DELETE = 1;
 const NOT_MIRRORED = /throttled|^min\.insync|^unclean|^message\.timestamp\.type/;
 
-/** MirrorMaker deletes each config that has its default at the source, and sends that default too. */
+/** MirrorMaker deletes each config that the source has not set, and sends its default too. */
 const DEFAULTS = TOPIC_CONFIGS.filter(({ name }) => !NOT_MIRRORED.test(name))
   .slice(0, 27)
   .map((config) => ({ name: config.name, configOperation: DELETE, value: config.default ?? null }));
 
-/** An IncrementalAlterConfigs request. `sourceOf` returns the configs that a source topic has set. */
+/** An IncrementalAlterConfigs request. `sourceOf` returns the configs of a source topic. */
 export function mirroredConfigs(
   topics: readonly string[],
   sourceOf: (topic: string) => Readonly<Record<string, string>> | null = () => null,

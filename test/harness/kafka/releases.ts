@@ -166,7 +166,7 @@ async function fetchInto(libs: string, version: string): Promise<void> {
   }
 }
 
-/** Downloads a library such as `kafka-streams` into `folder`. Returns what it adds to a class path. */
+/** Downloads a library such as `kafka-streams`, and returns what it adds to a class path. */
 export async function fetchLibrary(folder: string, name: string): Promise<string> {
   const jars = join(folder, name);
   writeFileSync(join(folder, "pom.xml"), pomOf([`org.apache.kafka:${name}:${TOOL_VERSION}`]));

@@ -1,4 +1,4 @@
-/** MirrorMaker's two requests at their promised sizes, in an isolate with Cloudflare's memory limit. */
+/** MirrorMaker's two requests at their promised sizes, under Cloudflare's memory limit. */
 
 import { test } from "vitest";
 import { ConnectionLost, KafkaClient } from "../../../host/local/demo/kafka-client.ts";

@@ -10,7 +10,7 @@ import { PARKED } from "../../../src/controller/call-data/parked.ts";
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { withDeadline } from "../../bindings/timers.ts";
 import type { Attempt } from "./call-deadline.ts";
-import type { SearchContext } from "./leader-client.ts";
+import type { SearchContext } from "./search-context.ts";
 
 /** Longer than nearly every call takes, so that most calls need no probe. */
 const PROBE_INTERVAL_MS = 500;

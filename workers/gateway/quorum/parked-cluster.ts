@@ -6,7 +6,7 @@
 
 import { ParkedReplies, WAKE } from "../../../src/controller/call-data/parked.ts";
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
-import type { SearchContext } from "./leader-client.ts";
+import type { SearchContext } from "./search-context.ts";
 
 export class ParkedCluster {
   readonly #context: SearchContext;

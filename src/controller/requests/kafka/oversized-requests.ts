@@ -1,6 +1,6 @@
 /**
- * Refuses requests that exceed `quorate.client.buffer.max.bytes`. Like Apache's controller, we close
- * the connection of a client that sends one directly. A broker that forwards one gets a response
+ * Refuses requests that exceed `quorate.client.buffer.max.bytes`. Like Apache, we close the
+ * connection of a client that sends one directly. A broker that forwards one gets a response
  * instead. It would otherwise resend the request for a minute, while its other requests wait.
  */
 
@@ -13,9 +13,9 @@ import { OversizedEnvelope } from "../../../protocol/oversized-envelope.ts";
 import { apiOf, encodeResponseFrame, readRequest } from "../../../protocol/request-frame.ts";
 import { CLIENT_BUFFER_PROPERTY } from "../../config/controller-config.ts";
 import { mayActAsBroker } from "./broker-connections.ts";
+import { logTooLarge } from "./handlers/too-large.ts";
 import type { KafkaConnection } from "./kafka-connection.ts";
 import { type FrameParts, openEnvelope } from "./kafka-requests.ts";
-import { logTooLarge } from "./request-size.ts";
 
 /** The first two bytes from a TLS client. Later ones can look like a Fetch. */
 const TLS_HANDSHAKE = 0x1603;
@@ -31,7 +31,7 @@ export function beginOversized(
   { start, sizeBytes }: FrameTooLargeError,
 ): OversizedEnvelope | null {
   const api = apiOf(start);
-  // Other protocols, such as HTTP and TLS, also look like huge frames. They do not belong in the log.
+  // HTTP and TLS also look like huge frames, but do not belong in the log.
   if (api === null || sizeBytes >>> 16 === TLS_HANDSHAKE || client.proof === "pending") return null;
   if (api === "envelope" && mayActAsBroker(parts.callers, client))
     return new OversizedEnvelope(sizeBytes);

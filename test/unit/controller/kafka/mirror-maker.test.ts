@@ -10,7 +10,7 @@ import { acl } from "../../state/acls/acls.ts";
 import { altering, creating, errorCounts, many, TenantCluster } from "../tenant-cluster.ts";
 
 const TOPIC = 2;
-/** With 27 operations each, more than 7,142 topics exceed the limit on the elements of a request. */
+/** With 27 operations each, 7,143 topics would exceed the limit on elements. */
 const COUNT = 7500;
 const TOPICS = many(COUNT, (index) => `app-${index}`);
 const ENDS = ["app-0", `app-${COUNT - 1}`];

@@ -7,11 +7,9 @@ import { PARKED } from "../../../../src/controller/call-data/parked.ts";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import type { Timers } from "../../../../workers/bindings/timers.ts";
 import { gatewayIdempotency } from "../../../../workers/gateway/quorum/idempotency.ts";
-import {
-  type LeaderCache,
-  LeaderClient,
-} from "../../../../workers/gateway/quorum/leader-client.ts";
+import { LeaderClient } from "../../../../workers/gateway/quorum/leader-client.ts";
 import { PROBES_PER_SECOND } from "../../../../workers/gateway/quorum/search-backoff.ts";
+import type { LeaderCache } from "../../../../workers/gateway/quorum/search-context.ts";
 import { VirtualTimers } from "../http/virtual-timers.ts";
 
 const READ: ApiRequest = { kind: "read", sender: null, read: { what: "brokers" } };

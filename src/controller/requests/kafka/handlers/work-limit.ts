@@ -10,7 +10,7 @@ import { WORK } from "../../../../limits/limits.ts";
 import type { ApiName } from "../../../../protocol/apis.ts";
 import type { LocalMetadata } from "../../../engine/metadata/local-metadata.ts";
 import type { Turn } from "../../dispatch/request.ts";
-import { type LoggingParts, logTooLarge } from "../request-size.ts";
+import { type LoggingParts, logTooLarge } from "./too-large.ts";
 
 const TOO_MUCH_WORK =
   "The request needs too much work. Nothing was changed. Split it into smaller requests.";
