@@ -1,35 +1,45 @@
 /** Copies the main results from the performance page into the table of the README. */
 
-import { table } from "./markdown.ts";
+import { table, withParagraphAfter } from "./markdown.ts";
 
+const MARKER = "<!-- `npm run generate` copies this table from docs/reference/performance.md. -->";
 const HEADINGS = ["Measurement", "Self-hosted Quorate", "Quorate's Worker", "Apache"];
+const NOT_MEASURED = "–";
 
-/** Throws if `readme` lacks the table, or `performancePage` one of the rows. */
+/** Throws if `readme` lacks the marker, or `performancePage` one of the rows or its range. */
 export function withMeasuredResults(readme: string, performancePage: string): string {
-  const blocks = readme.split("\n\n");
-  const index = blocks.findIndex((block) => block.startsWith(`| ${HEADINGS[0]} |`));
-  if (index === -1) throw new Error(`The README has no table "${HEADINGS[0]}".`);
-  return blocks.with(index, table(HEADINGS, rowsOf(performancePage))).join("\n\n");
+  if (!readme.includes(`${MARKER}\n\n`)) throw new Error(`The README has no paragraph ${MARKER}`);
+  return withParagraphAfter(readme, MARKER, table(HEADINGS, rowsOf(performancePage)));
 }
 
 function rowsOf(page: string): string[][] {
   // The performance page has the same order of columns, but some of its tables lack the Worker.
-  const withWorker = (label: string) => cellsOf(page, label);
-  const withoutWorker = (label: string) => cellsOf(page, label).slice(0, 2).toSpliced(1, 0, "–");
-  const unreported = withWorker("An HTTP broker crashes, without");
+  const withWorker = (label: string) => mediansOf(page, label);
+  const withoutWorker = (label: string) =>
+    mediansOf(page, label).slice(0, 2).toSpliced(1, 0, NOT_MEASURED);
+  const withBothLingers = (label: string) => {
+    const medians = mediansOf(page, label);
+    return [...medians.slice(0, 2), medians.slice(2).join(" / ")];
+  };
+  const reported = withWorker("An HTTP broker crashes, and its supervisor reports it");
+  const unreported = withWorker("An HTTP broker crashes, without a supervisor");
   return [
     [
-      "Longest wait of any producer after a broker crash",
-      ...withWorker("A broker crashes (").map((wait) => `${wait} s`),
+      "Time to register a broker (Apache with / without its linger)",
+      ...withBothLingers("A broker registers"),
     ],
     [
-      "The same, if the broker is restarted at once",
-      ...withWorker("A broker crashes, and is restarted").map((wait) => `${wait} s`),
+      "Time until a waiting broker has fetched a new topic (Apache with / without its linger)",
+      ...withBothLingers("A new topic reaches a waiting broker"),
+    ],
+    [
+      "Longest wait of any producer after a broker crash",
+      ...withWorker("A broker crashes (`kill -9`)"),
     ],
     [
       "Longest wait of a writer after an HTTP broker crashes, with / without a supervisor",
-      ...withWorker("An HTTP broker crashes, and").map((wait, i) => `${wait} / ${unreported[i]} s`),
-      "–",
+      ...reported.map((wait, index) => `${wait} / ${unreported[index]}`),
+      NOT_MEASURED,
     ],
     [
       "Topics created per second by one Admin client, through a broker",
@@ -37,23 +47,26 @@ function rowsOf(page: string): string[][] {
     ],
     [
       "Topics created per second by 384 clients that call the controller directly (Apache wins)",
-      ...withoutWorker("Throughput, 384 clients"),
+      ...withoutWorker("Writes per second of 384 clients, at 1 ms"),
     ],
     [
       "Time to restart all controllers, with two million partitions",
       ...withoutWorker("Restart of all controllers"),
     ],
-    [
-      "Memory of the leader, with two million partitions",
-      ...withoutWorker("Memory of the leader |"),
-    ],
+    ["Memory of the leader, with two million partitions", ...withoutWorker("Memory of the leader")],
   ];
 }
 
-/** The cells after the label of the first such row. */
-function cellsOf(page: string, labelStart: string): string[] {
-  const row = page.split("\n").find((line) => line.startsWith(`| ${labelStart}`));
-  if (row === undefined) throw new Error(`The performance page has no row "${labelStart}".`);
+/** The cells after the label of the row, without their ranges. */
+function mediansOf(page: string, label: string): string[] {
+  const row = page.split("\n").find((line) => line.startsWith(`| ${label} |`));
+  if (row === undefined) throw new Error(`The performance page has no row "${label}".`);
   const cells = row.split("|").slice(2, -1);
-  return cells.map((cell) => cell.trim());
+  return cells.map((cell) => {
+    const [median = "", range] = cell.trim().split(" (");
+    if (range !== undefined || median === NOT_MEASURED) return median;
+    throw new Error(
+      `The README quotes only medians of several rounds, but "${label}" has no range.`,
+    );
+  });
 }

@@ -1,6 +1,8 @@
 /** What `npm run bench -- document` writes, and what it refuses. */
 
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { withMeasuredResults } from "../../../tools/reference/measured-results.ts";
 import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import type { Sample, SideName } from "../../harness/sample.ts";
 import { FAULT_NAMES, faultMetric, WAIT_NAMES } from "../applications/results.ts";
@@ -9,6 +11,9 @@ import type { PageTable } from "../page-table.ts";
 import { markerOf, ORIGIN, type RunFile, resultsOf, withResults } from "./page.ts";
 import { PAGE_TABLES } from "./tables.ts";
 
+const textOf = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
+const PAGE = textOf("docs/reference/performance.md");
+const README = textOf("README.md");
 const NAMES = [ORIGIN, ...PAGE_TABLES.map((spec) => spec.case)];
 const MACHINE = { cpu: "a CPU", cores: 2, memoryGib: 8, kernel: "7.0", node: "v22" };
 /** The metrics from which the rows with a function compute their values. */
@@ -59,8 +64,8 @@ function rowsOf(runs: readonly RunFile[], start: string): string[] {
 }
 
 test("complete runs replace the paragraph below each marker, and nothing else", () => {
-  const pageOf = (textOf: (name: string) => string | undefined): string =>
-    NAMES.flatMap((name) => [markerOf(name), textOf(name), "Its conditions."]).join("\n\n");
+  const pageOf = (paragraphOf: (name: string) => string | undefined): string =>
+    NAMES.flatMap((name) => [markerOf(name), paragraphOf(name), "Its conditions."]).join("\n\n");
   const results = resultsOf(RUNS);
   expect(results.objections).toEqual([]);
   const page = withResults(
@@ -69,6 +74,45 @@ test("complete runs replace the paragraph below each marker, and nothing else", 
   );
   expect(page).toBe(pageOf((name) => results.paragraphs.get(name)));
   expect(withResults(page, results)).toBe(page);
+});
+
+test("the performance page has a marker for every table", () => {
+  expect(NAMES.filter((name) => !PAGE.includes(`\n\n${markerOf(name)}\n\n`))).toEqual([]);
+});
+
+test("the README gets eight rows with the medians of the right systems", () => {
+  const sides = ["quorate", "quorate, miniflare", "quorate, bridges", "apache", "apache, linger 0"];
+  const runs = RUNS.map((run) => ({
+    ...run,
+    samples: run.samples.map((one) => ({
+      ...one,
+      value: one.value + 10 * sides.indexOf(one.side),
+    })),
+  }));
+  const readme = withMeasuredResults(README, withResults(PAGE, resultsOf(runs)));
+  const rows = readme.split("\n\n").find((text) => text.startsWith("| Measurement |"));
+  expect(
+    rows
+      ?.split("\n")
+      .slice(2)
+      .map((row) => row.slice(row.indexOf(" | ") + 1)),
+  ).toEqual([
+    "| 600 ms | 610 ms | 630 ms / 640 ms |",
+    "| 600 ms | 610 ms | 630 ms / 640 ms |",
+    "| 0.60 s | 0.62 s | 0.63 s |",
+    "| 0.60 s / 0.60 s | 0.61 s / 0.61 s | – |",
+    "| 600 | 620 | 630 |",
+    "| 600 | – | 630 |",
+    "| 0.60 s | – | 0.63 s |",
+    "| 600 MB | – | 630 MB |",
+  ]);
+});
+
+test("the README refuses a figure from a single round", () => {
+  const runs = changed("admin-client", runOf(tableOf("admin-client"), [65]));
+  expect(() => withMeasuredResults(README, withResults(PAGE, resultsOf(runs)))).toThrow(
+    'The README quotes only medians of several rounds, but "1 Admin client" has no range.',
+  );
 });
 
 test("a cell has the median and the range of its own system and round trip", () => {
