@@ -36,6 +36,8 @@ x-broker-variables: &broker-variables
   KAFKA_LISTENERS: INTERNAL://:19092,HOST://:9092
   KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: CONTROLLER:PLAINTEXT,INTERNAL:PLAINTEXT,HOST:PLAINTEXT
   KAFKA_INTER_BROKER_LISTENER_NAME: INTERNAL
+  # A restarted controller gets a new address. Java would keep the old one for 30 s, which is longer than a broker's session.
+  KAFKA_OPTS: -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1
 
 services:
   controller-3000:

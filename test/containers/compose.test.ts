@@ -87,7 +87,7 @@ async function replaceBrokerImage(): Promise<void> {
   const settings = join(realpathSync(join(home, "conf/security/java.security")), "../..");
   const script = `mkdir -p /tmp/config; ln -sf ${home}/bin/java /tmp/java
     ${JAVA} kafka.docker.KafkaDockerWrapper setup -D /tmp/none -M /tmp/none -F /tmp/config || test -e /var/lib/kafka/data/meta.properties
-    exec ${JAVA} kafka.Kafka /tmp/config/server.properties`;
+    exec ${JAVA} $$KAFKA_OPTS kafka.Kafka /tmp/config/server.properties`;
   const broker = {
     entrypoint: ["sh", "-ec", script],
     volumes: [
@@ -131,6 +131,7 @@ test("the example forms a quorum that brokers join, and replaces a killed contro
     .toMatchObject({
       data: [11, 12, 13].map((id) => ({ broker_id: id, is_fenced: false })),
     });
+  expect(await shell("broker-1", "cat /proc/1/cmdline")).toContain("-Dsun.net.inetaddr.ttl=1");
   const tool = (name: string, args: string) =>
     `${JAVA} org.apache.kafka.tools.${name} --bootstrap-server broker-1:19092 ${args}`;
   const createTopic = (name: string) =>
