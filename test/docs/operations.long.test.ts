@@ -69,7 +69,7 @@ async function newMachine() {
     for (const step of selected) {
       await shell.check(step);
       steps.delete(step);
-      if (step.command.startsWith("npm install")) adaptInstalledFiles();
+      if (step.command.includes("npm install")) adaptInstalledFiles();
     }
   };
   return { root, shell, steps, tlsPort, run };
