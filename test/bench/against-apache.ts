@@ -7,7 +7,7 @@
 import { cleanUpOnExit } from "../harness/exit-cleanup.ts";
 import { checkWritable, writeProfiles, writeRun } from "./json.ts";
 import { type Options, readOptions, USAGE } from "./options.ts";
-import { FULL } from "./plan.ts";
+import { isFullSize } from "./plan.ts";
 import { Recorder } from "./recorder.ts";
 import { runAll } from "./run.ts";
 import { rowsOf, tableText } from "./table.ts";
@@ -54,6 +54,5 @@ function report({ cases, plan, jsonPath }: Options, recorder: Recorder): void {
   for (const what of missing) console.log(`\nNot measured: ${what}`);
   for (const path of writeProfiles(jsonPath, profiles))
     console.log(`\nA CPU profile of the active controller is in ${path}`);
-  const isFullSize = !plan.smoke && plan.largest.partitions === FULL.largest.partitions;
-  writeRun(jsonPath, recorder, { isFullSize, plan, rows });
+  writeRun(jsonPath, recorder, { isFullSize: isFullSize(plan), plan, rows });
 }

@@ -37,14 +37,22 @@ test("changes to documents and tests leave the build the same, whether or not th
   expect(build()).toBe(first);
 });
 
-test.each(["src/a.ts", "package-lock.json", "tools/build/a.ts", "new-folder/a.ts"])(
-  "a change to %s makes the build dirty, and its commit is another build",
-  (path) => {
-    const { write, commit, build } = newCheckout();
-    const first = commit("src/a.ts");
-    write(path);
-    expect(build()).toBe(`${first}-dirty`);
-    const second = commit(path);
-    expect(build()).toBe(second);
-  },
-);
+test.each([
+  "src/a.ts",
+  "workers/a.ts",
+  "host/a.ts",
+  "cli/a.ts",
+  "client/a.ts",
+  "examples/broker/a.ts",
+  "wrangler.toml",
+  "package-lock.json",
+  "tools/build/a.ts",
+  "new-folder/a.ts",
+])("a change to %s makes the build dirty, and its commit is another build", (path) => {
+  const { write, commit, build } = newCheckout();
+  const first = commit("src/a.ts");
+  write(path);
+  expect(build()).toBe(`${first}-dirty`);
+  const second = commit(path);
+  expect(build()).toBe(second);
+});

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { checkWritable } from "./json.ts";
 import { readOptions } from "./options.ts";
-import { FULL, SMOKE } from "./plan.ts";
+import { FULL, isFullSize, SMOKE } from "./plan.ts";
 
 const casesOf = (...names: string[]): string[] => readOptions(names).cases.map(({ id }) => id);
 
@@ -93,4 +93,11 @@ test("an unwritable JSON path is reported before any measurement, and no file is
   expect(() => checkWritable(folder)).toThrow(`Cannot write the JSON to ${folder}: EISDIR`);
   checkWritable(join(folder, "new", "run.json"));
   expect(readdirSync(join(folder, "new"))).toEqual([]);
+});
+
+test("a smoke run and a run with fewer partitions do not count as full size", () => {
+  const isFull = (...args: string[]): boolean => isFullSize(readOptions(args).plan);
+  expect(isFull("most-partitions")).toBe(true);
+  expect(isFull("most-partitions", "--partitions", "200000")).toBe(false);
+  expect(isFull("--smoke", "--partitions", "2000000")).toBe(false);
 });

@@ -80,6 +80,11 @@ export const SMOKE: Plan = {
   smoke: true,
 };
 
+/** Whether the load and the clusters are those that the performance page describes. */
+export function isFullSize(plan: Plan): boolean {
+  return !plan.smoke && plan.largest.partitions === FULL.largest.partitions;
+}
+
 export function sizeName(size: number): string {
   if (size >= 1_000_000) return `${size / 1_000_000} M partitions`;
   return size >= 1000 ? `${size / 1000} k partitions` : `${size} partitions`;

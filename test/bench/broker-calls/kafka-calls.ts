@@ -86,7 +86,11 @@ function callerOf(client: KafkaClient, clusterId: string): Caller {
  * Fetches the log until the connection closes. Apache also sends records that are not committed
  * yet, and a broker may only apply those when a later response has a high watermark beyond them.
  */
-async function follow(client: KafkaClient, currentLeaderEpoch: number, arrivals: Arrivals) {
+export async function follow(
+  client: Pick<KafkaClient, "call">,
+  currentLeaderEpoch: number,
+  arrivals: Arrivals,
+) {
   const position = { fetchOffset: 0n, lastFetchedEpoch: 0, highWatermark: -1n };
   const uncommitted = new Map<string, number>();
   for (;;) {

@@ -93,7 +93,7 @@ async function measure(
 }
 
 /** Registers `count` brokers, and creates as many topics, on a new connection. */
-async function mediansOf(controllers: Controllers, count: number, pauseMs: number) {
+export async function mediansOf(controllers: Controllers, count: number, pauseMs: number) {
   const caller = await controllers.connect();
   const registrationsMs: number[] = [];
   const fetchesMs: number[] = [];

@@ -1,7 +1,10 @@
 /** What `npm run bench -- document` writes, and what it refuses. */
 
-import { readFileSync } from "node:fs";
-import { expect, test } from "vitest";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import { withMeasuredResults } from "../../../tools/reference/measured-results.ts";
 import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import type { Sample, SideName } from "../../harness/sample.ts";
@@ -108,6 +111,41 @@ test("the README gets eight rows with the medians of the right systems", () => {
   ]);
 });
 
+test("each figure of the README comes from the row that its label describes", () => {
+  const figures: Record<string, number> = {
+    "A broker registers": 11,
+    "A new topic reaches a waiting broker": 12,
+    [faultMetric("crash", "producer, ms")]: 13_000,
+    "An HTTP broker crashes, and its supervisor reports it": 14_000,
+    "An HTTP broker crashes, without a supervisor": 15_000,
+    "1 client, topics/s": 16,
+    [networkMetric("384 clients", 1)]: 17,
+    "Restart of all controllers": 18_000,
+    "Memory of the leader": 19,
+  };
+  const runs = RUNS.map((run) => ({
+    ...run,
+    samples: run.samples.map((one) => ({ ...one, value: figures[one.metric] ?? 0 })),
+  }));
+  const readme = withMeasuredResults(README, withResults(PAGE, resultsOf(runs)));
+  const rows = readme.split("\n\n").find((text) => text.startsWith("| Measurement |"));
+  expect(
+    rows
+      ?.split("\n")
+      .slice(2)
+      .map((row) => row.slice(2).split(" | ", 2).join(": ")),
+  ).toEqual([
+    "Time to register a broker (Apache with / without its linger): 11 ms",
+    "Time until a waiting broker has fetched a new topic (Apache with / without its linger): 12 ms",
+    "Longest wait of any producer after a broker crash: 13 s",
+    "Longest wait of a writer after an HTTP broker crashes, with / without a supervisor: 14 s / 15 s",
+    "Topics created per second by one Admin client, through a broker: 16",
+    "Topics created per second by 384 clients that call the controller directly (Apache wins): 17",
+    "Time to restart all controllers, with two million partitions: 18 s",
+    "Memory of the leader, with two million partitions: 19 MB",
+  ]);
+});
+
 test("the README refuses a figure from a single round", () => {
   const runs = changed("admin-client", runOf(tableOf("admin-client"), [65]));
   expect(() => withMeasuredResults(README, withResults(PAGE, resultsOf(runs)))).toThrow(
@@ -189,6 +227,26 @@ test("uncommitted changes, a small run and a missing benchmark are objections", 
     "network.json is from a run of another size than the page states.",
     "The build 1234abcd-dirty is not a commit. Commit your changes, and measure again.",
   ]);
+});
+
+test("the command writes nothing if it has an objection", () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-bench-document-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, "run.json");
+  writeFileSync(path, JSON.stringify({ ...ADMIN, missing: [] }));
+  // Without permission to write, a faulty command cannot overwrite the real page.
+  const flags = ["--no-warnings", "--permission", "--allow-fs-read=*"];
+  const command = [...flags, join(import.meta.dirname, "main.ts"), path];
+  const { status, stderr } = spawnSync(process.execPath, command, { encoding: "utf8" });
+  expect(stderr.trim().split("\n  ")).toEqual([
+    "Nothing was written:",
+    "No file has results of broker-calls.",
+    "No file has results of applications.",
+    "No file has results of network.",
+    "No file has results of most-partitions.",
+    "No file has results of writer-wait.",
+  ]);
+  expect(status).toBe(1);
 });
 
 test("two rounds are too few", () => {

@@ -37,6 +37,11 @@ export const SMALL_HEAP_MB = 1024;
 
 const LINGER = "controller.quorum.append.linger.ms";
 
+/** The properties in which a side differs from Apache's defaults. */
+export function propertiesOf(name: ApacheName): Record<string, string> {
+  return name === WITHOUT_LINGER ? { [LINGER]: "0" } : {};
+}
+
 /** `heapMb` is the maximum heap of each controller. */
 export async function startApache(
   name: ApacheName,
@@ -45,7 +50,7 @@ export async function startApache(
 ): Promise<KafkaSide> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-apache-"));
   const jvmFlags = [...JVM_FLAGS, `-Xmx${heapMb}m`];
-  const properties = { ...otherProperties, ...(name === WITHOUT_LINGER && { [LINGER]: "0" }) };
+  const properties = { ...otherProperties, ...propertiesOf(name) };
   const quorum = await createApacheQuorum({
     version: NEWEST_VERSION,
     folder,
