@@ -1,7 +1,6 @@
 /** Runs many plans on a pool, and reads the plans that have found a bug before. */
 
 import { globSync, readFileSync } from "node:fs";
-import type { Plan } from "../plan.ts";
 import type { Run } from "../simulate.ts";
 import type { Job } from "./job.ts";
 import type { Pool } from "./pool.ts";
@@ -27,10 +26,10 @@ export function seedsUpTo(last: number): number[] {
 }
 
 /** The plans in test/sim/regressions, each of which once broke an invariant. */
-export function regressionPlans(): Plan[] {
+export function regressionPlans(): Job["plan"][] {
   const folder = new URL("../regressions/", import.meta.url);
   return globSync("*.json", { cwd: folder }).map((file) => {
-    const { plan } = JSON.parse(readFileSync(new URL(file, folder), "utf8")) as { plan: Plan };
+    const { plan } = JSON.parse(readFileSync(new URL(file, folder), "utf8")) as Pick<Job, "plan">;
     return plan;
   });
 }

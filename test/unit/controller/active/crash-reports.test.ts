@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { hashOf } from "../gateway-calls/http-client.ts";
 import { HttpBrokers } from "./http-brokers.ts";
 
 const DUPLICATE = ErrorCode.DUPLICATE_BROKER_REGISTRATION;
@@ -34,6 +35,27 @@ test("a report waits for brokers with plain heartbeats, and a repetition does no
     "fenced",
     ["101 crash-reported"],
   ]);
+});
+
+test("a heartbeat whose response waits for a commit during the roll call does not delay the fencing", () => {
+  const brokers = new HttpBrokers({}, undefined, { controllers: 3 });
+  const { cluster, admin } = brokers;
+  cluster.hopMs = 20;
+  brokers.silence(101);
+  // Brokers are not told about tokens, so this commit ends no wait for updates.
+  const token = { tokenId: "spare-token-", principal: "User:alice", secretHash: hashOf("spare") };
+  const change = { what: "create", ...token, description: "", lifetimeMs: null } as const;
+  cluster.call(admin.target, { kind: "change-token", sender: admin.sender, change });
+  brokers.sendNextHeartbeat(102);
+  brokers.pass(10);
+  const startMs = cluster.nowMs;
+  expect(brokers.report(101)).toBe("fenced");
+  expect(cluster.nowMs - startMs).toBeLessThan(300);
+  // The roll call is over, so the heartbeats wait for updates again.
+  brokers.pass(500);
+  const { heartbeatCount } = brokers;
+  brokers.pass(4000);
+  expect(brokers.heartbeatCount - heartbeatCount).toBe(4);
 });
 
 test("a broker that lost its power earlier is fenced before the reported one", () => {

@@ -75,6 +75,11 @@ export class HttpBrokers {
     this.#loops.set(id, { pace, dueMs: 0, position: null, reply: null });
   }
 
+  /** The running broker stops waiting for its last response, and sends its next heartbeat. */
+  sendNextHeartbeat(id: number): void {
+    this.#loops.get(id)!.reply = null;
+  }
+
   silence(...ids: number[]): void {
     for (const id of ids) this.#loops.delete(id);
   }
