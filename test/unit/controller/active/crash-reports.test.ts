@@ -2,7 +2,9 @@
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import type { WrittenReply } from "../../../../src/controller/call-data/api.ts";
 import { hashOf } from "../gateway-calls/http-client.ts";
+import { heartbeat } from "../kafka/requests.ts";
 import { HttpBrokers } from "./http-brokers.ts";
 
 const DUPLICATE = ErrorCode.DUPLICATE_BROKER_REGISTRATION;
@@ -56,6 +58,26 @@ test("a heartbeat whose response waits for a commit during the roll call does no
   const { heartbeatCount } = brokers;
   brokers.pass(4000);
   expect(brokers.heartbeatCount - heartbeatCount).toBe(4);
+});
+
+test("a heartbeat that arrives in the millisecond of the roll call gets its updates right after the commit", () => {
+  const brokers = new HttpBrokers({}, undefined, { controllers: 3 });
+  const { cluster, admin } = brokers;
+  const { target, sender } = admin;
+  const { epoch } = cluster.parts(target).metadata.view().broker(102)!;
+  const write = admin.writing("brokerHeartbeat", heartbeat(102, BigInt(epoch)));
+  const waiting = (position: string | null) => ({ ...write, watch: { position, maxWaitMs: 2000 } });
+  const { position } = admin.ask(waiting(null)) as WrittenReply;
+  brokers.silence(101, 102);
+  cluster.hopMs = 20;
+  const token = { tokenId: "spare-token-", principal: "User:alice", secretHash: hashOf("spare") };
+  const change = { what: "create", ...token, description: "", lifetimeMs: null } as const;
+  cluster.call(target, { kind: "change-token", sender, change });
+  const reply = cluster.call(target, waiting(position!));
+  brokers.beginReport(101);
+  cluster.run(150);
+  expect(reply()).toMatchObject({ kind: "written", position: expect.any(String) });
+  expect(new TextDecoder().decode((reply() as WrittenReply).events)).not.toContain("orders");
 });
 
 test("a broker that lost its power earlier is fenced before the reported one", () => {
