@@ -3,7 +3,6 @@
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import type { WrittenReply } from "../../../../src/controller/call-data/api.ts";
-import { hashOf } from "../gateway-calls/http-client.ts";
 import { heartbeat } from "../kafka/requests.ts";
 import { HttpBrokers } from "./http-brokers.ts";
 
@@ -41,13 +40,10 @@ test("a report waits for brokers with plain heartbeats, and a repetition does no
 
 test("a heartbeat whose response waits for a commit during the roll call does not delay the fencing", () => {
   const brokers = new HttpBrokers({}, undefined, { controllers: 3 });
-  const { cluster, admin } = brokers;
+  const { cluster } = brokers;
   cluster.hopMs = 20;
   brokers.silence(101);
-  // Brokers are not told about tokens, so this commit ends no wait for updates.
-  const token = { tokenId: "spare-token-", principal: "User:alice", secretHash: hashOf("spare") };
-  const change = { what: "create", ...token, description: "", lifetimeMs: null } as const;
-  cluster.call(admin.target, { kind: "change-token", sender: admin.sender, change });
+  brokers.beginUnseenChange();
   brokers.sendNextHeartbeat(102);
   brokers.pass(10);
   const startMs = cluster.nowMs;
@@ -63,16 +59,14 @@ test("a heartbeat whose response waits for a commit during the roll call does no
 test("a heartbeat that arrives in the millisecond of the roll call gets its updates right after the commit", () => {
   const brokers = new HttpBrokers({}, undefined, { controllers: 3 });
   const { cluster, admin } = brokers;
-  const { target, sender } = admin;
+  const { target } = admin;
   const { epoch } = cluster.parts(target).metadata.view().broker(102)!;
   const write = admin.writing("brokerHeartbeat", heartbeat(102, BigInt(epoch)));
   const waiting = (position: string | null) => ({ ...write, watch: { position, maxWaitMs: 2000 } });
   const { position } = admin.ask(waiting(null)) as WrittenReply;
   brokers.silence(101, 102);
   cluster.hopMs = 20;
-  const token = { tokenId: "spare-token-", principal: "User:alice", secretHash: hashOf("spare") };
-  const change = { what: "create", ...token, description: "", lifetimeMs: null } as const;
-  cluster.call(target, { kind: "change-token", sender, change });
+  brokers.beginUnseenChange();
   const reply = cluster.call(target, waiting(position!));
   brokers.beginReport(101);
   cluster.run(150);

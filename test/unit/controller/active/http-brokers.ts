@@ -2,7 +2,7 @@
 
 import type { ApiReply } from "../../../../src/controller/node/call-table.ts";
 import type { ResponseOf } from "../../../../src/protocol/apis.ts";
-import { guardedCluster, HttpClient, verdict } from "../gateway-calls/http-client.ts";
+import { guardedCluster, HttpClient, hashOf, verdict } from "../gateway-calls/http-client.ts";
 import { heartbeat, registration } from "../kafka/requests.ts";
 
 /** A broker either waits for updates, or sends plain heartbeats. */
@@ -78,6 +78,14 @@ export class HttpBrokers {
   /** The running broker stops waiting for its last response, and sends its next heartbeat. */
   sendNextHeartbeat(id: number): void {
     this.#loops.get(id)!.reply = null;
+  }
+
+  /** Starts a change whose commit ends no wait for updates, because brokers do not see tokens. */
+  beginUnseenChange(): void {
+    const { target, sender } = this.admin;
+    const token = { tokenId: "spare-token-", principal: "User:alice", secretHash: hashOf("spare") };
+    const change = { what: "create", ...token, description: "", lifetimeMs: null } as const;
+    this.cluster.call(target, { kind: "change-token", sender, change });
   }
 
   silence(...ids: number[]): void {

@@ -100,3 +100,22 @@ test("the controller names the brokers whose heartbeats are too rare, until they
   brokers.pass(4000);
   expect(slow()).toEqual({});
 });
+
+test.each([
+  { commitMs: 500, responseMs: 750 },
+  { commitMs: 1000, responseMs: 1000 },
+])(
+  "with a session of 3 s, a heartbeat that waits $commitMs ms for a commit is answered after $responseMs ms",
+  ({ commitMs, responseMs }) => {
+    const properties = { "broker.session.timeout.ms": "3000" };
+    const brokers = new HttpBrokers(properties, { waitMs: 1000 }, { controllers: 3 });
+    brokers.silence(102, 103);
+    brokers.cluster.distanceMs = () => commitMs / 2;
+    brokers.beginUnseenChange();
+    brokers.sendNextHeartbeat(101);
+    brokers.pass(responseMs - 20);
+    const { heartbeatCount } = brokers;
+    brokers.pass(50);
+    expect(brokers.heartbeatCount - heartbeatCount).toBe(1);
+  },
+);
