@@ -21,6 +21,8 @@ const JVM_COUNT = 3;
 vi.setConfig({ maxConcurrency: JVM_COUNT });
 let folder: ReturnType<typeof makeTestFolder>;
 const idleRunners: ApacheTestRunner[] = [];
+/** The README quotes these numbers. They leave out the unit tests that some classes contain. */
+const totals = { cases: 0, failures: 0 };
 
 beforeAll(async () => {
   folder = makeTestFolder("apache");
@@ -36,6 +38,9 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
+  process.stderr.write(
+    `${totals.cases} of Apache's cases have run, and ${totals.failures} of them have failed.\n`,
+  );
   await Promise.all(idleRunners.map((runner) => runner.close()));
   folder.remove();
 });
@@ -52,6 +57,8 @@ test.concurrent.for(CLASSES)(
     let clusterCount = 0;
     for await (const { method, variant, error, output, hasCluster } of cases) {
       if (hasCluster) clusterCount += 1;
+      if (hasCluster || error !== null) totals.cases += 1;
+      if (error !== null) totals.failures += 1;
       const reason = known[method];
       if (error === null ? reason === undefined : reason?.error.test(error)) continue;
       unexpected.push(`${method} ${variant}: ${error ?? "passes, but is a known failure"}`);
