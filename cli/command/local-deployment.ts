@@ -5,6 +5,7 @@
 import { lstatSync, readFileSync, rmSync } from "node:fs";
 import { parseEnv } from "node:util";
 import { clusterPath, clusterUrl } from "../../client/http/cluster-path.ts";
+import { PATH_LINE } from "../../host/output/command-path.ts";
 import { LOOPBACK } from "../../host/ports.ts";
 import { recordedHost } from "../../host/storage/data/data-lock.ts";
 import { writeDurableFile } from "../../host/storage/secrets/private-files.ts";
@@ -13,8 +14,8 @@ import { DEFAULT_CLUSTER } from "../../workers/bindings/cluster-record.ts";
 /** A private folder, which the running `quorate dev` has locked. */
 export const RUN_FOLDER = ".wrangler/quorate";
 /**
- * A file for shells to source. It exports nothing, because commands would send an exported token to
- * any URL.
+ * A file for shells to source. It exports only the PATH, because commands would send an exported
+ * token to any URL.
  */
 export const ENV_FILE = `${RUN_FOLDER}/env`;
 /**
@@ -31,6 +32,7 @@ export interface LocalDeployment {
 
 export function publishDeployment({ url, token }: LocalDeployment, clusterId: string): void {
   const lines = [
+    PATH_LINE,
     UNSET_LINE,
     `QUORATE_URL='${url}'`,
     `QUORATE_TOKEN='${token}'`,
@@ -52,7 +54,7 @@ export function localDeployment(): LocalDeployment | null {
   const isOwn = (path: string): boolean =>
     lstatSync(path, { throwIfNoEntry: false })?.uid === (process.getuid?.() ?? 0);
   if (!paths.every(isOwn)) return null;
-  const assignments = readFileSync(ENV_FILE, "utf8").replace(UNSET_LINE, "");
+  const assignments = readFileSync(ENV_FILE, "utf8").split(UNSET_LINE).at(-1) ?? "";
   const { QUORATE_URL: url, QUORATE_TOKEN: token } = parseEnv(assignments);
   return url?.startsWith(`http://${LOOPBACK}:`) && token ? { url, token } : null;
 }

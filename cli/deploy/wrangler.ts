@@ -9,7 +9,7 @@ import { requireValidConfig } from "./config-mistakes.ts";
 import { readConfigFile } from "./wrangler-config.ts";
 
 const NEEDS_WRANGLER =
-  "This command needs Wrangler, and a wrangler.toml in the current folder. Run it in a project like examples/cloudflare, or in the top folder of a clone of Quorate with `npm run quorate --`. Run a project with wrangler.json or wrangler.jsonc with `npx wrangler dev`.";
+  "This command needs Wrangler, and a wrangler.toml in the current folder. Run it in a project like examples/cloudflare, or in the top folder of a clone of Quorate. Run a project with wrangler.json or wrangler.jsonc with `npx wrangler dev`.";
 
 /**
  * The path of Wrangler's script. Throws if it is not installed or cannot run, or if the current

@@ -31,6 +31,8 @@ const env = {
     ),
   ),
   ...OFFLINE,
+  // The page exports this in the block that installs the package.
+  PATH: `${cwd}/node_modules/.bin:${process.env.PATH}`,
   CLOUDFLARE_DEV_REGISTRY_PATH: join(folder.path, "dev-registry"),
   npm_config_audit: "false",
   npm_config_prefer_offline: "true",
@@ -100,12 +102,12 @@ test("Quorate runs below a path of the same Worker without printing errors, and 
   await run(commandsWith("token create"));
   await first.stop();
 
-  const dev = await serve(`npx quorate dev --service-binding ${options}`, "Press Ctrl-C");
+  const dev = await serve(`quorate dev --service-binding ${options}`, "Press Ctrl-C");
   expect(await (await fetch(origin)).json()).toEqual({ voters: 3 });
   expect(await (await fetch(`${origin}/quorate/`)).text()).toContain("<title>Quorate</title>");
   // It restarts controllers under open feeds and a bridge, and purges its cluster.
-  await run(`npx quorate smoke-test --url ${origin}/quorate`);
-  await run("npx quorate voter replace 3001 --yes");
+  await run(`quorate smoke-test --url ${origin}/quorate`);
+  await run("quorate voter replace 3001 --yes");
   const app = commandsWith("app/wrangler.toml").replace("8788", `${appPort}`);
   await serve(`${app} --ip 127.0.0.1 --inspector-port ${inspectorPort}`, "Ready on");
   expect(await (await fetch(`http://127.0.0.1:${appPort}`)).json()).toEqual({ topics: [] });

@@ -37,9 +37,10 @@ test("the documented commands deploy, create a cluster and join a stock broker, 
   const request = deployment.pop()!;
   expect(deployment).toEqual([
     "npx wrangler deploy --secrets-file deployment.env",
+    "export PATH=$PWD/ops:$PATH",
     creation[0],
-    "npx quorate smoke-test --url $QUORATE_URL",
-    creation[1]!.replace("quorate", "npx quorate"),
+    "quorate smoke-test --url $QUORATE_URL",
+    creation[1],
   ]);
   expect(commandsOf(GUIDE, "Deploy")).toEqual([writeSecret, deployment[0]]);
   await shell.run(writeSecret);
