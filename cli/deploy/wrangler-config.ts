@@ -1,10 +1,11 @@
 // Finds and reads Wrangler's configuration files. Wrangler has a reader too, but its module takes
 // seconds to load.
 
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { parse as parseToml } from "smol-toml";
 import { ancestorArguments } from "../../host/storage/data/running-processes.ts";
+import { readTextFile } from "../../host/storage/text-files.ts";
 import type { Env } from "../../workers/bindings/env.ts";
 
 /** The top level of a file, or a named environment, which inherits neither vars nor bindings. */
@@ -70,8 +71,7 @@ export function readConfigFile(path: string): WranglerConfig {
 }
 
 function textOf(path: string): string {
-  // The decoder removes a byte order mark.
-  if (existsSync(path)) return new TextDecoder().decode(readFileSync(path));
+  if (existsSync(path)) return readTextFile(path);
   throw new Error(
     `Cannot find ${path} in ${process.cwd()}. Pass its path to \`quorate deploy check\`.`,
   );

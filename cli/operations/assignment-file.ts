@@ -1,8 +1,9 @@
 // The JSON file of Apache Kafka's kafka-reassign-partitions.sh.
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import * as v from "valibot";
 import type { StartOperationRequest } from "../../client/quorate-client.ts";
+import { readTextFile } from "../../host/storage/text-files.ts";
 import { usageError } from "../command/exit-status.ts";
 
 export type Assignment = NonNullable<StartOperationRequest["assignments"]>[number];
@@ -27,7 +28,7 @@ export function readAssignmentFile(path: string): Assignment[] {
     throw usageError(
       `${path} does not exist. \`quorate reassignment export\` prints a file to begin with.`,
     );
-  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), FILE), readFileSync(path, "utf8"));
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), FILE), readTextFile(path));
   if (!parsed.success) {
     const [issue] = parsed.issues;
     const field = v.getDotPath(issue);

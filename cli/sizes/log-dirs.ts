@@ -2,7 +2,7 @@
 // kafka-log-dirs.sh. `describe-log-dirs.ts` gets the same data directly from the brokers.
 
 import * as v from "valibot";
-import { readText } from "../../host/controller/controller-file.ts";
+import { readTextFile } from "../../host/storage/text-files.ts";
 import { usageError } from "../command/exit-status.ts";
 
 /** A log directory that is online. */
@@ -81,17 +81,24 @@ export function logDirOf(
 }
 
 /**
- * Reads the output of `kafka-log-dirs.sh --describe`, with or without its lines of text. Throws a
- * usage error.
+ * Reads the output of `kafka-log-dirs.sh --describe`, with or without lines of text around its JSON.
+ * Throws if it is unreadable or invalid.
  */
 export function readSizeFile(path: string): LogDirs {
-  const text = readText(path);
-  const parsed = v.safeParse(FILE, text.slice(Math.max(text.search(/^\{/m), 0)));
+  const invalid = (problem: string): Error =>
+    usageError(
+      `Cannot read ${path}. ${problem}. Expected the output of kafka-log-dirs.sh --describe.`,
+    );
+  const text = readTextFile(path);
+  const start = text.search(/^[ \t]*\{/m);
+  if (start < 0) throw invalid("It has no JSON");
+  const parsed = v.safeParse(FILE, text.slice(start, text.lastIndexOf("}") + 1));
   if (!parsed.success) {
     const field = v.getDotPath(parsed.issues[0]);
-    const problem = field === null ? "It has no JSON" : `The field ${field} is missing or invalid`;
-    throw usageError(
-      `Cannot read ${path}. ${problem}. Expected the output of kafka-log-dirs.sh --describe.`,
+    throw invalid(
+      field === null
+        ? "Its JSON is incomplete or invalid"
+        : `The field ${field} is missing or invalid`,
     );
   }
   return new Map(

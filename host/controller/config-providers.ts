@@ -6,6 +6,7 @@ import { basename, join, resolve, sep } from "node:path";
 import type { Properties } from "../../src/controller/config/properties/listeners.ts";
 import { parseProperties } from "../../src/state/java/java-properties.ts";
 import { listItems, trimJava } from "../../src/state/java/java-text.ts";
+import { readTextFile } from "../storage/text-files.ts";
 
 /** Returns undefined for a key that does not exist or that the parameters do not allow. */
 type Provider = (path: string, key: string) => string | undefined;
@@ -50,16 +51,20 @@ function resolveValue(properties: Properties, property: string, text: string): s
 function providerOf(properties: Properties, name: string): Provider {
   const prefix = `${PROVIDERS}.${name}`;
   const folders = listItems(properties.get(`${prefix}.param.allowed.paths`) ?? "");
-  const read = (path: string): string | undefined =>
-    folders.length === 0 || folders.some((folder) => isWithin(path, folder))
-      ? readText(path)
-      : undefined;
+  const isAllowed = (path: string): boolean =>
+    folders.length === 0 || folders.some((folder) => isWithin(path, folder));
   const className = trimJava(properties.get(`${prefix}.class`) ?? "");
   switch (className) {
     case `${PACKAGE}.FileConfigProvider`:
-      return (path, key) => parseProperties(read(path) ?? "").get(key);
+      return (path, key) =>
+        isAllowed(path)
+          ? parseProperties(readTextFile(path, `${path} for a config provider`)).get(key)
+          : undefined;
     case `${PACKAGE}.DirectoryConfigProvider`:
-      return (path, key) => (basename(key) === key ? read(join(path, key)) : undefined);
+      return (path, key) =>
+        basename(key) === key && isAllowed(join(path, key))
+          ? readValue(join(path, key))
+          : undefined;
     case `${PACKAGE}.EnvVarConfigProvider`: {
       const pattern = trimJava(properties.get(`${prefix}.param.allowlist.pattern`) ?? ".*");
       const allowed = new RegExp(`^(?:${pattern})$`);
@@ -76,7 +81,8 @@ function isWithin(path: string, folder: string): boolean {
   return (resolve(path) + sep).startsWith(join(resolve(folder), sep));
 }
 
-function readText(path: string): string {
+/** Keeps even a byte order mark, as Kafka does, because brokers must get the same secret. */
+function readValue(path: string): string {
   try {
     return readFileSync(path, "utf8");
   } catch (error) {

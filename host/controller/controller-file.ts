@@ -1,7 +1,6 @@
 // Reads the properties file of a controller, and adds the defaults of a host that listens on the
 // network.
 
-import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import { canonicalIp } from "../../src/base/ip-address.ts";
@@ -23,7 +22,6 @@ import { hasEffect } from "../../src/controller/config/properties/property-reade
 import { missingJaasWarnings } from "../../src/controller/config/properties/sasl-config.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../../src/controller/config/properties/voter-principals.ts";
 import { isSameAddress } from "../../src/raft/membership/peer-endpoints.ts";
-import { parseProperties } from "../../src/state/java/java-properties.ts";
 import {
   ADDRESS_HEADER,
   AUTHENTICATION_REQUIRED,
@@ -40,6 +38,7 @@ import {
   DELEGATION_SECRET_PROPERTY,
   secretFromEnvironment,
 } from "../storage/secrets/secret-sources.ts";
+import { readKafkaProperties } from "../storage/text-files.ts";
 import { resolveConfigProviders } from "./config-providers.ts";
 import { withJaasFile } from "./jaas-file.ts";
 
@@ -76,7 +75,7 @@ export function readControllerFile(
   overrides: readonly string[] = [],
 ): ControllerFile {
   const replaced = overrides.filter((text) => text !== "").map(parseOverride);
-  return controllerFileOf(new Map([...parseProperties(readText(path)), ...replaced]));
+  return controllerFileOf(new Map([...readKafkaProperties(path), ...replaced]));
 }
 
 /** Like `readControllerFile`, for properties that are already parsed. */
@@ -175,15 +174,6 @@ export function listenerText(listener: Address & { readonly name: string }): str
 /** `host:port`, with brackets around an IPv6 address. */
 export function addressText({ host, port }: Address): string {
   return `${host.includes(":") ? `[${host}]` : host}:${port}`;
-}
-
-/** The text of a properties file. */
-export function readText(path: string): string {
-  try {
-    return readFileSync(path, "latin1");
-  } catch (error) {
-    throw new Error(`Cannot read ${path}: ${(error as NodeJS.ErrnoException).code}.`);
-  }
 }
 
 function parseOverride(text: string): [string, string] {

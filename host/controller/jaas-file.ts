@@ -110,7 +110,8 @@ function readLocation(location: string): string {
   // Java resolves "file:name" against the working directory.
   const path = location.startsWith("file:/") ? new URL(location) : location.replace(/^file:/, "");
   try {
-    return readFileSync(path, "utf8");
+    // Java also tolerates invalid UTF-8 in this file, such as a comment in ISO 8859-1.
+    return new TextDecoder().decode(readFileSync(path));
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     throw new Error(`Cannot read the JAAS file ${location}, which KAFKA_OPTS names: ${code}.`);

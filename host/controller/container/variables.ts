@@ -4,6 +4,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseProperties } from "../../../src/state/java/java-properties.ts";
+import { readKafkaProperties } from "../../storage/text-files.ts";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -34,9 +35,7 @@ const SECRET_FILES: Readonly<Record<string, string>> = {
  */
 export function containerProperties(variables: Variables, root = "/"): Map<string, string> {
   const mounted = join(root, MOUNTED_FILE);
-  const properties = new Map(
-    parseProperties(existsSync(mounted) ? readFileSync(mounted, "latin1") : ""),
-  );
+  const properties = existsSync(mounted) ? readKafkaProperties(mounted) : new Map<string, string>();
   for (const [variable, text = ""] of Object.entries(variables)) {
     if (variable.startsWith(PREFIX) && !NO_PROPERTY.test(variable))
       properties.set(propertyName(variable), propertyValue(text));

@@ -9,12 +9,11 @@ import {
 import { parseJaasConfig } from "../../../src/protocol/sasl/jaas-config.ts";
 import { isSaslMechanism, SASL_MECHANISMS } from "../../../src/protocol/sasl/mechanisms.ts";
 import type { SaslLogin } from "../../../src/protocol/sasl/sasl-client.ts";
-import { parseProperties } from "../../../src/state/java/java-properties.ts";
 import type { Security } from "../../network/dialer/dialer.ts";
 import { ListenerTls } from "../../network/tls/listener-tls.ts";
 import type { WriteLine } from "../../output/write-event.ts";
+import { readKafkaProperties } from "../../storage/text-files.ts";
 import { resolveConfigProviders } from "../config-providers.ts";
-import { readText } from "../controller-file.ts";
 import { readJaasEntry } from "../jaas-file.ts";
 
 const JAAS_CONFIG = "sasl.jaas.config";
@@ -24,7 +23,7 @@ export async function readSecurity(
   path: string | undefined,
   writeLine: WriteLine,
 ): Promise<Security> {
-  const written = parseProperties(path === undefined ? "" : readText(path));
+  const written = path === undefined ? new Map<string, string>() : readKafkaProperties(path);
   const text = resolveConfigProviders(written).get("security.protocol")?.trim() ?? "PLAINTEXT";
   const protocol = SECURITY_PROTOCOLS.find((name) => name === text.toUpperCase());
   if (protocol === undefined) {

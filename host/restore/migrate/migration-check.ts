@@ -13,9 +13,8 @@ import {
   METADATA_FEATURE,
   MetadataVersion,
 } from "../../../src/state/features/metadata-version.ts";
-import { parseProperties } from "../../../src/state/java/java-properties.ts";
 import type { BrokerState, MetadataView } from "../../../src/state/model/metadata-view.ts";
-import { addressText, readText } from "../../controller/controller-file.ts";
+import { addressText } from "../../controller/controller-file.ts";
 import type { ClusterOptions } from "../../controller/follow/cluster-check.ts";
 import { checkCluster, OldReleaseError } from "../../controller/follow/cluster-check.ts";
 import { readSecurity } from "../../controller/follow/command-config.ts";
@@ -23,6 +22,7 @@ import { readOnlyFilter } from "../../controller/follow/read-only-filter.ts";
 import { startSecuredDialer } from "../../network/dialer/dialer.ts";
 import { shellWord } from "../../output/shell-word.ts";
 import { createSocketFolder } from "../../storage/secrets/private-files.ts";
+import { readKafkaProperties } from "../../storage/text-files.ts";
 import { otherListeners, requireValidHosts, UPGRADE, unsupportedMetadata } from "../checks.ts";
 import { configNotes, type InvalidConfig, invalidConfigs } from "../config-notes.ts";
 import type { Peers } from "../preflight/connection-findings.ts";
@@ -69,7 +69,7 @@ export async function checkMigration(
   paths: readonly string[],
   options: CheckOptions,
 ): Promise<MigrationReport> {
-  const files = new Map(paths.map((path) => [path, parseProperties(readText(path))]));
+  const files = new Map(paths.map((path) => [path, readKafkaProperties(path)]));
   const workspace = new Workspace();
   try {
     const cluster = await readCluster(options, workspace).catch((error: Error) => error);
