@@ -60,8 +60,9 @@ export class VoterChanges {
     this.#options = { ...options, wait };
   }
 
-  async add(id: number): Promise<void> {
-    const isAdded = await this.#add(id);
+  /** `replacedId` is a hosted voter whose region the new controller may take over. */
+  async add(id: number, replacedId?: number): Promise<void> {
+    const isAdded = await this.#add({ controller_id: id, replaced_controller_id: replacedId });
     this.#options.print(`Controller ${id} is ${isAdded ? "now" : "already"} a voter.`);
   }
 
@@ -89,7 +90,8 @@ export class VoterChanges {
     // An interrupted run leaves at least one of the two as a voter, so this must be a wrong ID.
     if (voterOf(quorum, oldId) === undefined && voterOf(quorum, newId) === undefined)
       throw notAVoter(quorum, oldId, newId);
-    await this.add(newId);
+    const needsRegion = isHosted(quorum) && this.#options.placement?.region === undefined;
+    await this.add(newId, needsRegion ? oldId : undefined);
     await this.remove(oldId);
   }
 
@@ -174,11 +176,12 @@ export class VoterChanges {
   }
 
   /** Adds a voter. Returns false if the controller was already a voter. */
-  async #add(id: number): Promise<boolean> {
+  async #add(request: AddVoterRequest): Promise<boolean> {
+    const id = request.controller_id;
     let isAdded = true;
     await this.#retry(async () => {
       try {
-        await this.#client.quorum.addVoter({ controller_id: id, ...this.#options.placement });
+        await this.#client.quorum.addVoter({ ...request, ...this.#options.placement });
         return null;
       } catch (error) {
         if (!hasCode(error, 409) && !hasCode(error, NOT_POSSIBLE_YET)) throw error;

@@ -37,7 +37,7 @@ export function addVoterCommands(program: Command): void {
       .addOption(
         new Option(
           "--region <name>",
-          "on Cloudflare: where to create the controller (default: the region of one of the original voters)",
+          "on Cloudflare: where to create the controller (default: the region with the fewest voters)",
         ).choices(HINTS),
       )
       .option(

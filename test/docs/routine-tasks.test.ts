@@ -25,7 +25,10 @@ test("a cluster grows into three regions, and neither a shared region nor a smal
   const growth = examples.find(({ command }) => command.includes("voter add 3001"))!;
   await shell.checkLines(growth);
   expect(await shell.run("quorate voter list")).toContain(growth.output);
-  expect(await shell.run("quorate voter replace 3002 3003 --yes")).toContain(
+  expect(await shell.run("quorate voter replace 3002 3006 --yes")).toContain(
+    "Regions: 3000 in weur, 3001 in eeur, 3006 in enam.\nVoters:",
+  );
+  expect(await shell.run("quorate voter replace 3006 3003 --region weur --yes")).toContain(
     "Regions: 3000 in weur, 3001 in eeur, 3003 in weur.\nWarning: controllers 3000, 3003 share the region weur, so an outage there stops the quorum.",
   );
 

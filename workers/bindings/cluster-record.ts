@@ -55,6 +55,11 @@ export interface ClusterRecord {
   readonly dueMs: number | null;
 }
 
+/** False once a cluster has expired, even if the registry has not deleted it yet. */
+export function isServing({ state, dueMs }: ClusterRecord, nowMs: number): boolean {
+  return state === "active" && (dueMs === null || nowMs < dueMs);
+}
+
 /** The settings of a new cluster. Omitted fields get the deployment's defaults. */
 export interface ClusterSettings {
   readonly size?: number | undefined;

@@ -9,7 +9,10 @@ export type LifecycleRequest =
   | {
       readonly kind: "create";
       readonly document: FormatDocument;
+      /** The region that the user wants. An object that exists in another region refuses. */
       readonly region?: string | undefined;
+      /** The location hint of the call, which has an effect only if it creates the object. */
+      readonly hint?: string | undefined;
     }
   /**
    * Deletes the storage of a controller that is not a voter. From then on, the object answers every

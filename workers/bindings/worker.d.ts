@@ -24,7 +24,10 @@ export type QuorateEnv = {
    * numbers them from 3000.
    */
   CONTROLLER_IDS?: string;
-  /** Cloudflare's location hints in the order of the controller ids, separated by commas. */
+  /**
+   * Cloudflare's location hints in the order of the controller ids, separated by commas. Default:
+   * "weur,eeur,enam", or no hint for a sole controller. An empty text turns the hints off.
+   */
   CONTROLLER_LOCATIONS?: string;
   /** Kafka properties (`server.properties`) for all controllers, as an object or as JSON text. */
   CONTROLLER_PROPERTIES?: Record<string, string> | string;

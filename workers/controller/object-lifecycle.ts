@@ -141,7 +141,7 @@ export class ObjectLifecycle {
     return controller;
   }
 
-  async #create({ document, region }: RequestOf<"create">): Promise<LifecycleReply> {
+  async #create({ document, region, hint }: RequestOf<"create">): Promise<LifecycleReply> {
     await listAsAdded(this.#env, this.#controllerId);
     const { kv } = this.#ctx.storage;
     const location = this.region();
@@ -150,7 +150,7 @@ export class ObjectLifecycle {
       const message = `The object of controller ${this.#controllerId} exists${location && ` in ${location}`}, and cannot move to ${region}. Use an id that this cluster has never had.`;
       return { kind: "refused", message };
     }
-    if (!exists) kv.put(REGION_KEY, region ?? location);
+    if (!exists) kv.put(REGION_KEY, region ?? hint ?? location);
     if (this.#state.kind === "deleted") {
       kv.delete(TOMBSTONE_KEY);
       this.#state = { kind: "stopped" };

@@ -2,7 +2,7 @@
 // start with the right settings even while the registry is down.
 
 import { clusterEnv } from "../bindings/cluster-env.ts";
-import { type ClusterRecord, RECORD_KEY } from "../bindings/cluster-record.ts";
+import { type ClusterRecord, isServing, RECORD_KEY } from "../bindings/cluster-record.ts";
 import type { GatewayReply } from "../bindings/controller-rpc.ts";
 import { clusterKeyOfName, controllerIdOfName } from "../bindings/controller-stub.ts";
 import type { Env } from "../bindings/env.ts";
@@ -12,7 +12,7 @@ import { EXPECTED_RESTART } from "../bindings/lifecycle.ts";
 
 /**
  * Returns the `env` for this object's controller. Returns null if the controller must not run,
- * because its cluster is deleted or the registry has never sent it a record.
+ * because its cluster is deleted or has expired, or the registry has never sent it a record.
  */
 export function objectEnv(ctx: DurableObjectState, env: Env): Env | null {
   // A local host has only one cluster, so there is no record. Do not even look for one: the
@@ -20,7 +20,20 @@ export function objectEnv(ctx: DurableObjectState, env: Env): Env | null {
   // damage.
   if (!isCloudflare(env)) return env;
   const record = ctx.storage.kv.get<ClusterRecord>(RECORD_KEY);
-  return record?.state === "active" ? clusterEnv(env, record) : null;
+  return record !== undefined && isServing(record, Date.now()) ? clusterEnv(env, record) : null;
+}
+
+/**
+ * Aborts a started object whose cluster has expired. The registry deletes such a cluster, but its
+ * alarm may be lost, and brokers that are connected never make a gateway ask it.
+ */
+export function stopIfExpired(ctx: DurableObjectState, record: ClusterRecord | null): void {
+  if (record !== null && !isServing(record, Date.now())) stop(ctx, record, "has expired");
+}
+
+function stop(ctx: DurableObjectState, { key, name }: ClusterRecord, reason: string): void {
+  forgetHostFaults(controllerIdOfName(ctx.id.name), key);
+  ctx.abort(`${EXPECTED_RESTART}: cluster ${name} ${reason}`);
 }
 
 /** The reply to every call while `objectEnv` returns null. */
@@ -50,7 +63,6 @@ export async function storeRecord(
     else storage.kv.put(RECORD_KEY, record);
     if (!hasStarted || (isSame && record.state === "active")) return;
     await storage.sync();
-    forgetHostFaults(controllerIdOfName(id.name), record.key);
-    ctx.abort(`${EXPECTED_RESTART}: cluster ${record.name} was changed or deleted`);
+    stop(ctx, record, "was changed or deleted");
   });
 }

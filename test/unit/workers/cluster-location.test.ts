@@ -77,8 +77,9 @@ async function create(options: string): Promise<void> {
 test.each([
   ["--regions weur,apac", ["1: anywhere, weur", "2: anywhere, apac", "3: anywhere, weur"]],
   // The default regions of the deployment are outside of this jurisdiction.
-  ["--jurisdiction eu", ["1: eu, any region", "2: eu, any region", "3: eu, any region"]],
-  ["--jurisdiction eu --regions weur,eeur", ["1: eu, weur", "2: eu, eeur", "3: eu, weur"]],
+  ["--jurisdiction eu", ["1: eu, weur", "2: eu, eeur", "3: eu, weur"]],
+  ["--jurisdiction us", ["1: us, enam", "2: us, wnam", "3: us, enam"]],
+  ["--jurisdiction eu --regions eeur,weur", ["1: eu, eeur", "2: eu, weur", "3: eu, eeur"]],
 ])("%s decides where each controller is created", async (options, expected) => {
   const locations = await deploy();
   await create(options);

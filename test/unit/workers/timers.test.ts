@@ -126,6 +126,15 @@ test("a sleeping controller has no timer, and one alarm before the platform woul
   expect(firedMs).toEqual([10_000]);
 });
 
+test("an alarm that has not fired a minute after its time is set again", async () => {
+  const { clock, timer, alarmsMs } = await timerOf();
+  for (const nowMs of [1000, 69_999, 70_000]) {
+    setTimeout(() => timer.set(nowMs + 500, nowMs, true), nowMs - Date.now());
+    await clock.run();
+  }
+  expect(alarmsMs).toEqual([10_000, 79_000]);
+});
+
 test("calls that are refused together ring the alarm once", async () => {
   const { timer, alarmsMs } = await timerOf();
   timer.set(1500, 1000);

@@ -15,7 +15,12 @@ export interface ControllerHost {
   readonly backupsDueMs?: number | undefined;
   /** Describes each invalid variable and unknown property of the deployment. */
   readonly variableWarnings?: () => readonly string[];
-  create(id: number, document: FormatDocument, region: string | undefined): Promise<LifecycleReply>;
+  /** Without a `region`, a new object gets the region that has the fewest of `voterIds`. */
+  create(
+    id: number,
+    document: FormatDocument,
+    placement: { readonly region: string | undefined; readonly voterIds: readonly number[] },
+  ): Promise<LifecycleReply>;
   delete(id: number, directoryId: string | undefined): Promise<LifecycleReply>;
   /** The location hint of a voter; null if it was created without one. */
   regionOf(id: number): Promise<string | null>;

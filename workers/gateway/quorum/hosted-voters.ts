@@ -22,6 +22,8 @@ import type { QuorumClient } from "./quorum-client.ts";
 export interface NewController {
   readonly id: number;
   readonly region?: string | undefined;
+  /** A voter that will be removed, so that its region is free for the new controller. */
+  readonly replacedId?: number | undefined;
   /** Default: the lowest free port, counting from the cluster's first port. */
   readonly port?: number | undefined;
 }
@@ -75,13 +77,14 @@ export class HostedVoters {
    * the ID belongs to a voter.
    */
   async create(wanted: NewController): Promise<JoiningController | null> {
-    const { id, region, port } = wanted;
+    const { id, region, replacedId, port } = wanted;
     const quorum = await this.#committedQuorum();
     if (directoryOf(quorum, id) !== undefined) return null;
     await this.#checkNew(wanted, quorum);
     const document = await this.#documentFor(wanted, quorum);
     const failure = `Controller ${id} could not be created, and is not a voter. Retry, or use another ID.`;
-    const create = () => this.#send(this.#host.create(id, document, region), failure);
+    const voterIds = quorum.voters.map((one) => one.replicaId).filter((one) => one !== replacedId);
+    const create = () => this.#send(this.#host.create(id, document, { region, voterIds }), failure);
     let reply = await create();
     const isMisplaced = ({ port: own }: JoiningController): boolean =>
       own !== (port ?? own) || quorum.endpoints.some((voter) => voter.port === own);

@@ -19,7 +19,8 @@ async function runningController() {
 }
 
 test.each([
-  [{ dueMs: 9000 }, ["put"], true],
+  [{ dueMs: Number.MAX_SAFE_INTEGER }, ["put"], true],
+  [{ dueMs: 9000 }, ["put"], false],
   [{ properties: { "super.users": "User:new" } }, ["put", "sync", "abort"], true],
   [{ state: "deleted" }, ["put", "sync", "abort"], false],
   [{ state: "purged" }, ["deleteAll", "sync", "abort"], false],

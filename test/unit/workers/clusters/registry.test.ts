@@ -9,6 +9,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import {
   type ClusterRecord,
   RECORD_KEY,
+  type RegistryRpc,
   SCOPE,
 } from "../../../../workers/bindings/cluster-record.ts";
 import type { Env } from "../../../../workers/bindings/env.ts";
@@ -246,6 +247,32 @@ test.each(["created", "updated"])(
     expect(states).toEqual(["active", "deleted", "deleted", "absent, purged"]);
   },
 );
+
+test.each([
+  ["lookUp", (registry) => registry.lookUp("b", -1)],
+  ["find", (registry) => registry.find("b")],
+  ["list", (registry) => registry.list("", 10)],
+] satisfies [string, (registry: RegistryRpc) => unknown][])(
+  "if no alarm ever fires, %s deletes an expired cluster, and later purges it",
+  async (_, read) => {
+    const { registry, stateAt } = await deploy({ expires_in_seconds: 3600 });
+    const states = [];
+    for (const ms of [HOUR_MS - 1, 1, WEEK_MS - 1, 1]) {
+      vi.setSystemTime(Date.now() + ms);
+      await read(registry);
+      await setImmediate();
+      states.push(stateAt("controller-1"));
+    }
+    expect(states).toEqual(["active", "deleted", "deleted", "purged"]);
+  },
+);
+
+test("a cluster that has expired, but is not deleted yet, can be undeleted", async () => {
+  const { registry } = await deploy({ expires_in_seconds: 3600 });
+  vi.setSystemTime(Date.now() + HOUR_MS);
+  const record = await registry.change("a", { kind: "undelete" });
+  expect(record).toMatchObject({ state: "active", dueMs: null });
+});
 
 test("a cluster that expires while another is purged still gets its grace period", async () => {
   const { registry, send, advance, state } = await deploy({ expires_in_seconds: WEEK_MS / 1000 });

@@ -64,7 +64,19 @@ const add = route({
     region: v.optional(
       v.pipe(
         v.picklist(HINTS, `must be one of ${HINTS.join(", ")}`),
-        v.description("On Cloudflare: the location hint of the new object."),
+        v.description(
+          "On Cloudflare: the location hint of the new object. Default: the region with the fewest " +
+            "voters.",
+        ),
+      ),
+    ),
+    replaced_controller_id: v.optional(
+      v.pipe(
+        int32,
+        v.description(
+          "On Cloudflare: a voter that you will remove next. It does not count when the default " +
+            "region is chosen.",
+        ),
       ),
     ),
     port: v.optional(
@@ -94,7 +106,8 @@ const add = route({
       throw badRequest(
         'On Cloudflare, this request creates the controller. Omit "directory_id" and "listeners".',
       );
-    const joining = await hosted?.create({ id: voterId, region, port });
+    const replacedId = call.body.replaced_controller_id;
+    const joining = await hosted?.create({ id: voterId, region, replacedId, port });
     const request = {
       clusterId: null,
       voterId,

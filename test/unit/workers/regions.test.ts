@@ -1,0 +1,44 @@
+/** The regions of controllers for which the user has named none. */
+
+import { expect, test } from "vitest";
+import { initialRegions, spareRegion } from "../../../workers/bindings/regions.ts";
+
+const varsOf = (locations: string | undefined) =>
+  locations === undefined ? {} : { CONTROLLER_LOCATIONS: locations };
+const listOf = (text: string) => (text === "" ? [] : text.split(","));
+
+test.each([
+  ["enam,wnam,weur", null, 5, "enam,wnam,weur,enam,wnam"],
+  ["enam,enam,enam", null, 3, "enam,enam,enam"],
+  ["enam", null, 3, "enam,wnam,weur"],
+  [undefined, null, 3, "weur,eeur,enam"],
+  [undefined, null, 1, ""],
+  ["", null, 3, ""],
+  ["enam,wnam,weur", "eu", 5, "weur,eeur,weur,eeur,weur"],
+  ["weur,eeur,enam", "fedramp", 3, "enam,wnam,enam"],
+] as const)(
+  "with the locations %j and the jurisdiction %s, %i controllers go to %j",
+  (locations, jurisdiction, size, expected) => {
+    expect(initialRegions(varsOf(locations), jurisdiction, size).join()).toBe(expected);
+  },
+);
+
+test.each([
+  // The deployment's regions, the cluster's jurisdiction and regions, and those of its voters.
+  ["weur,eeur,enam", null, "weur", "weur,eeur", "enam"],
+  ["weur,eeur,apac", null, "weur", "weur,eeur", "apac"],
+  ["weur,eeur,enam", null, "oc", "oc", "apac-se"],
+  ["weur,eeur,enam", null, "weur,eeur,enam", "weur,enam", "eeur"],
+  ["weur,eeur,enam", null, "weur,eeur,enam", "weur,eeur,enam,weur", "eeur"],
+  ["weur,eeur,enam", null, "", "none", "eeur"],
+  ["weur,eeur,enam", "eu", "", "none,none,none", "eeur"],
+  ["weur,eeur,enam", "eu", "weur", "weur,eeur", "weur"],
+  ["", null, "", "none", undefined],
+] as const)(
+  "with %j, %s, %j and voters in %s, another voter goes to %s",
+  (locations, jurisdiction, own, voters, expected) => {
+    const taken = listOf(voters).map((region) => (region === "none" ? null : region));
+    const cluster = { jurisdiction, regions: listOf(own) };
+    expect(spareRegion(varsOf(locations), cluster, taken)).toBe(expected);
+  },
+);
