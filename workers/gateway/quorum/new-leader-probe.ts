@@ -10,29 +10,34 @@ import { PARKED } from "../../../src/controller/call-data/parked.ts";
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { withDeadline } from "../../bindings/timers.ts";
 import type { Attempt } from "./call-deadline.ts";
+import type { PendingReply } from "./pending-reply.ts";
 import type { SearchContext } from "./search-context.ts";
 
-/** Longer than nearly every call takes, so that most calls need no probe. */
 const PROBE_INTERVAL_MS = 500;
 const STATUS_TIMEOUT_MS = 300;
 /**
- * A long poll is expected to wait, so it probes only once its reply is this much overdue. It must
- * probe before its client gives up. Cloudflare would then cancel the request, and the client's next
- * request would go to the same unresponsive controller.
+ * A long poll is expected to wait, so it probes only once its reply is overdue, by almost half its
+ * wait or almost a second. It must probe before its client gives up. Cloudflare would then cancel
+ * the request, and the client's next request would go to the same unresponsive controller.
  */
-const OVERDUE_MS = 900;
+const OVERDUE = { share: 0.45, maxMs: 900 };
 
 interface ProbeOptions extends SearchContext {
   readonly pending: Map<number, Promise<ApiReply>>;
-  /** Whether to ask the controllers for the leader now. Otherwise only the cache is read. */
-  readonly canProbe: () => boolean;
+}
+
+interface WatchedAttempt extends Attempt {
+  /** The controller that has the request. */
+  readonly id: number;
+  /** The cached leader at the time when the request was sent. */
+  readonly cachedId: number | null;
 }
 
 /**
- * Why we stop waiting for a call: another controller leads, a majority is still parked although the
- * call should have woken it, or the time is up.
+ * Why we stop waiting for a call: another controller leads, or a majority is still parked although
+ * the call should have woken it.
  */
-type ProbeResult = { readonly leaderId: number } | "parked" | "late";
+type ProbeResult = { readonly leaderId: number } | "parked";
 
 /** Watches the attempts of one call. */
 export class NewLeaderProbe {
@@ -49,56 +54,35 @@ export class NewLeaderProbe {
   }
 
   /**
-   * Watches an attempt at controller `id`, and calls `abandon` at most once, when there is no point
-   * in waiting any longer. If another controller leads, it is the cached leader by then. Call the
-   * returned function when the reply arrives. A quick attempt costs only one timer.
+   * Probes now and every 500 ms, and ends `reply` when there is no point in waiting any longer. If
+   * another controller leads, it is the cached leader by then.
    */
-  watch(id: number, { maxWaitMs, timeoutMs }: Attempt, abandon: () => void): () => void {
-    const { timers, cache, backoff } = this.#context;
-    const overdueAtMs = timers.nowMs() + maxWaitMs + OVERDUE_MS;
-    const canProbe = (): boolean =>
-      (maxWaitMs === 0 || timers.nowMs() >= overdueAtMs) && backoff.takeProbeTurn();
-    const options = { ...this.#context, pending: this.#pending, canProbe };
-    const initialId = cache.leaderId;
-    let isOver = false;
-    let cancelProbe = (): void => {};
-    let cancelDeadline = (): void => {};
-    function end(): void {
-      isOver = true;
-      cancelProbe();
-      cancelDeadline();
-    }
-    function finish(result: ProbeResult): void {
-      if (isOver) return;
-      end();
-      if (typeof result === "object") cache.leaderId = result.leaderId;
-      abandon();
-    }
-    async function probe(): Promise<void> {
-      const nextMs = timers.nowMs() + PROBE_INTERVAL_MS;
-      const cachedId = cache.leaderId;
-      const isNewLeader = cachedId !== null && cachedId !== id && cachedId !== initialId;
-      const found = isNewLeader ? { leaderId: cachedId } : await findNewLeader(id, options);
+  async watch(attempt: WatchedAttempt, reply: PendingReply): Promise<void> {
+    const { timers, cache } = this.#context;
+    const nextMs = timers.nowMs() + PROBE_INTERVAL_MS;
+    const found = await this.#probe(attempt);
+    if (found === null) {
       // The clock may have been set in between.
       const pauseMs = Math.min(Math.max(nextMs - timers.nowMs(), 0), PROBE_INTERVAL_MS);
-      if (found !== null) finish(found);
-      else if (!isOver) cancelProbe = timers.after(pauseMs, probe);
+      reply.after(pauseMs, () => void this.watch(attempt, reply));
+    } else if (!reply.isOver) {
+      if (found !== "parked") cache.leaderId = found.leaderId;
+      reply.end(null);
     }
-    const late = (): void => finish("late");
-    if (timeoutMs <= PROBE_INTERVAL_MS) {
-      cancelDeadline = timers.after(timeoutMs, late);
-    } else {
-      cancelProbe = timers.after(PROBE_INTERVAL_MS, () => {
-        cancelDeadline = timers.after(timeoutMs - PROBE_INTERVAL_MS, late);
-        void probe();
-      });
-    }
-    return end;
+  }
+
+  async #probe({ id, cachedId, sentMs, maxWaitMs }: WatchedAttempt): Promise<ProbeResult | null> {
+    const { timers, cache, backoff } = this.#context;
+    const { leaderId } = cache;
+    if (leaderId !== null && leaderId !== id && leaderId !== cachedId) return { leaderId };
+    const overdueAtMs = sentMs + maxWaitMs + Math.min(OVERDUE.share * maxWaitMs, OVERDUE.maxMs);
+    const isOverdue = maxWaitMs === 0 || timers.nowMs() >= overdueAtMs;
+    if (!isOverdue || !backoff.takeProbeTurn()) return null;
+    return findNewLeader(id, { ...this.#context, pending: this.#pending });
   }
 }
 
 async function findNewLeader(id: number, options: ProbeOptions): Promise<ProbeResult | null> {
-  if (!options.canProbe()) return null;
   const statuses = await collectStatuses(options);
   const parked = statuses.filter(
     ({ role, controllerId }) => role === PARKED && controllerId !== id,

@@ -9,8 +9,7 @@ import { GUIDE_BROKER_ID } from "../plan.ts";
 import { Program, sleep } from "../platform/clock.ts";
 import type { HttpWorld } from "../world.ts";
 
-const ONE_ATTEMPT = { maxTries: 1, timeoutMs: 5000, tryTimeoutMs: 5000 };
-const PAUSE_MS = 500;
+const RETRY_MS = 500;
 
 export class GuideBroker extends Program {
   /** The offset of the last COMMIT that it has seen. */
@@ -32,6 +31,8 @@ export class GuideBroker extends Program {
     const { brokers } = world.client({ token, isAlone: true });
     const listeners = [{ name: "HTTP", host: "brokers.test", port: GUIDE_BROKER_ID }];
     const registered = await brokers.register({ broker_id: GUIDE_BROKER_ID, listeners });
+    const timeoutMs = 2 * world.plan.heartbeatIntervalMs;
+    const oneAttempt = { maxTries: 1, timeoutMs, tryTimeoutMs: timeoutMs };
     let position: string | null = null;
     for (;;) {
       const body = {
@@ -40,15 +41,16 @@ export class GuideBroker extends Program {
         want_fence: world.isLull,
         updates: { position, wait_ms: world.plan.heartbeatIntervalMs },
       };
+      const sentMs = performance.now();
       try {
-        const { value } = await brokers.heartbeat(GUIDE_BROKER_ID, body, ONE_ATTEMPT);
+        const { value } = await brokers.heartbeat(GUIDE_BROKER_ID, body, oneAttempt);
         const updates: NonNullable<typeof value.updates> = value.updates!;
         position = updates.position;
         for (const event of updates.events) if (event.type === "COMMIT") this.offset = event.offset;
         if (value.is_fenced && world.isLull) await world.clock.until(() => !world.isLull);
       } catch (error) {
         if (!isTemporary(error)) throw error;
-        await sleep(PAUSE_MS);
+        await sleep(Math.max(sentMs + RETRY_MS - performance.now(), 0));
       }
     }
   }

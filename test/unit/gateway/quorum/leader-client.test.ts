@@ -4,7 +4,11 @@
 
 import { beforeEach, expect, test, vi } from "vitest";
 import { PARKED } from "../../../../src/controller/call-data/parked.ts";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
+import {
+  type ApiReply,
+  type ApiRequest,
+  maxWaitMsOf,
+} from "../../../../src/controller/node/call-table.ts";
 import type { Timers } from "../../../../workers/bindings/timers.ts";
 import { gatewayIdempotency } from "../../../../workers/gateway/quorum/idempotency.ts";
 import { LeaderClient } from "../../../../workers/gateway/quorum/leader-client.ts";
@@ -239,12 +243,14 @@ test("the time for which the gateway was suspended does not count towards the ti
 
 test("the transport learns that an attempt was given up, so that it does not send it later", async () => {
   const attempts: (() => boolean)[] = [];
+  let areAbandoned: boolean[] = [];
   const call = (id: number, { kind }: ApiRequest, isAbandoned = () => false): Promise<ApiReply> => {
     if (kind === "write") attempts.push(isAbandoned);
+    areAbandoned = attempts.map((one) => one());
     return id === 1 ? new Promise(() => {}) : Promise.resolve(WRITTEN);
   };
   await new LeaderClient({ ids: () => [1, 2], call }, memory, timers).call(WRITE);
-  expect(attempts.map((isAbandoned) => isAbandoned())).toEqual([true, false]);
+  expect(areAbandoned).toEqual([true, false]);
 });
 
 test("a step of the clock between two attempts does not end the search for a leader", async () => {
@@ -296,6 +302,67 @@ test("a long poll leaves a hanging leader 1 s after its wait, before its client 
   expect(await leader.call({ ...WATCH, maxWaitMs: 2000 })).toMatchObject({ kind: "answered" });
   expect(timers.nowMs()).toBe(3000);
   expect(calls).toEqual(["watch 1", "status 1", "status 2", "status 3", "watch 3"]);
+});
+
+const heartbeat = (maxWaitMs: number): ApiRequest => ({
+  kind: "write",
+  sender: null,
+  api: "brokerHeartbeat",
+  body: {},
+  watch: { position: "5", maxWaitMs },
+});
+
+/** The only controller answers the nth call that is not a probe after `delaysMs[n]`, or never. */
+function slowLeader(delaysMs: number[]) {
+  const sent: { atMs: number; waitMs: number }[] = [];
+  const call = (_: number, request: ApiRequest) =>
+    new Promise<ApiReply>((resolve) => {
+      if (request.kind === "status") return resolve(statusOf(1, 3));
+      const delayMs = delaysMs[sent.length] ?? Number.POSITIVE_INFINITY;
+      sent.push({ atMs: timers.nowMs(), waitMs: maxWaitMsOf(request) });
+      if (Number.isFinite(delayMs)) timers.after(delayMs, () => resolve(WRITTEN));
+    });
+  memory.leaderId = 1;
+  return { sent, leader: new LeaderClient({ ids: () => [1], call }, memory, timers) };
+}
+
+test.each([
+  { waitMs: 0, overdueMs: 1000 },
+  { waitMs: 1000, overdueMs: 1500 },
+  { waitMs: 2000, overdueMs: 3000 },
+])(
+  "a vanished heartbeat with a wait of $waitMs ms is sent again after $overdueMs ms, without a wait",
+  async ({ waitMs, overdueMs }) => {
+    const { sent, leader } = slowLeader([Number.POSITIVE_INFINITY, 10]);
+    expect(await leader.call(heartbeat(waitMs))).toMatchObject({ reply: WRITTEN });
+    expect(sent).toEqual([
+      { atMs: 0, waitMs },
+      { atMs: overdueMs, waitMs: 0 },
+    ]);
+  },
+);
+
+test("a heartbeat that was only slow gets its own reply, and the leader stays cached", async () => {
+  const { leader } = slowLeader([2000, 2000]);
+  const leaderIds: (number | null)[] = [];
+  timers.after(1900, () => leaderIds.push(memory.leaderId));
+  expect(await leader.call(heartbeat(0))).toMatchObject({ reply: WRITTEN });
+  expect({ nowMs: timers.nowMs(), leaderIds }).toEqual({ nowMs: 2000, leaderIds: [1] });
+});
+
+test("no other change is sent again while its attempt lasts", async () => {
+  const { sent, leader } = slowLeader([3900]);
+  expect(await leader.call(WRITE)).toEqual({ kind: "answered", reply: WRITTEN, isRepeated: false });
+  expect(sent).toEqual([{ atMs: 0, waitMs: 0 }]);
+});
+
+test("a heartbeat with a short wait leaves a hanging leader before its broker gives up", async () => {
+  const elected: Behaviour = (request) =>
+    request.kind === "status" ? statusOf(3, 4) : leads(request);
+  const leader = leaderOf({ 1: silent, 2: knows(3, 4), 3: elected });
+  memory.leaderId = 1;
+  expect(await leader.call(heartbeat(1000))).toMatchObject({ reply: WRITTEN });
+  expect(timers.nowMs()).toBe(1500);
 });
 
 test("a write has an unknown outcome when its response is lost and no new leader is found", async () => {
