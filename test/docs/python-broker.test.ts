@@ -1,18 +1,21 @@
 /** "Write a broker", which runs examples/python/broker.py against `npm start`. */
 
 import { spawn, spawnSync } from "node:child_process";
-import { symlinkSync } from "node:fs";
+import { once } from "node:events";
+import { readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { deploy } from "../harness/deployment/deployment.ts";
-import { ROOT } from "../support/command.ts";
+import { ROOT, testFolder } from "../support/command.ts";
 import { startDev } from "../support/dev-project.ts";
 import { SHORT_SESSIONS } from "../support/example-fleet.ts";
 import { examplesOf, shellIn } from "./guide-shell.ts";
 
 /** The guide fences no broker by a timeout, and a busy machine must not either. */
 const LONG_SESSIONS = "--property=broker.session.timeout.ms=600000";
+
+const BROKER = join(ROOT, "examples/python/broker.py");
 
 async function stateOf(client: QuorateClient) {
   const brokers = await client.brokers.list().all();
@@ -66,7 +69,7 @@ test("with a short session and Cloudflare's hold, a killed Python broker is fenc
   // The token ends with a line break, as it often does in a Kubernetes Secret.
   const env = { ...process.env, CLUSTER_URL: clusterUrl, QUORATE_TOKEN: `${token}\n` };
   const [killed] = ["101", "102", "103"].map((id) => {
-    const child = spawn("python3", ["examples/python/broker.py", id], { cwd: ROOT, env });
+    const child = spawn("python3", [BROKER, id], { cwd: testFolder(), env });
     onTestFinished(() => void child.kill("SIGKILL"));
     return child;
   });
@@ -74,6 +77,40 @@ test("with a short session and Cloudflare's hold, a killed Python broker is fenc
   await expect.poll(fenced).toEqual([false, false, false]);
   killed!.kill("SIGKILL");
   await expect.poll(fenced).toEqual([true, false, false]);
+});
+
+test("a Python broker whose disk was wiped is not elected, and rejoins the ISR on its new disk", async () => {
+  const properties = { "broker.session.timeout.ms": "600000" };
+  const deployment = await deploy({ controllerCount: 1, properties });
+  onTestFinished(deployment.close);
+  const token = await deployment.createCluster();
+  const client = deployment.clientOf(token);
+  const clusterUrl = `${deployment.url}/kafka/v3/clusters/${await client.cluster.id()}`;
+  const cwd = testFolder();
+  const start = async (id: number) => {
+    const env = { ...process.env, CLUSTER_URL: clusterUrl, QUORATE_TOKEN: token };
+    const child = spawn("python3", [BROKER, `${id}`], { cwd, env });
+    onTestFinished(() => void child.kill("SIGKILL"));
+    await expect.poll(async () => (await client.brokers.get(id)).value.is_fenced).toBe(false);
+    return () => child.kill() && once(child, "exit");
+  };
+  const folderOf = (id: number) => join(cwd, `.quorate-example/python-${id}`);
+  const directoryOf = (id: number) => readFileSync(join(folderOf(id), "directory-id"), "utf8");
+  const partition = async () => (await client.partitions.get("orders", 0)).value;
+
+  const [stop101, stop102] = [await start(101), await start(102)];
+  await client.topics.create({ topic_name: "orders", replicas_assignments: { 0: [101, 102] } });
+  const intactId = directoryOf(102);
+  await stop102();
+  await stop101();
+  rmSync(folderOf(101), { recursive: true });
+  await start(101);
+  const disk_problems = [{ broker_id: 101, problem: "emptied" }];
+  await expect.poll(partition).toMatchObject({ leader_id: -1, disk_problems });
+
+  await start(102);
+  await expect.poll(partition).toMatchObject({ leader_id: 102, isr: [102, 101] });
+  expect(directoryOf(102)).toBe(intactId);
 });
 
 test("the Python broker refuses a token with two lines, and does not print it", () => {
