@@ -1,6 +1,7 @@
 // What `quorate start` needs from its two ways to run controllers: `single-host.ts` and
 // `launcher.ts`.
 
+import type { LocalToken } from "../../workers/bindings/host.ts";
 import type { BootstrapToken } from "../storage/secrets/local-access.ts";
 import type { ControllerEndpoint, OpenedCluster } from "./open-cluster.ts";
 
@@ -19,6 +20,8 @@ export interface HostOptions {
   readonly release?: string | undefined;
   /** The secret from which the first access token is derived; null when authentication is off. */
   readonly bootstrap: BootstrapToken | null;
+  /** The token that the HTTP API requires in place of access tokens, if any. */
+  readonly localToken?: LocalToken | undefined;
   /** The pause before the second restart of a process in a row. */
   readonly firstPauseMs: number;
   /** Receives the messages about processes. */

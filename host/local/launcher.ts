@@ -12,7 +12,6 @@ import {
 } from "../../src/controller/config/properties/node-config.ts";
 import { majorityOf } from "../../src/raft/progress/high-watermark.ts";
 import { propertiesText } from "../../src/state/java/java-properties.ts";
-import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import { newUuid } from "../../workers/gateway/http/kafka-uuid.ts";
 import { addressText } from "../controller/controller-file.ts";
@@ -22,6 +21,7 @@ import { writeCreatedPort } from "../storage/data/created-port.ts";
 import { killProcesses, workerdProcessesOf } from "../storage/data/data-lock.ts";
 import { writeMetadataDirectory } from "../storage/data/metadata-directory.ts";
 import { launchedDirectory, processesFolder } from "../storage/databases/controller-databases.ts";
+import { LOCAL_TOKEN_FOLDER } from "../storage/secrets/local-access.ts";
 import { flush, makePrivate, writePrivateFile } from "../storage/secrets/private-files.ts";
 import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "../storage/secrets/secret-sources.ts";
 import { Supervisor } from "../workerd/supervisor.ts";
@@ -118,7 +118,6 @@ async function formatControllers(options: HostOptions): Promise<OpenedCluster> {
 function propertiesOf(endpoint: ControllerEndpoint, options: HostOptions): Map<string, string> {
   const directory = launchedDirectory(options.data, endpoint.id);
   const properties = {
-    [AUTHENTICATION_REQUIRED]: "false",
     ...options.properties,
     "process.roles": "controller",
     "node.id": String(endpoint.id),
@@ -132,9 +131,10 @@ function propertiesOf(endpoint: ControllerEndpoint, options: HostOptions): Map<s
   return new Map(Object.entries(properties).filter(([name]) => !isSecretProperty(name)));
 }
 
-function environmentOf({ properties }: HostOptions): NodeJS.ProcessEnv {
+function environmentOf({ data, properties }: HostOptions): NodeJS.ProcessEnv {
   return {
     ...process.env,
+    [LOCAL_TOKEN_FOLDER]: data,
     DELEGATION_TOKEN_SECRET_KEY: properties[DELEGATION_SECRET_PROPERTY],
     DELEGATION_TOKEN_SECRET_KEY_FILE: undefined,
   };

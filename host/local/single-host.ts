@@ -39,6 +39,7 @@ export async function startSingleHost(options: HostOptions, workerSource?: strin
     kafkaPorts: new Map(controllers.map(({ id, port }) => [id, port])),
     properties: options.properties,
     bootstrapToken: options.bootstrap?.text,
+    localToken: options.localToken,
     lossIfEmpty: isCreated ? DATABASE_MISSING : undefined,
     workerSource,
     onSpawn: (child) => child.once("exit", afterThisProcess("kill", String(child.pid))),

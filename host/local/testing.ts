@@ -29,7 +29,7 @@ export interface TestQuorum {
   readonly url: string;
   readonly clusterId: string;
   readonly client: QuorateClient;
-  /** The administrator's access token; undefined unless a property turns authentication on. */
+  /** A token with all permissions; undefined unless properties turn on tokens or an authorizer. */
   readonly token: string | undefined;
   /** For `controller.quorum.bootstrap.servers` of a Kafka broker. */
   readonly bootstrapServers: string;

@@ -3,7 +3,7 @@
 import type { ChildProcess } from "node:child_process";
 import { resolve } from "node:path";
 import { builtWorker } from "#worker";
-import { HOST_VARIABLE } from "../../workers/bindings/host.ts";
+import { HOST_VARIABLE, type LocalToken } from "../../workers/bindings/host.ts";
 import { LOOPBACK, wake } from "../ports.ts";
 import { localProperties } from "../storage/secrets/local-access.ts";
 import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "../storage/secrets/secret-sources.ts";
@@ -30,6 +30,8 @@ interface SingleProcessOptions {
   properties?: Readonly<Record<string, string>>;
   /** Authenticates the creation of the cluster; absent when authentication is off. */
   bootstrapToken?: string | undefined;
+  /** If present, the HTTP API requires it. */
+  localToken?: LocalToken | undefined;
   /** The source of a Worker to run in place of Quorate's, for tests. */
   workerSource?: string | undefined;
   /** Called with each new process, before it listens. */
@@ -83,10 +85,12 @@ export async function startSingleProcess(options: SingleProcessOptions): Promise
   return workerd;
 }
 
-function secretsOf({ properties, bootstrapToken }: SingleProcessOptions): Record<string, string> {
+function secretsOf(options: SingleProcessOptions): Record<string, string> {
+  const { properties, bootstrapToken, localToken } = options;
   const delegationSecret = properties?.[DELEGATION_SECRET_PROPERTY];
   return {
     ...(bootstrapToken !== undefined && { BOOTSTRAP_TOKEN: bootstrapToken }),
+    ...(localToken !== undefined && { LOCAL_TOKEN: JSON.stringify(localToken) }),
     ...(delegationSecret !== undefined && { DELEGATION_TOKEN_SECRET_KEY: delegationSecret }),
   };
 }

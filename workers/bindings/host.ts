@@ -19,9 +19,20 @@ export type Host =
   /** Cloudflare, or Miniflare in its place. Only this host has a registry and parks controllers. */
   | { readonly kind: "cloudflare" }
   /** `quorate start`: one local process runs all controllers and the gateway. */
-  | { readonly kind: "single-process"; readonly storage: LocalStorage }
+  | {
+      readonly kind: "single-process";
+      readonly storage: LocalStorage;
+      readonly localToken: LocalToken | null;
+    }
   | MachineHost
   | MachineGatewayHost;
+
+/** The secret that a loopback HTTP API can require in place of access tokens (`local-token.ts`). */
+export interface LocalToken {
+  /** The file from which clients read it. */
+  readonly path: string;
+  readonly text: string;
+}
 
 /** The process of `quorate controller` or `quorate follow` with its one controller. */
 export interface MachineHost {
@@ -84,6 +95,7 @@ interface HostVariables {
   /** No local host has this binding. */
   readonly REGISTRY?: unknown;
   readonly SECRET_PROPERTIES?: string;
+  readonly LOCAL_TOKEN?: string;
   readonly CONTROLLER_ID?: string;
   readonly DIALER?: Dialer;
   readonly LISTENER_CHECKER?: { fetch(url: string, init: RequestInit): Promise<Response> };
@@ -137,7 +149,8 @@ function parseHost(variables: HostVariables): Host {
     quarantined: JSON.parse(variables.QUARANTINED_LOGS ?? "{}"),
     isComplete: variables.IS_STORAGE_COMPLETE === "true",
   };
-  if (kind === "single-process") return { kind, storage };
+  if (kind === "single-process")
+    return { kind, storage, localToken: JSON.parse(variables.LOCAL_TOKEN ?? "null") };
   const { DIALER: dialer, FORMAT_DOCUMENT: document } = variables;
   return {
     kind: "machine",
