@@ -2,12 +2,13 @@
  * `npm run generate` writes the generated sources and pages. With the argument `pictures` it writes
  * the pictures of the console instead, with `interface` the names that later releases must keep,
  * with `records` the bytes of new records and the state's layout, with `cluster <revision>` a
- * backup and a database of that build, and with `kafka <release>` the fixtures of that release of
- * Apache Kafka.
+ * backup and a database of that build, with `folders <revision> <checkout>` its data folders, and
+ * with `kafka <release>` the fixtures of that release of Apache Kafka.
  */
 
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
@@ -27,6 +28,12 @@ if (process.argv[2] === "pictures") {
     throw new Error("Name a commit: npm run generate -- cluster <revision>");
   const { recordCluster } = await import("../test/support/formats/recorded-cluster.ts");
   await recordCluster(revision);
+} else if (process.argv[2] === "folders") {
+  const [revision, checkout] = process.argv.slice(3);
+  if (revision === undefined || checkout === undefined)
+    throw new Error("Usage: npm run generate -- folders <revision> <its checkout, after npm ci>");
+  const { recordFolders } = await import("../test/support/formats/recorded-folders.ts");
+  await recordFolders(revision, resolve(checkout));
 } else if (process.argv[2] === "kafka") {
   const { recordRelease } = await import("../test/kafka/recording/record-release.ts");
   await recordRelease(process.argv[3] ?? "");

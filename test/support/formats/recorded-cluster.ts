@@ -11,7 +11,7 @@ import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { extractRevision, startQuorumOf } from "../../harness/previous-build.ts";
 import { FEATURE_PROPERTIES, useEveryFeature } from "./every-feature.ts";
 
-const FIXTURES = join(import.meta.dirname, "../../fixtures/stored");
+export const FIXTURES = join(import.meta.dirname, "../../fixtures/stored");
 
 export function recordedRevisions(): string[] {
   return readdirSync(FIXTURES).filter((name) => name !== "records.jsonl");
@@ -67,12 +67,10 @@ function backupText(bytes: Buffer): string {
   );
 }
 
-/** Leaves out the tables of workerd, whose names begin with an underscore. */
-function databaseText(path: string): string {
+/** Includes the tables of workerd, which hold an object's keys and values, and its alarm. */
+export function databaseText(path: string): string {
   const sql = new NodeSql(path);
-  const entries = sql.all(
-    "SELECT type, name, sql FROM sqlite_schema WHERE sql NOT NULL AND name NOT GLOB '_*'",
-  );
+  const entries = sql.all("SELECT type, name, sql FROM sqlite_schema WHERE sql NOT NULL");
   const statements = entries.flatMap(({ type, name, sql: create }) => {
     if (type !== "table") return [create];
     const values = sql.all(`PRAGMA table_info(${name})`).map((column) => `quote(${column.name})`);
