@@ -109,6 +109,7 @@ test("a Python broker whose disk was wiped is not elected, and rejoins the ISR o
   await expect.poll(partition).toMatchObject({ leader_id: -1, disk_problems });
 
   await start(102);
+  await client.elections.elect({ election_type: "UNCLEAN" });
   await expect.poll(partition).toMatchObject({ leader_id: 102, isr: [102, 101] });
   expect(directoryOf(102)).toBe(intactId);
 });
