@@ -26,6 +26,10 @@ interface PassedStep {
 const READ_LOG = "Run `npx wrangler tail` beside another smoke test, and look for errors.";
 const UPDATE = "Deploy the current version of Quorate. If the step still fails, report a bug.";
 
+const ALLOW_WEBSOCKETS =
+  "Allow WebSockets and the User-Agent quorate in the settings of the domain, and in any proxy on the way. " +
+  "If you use Cloudflare Access, protect the hostname, because the Worker's own Access setting refuses WebSockets.";
+
 const CREATION: Step = {
   name: "create a temporary cluster",
   run: (trial) => trial.createCluster(),
@@ -37,7 +41,7 @@ const CREATION: Step = {
 const SOCKET: Step = {
   name: "send heartbeats over WebSocket",
   run: (trial) => trial.requireSocket(),
-  advice: `Allow WebSockets and the User-Agent quorate in the settings of the domain, and in any proxy on the way. ${UPDATE}`,
+  advice: `${ALLOW_WEBSOCKETS} ${UPDATE}`,
 };
 
 const CHECKS: readonly Step[] = [
@@ -54,8 +58,7 @@ const CHECKS: readonly Step[] = [
   {
     name: "run a broker through the bridge",
     run: (trial) => trial.startBridgedBroker(),
-    advice:
-      "Allow WebSockets and the User-Agent quorate in the settings of the domain, and in any proxy on the way.",
+    advice: ALLOW_WEBSOCKETS,
   },
   // Node 20 has no WebSocket.
   ...("WebSocket" in globalThis ? [SOCKET] : []),

@@ -3,7 +3,7 @@
 
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { isBrokerPrincipal } from "../../src/controller/requests/authorization/broker-principal.ts";
-import { gatewayWebSocket } from "../network/outbound/gateway-client.ts";
+import { gatewayClient, gatewayWebSocket } from "../network/outbound/gateway-client.ts";
 import { serviceTokenFor } from "../network/outbound/service-token.ts";
 import { printable } from "../output/table.ts";
 import { BridgePorts } from "./bridge-ports.ts";
@@ -24,6 +24,8 @@ export interface Bridge extends Pick<BridgePorts, "follow" | "close"> {
   readonly pacer: RequestPacer;
 }
 
+const PROBE_TIMEOUT_MS = 2000;
+
 /** Starts listening; the controllers need not be reachable yet. */
 export async function startBridge(options: BridgeOptions): Promise<Bridge> {
   const token = new BridgeToken(options);
@@ -31,9 +33,10 @@ export async function startBridge(options: BridgeOptions): Promise<Bridge> {
   const serviceToken = serviceTokenFor([options.url]);
   const dial: typeof gatewayWebSocket = (url, { headers, ...rest }) =>
     gatewayWebSocket(url, { ...rest, headers: { ...headers, ...serviceToken(url) } });
+  const isAlive = () => isGatewayAlive(options.url).catch(() => false);
   const links = new Map<number, Link>();
   const linkTo = (controllerId: number): Link => {
-    const parts = { token, pacer, crashes, dial };
+    const parts = { token, pacer, crashes, dial, isAlive };
     const link = links.get(controllerId) ?? new Link(controllerId, parts, options);
     links.set(controllerId, link);
     return link;
@@ -51,6 +54,12 @@ export async function startBridge(options: BridgeOptions): Promise<Bridge> {
   if (failure === undefined) return { token, pacer, follow: ports.follow.bind(ports), close };
   await close();
   throw failure.error;
+}
+
+async function isGatewayAlive(url: string): Promise<boolean> {
+  const options = { url: url.replace(/^ws/, "http"), maxTries: 1, timeoutMs: PROBE_TIMEOUT_MS };
+  await gatewayClient(options).gateway.isAlive();
+  return true;
 }
 
 /** Prints a warning unless the access token is restricted to what brokers do. */

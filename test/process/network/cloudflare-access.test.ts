@@ -27,6 +27,8 @@ let deployment: Deployment;
 let url: string;
 let token: string;
 let port: number;
+/** The headers with which Access refuses WebSockets, or null if it lets them pass. */
+let webSocketRefusal: string | null = null;
 
 /** Forwards requests with the service token, and redirects others, even on a reused connection. */
 const access = createServer((socket) => {
@@ -37,7 +39,10 @@ const access = createServer((socket) => {
     const head = String(bytes).toLowerCase();
     const isRequest = /^\w+ \S+ http\/1\.1\r/.test(head);
     const hasToken = Object.entries(HEADERS).every((one) => head.includes(`\n${one.join(": ")}\r`));
-    if (isRequest && !hasToken) socket.end(`HTTP/1.1 302 Found\r\nLocation: ${LOGIN}\r\n\r\n`);
+    const isUpgrade = head.includes("\nupgrade: websocket");
+    if (webSocketRefusal !== null && isRequest && (isUpgrade || !hasToken))
+      socket.end(`HTTP/1.1 403 Forbidden\r\n${webSocketRefusal}Connection: close\r\n\r\n`);
+    else if (isRequest && !hasToken) socket.end(`HTTP/1.1 302 Found\r\nLocation: ${LOGIN}\r\n\r\n`);
     else upstream.write(bytes);
   });
 });
@@ -110,6 +115,30 @@ test("a running bridge names Access when its service token is refused", async ()
   expect(await responseAt(port)).toBe(null);
   expect(print.mock.calls).toEqual([[expect.stringContaining(`/kafka: ${ADVICE} The bridge`)]]);
 });
+
+const FROM_ACCESS = "CF-Access-Domain: quorate.invalid\r\n";
+const WORKER_ACCESS = /\/kafka: Ordinary requests pass, .* Access application for the hostname/;
+
+test.each([
+  ["s3cret", FROM_ACCESS, WORKER_ACCESS],
+  ["s3cret", "", WORKER_ACCESS],
+  ["expired", FROM_ACCESS, ADVICE],
+])(
+  "with the service token %s, a bridge names the cause of a 403 with the headers %j",
+  async (secret, headers, expected) => {
+    useServiceToken(secret);
+    webSocketRefusal = headers;
+    onTestFinished(() => {
+      webSocketRefusal = null;
+    });
+    const lines: string[] = [];
+    const print = (line: string) => void lines.push(line);
+    onTestFinished((await startBridge({ url, token, ports: new Map([[1, port]]), print })).close);
+    expect(await responseAt(port)).toBe(null);
+    expect(lines).toHaveLength(1);
+    expect(lines[0]).toMatch(expected);
+  },
+);
 
 test("an invalid service token stops a bridge at its start, without being printed", async () => {
   useServiceToken("first\nsecond");

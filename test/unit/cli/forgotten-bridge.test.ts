@@ -91,7 +91,8 @@ async function forgottenBridge(controllerCount: number) {
   const print = () => undefined;
   const follower = new VoterFollower({ url: BASE_URL, print, clientOf });
   const crashes = new CrashMonitor(print);
-  const parts = { token: new BridgeToken({}), pacer: new RequestPacer(), crashes, dial };
+  const isAlive = async () => false;
+  const parts = { token: new BridgeToken({}), pacer: new RequestPacer(), crashes, dial, isAlive };
   const options = { url: BASE_URL, print, onVotersStale: () => follower.refresh() };
   const links = Array.from({ length: controllerCount }, (_, id) => new Link(id, parts, options));
   const bridge = { ...parts, follow: async () => [], close: async () => undefined };
