@@ -30,6 +30,7 @@ const NEW_KEY = {
   ec: ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256"],
   ed25519: ["-newkey", "ed25519"],
   rsa: ["-newkey", "rsa:2048"],
+  "rsa-pss": ["-newkey", "rsa-pss"],
 };
 
 /** A certificate authority whose files are in one folder. */

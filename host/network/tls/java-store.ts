@@ -15,6 +15,12 @@ const DER_SEQUENCE = 0x30;
  */
 const TRUSTED = "trustedKeyUsage";
 forge.pki.oids["2.16.840.1.113894.746875.1.1"] = TRUSTED;
+// forge decodes RSA keys and certificates, and loses the parameters of RSASSA-PSS in doing so. If
+// its decoders throw, it hands us the original, as it does for other algorithms.
+for (const decoder of ["privateKeyFromAsn1", "certificateFromAsn1"] as const)
+  forge.pki[decoder] = () => {
+    throw new Error("not decoded");
+  };
 
 export function readJavaStore(request: StoreRequest): StoreEntries | StoreFailure {
   const bytes = Buffer.from(request.bytes);
@@ -60,25 +66,19 @@ function readPkcs12(bytes: Buffer, { isKeyStore, password }: StoreRequest): Stor
   const bags = store.safeContents.flatMap(({ safeBags }) => safeBags);
   const certificates = bags.filter(({ type }) => type === pki.oids.certBag);
   const [keyBag, ...further] = bags.filter(({ type }) => type !== pki.oids.certBag);
-  if (keyBag === undefined) return { key: null, certificates: certificates.map(certificateOf) };
+  if (keyBag === undefined) return { key: null, certificates: certificates.map(derOf) };
   if (!isKeyStore) {
     const trusted = certificates.filter(
       ({ attributes }) => TRUSTED in attributes || "localKeyId" in attributes,
     );
-    return { key: null, certificates: trusted.map(certificateOf) };
+    return { key: null, certificates: trusted.map(derOf) };
   }
-  // forge decodes RSA keys, and leaves others as they are.
-  const key = keyBag.key ? pki.privateKeyToPem(keyBag.key) : pki.privateKeyInfoToPem(keyBag.asn1);
-  return { key, hasMoreKeys: further.length > 0, certificates: certificates.map(certificateOf) };
+  const key = pemOf(derOf(keyBag), "PRIVATE KEY");
+  return { key, hasMoreKeys: further.length > 0, certificates: certificates.map(derOf) };
 }
 
-/**
- * Returns a certificate as DER, whether or not forge has decoded it. forge keeps the original
- * signed part, so the signature stays valid.
- */
-function certificateOf({ cert, asn1 }: forge.pkcs12.Bag): Uint8Array {
-  const encoded = forge.asn1.toDer(cert ? forge.pki.certificateToAsn1(cert) : asn1);
-  return Buffer.from(encoded.getBytes(), "latin1");
+function derOf({ asn1 }: forge.pkcs12.Bag): Uint8Array {
+  return Buffer.from(forge.asn1.toDer(asn1).getBytes(), "latin1");
 }
 
 function decryptPkcs12(bytes: Buffer, password: string | null): forge.pkcs12.Pkcs12Pfx {

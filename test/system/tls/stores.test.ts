@@ -2,9 +2,11 @@
  * The formats of key stores and trust stores, and the messages for mistakes in `ssl.*` properties.
  */
 
+import { X509Certificate } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { readJavaStore } from "../../../host/network/tls/java-store.ts";
 import { Authority, openssl, pkcs12Store } from "../../harness/certificates.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { Events, exchange, openTls, startedFront, tlsClient } from "../../support/started-front.ts";
@@ -78,6 +80,27 @@ test("a PKCS12 store with an RSA key and the encryption of Java 8 is read", asyn
     ...root.properties(),
     "ssl.keystore.location": pkcs12Store(rsa, "secret", ["-legacy"]),
     "ssl.keystore.password": "secret",
+  });
+});
+
+test("a PKCS12 store with an RSASSA-PSS key is read", async () => {
+  const pss = intermediate.issue("pss", { keyType: "rsa-pss" });
+  await expectMutualTls({
+    ...root.properties(),
+    "ssl.keystore.location": pkcs12Store(pss, "secret"),
+    "ssl.keystore.password": "secret",
+  });
+});
+
+test("a certificate in a PKCS12 store keeps an RSASSA-PSS signature with the default salt length", () => {
+  const path = join(folder.path, "signed.pem");
+  const pss = ["-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:20"];
+  const pem = openssl(["req", "-x509", "-nodes", "-subj", "/CN=a", "-keyout", "-", ...pss]);
+  writeFileSync(path, pem);
+  const store = pkcs12Store({ keyPath: path, chainPath: path, storePath: path }, "secret");
+  const request = { isKeyStore: true, password: "secret", keyPassword: null };
+  expect(readJavaStore({ ...request, bytes: readFileSync(store) })).toMatchObject({
+    certificates: [new X509Certificate(pem).raw],
   });
 });
 
