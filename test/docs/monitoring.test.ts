@@ -357,6 +357,7 @@ test("each fault fires its own alert while it lasts, and after a repair between 
   const firing = FAULT_NAMES.flatMap((fault) =>
     ([
       "controller-down",
+      "timers-stopped",
       "broker-ahead",
       "broker-stuck",
       "broker-id-conflict",
@@ -369,6 +370,24 @@ test("each fault fires its own alert while it lasts, and after a repair between 
   );
   firing.push('{alertname="NoActiveBroker",job="brokers-silent lasts"}');
   expectResults(series, { 'max by (alertname, job) (ALERTS{alertstate="firing"})': firing });
+});
+
+test("an alert ends although scrapes alternate between gateways that have counted differently", () => {
+  const series = ["timers-stopped", "controller-down"].flatMap((fault) => {
+    const labels = `{job="quorate",controller_id="2",fault="${fault}"}`;
+    return [
+      { series: `quorate_controller_fault${labels}`, values: "0 1 0x30" },
+      { series: `quorate_controller_faults_total${labels}`, values: "0 1 ".repeat(16).trim() },
+    ];
+  });
+  const query = "max by (alertname) (ALERTS)";
+  expectResults(series, { [query]: ['{alertname="TimersStopped"}'] });
+  expectResults(series, { [query]: [] }, { evalTime: "20m" });
+});
+
+test("no alert or panel uses the metrics that each instance of the gateway keeps for itself", () => {
+  for (const file of [RULES, join(ROOT, "ops/grafana-dashboard.json")])
+    expect(readFileSync(file, "utf8")).not.toContain("quorate_gateway_");
 });
 
 test("every query of the dashboard and every metric in an alert rule has data", async () => {

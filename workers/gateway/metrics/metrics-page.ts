@@ -100,7 +100,7 @@ function faultFamilies(scraped: readonly Scraped[]): string[] {
     family(
       {
         name: "quorate_controller_faults_total",
-        help: "How often this fault has begun since the start of the controller's process or isolate. Missing while the controller does not respond.",
+        help: "How often this fault has begun since the start of the controller's process or isolate. Missing while the controller does not respond. Each instance of the gateway counts controller-down and timers-stopped for itself, so use quorate_controller_fault to alert on those two.",
       },
       "counter",
       scraped.flatMap(({ controllerId, faultCounts: counts }) =>
