@@ -1,12 +1,16 @@
-// The limits of SQLite in Durable Objects, which the local runtime does not enforce. With this
-// check, a statement that would fail in production also fails in local hosts and in the simulator.
+// The limits of SQLite in Durable Objects. workerd enforces those on statements and parameters, but
+// Node's SQLite does not. With this check, a statement that would fail in production also fails in
+// the simulator and in our tools.
 
 import type { SqlValue } from "../../../src/base/sql.ts";
 
 const MAX_PARAMS = 100;
 const MAX_STATEMENT_CHARS = 99_000;
 const MAX_VALUE_BYTES = 2_000_000;
-/** The size limit on Cloudflare, which no API reports. Local hosts have none. */
+/**
+ * The size limit on Cloudflare's Paid plan. The Free plan has 1 GB, but no API reports the limit or
+ * the plan. Local hosts have none.
+ */
 export const MAX_DATABASE_BYTES = 10_000_000_000;
 
 /** Throws when a statement exceeds a limit of production. */
