@@ -12,6 +12,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { freePortRange, freePorts } from "../../host/ports.ts";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
+import { connectAsBridge } from "../process/clusters/kafka-websocket.ts";
 import { ROOT } from "../support/command.ts";
 import { OFFLINE } from "../support/dev-project.ts";
 import { packTarball } from "../support/tarball.ts";
@@ -21,6 +22,8 @@ const BLOCKS = [...PAGE.matchAll(/^```(?!text)(\w+)\n(.*?)^```/gms)].map(([, kin
   isShell: kind === "sh",
   text,
 }));
+
+const TSC = `${join(ROOT, "node_modules/.bin/tsc")} --strict --noEmit --module preserve --target es2024 --lib esnext`;
 
 const folder = makeTestFolder("embedding");
 const cwd = join(folder.path, "project");
@@ -119,6 +122,28 @@ test("Quorate runs below a path of the same Worker without printing errors, and 
   expect(dev.output()).toContain(" controller 3001 is deleted\n");
 });
 
+test.each([4, 5])("a Worker on Hono %i serves the console, the API and a bridge", async (major) => {
+  const config = `hono-${major}.toml`;
+  const wrangler = readFileSync(join(cwd, "wrangler.toml"), "utf8");
+  writeFileSync(join(cwd, config), wrangler.replace("src/index.ts", "src/hono.ts"));
+  const version = await run(`npm install --silent hono@${major} && npm ls --depth 0 hono`);
+  expect(version).toContain(` hono@${major}.`);
+  await run(`${commandsWith("quorate dev").split("\n")[0]}\nnpx wrangler types`);
+  expect(await run(`${TSC} --skipLibCheck worker-configuration.d.ts src/hono.ts`)).toBe("");
+
+  const [port, inspectorPort] = await freePorts(2);
+  const options = `--ip 127.0.0.1 --port ${port} --inspector-port ${inspectorPort}`;
+  await serve(`npx wrangler dev -c ${config} ${options} --persist-to data-${major}`, "Ready on");
+  const url = `http://127.0.0.1:${port}/quorate`;
+  expect(await (await fetch(new URL("/", url))).text()).toBe("Hello");
+  expect(await (await fetch(`${url}/`)).text()).toContain("<title>Quorate</title>");
+  const owner = new QuorateClient({ url, token: (await run("cut -d = -f 2 .dev.vars")).trim() });
+  const { value } = await owner.cluster.create({ controller_ids: [1] });
+  const token = value.access_token!;
+  expect(await new QuorateClient({ url, token }).topics.list().all()).toEqual([]);
+  expect((await connectAsBridge(url, "default", token)).readyState).toBe(WebSocket.OPEN);
+});
+
 test("the recipe for Miniflare creates a cluster", async () => {
   expect(await run(commandsWith("node miniflare.js"))).toBe("test\n");
 });
@@ -151,10 +176,9 @@ test("the recipes pass tsc --strict with the types of wrangler types, and a miss
       quorate.fetch(request, { CONTROLLER: env.CONTROLLER }, ctx),
     ];`,
   );
-  const tsc = `${join(ROOT, "node_modules/.bin/tsc")} --strict --noEmit --module preserve --target es2024 --lib esnext`;
   const workers = "worker-configuration.d.ts src/index.ts app/index.ts bindings.ts";
-  expect(await run(`${tsc} ${workers}`)).toBe("");
+  expect(await run(`${TSC} ${workers}`)).toBe("");
   expect(
-    await run(`${tsc} --skipLibCheck ${workers} src/index.test.ts test/failover.test.ts`),
+    await run(`${TSC} --skipLibCheck ${workers} src/index.test.ts test/failover.test.ts`),
   ).toBe("");
 });
