@@ -1,6 +1,7 @@
 // Checks that the quorum works, and that no single failure can stop it.
 
 import { brokerList, capitalized, counted, duration } from "../../client/sentences/words.ts";
+import { advertisesLoopback } from "../../src/raft/membership/peer-endpoints.ts";
 import { majorityOf } from "../../src/raft/progress/high-watermark.ts";
 import { isLoopbackName } from "../../workers/gateway/auth/access.ts";
 import { type Facts, type MeasuredFacts, Missing } from "./facts.ts";
@@ -47,10 +48,39 @@ export function checkLocations(facts: MeasuredFacts): Outcome {
   const placement = [...hosts].map(
     ([id, name]) => [id, isLoopbackName(name) ? "localhost" : name.toLowerCase()] as const,
   );
+  const differing = differingHosts(facts);
+  const unreachable = differing
+    .filter(({ host, advertised }) => advertisesLoopback({ host }, advertised))
+    .map(({ id, host, advertised }) =>
+      warning(
+        `Controller ${id} is at ${host}, but advertises ${advertised.host}. Kafka's tools on other machines cannot reach it there. Correct its advertised.listeners, and restart it.`,
+      ),
+    );
   return {
-    observed: `${placementText(placement)} (host names; racks and zones are not visible)`,
-    findings: sharedPlaces(placement, voters.length, remedy),
+    observed: [
+      `${placementText(placement)} (host names; racks and zones are not visible)`,
+      ...differing.map(({ id, advertised }) => `${id} advertises ${advertised.host}`),
+    ].join("; "),
+    findings: [...sharedPlaces(placement, voters.length, remedy), ...unreachable],
   };
+}
+
+interface DifferingHost {
+  readonly id: number;
+  readonly host: string;
+  readonly advertised: { readonly host: string };
+}
+
+/** The voters that the quorum calls at a host that they do not advertise. */
+function differingHosts({ quorum: { hosts, controllers = [] } }: Facts): DifferingHost[] {
+  return controllers.flatMap(({ controller_id: id, listeners }) => {
+    const host = hosts.get(id);
+    const [advertised] = listeners;
+    const isAdvertised = listeners.some((one) => one.host.toLowerCase() === host?.toLowerCase());
+    return host === undefined || advertised === undefined || isAdvertised
+      ? []
+      : { id, host, advertised };
+  });
 }
 
 function checkDataCentres({ diagnostics }: MeasuredFacts): Outcome {

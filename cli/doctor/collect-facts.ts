@@ -121,11 +121,13 @@ async function readQuorum(client: QuorateClient, metrics: string): Promise<Quoru
   const described =
     stall === null ? await unlessUnavailable(client.quorum.get()).catch(onFailure) : null;
   const quorum = described?.value;
+  const controllers = quorum && (await client.controllers.list().all().catch(missingOf));
   const uptimes = metricByController(metrics, "quorate_controller_uptime_seconds");
   const faults = members === null ? faultsOfMetrics(metrics) : faultsOfMembers(members);
   return {
     leaderId: quorum?.leader_id ?? null,
     hosts: new Map(quorum?.endpoints.map(({ controller_id: id, host }) => [id, host])),
+    ...(Array.isArray(controllers) && { controllers }),
     uptimesMs: new Map([...uptimes].map(([id, seconds]) => [id, Math.round(seconds * 1000)])),
     stall: stall ?? (described === null ? "The active controller has stopped responding." : null),
     faults,
@@ -138,7 +140,10 @@ async function readQuorum(client: QuorateClient, metrics: string): Promise<Quoru
 async function readPartitions(client: QuorateClient): Promise<PartitionFacts> {
   const { value: counts } = await client.cluster.counts();
   const brokers = await client.brokers.list({ includeHeartbeatAge: true }).all();
-  const facts = { counts, brokers, unprotectedTopics: await readUnprotectedTopics(client) };
+  const levels = await client.features.list().all();
+  const features = Object.fromEntries(levels.map((one) => [one.feature_name, one.finalized_level]));
+  const unprotectedTopics = await readUnprotectedTopics(client);
+  const facts = { counts, brokers, features, unprotectedTopics };
   // Counting replicas reads every partition, so skip it if all are in sync and there is only one
   // rack.
   const isComplete = counts.offline_partitions + counts.under_replicated_partitions === 0;

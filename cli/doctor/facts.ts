@@ -4,6 +4,7 @@ import type {
   KafkaAccessToken,
   KafkaBroker,
   KafkaClusterCounts,
+  KafkaController,
   KafkaQuorum,
   KafkaQuorumDiagnostics,
   KafkaQuorumMemberList,
@@ -29,8 +30,10 @@ export class Missing {
 export interface QuorumFacts {
   /** Null without an active controller. */
   readonly leaderId: number | null;
-  /** The advertised host of each voter; none without an active controller. */
+  /** The host at which the quorum calls each voter; none without an active controller. */
   readonly hosts: ReadonlyMap<number, string>;
+  /** The registered controllers; absent if they could not be read. */
+  readonly controllers?: readonly Pick<KafkaController, "controller_id" | "listeners">[];
   readonly uptimesMs: ReadonlyMap<number, number>;
   /** Why the cluster is not ready; null if it is. */
   readonly stall: string | null;
@@ -72,6 +75,8 @@ export interface PartitionFacts {
   readonly counts: PartitionCounts & Pick<KafkaClusterCounts, "partitions">;
   readonly brokers: readonly (BrokerFacts &
     Pick<KafkaBroker, "rack" | "can_check_listeners" | "slow_heartbeat_interval_ms">)[];
+  /** The finalized feature levels, by name. */
+  readonly features?: Readonly<Record<string, number>>;
   /** Absent if they were not needed, or could not be read. */
   readonly replicaCounts?: KafkaReplicaCounts["brokers"];
   /**

@@ -3,7 +3,7 @@
 
 import { hostname } from "node:os";
 import { resolve } from "node:path";
-import { canonicalIp } from "../../src/base/ip-address.ts";
+import { isLoopback } from "../../src/base/ip-address.ts";
 import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
 import { ADMIN_PRINCIPAL, superUsersProblem } from "../../src/controller/config/administrator.ts";
 import {
@@ -180,16 +180,6 @@ function parseOverride(text: string): [string, string] {
   const [, name, value = ""] = /^([^=]+)(?:=(.*))?$/s.exec(text) ?? [];
   if (name === undefined) throw new Error("Invalid --override. Expected name=value.");
   return [name, value];
-}
-
-/** Any name but localhost counts as a network address, because what it resolves to can change. */
-function isLoopback(host: string): boolean {
-  const address = canonicalIp(host) ?? "";
-  return (
-    host.toLowerCase() === "localhost" ||
-    address.startsWith("127.") ||
-    address === canonicalIp("::1")
-  );
 }
 
 function networkWarnings(

@@ -29,6 +29,16 @@ export function canonicalIp(text: string): string | null {
   return bytes === null ? null : ipText(bytes);
 }
 
+/** Any name but localhost counts as a network address, because what it resolves to can change. */
+export function isLoopback(host: string): boolean {
+  const address = canonicalIp(host) ?? "";
+  return (
+    host.toLowerCase() === "localhost" ||
+    address.startsWith("127.") ||
+    address === canonicalIp("::1")
+  );
+}
+
 /** The key under which limits count a client. An IPv6 client usually has a whole /64 network. */
 export function networkOf(host: string): string {
   const bytes = host.includes(":") ? parseIpv6(host) : null;

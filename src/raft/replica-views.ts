@@ -63,6 +63,8 @@ export interface VoterStatus {
    * The endpoint for a call to a voter, the leader or a bootstrap server; null if it is unknown.
    */
   endpointOf(id: number): Endpoint | null;
+  /** The endpoint to tell clients. Only for a static leader can it differ from `endpointOf`. */
+  announcedEndpointOf(id: number): Endpoint | null;
 }
 
 /** What a leader knows about its followers and its commits. */

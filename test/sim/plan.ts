@@ -119,6 +119,8 @@ export interface Plan {
   readonly restores?: readonly ("backup" | "broker")[];
   /** The voters are those of controller.quorum.voters, and each controller is formatted alone. */
   readonly isStatic?: boolean;
+  /** The static voters that advertise an address at which nothing responds. */
+  readonly misadvertisedIds?: readonly number[];
   /** Absent when the voters are fixed. Otherwise each controller is formatted alone. */
   readonly voterChanges?: VoterChanges;
   /** Absent when the controllers never park. Otherwise their quorate.park.idle.ms. */

@@ -32,6 +32,7 @@ import { type ReplayedCopy, replay } from "../replay.ts";
 import { readKafkaDirectory } from "../sources/kafka-directory.ts";
 import type { MetadataCopy } from "../sources/metadata-copy.ts";
 import { Workspace } from "../sources/workspace.ts";
+import { addressFindings } from "./advertised-addresses.ts";
 import { type DescribedQuorum, fetchCopy } from "./fetch-copy.ts";
 import { fileFindings } from "./file-findings.ts";
 import {
@@ -153,18 +154,20 @@ export function reportOf(
   const { controllers, brokerIds } = layout;
   const unsupported = unsupportedMetadata(replayed);
   const ofTarget = options.to === "cloudflare" ? cloudflareBlockers(layout, view) : [];
+  const route =
+    ofTarget.length === 0
+      ? (options.to === "cloudflare" ? routeToCloudflare : routeToMachines)(layout)
+      : null;
+  const ofAddresses = textsOf(addressFindings(layout, view, route?.upgradesQuorum === true));
   const blockers = [
     ...unsupported,
     ...ofFiles.blockers,
+    ...ofAddresses.blockers,
     ...(unsupported.length === 0 ? invalidConfigs(replayed) : []).flatMap((one) =>
       configBlocker(one, view),
     ),
     ...ofTarget,
   ];
-  const route =
-    ofTarget.length === 0
-      ? (options.to === "cloudflare" ? routeToCloudflare : routeToMachines)(layout)
-      : null;
   const hasOldBroker = view
     .brokers()
     .some((one) => maxLevelOf(one) <= MetadataVersion.MIN_SUPPORTED);
@@ -175,6 +178,7 @@ export function reportOf(
         `Voter ${id} is down or lags. Wait until it has caught up before you stop another controller.`,
     ),
     ...(unsupported.length === 0 ? [...configNotes(view), ...unregistered(layout, view)] : []),
+    ...ofAddresses.notes,
     ...ofFiles.notes,
     ...(files.size < controllers.length ? [UNCHECKED_FILES] : []),
     ...(route?.isImport && hasOldBroker ? [OLD_BROKERS] : []),

@@ -49,6 +49,8 @@ export interface Route {
   readonly steps: readonly Step[];
   /** Whether the route uses an import, which replaces all voters at once. */
   readonly isImport?: true;
+  /** Whether Apache's controllers upgrade kraft.version. */
+  readonly upgradesQuorum?: true;
 }
 
 const NEW_VOTERS = 3;
@@ -98,6 +100,7 @@ function quorumUpgrade(layout: Layout): Route {
   return {
     title: "make the quorum dynamic, add Quorate voters, and restart the nodes one at a time",
     guide: "migration.md#move-combined-nodes",
+    upgradesQuorum: true,
     steps: [
       [
         "Move the voters into the log. This needs no restart, and cannot be undone.",

@@ -29,7 +29,7 @@ export function leaderEndpointOn(
     return endpointOn(listener, leader);
   }
   if (listener === settings.membership.listenerName)
-    return replica.endpointOf(leaderId) ?? undefined;
+    return replica.announcedEndpointOf(leaderId) ?? undefined;
   // controller.quorum.voters has only the addresses of the first listener.
   const controllers = metadata.committedEndOffset > 0 ? metadata.committedView().controllers() : [];
   const registered = controllers.find(({ controllerId }) => controllerId === leaderId);

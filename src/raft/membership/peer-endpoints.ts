@@ -3,6 +3,7 @@
  * among the known voters.
  */
 
+import { isLoopback } from "../../base/ip-address.ts";
 import { type Endpoint, endpointOn, type Voter } from "./voter-set.ts";
 
 export type Address = Pick<Endpoint, "host" | "port">;
@@ -10,6 +11,14 @@ export type Address = Pick<Endpoint, "host" | "port">;
 /** Compares host names without regard to case. */
 export function isSameAddress(a: Address | undefined, b: Address | undefined): boolean {
   return a?.host.toLowerCase() === b?.host.toLowerCase() && a?.port === b?.port;
+}
+
+/** Whether a voter with a network address advertises one that only its own machine can reach. */
+export function advertisesLoopback(
+  listed: Pick<Address, "host">,
+  advertised: Pick<Address, "host">,
+): boolean {
+  return isLoopback(advertised.host) && !isLoopback(listed.host);
 }
 
 /** Whether both have the same listeners at the same addresses, in any order. */
@@ -36,6 +45,10 @@ export class PeerEndpoints {
   #reached: { readonly id: number; readonly endpoint: Endpoint; readonly epoch: number } | null =
     null;
   #leader: (Pick<Voter, "id" | "endpoints"> & { readonly epoch: number }) | null = null;
+  /** The last epoch whose leader has answered a fetch. */
+  #fetchedEpoch = -1;
+  /** By ID, the announced address of each static voter that did not respond at its listed one. */
+  readonly #moved = new Map<number, Endpoint>();
 
   /** `bootstrapServers` are those of controller.quorum.bootstrap.servers. */
   constructor(listenerName: string, bootstrapServers: readonly Address[]) {
@@ -70,6 +83,28 @@ export class PeerEndpoints {
    */
   onLeaderMissed(): void {
     this.#reached = null;
+  }
+
+  onLeaderFetched(epoch: number): void {
+    this.#fetchedEpoch = epoch;
+  }
+
+  /**
+   * Switches between a static leader's listed and announced address, unless the one in use has
+   * worked in this epoch. The choice outlasts the epoch, which can end before the next attempt.
+   */
+  onStaticLeaderLost(id: number, epoch: number): void {
+    if (this.#fetchedEpoch === epoch || this.#moved.delete(id) || this.#leader?.id !== id) return;
+    const announced = endpointOn(this.#listenerName, this.#leader);
+    if (announced !== undefined) this.#moved.set(id, announced);
+  }
+
+  /**
+   * The endpoint of a leader that is in controller.quorum.voters. The listed address comes first,
+   * because nobody has checked the announced one. Kafka's sample file advertises localhost.
+   */
+  findStaticLeader(voter: Voter): Endpoint | undefined {
+    return this.#moved.get(voter.id) ?? endpointOn(this.#listenerName, voter);
   }
 
   /** The ids of the bootstrap servers that are not at the address of one of `voters`. */

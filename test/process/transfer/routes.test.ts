@@ -216,3 +216,37 @@ test("controllers that already run Quorate get no step", () => {
   expect(replaced(1, 3).match(/Stop controller \d/g)).toEqual(["Stop controller 2"]);
   expect(replaced(1, 2, 3)).toContain("Route: none. All controllers run Quorate.");
 });
+
+test.each([
+  [
+    "localhost",
+    [],
+    false,
+    "Kafka's tools, also in the steps below, use the advertised address. Correct",
+  ],
+  ["localhost", [COMBINED], true, "makes the quorum use the advertised address. Correct"],
+  ["outside", [COMBINED], false, "If other machines cannot reach it, correct"],
+])("a static voter that advertises %s is named (case %#)", (host, brokers, isBlocked, advice) => {
+  const features = [{ name: "metadata.version", minSupportedVersion: 7, maxSupportedVersion: 27 }];
+  const endpoint = (name: string) => ({ name: "CONTROLLER", host: name, port: 9093 });
+  const registrations = [host, "c2", "c3"].map((name, index) =>
+    record("registerController", {
+      controllerId: index + 1,
+      features,
+      endPoints: [endpoint(name)],
+    }),
+  );
+  const workspace = new Workspace();
+  onTestFinished(() => workspace.remove());
+  const directory = kafkaDirectory(1, { tail: [[...registrations, ...brokers]] });
+  const replayed = { ...replay(readKafkaDirectory(directory)!, workspace), voters: [] };
+  const voters = [1, 2, 3].map((id) => ({ id, endpoints: [endpoint(`c${id}`)] }));
+  const cluster = { clusterId: "c", leaderId: 2, voters, laggingIds: [], replayed };
+  const result = reportOf(cluster, new Map(), { to: "machines", bootstrapController: [] });
+  const named = result.lines.filter((line) => line.includes("advertises"));
+  expect(named).toEqual([
+    expect.stringContaining(`Voter 1 is at c1:9093, but advertises ${host}:9093.`),
+  ]);
+  expect(named[0]).toContain(advice);
+  expect(result.isBlocked).toBe(isBlocked);
+});

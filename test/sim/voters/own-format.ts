@@ -4,13 +4,21 @@ import { type OwnFormat, ownFormat } from "../../harness/controller/cluster-opti
 import type { ControllerHost } from "../world/controller-host.ts";
 import type { World } from "../world/world.ts";
 
+/** Nothing responds at this host. */
+export const WRONG_HOST = "wrong.invalid";
+
 /** Undefined in a world whose controllers share one format document. */
 export function ownFormatOf(
   { plan, document: shared, isRestored }: World,
   { id, directoryId, hasLostDisk }: ControllerHost,
 ): OwnFormat | undefined {
   if (isRestored) return undefined;
-  if (plan.isStatic) return ownFormat(shared, id, "static");
+  if (plan.isStatic) {
+    const own = ownFormat(shared, id, "static");
+    if (!plan.misadvertisedIds?.includes(id)) return own;
+    const advertised = `QUORUM://${WRONG_HOST}:9093`;
+    return { ...own, properties: { ...own.properties, "advertised.listeners": advertised } };
+  }
   if (plan.voterChanges === undefined) return undefined;
   const { initialVoters, autoJoins, startsStatic } = plan.voterChanges;
   const isInitial = id <= initialVoters && !hasLostDisk;

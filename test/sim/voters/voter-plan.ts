@@ -7,16 +7,19 @@ import { withFewerRequests } from "../smaller-plans.ts";
 
 const VOTER_PLAN_STREAM = 13;
 
-/** The same plan with the voters of controller.quorum.voters. */
+/** The same plan with the voters of controller.quorum.voters. Some advertise a wrong address. */
 export function withStaticQuorum(plan: Plan): Plan {
-  return { ...plan, isStatic: true };
+  const prng = Prng.fromNumber(plan.seed * 4096 + VOTER_PLAN_STREAM);
+  const ids = Array.from({ length: plan.controllers }, (_, index) => index + 1);
+  return { ...plan, isStatic: true, misadvertisedIds: ids.filter(() => prng.below(2) === 0) };
 }
 
 /**
  * The same plan with controllers that are formatted alone, and an administrator that adds and
- * removes them. It upgrades a static quorum first.
+ * removes them. It upgrades a static quorum first. All advertise their real address, because a
+ * removed voter could not be added again at a wrong one.
  */
-export function withVoterChanges({ isStatic, ...plan }: Plan): Plan {
+export function withVoterChanges({ isStatic, misadvertisedIds, ...plan }: Plan): Plan {
   const prng = Prng.fromNumber(plan.seed * 4096 + VOTER_PLAN_STREAM);
   const anyCount = 1 + prng.below(plan.controllers);
   const voterChanges = {

@@ -7,6 +7,7 @@ import {
   readRequest,
   readRequestBody,
 } from "../../../src/protocol/request-frame.ts";
+import { WRONG_HOST } from "../voters/own-format.ts";
 import type { ControllerInstance } from "./controller-instance.ts";
 import type { World } from "./world.ts";
 
@@ -74,6 +75,7 @@ export class PeerCalls {
   /** Where the voters change, a call reaches the address that it names; 0 for none. */
   #receiverOf({ voterId, endpoint }: PeerCallEffect): number {
     const { plan, document } = this.#world;
+    if (endpoint?.host === WRONG_HOST) return 0;
     if (plan.voterChanges === undefined) return voterId;
     return document.controllers.find(({ host }) => host === endpoint?.host)?.id ?? 0;
   }

@@ -4,7 +4,7 @@
  * them.
  */
 
-import { endpointOn, type Voter } from "../../../raft/membership/voter-set.ts";
+import { type Endpoint, endpointOn, type Voter } from "../../../raft/membership/voter-set.ts";
 import { askIdentity, type Identity, ownIdentity } from "./identity-check.ts";
 import type { VoterChangeParts } from "./voter-changes.ts";
 
@@ -22,26 +22,51 @@ export function identifyStaticVoters(
     onResult(`${apachePeers.description}. Replace them first, and then retry the upgrade.`);
     return;
   }
-  // For ourselves, use the address that we have announced, since the followers fetch from there.
-  const listed = replica
-    .voters()
-    .map((one) =>
-      one.id === settings.controllerId ? { ...one, endpoints: replica.ownEndpoints } : one,
-    );
-  const identified = new Map<number, Voter>();
+  const listed = replica.voters();
+  const identities = new Map<number, Identity>();
   let pendingCount = listed.length;
-  for (const voter of listed) {
+  for (const { id } of listed) {
     const onIdentity = (found: Identity | null): void => {
-      if (found?.id === voter.id) identified.set(voter.id, withIdentity(voter, found));
+      if (found?.id === id) identities.set(id, found);
       pendingCount -= 1;
-      if (pendingCount > 0) return;
-      const silent = listed.find(({ id }) => !identified.has(id));
-      if (silent === undefined) onResult(listed.flatMap(({ id }) => identified.get(id) ?? []));
-      else onResult(`Controller ${silent.id} does not respond, and the upgrade needs all voters.`);
+      if (pendingCount === 0) onResult(identifiedVoters(parts, listed, identities));
     };
-    if (voter.id === settings.controllerId) onIdentity(ownIdentity(settings));
-    else askIdentity(parts, voter.id, onIdentity);
+    if (id === settings.controllerId) onIdentity(ownIdentity(settings));
+    else askIdentity(parts, id, onIdentity);
   }
+}
+
+function identifiedVoters(
+  parts: VoterChangeParts,
+  listed: readonly Voter[],
+  identities: ReadonlyMap<number, Identity>,
+): Voter[] | string {
+  const voters: Voter[] = [];
+  for (const voter of listed) {
+    const identity = identities.get(voter.id);
+    if (identity === undefined)
+      return `Controller ${voter.id} does not respond, and the upgrade needs all voters.`;
+    const isLeader = voter.id === parts.settings.controllerId;
+    const endpoints = isLeader ? leaderEndpoints(parts, voter, identities) : voter.endpoints;
+    voters.push(withIdentity({ ...voter, endpoints }, identity));
+  }
+  return voters;
+}
+
+/**
+ * Only the followers know which of the leader's addresses works. We trust the one that fetched
+ * last, because a follower that cannot reach us may be trying the wrong address.
+ */
+function leaderEndpoints(
+  { replica }: VoterChangeParts,
+  { id }: Voter,
+  identities: ReadonlyMap<number, Identity>,
+): readonly Endpoint[] {
+  const lastFetchMs = (one: Identity): number => replica.progressOf(one.id)[0]?.lastFetchMs ?? -1;
+  const [follower] = [...identities.values()]
+    .filter(({ leader }) => leader?.id === id)
+    .sort((a, b) => lastFetchMs(b) - lastFetchMs(a));
+  return follower?.leader === undefined ? replica.ownEndpoints : [follower.leader.endpoint];
 }
 
 /**

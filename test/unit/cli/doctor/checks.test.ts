@@ -254,6 +254,34 @@ test("on machines the advertised hosts are the locations, and all loopback names
   );
 });
 
+test("a voter that advertises another address is shown, and localhost is a warning", () => {
+  const locationsWith = (advertised: string) => {
+    const hosts = new Map([1, 2, 3].map((id) => [id, `c${id}`]));
+    const controllers = [advertised, "C2", "c3"].map((host, index) => ({
+      controller_id: index + 1,
+      listeners: [{ name: "CONTROLLER", host, port: 9093, security_protocol: "SSL" }],
+    }));
+    const quorum = quorumWith({ hosts, controllers });
+    const { checks } = reportOf(factsOf({ quorum, diagnostics: { host: "machines" } }));
+    return checks.find(({ name }) => name === "locations");
+  };
+  expect(locationsWith("c1")).toMatchObject({
+    status: "ok",
+    observed: expect.not.stringContaining("advertises"),
+  });
+  expect(locationsWith("outside")).toMatchObject({
+    status: "ok",
+    observed: expect.stringMatching(/; 1 advertises outside$/),
+  });
+  expect(locationsWith("localhost")?.findings).toEqual([
+    {
+      status: "warning",
+      message:
+        "Controller 1 is at c1, but advertises localhost. Kafka's tools on other machines cannot reach it there. Correct its advertised.listeners, and restart it.",
+    },
+  ]);
+});
+
 test("a sole voter is a single point of failure, and has no isolates or round trips to compare", () => {
   const statuses = statusesOf(factsOf({ locations: ["FRA"] }));
   expect(statuses.slice(1, 6)).toEqual(["warning", "skipped", "skipped", "ok", "ok"]);
