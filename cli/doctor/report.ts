@@ -9,7 +9,7 @@ import {
 } from "./availability-checks.ts";
 import { type Diagnostics, type Facts, type MeasuredFacts, Missing } from "./facts.ts";
 import { type Finding, notChecked, type Outcome } from "./outcome.ts";
-import { checkPartitions, checkRacks } from "./partition-checks.ts";
+import { checkPartitions, checkPowerFailure, checkRacks } from "./partition-checks.ts";
 import {
   checkAccess,
   checkBackup,
@@ -39,6 +39,7 @@ const CHECKS = {
   heartbeats: checkHeartbeats,
   partitions: checkPartitions,
   racks: checkRacks,
+  "power-failure": checkPowerFailure,
 };
 
 export type CheckName = keyof typeof CHECKS;

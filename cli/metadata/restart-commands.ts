@@ -14,6 +14,7 @@ import { isTemporary, suggestsWrongUrl } from "../../client/http/verdict.ts";
 import type { KafkaStopCheck, QuorateClient } from "../../client/quorate-client.ts";
 import { brokerList, capitalized, counted } from "../../client/sentences/words.ts";
 import { explain } from "../../host/output/explain.ts";
+import { ASSUMED_MIN_ISR_NOTE } from "../../src/state/brokers/leader-min-isr.ts";
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { CommandError, ExitStatus, requestErrorOf, usageError } from "../command/exit-status.ts";
@@ -276,7 +277,7 @@ async function check(
 ): Promise<Attempt & { readonly value: KafkaStopCheck }> {
   const { value } = await client.brokers.checkStop(query);
   const lines = [verdictOf(value), ...riskLines(value)];
-  const notes = value.has_min_isr_default ? [] : [UNKNOWN_DEFAULT];
+  const notes = value.has_min_isr_default ? [] : [ASSUMED_MIN_ISR_NOTE];
   if (value.unavoidable_partitions === 0 || query.allowUnavoidable)
     return { value, lines, notes, status: value.is_ok ? 0 : NOT_YET_STATUS };
   const remedy = value.broker_ids.length > 1 ? "Stop fewer brokers at a time, add" : "Add";
@@ -285,9 +286,6 @@ async function check(
   );
   return { value, lines, notes, status: UNAVOIDABLE_STATUS };
 }
-
-const UNKNOWN_DEFAULT =
-  "Topics without min.insync.replicas were checked against 1. If the brokers' properties files set a different value, set it with `quorate config set min.insync.replicas=<n> --broker-defaults`.";
 
 function verdictOf(result: KafkaStopCheck): string {
   const { offline_partitions: offline, under_min_isr_partitions: under } = result;

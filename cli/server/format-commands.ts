@@ -31,7 +31,10 @@ export function addFormatCommands(program: Command): void {
       "voters of a new dynamic quorum; the same on all controllers",
     )
     .addOption(none)
-    .option("-r, --release-version <version>", "Kafka release, such as 3.9 or 4.4 (default: 4.0)")
+    .option(
+      "-r, --release-version <version>",
+      "Kafka release, such as 3.9 or 4.4, with Apache's defaults (default: 4.0, with eligible leader replicas and min.insync.replicas=2)",
+    )
     .option("-f, --feature <name=level>", "level of a feature; repeatable", addValue)
     .option(
       "-S, --add-scram <credential>",
@@ -46,7 +49,7 @@ export function addFormatCommands(program: Command): void {
       ).conflicts("standalone"),
     )
     .action(async (options: FormatOptions) => {
-      await format(options, report);
+      await format({ ...options, isStorageTool: true }, report);
       const { node, directories } = readControllerFile(options.config);
       const value = { cluster_id: options.clusterId, node_id: node.nodeId, directories };
       show({ value, lines: [] });

@@ -25,6 +25,9 @@ additionalReplicas: 0
 # installation, so that losing all volumes does not create an empty cluster.
 newCluster: true
 # The Kafka release of the oldest broker of a new cluster, such as "3.9". Default: 4.0.
+# From 4.0 on, the cluster gets min.insync.replicas=2 unless the properties name a value, so a topic with
+# two replicas refuses acks=all while one of its brokers is down. To change it later, run
+# `quorate config set min.insync.replicas=<n> --broker-defaults`.
 releaseVersion: ""
 
 # Controller properties. Write each value as a string. See docs/reference/configuration.md.

@@ -23,6 +23,8 @@ export interface QuorateOptions {
   /** A release such as "4.0" or "4.4"; by default that of new clusters. */
   readonly release?: string;
   readonly features?: Readonly<Record<string, number>>;
+  /** Gives `release` exactly Apache's defaults, for a comparison with Apache. Only for `start`. */
+  readonly isLikeApache?: boolean;
   /** Properties of every controller, as in server.properties. */
   readonly properties?: Readonly<Record<string, string>>;
   /**
@@ -94,7 +96,7 @@ export class Quorate {
 
   /** Formats and starts three `quorate controller`. They are registered afterwards. */
   static async start(options: QuorateOptions = {}): Promise<Quorate> {
-    const { release, features = {} } = options;
+    const { release, features = {}, isLikeApache = false } = options;
     const dataPath = mkdtempSync(join(tmpdir(), "quorate-test-"));
     const voterPorts = options.votersLogIn ? await freePorts(IDS.length) : null;
     const formatted = await formatControllers({
@@ -107,6 +109,7 @@ export class Quorate {
       }),
       format: {
         ...(release !== undefined && { releaseVersion: release }),
+        isStorageTool: isLikeApache,
         feature: Object.entries(features).map(([name, level]) => `${name}=${level}`),
       },
     });

@@ -52,7 +52,11 @@ async function startApache(folder: string): Promise<Quorum> {
 }
 
 async function startQuorate(): Promise<Quorum> {
-  const quorate = await Quorate.start({ release: "4.0", properties: PROPERTIES });
+  const quorate = await Quorate.start({
+    release: "4.0",
+    isLikeApache: true,
+    properties: PROPERTIES,
+  });
   onTestFinished(() => quorate.close());
   const { clusterId, bootstrapControllers: controllers } = quorate;
   return { clusterId, controllers, activePort: (await quorate.active()).kafkaPort };

@@ -111,6 +111,7 @@ test(
     await broker.start();
     await broker.waitRunning(TIMEOUT_MS);
     await createTopic("t", Array(4).fill([id, 12]));
+    await cluster.client.topicConfigs.set("t", "min.insync.replicas", "1");
     await cluster.session.produce("t", { count: 100, prefix: "a" });
 
     renameSync(second, `${second}-gone`);

@@ -125,7 +125,7 @@ test("DumpLogSegments prints the bootstrap records: feature levels and controlle
     level("transaction.version", 2),
     [
       "CONFIG_RECORD",
-      { resourceType: 4, resourceName: "", name: "min.insync.replicas", value: "1" },
+      { resourceType: 4, resourceName: "", name: "min.insync.replicas", value: "2" },
     ],
     ["END_TRANSACTION_RECORD", {}],
   ]);
@@ -229,7 +229,7 @@ test("DumpLogSegments prints the records of topics and their configs", () => {
     { resourceType, resourceName: resourceType === 2 ? "kept" : "", name, value },
   ];
   expect(of("CONFIG_RECORD")).toEqual([
-    config(4, "min.insync.replicas", "1"),
+    config(4, "min.insync.replicas", "2"),
     config(2, "min.insync.replicas", "2"),
     config(2, "retention.ms", "1000"),
     config(2, "retention.ms", null),

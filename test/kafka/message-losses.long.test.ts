@@ -172,7 +172,12 @@ beforeAll(async () => {
   const options = { folder: folder.path, size: 1, version: "4.3.1", releaseVersion: "4.0-IV3" };
   apache = await createApacheQuorum({ ...options, properties: PROPERTIES });
   await apache.start();
-  quorate = await Quorate.startInOneProcess({ release: "4.0", properties: PROPERTIES });
+  quorate = await Quorate.startInOneProcess({
+    release: "4.0",
+    // As in Apache's 4.0.
+    features: { "eligible.leader.replicas.version": 0 },
+    properties: PROPERTIES,
+  });
 });
 
 afterAll(async () => {

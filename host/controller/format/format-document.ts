@@ -28,6 +28,11 @@ export interface DocumentOptions {
   /** Each is `name=level`. */
   readonly feature?: readonly string[];
   readonly addScram?: readonly string[];
+  /**
+   * For `quorate format`, which replaces `kafka-storage.sh format` in scripts: a named release gets
+   * exactly Apache's features and min.insync.replicas.
+   */
+  readonly isStorageTool?: boolean;
 }
 
 const DYNAMIC_FLAGS = "--standalone, --initial-controllers, or --no-initial-controllers";
@@ -66,9 +71,9 @@ function initialVoters(config: NodeConfig, options: DocumentOptions): InitialVot
 }
 
 function levelsOf(
-  { releaseVersion: release, feature = [] }: DocumentOptions,
+  { releaseVersion: release, feature = [], isStorageTool = false }: DocumentOptions,
   kraftVersion: number,
-): Pick<FormatDocument, "metadataVersion" | "features"> {
+): Pick<FormatDocument, "metadataVersion" | "features" | "hasApacheDefaults"> {
   const features = Object.fromEntries(feature.map(parseFeature));
   if (release !== undefined && METADATA_FEATURE in features) {
     throw new Error(
@@ -82,9 +87,15 @@ function levelsOf(
       `Cannot set ${KRAFT_FEATURE} to ${kraftLevel} ${condition} controller.quorum.voters is empty and one of the flags ${DYNAMIC_FLAGS} is used.`,
     );
   }
-  const levels = resolveFormat({ release: release ?? null, features, kraftVersion });
+  const hasApacheDefaults = isStorageTool && (release ?? features[METADATA_FEATURE]) !== undefined;
+  const request = { release: release ?? null, features, kraftVersion, hasApacheDefaults };
+  const levels = resolveFormat(request);
   if (levels instanceof Refusal) throw new Error(String(levels.message));
-  return { metadataVersion: levels.metadataVersion, features: levels.features };
+  return {
+    metadataVersion: levels.metadataVersion,
+    features: levels.features,
+    ...(hasApacheDefaults && { hasApacheDefaults }),
+  };
 }
 
 function parseFeature(text: string): [name: string, level: number] {

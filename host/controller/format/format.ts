@@ -6,8 +6,8 @@ import { join } from "node:path";
 import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
 import {
   hasElr,
+  initialMinIsr,
   minIsrWarning,
-  staticMinIsr,
 } from "../../../src/state/features/cluster-min-isr.ts";
 import { levelName, METADATA_FEATURE } from "../../../src/state/features/metadata-version.ts";
 import { newUuid } from "../../../workers/gateway/http/kafka-uuid.ts";
@@ -74,7 +74,7 @@ export async function format(options: FormatOptions, print: (line: string) => vo
     );
     if (!mayStartEmpty) print("The controller recovers from the other voters before it votes.");
     else if (hasElr(document.features) && !options.noInitialControllers)
-      print(minIsrWarning(staticMinIsr(file.config.properties)));
+      print(minIsrWarning(initialMinIsr(file.config.properties, document)));
   }
   for (const directory of empty.filter((one) => one !== metadataDirectory)) {
     print(`Formatting data directory ${directory} with ${level}.`);

@@ -15,12 +15,20 @@ export const DEMO_RACKS: ReadonlyMap<number, string> = new Map([
 /** The brokers that join only after `quorate demo add`. */
 export const SPARE_BROKER_IDS: readonly number[] = [14, 15, 16];
 
+/** Lets a topic with two replicas accept writes while one of its brokers restarts. */
+const ONE_IN_SYNC = { "min.insync.replicas": "1" };
+
 const TOPICS = [
   { name: "orders", partitions: 6, replicas: 3, configs: { "min.insync.replicas": "2" } },
   { name: "payments", partitions: 3, replicas: 3, configs: { "min.insync.replicas": "2" } },
   { name: "inventory", partitions: 3, replicas: 3, configs: { "cleanup.policy": "compact" } },
-  { name: "page-views", partitions: 6, replicas: 2, configs: { "retention.ms": "86400000" } },
-  { name: "shipments", partitions: 3, replicas: 2, configs: {} },
+  {
+    name: "page-views",
+    partitions: 6,
+    replicas: 2,
+    configs: { "retention.ms": "86400000", ...ONE_IN_SYNC },
+  },
+  { name: "shipments", partitions: 3, replicas: 2, configs: ONE_IN_SYNC },
 ];
 
 /**

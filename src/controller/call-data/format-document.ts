@@ -78,6 +78,11 @@ export interface FormatDocument {
    * kraft.version.
    */
   readonly features: Readonly<Record<string, number>>;
+  /**
+   * Set by `quorate format` with a named release. The cluster-wide min.insync.replicas then
+   * defaults to 1, as with `kafka-storage.sh format`, instead of 2.
+   */
+  readonly hasApacheDefaults?: true;
   readonly scramCredentials?: readonly BootstrapCredential[];
   /** Null for a cluster without access tokens. */
   readonly accessToken: FirstAccessToken | null;

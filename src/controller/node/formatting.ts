@@ -5,7 +5,7 @@
 
 import { Refusal } from "../../base/refusal.ts";
 import { NO_ELECTION } from "../../raft/storage/election-store.ts";
-import { staticMinIsr } from "../../state/features/cluster-min-isr.ts";
+import { initialMinIsr } from "../../state/features/cluster-min-isr.ts";
 import { resolveFormat } from "../../state/features/format-levels.ts";
 import type { ApiFailure } from "../call-data/api.ts";
 import type { FormatDocument } from "../call-data/format-document.ts";
@@ -22,10 +22,7 @@ export interface FormatLevelsReply {
   readonly kind: "format-levels";
   readonly metadataVersion: number;
   readonly features: Readonly<Record<string, number>>;
-  /**
-   * The controller's min.insync.replicas. With eligible leader replicas (KIP-966), it becomes a
-   * cluster-wide config.
-   */
+  /** The cluster-wide min.insync.replicas that comes with eligible leader replicas (KIP-966). */
   readonly minIsr: string;
 }
 
@@ -96,7 +93,7 @@ export function resolveLevels(
     kind: "format-levels",
     metadataVersion: resolved.metadataVersion,
     features: resolved.features,
-    minIsr: staticMinIsr(properties),
+    minIsr: initialMinIsr(properties),
   };
 }
 

@@ -14,6 +14,7 @@ import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
 import type { BrokerMaintenance, BrokerState, MetadataView } from "../model/metadata-view.ts";
 import { COMMANDS } from "../model/operator-commands.ts";
+import { ASSUMED_MIN_ISR_NOTE, knownMinIsrDefault } from "./leader-min-isr.ts";
 import {
   absentBrokers,
   type BrokerFindings,
@@ -122,6 +123,8 @@ function* checking(
     sentences.push(
       `Waiting does not help ${counts.unavoidable} of them. Add replicas, or set allow_unavoidable.`,
     );
+  if (counts["under-min-isr"] > 0 && knownMinIsrDefault(view) === null)
+    sentences.push(ASSUMED_MIN_ISR_NOTE);
   return new Refusal(ErrorCode.OPERATION_NOT_ATTEMPTED, sentences.join(" "));
 }
 

@@ -31,7 +31,7 @@ interface FormatLevels {
 
 /**
  * The bootstrap records of a cluster, as one metadata transaction (KIP-778, KIP-868).
- * `minInsyncReplicas` comes from the properties of the controller.
+ * `minInsyncReplicas` is only written with eligible leader replicas.
  */
 export function bootstrapRecords(
   { metadataVersion, features }: FormatLevels,
@@ -81,6 +81,8 @@ interface FormatRequest {
    * The only level that `features` may give for kraft.version: 0 for a static quorum. 1 by default.
    */
   readonly kraftVersion?: number;
+  /** Leaves eligible leader replicas off before release 4.1, as `kafka-storage.sh format` does. */
+  readonly hasApacheDefaults?: boolean;
 }
 
 interface ResolvedFormat {
@@ -93,12 +95,15 @@ interface ResolvedFormat {
 
 /**
  * Resolves the feature levels of a new cluster; features that the request omits get the default of
- * the release (KIP-1022). Error code: INVALID_REQUEST.
+ * the release (KIP-1022). The exception is eligible leader replicas, which are on wherever the
+ * release supports them: without them, one power failure can erase acknowledged messages.
+ * Error code: INVALID_REQUEST.
  */
 export function resolveFormat({
   release,
   features = {},
   kraftVersion = KRAFT_VERSION,
+  hasApacheDefaults = false,
 }: FormatRequest): ResolvedFormat | Refusal {
   const chosen = chooseMetadataVersion(release ?? null, features[METADATA_FEATURE]);
   if (chosen instanceof Refusal) return chosen;
@@ -112,9 +117,11 @@ export function resolveFormat({
     const refusal = levelRefusal(name, level, chosen);
     if (refusal !== null) return refusal;
   }
+  const wantsElr = !hasApacheDefaults && chosen >= MetadataVersion.ELIGIBLE_LEADER_REPLICAS;
+  const wanted = wantsElr ? { [ELR_FEATURE]: 1, ...features } : features;
   const levels = FEATURES.map((feature) => {
     const { name } = feature;
-    return [name, features[name] ?? defaultLevel(feature, chosen)] as const;
+    return [name, wanted[name] ?? defaultLevel(feature, chosen)] as const;
   });
   return {
     metadataVersion: chosen,

@@ -27,7 +27,8 @@ export const COMMANDS = {
   listOfflinePartitions: command("partition list --state offline"),
   electUncleanLeader: command("election unclean <topic> <partition>"),
 
-  setMinIsr: command("config set min.insync.replicas=<n> --broker-defaults"),
+  setMinIsr: (value: number | "<n>") =>
+    command(`config set min.insync.replicas=${value} --broker-defaults`),
 
   setPolicy: command("policy set"),
   deletePolicy: (policy: string) => command(`policy delete ${policy}`),

@@ -7,6 +7,7 @@ import { isPause, PAUSE } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
 import {
+  ConfigResource,
   FIRST_PARTITION,
   type MetadataView,
   NO_LEADER,
@@ -27,15 +28,31 @@ export type MinIsrCounts = Record<MinIsrState, number>;
 /** The topic's min.insync.replicas, before brokers cap it at the number of replicas. */
 export function configuredMinIsr(view: MetadataView, topicId: Uuid): number {
   const name = view.topicById(topicId)?.name ?? "";
-  const value = Number(effectiveTopicConfig(view, name, MIN_ISR_CONFIG));
+  return parseMinIsr(effectiveTopicConfig(view, name, MIN_ISR_CONFIG));
+}
+
+export function parseMinIsr(text: string): number {
+  const value = Number(text);
   // The value may come from a broker config, which is not validated when it is set.
   return Number.isInteger(value) ? Math.max(value, 1) : 1;
+}
+
+/** Whether an operation may hold the topic's value at 1, as `held-min-isr.ts` explains. */
+export function canHoldMinIsr(view: MetadataView, topicId: Uuid): boolean {
+  const name = view.topicById(topicId)?.name ?? "";
+  if (view.configs(ConfigResource.TOPIC, name).has(MIN_ISR_CONFIG)) return false;
+  // An ELR is only complete as long as the value does not fall.
+  for (const at of view.searchMarked("elr", { topicId, partitionIndex: 0 })) {
+    if (at.topicId !== topicId) break;
+    if (!isPause(at)) return false;
+  }
+  return true;
 }
 
 /** Caches the config of the last topic, for a pass over partitions topic by topic. */
 export class MinIsr {
   readonly #view: MetadataView;
-  #last: { readonly topicId: Uuid; readonly configured: number } | null = null;
+  #last: { readonly topicId: Uuid; readonly configured: number; canHold?: boolean } | null = null;
 
   constructor(view: MetadataView) {
     this.#view = view;
@@ -50,9 +67,25 @@ export class MinIsr {
   }
 
   configured(topicId: Uuid): number {
+    return this.#topic(topicId).configured;
+  }
+
+  /**
+   * Whether a partition with this many replicas would refuse acks=all while an operation copies it.
+   * The new replica counts towards the cap at once, and so can raise the minimum above the ISR.
+   */
+  isStoppedByCopy(topicId: Uuid, replicaCount: number): boolean {
+    const topic = this.#topic(topicId);
+    if (replicaCount >= topic.configured) return false;
+    if (replicaCount > 1) return true;
+    topic.canHold ??= canHoldMinIsr(this.#view, topicId);
+    return !topic.canHold;
+  }
+
+  #topic(topicId: Uuid) {
     if (this.#last?.topicId !== topicId)
       this.#last = { topicId, configured: configuredMinIsr(this.#view, topicId) };
-    return this.#last.configured;
+    return this.#last;
   }
 
   stateOf(at: Pick<PartitionAt, "topicId" | "partition">): MinIsrState | null {

@@ -44,7 +44,7 @@ export async function startQuorateQuorum(machines: Machines): Promise<Quorum> {
     ids: [1, 2, 3],
     hosts: servers,
     properties: tlsProperties(machines),
-    format: { releaseVersion: APACHE_RELEASE },
+    format: { releaseVersion: APACHE_RELEASE, isStorageTool: true },
   });
   const members: Member[] = [];
   for (const { id, host, port, file } of controllers) {

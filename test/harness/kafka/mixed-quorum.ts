@@ -146,7 +146,7 @@ export async function createMixedQuorum(options: MixedQuorumOptions): Promise<Mi
   const plan = await planControllers({
     ...options,
     ids: options.kinds.map((_, index) => index + 1),
-    format: { releaseVersion, ...options.format },
+    format: { releaseVersion, isStorageTool: true, ...options.format },
   });
   const quorum = new MixedQuorum(options, plan);
   for (const { kind, quorate } of quorum.voters) {

@@ -18,7 +18,7 @@ export type QuorateSideOptions = Pick<
 export type QuorateSide = KafkaSide & Pick<Quorate, "client" | "removeProperty">;
 
 export async function startQuorate(options: QuorateSideOptions = {}): Promise<QuorateSide> {
-  return quorateSide(await Quorate.start({ release: RELEASE, ...options }));
+  return quorateSide(await Quorate.start({ release: RELEASE, isLikeApache: true, ...options }));
 }
 
 /** Closing the side closes the quorum. */

@@ -14,6 +14,8 @@ export const COMMON_PROPERTIES: Readonly<Record<string, string>> = {
   "delegation.token.secret.key": TOKEN_SECRET,
   "auto.leader.rebalance.enable": "false",
   "unclean.leader.election.interval.ms": "86400000",
+  // The two sides have different defaults.
+  "min.insync.replicas": "1",
   "broker.session.timeout.ms": String(SESSION_TIMEOUT_MS),
 };
 

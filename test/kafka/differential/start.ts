@@ -1,5 +1,8 @@
 /** Starts the two clusters of a comparison, with the same metadata.version and properties. */
 
+import { Refusal } from "../../../src/base/refusal.ts";
+import { ELR_FEATURE } from "../../../src/state/features/features.ts";
+import { resolveFormat } from "../../../src/state/features/format-levels.ts";
 import { levelName, levelOf } from "../../../src/state/features/metadata-version.ts";
 import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
 import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
@@ -62,9 +65,11 @@ async function startApache({ release, features }: Level): Promise<Side> {
 }
 
 async function startOurs({ release, features }: Level): Promise<Side> {
+  const apache = resolveFormat({ release, features, hasApacheDefaults: true });
+  if (apache instanceof Refusal) throw new Error(String(apache.message));
   const quorate = await Quorate.startInOneProcess({
     release,
-    features,
+    features: { [ELR_FEATURE]: apache.features[ELR_FEATURE] ?? 0, ...features },
     properties: COMMON_PROPERTIES,
   });
   return new Side({

@@ -80,7 +80,7 @@ export async function startQuorateControllers(program = MAIN): Promise<Controlle
   // Early fencing can split the records of a killed broker into two groups, whose order differs
   // from Apache's.
   const properties = { ...CONTROLLER_PROPERTIES, "quorate.broker.disconnect.grace.ms": "0" };
-  const quorate = await Quorate.start({ release: "4.0", properties, program });
+  const quorate = await Quorate.start({ release: "4.0", isLikeApache: true, properties, program });
   let nextOffset = 0;
   return {
     name: "quorate",

@@ -116,7 +116,9 @@ test.for(["dynamic", "static"])(
       brokers: brokers.map((one) => one.bootstrap).join(),
     });
     onTestFinished(() => session.close());
-    await session.createTopic(TOPIC, { partitions: 2, replicationFactor: 2 });
+    // The producer must keep working while one of the two brokers restarts.
+    const configs = { "min.insync.replicas": "1" };
+    await session.createTopic(TOPIC, { partitions: 2, replicationFactor: 2, configs });
     const client = new QuorateClient({ url: quorum.controllers[0].baseUrl });
     const load = new Load(session);
 

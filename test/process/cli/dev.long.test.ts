@@ -61,7 +61,7 @@ test("a start after a purge creates a new cluster, and prints the warnings about
   expect(quorate(purge, { cwd })).toMatchObject({ status: 0 });
   await stop();
   expect((await startDev(["--release=4.1"], cwd)).output()).toContain(
-    "Created a new cluster.\nWith eligible leader replicas, the cluster-wide min.insync.replicas=1",
+    "Created a new cluster.\nWith eligible leader replicas, the cluster-wide min.insync.replicas=2",
   );
   expect(quorate(["topic", "list"], { cwd })).toMatchObject({ status: 0 });
 });

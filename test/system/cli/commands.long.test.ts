@@ -170,6 +170,7 @@ test("replicas, leaders, brokers and features are changed", async () => {
   await client.topics.create({
     topic_name: "t",
     replicas_assignments: { 0: [11, 12], 1: [11, 12] },
+    configs: [{ name: "min.insync.replicas", value: "1" }],
   });
   expect((await run("reassignment start t 0 --replicas 12")).stderr).toContain(
     "lowers the replication factor of t/0 from 2 to 1.",

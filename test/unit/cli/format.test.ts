@@ -44,12 +44,25 @@ function newController(lines = "") {
   return { folder, directory, file, format, document };
 }
 
-test("formatting with eligible leader replicas prints the cluster-wide min.insync.replicas", async () => {
-  const { format } = newController("min.insync.replicas=2");
-  expect((await format("--standalone -r 4.1")).slice(1)).toEqual([
-    "With eligible leader replicas, the cluster-wide min.insync.replicas=2 overrides the value in each broker's properties file. To change it, run `quorate config set min.insync.replicas=<n> --broker-defaults`.",
-  ]);
-});
+test.each([
+  ["", "", 1, "2"],
+  ["", "-f group.version=0", 1, "2"],
+  ["min.insync.replicas=1", "", 1, "1"],
+  ["", "-f eligible.leader.replicas.version=0", undefined, undefined],
+  // With a named release, the result is Apache's.
+  ["", "-r 4.0", undefined, undefined],
+  ["", "-f metadata.version=25", undefined, undefined],
+  ["", "-r 4.1", 1, "1"],
+  ["min.insync.replicas=3", "-r 4.1", 1, "3"],
+])(
+  "%j with %j gives eligible leader replicas the level %s, and prints min.insync.replicas=%s",
+  async (lines, args, level, minIsr) => {
+    const { format, document } = newController(lines);
+    const [, warning = ""] = await format(`--standalone ${args}`);
+    expect(document().features["eligible.leader.replicas.version"]).toBe(level);
+    expect(/cluster-wide min.insync.replicas=(\d)/.exec(warning)?.[1]).toBe(minIsr);
+  },
+);
 
 test("initial controllers determine the directory id in Kafka's meta.properties", async () => {
   const { directory, format, document } = newController();
@@ -68,6 +81,7 @@ test("initial controllers determine the directory id in Kafka's meta.properties"
     ],
     metadataVersion: 21,
     features: {},
+    hasApacheDefaults: true,
     scramCredentials: [],
     accessToken: null,
   });
@@ -87,9 +101,9 @@ test.each([
   [STATIC, "-N -f kraft.version=0", "metadata", []],
 ])("%j with %j formats a %s directory", async (lines, args, kind, controllers) => {
   const { directory, format, document } = newController(lines);
-  expect(await format(args)).toEqual([
+  expect((await format(args))[0]).toBe(
     `Formatting ${kind} directory ${directory} with metadata.version 4.0-IV3.`,
-  ]);
+  );
   expect(document().controllers).toMatchObject(controllers);
 });
 

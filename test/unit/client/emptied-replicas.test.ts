@@ -5,12 +5,12 @@
 
 import { describe, expect, test } from "vitest";
 import { logLines } from "../../../cli/inspection/log.ts";
-import { RestartCluster } from "./restart-cluster.ts";
+import { RestartCluster, withElr } from "./restart-cluster.ts";
 
 const newDiskOf = (id: number) => `NewDisk${id}`.padEnd(22, "A");
 
 async function start(elr: boolean) {
-  const cluster = await RestartCluster.start({ metadataVersion: elr ? 26 : 25 });
+  const cluster = await RestartCluster.start(withElr(elr));
   const { client } = cluster;
   await client.topics.delete("orders");
   const partitions = (topic: string) => client.partitions.list(topic).all();

@@ -5,14 +5,14 @@
 
 import { describe, expect, test } from "vitest";
 import { NO_RETENTION } from "../controller/storage/snapshot-cluster.ts";
-import { RestartCluster } from "./restart-cluster.ts";
+import { RestartCluster, withElr } from "./restart-cluster.ts";
 
 const NEW_DISK = "NewDirectoryAAAAAAAAAA";
 /** These brokers report no offsets. */
 const ELECTION = "election unclean --accept unproven-leader --yes";
 
 async function startWithTopic(replicas: number[], { elr = false, properties = {} } = {}) {
-  const cluster = await RestartCluster.start({ properties, metadataVersion: elr ? 26 : 25 });
+  const cluster = await RestartCluster.start({ properties, ...withElr(elr) });
   const { client } = cluster;
   await client.topics.delete("orders");
   await cluster.createTopic("t", 1, replicas);

@@ -1,6 +1,6 @@
 /** A cluster whose partitions are offline, for the tests of `quorate election unclean`. */
 
-import { RestartCluster } from "./restart-cluster.ts";
+import { RestartCluster, withElr } from "./restart-cluster.ts";
 import { serveLogEnds } from "./sizes/size-server.ts";
 
 type LogEnds = Record<string, number[]>;
@@ -11,7 +11,7 @@ export const HEAD = "TOPIC  PARTITION  RESULT";
 
 /** The replicas of all topics have left the ISR in the order 12, 13, 11, and no broker runs. */
 export async function startOffline(topics: Record<string, number[][]>, elr = false) {
-  const cluster = await RestartCluster.start({ metadataVersion: elr ? 26 : 25 });
+  const cluster = await RestartCluster.start(withElr(elr));
   const { client } = cluster;
   await client.topics.delete("orders");
   for (const [name, replicas] of Object.entries(topics))

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from "vitest";
-import { RestartCluster } from "./restart-cluster.ts";
+import { RestartCluster, withElr } from "./restart-cluster.ts";
 
 const [FIRST_DISK, SECOND_DISK] = ["FirstDirectoryAAAAAAAA", "SecondDirectoryAAAAAAA"];
 const FAILED = `a failed log directory (${SECOND_DISK}). Repair or replace the disk, and restart the broker.`;
@@ -417,7 +417,7 @@ describe("the stop check", () => {
   });
 
   test("stops its note about the unknown default of min ISR after the printed command", async () => {
-    const cluster = await RestartCluster.start({ metadataVersion: 25 });
+    const cluster = await RestartCluster.start(withElr(false));
     await cluster.command("broker ok-to-stop 11");
     const [, line = ""] = /`quorate (.*)`/.exec(cluster.notes.join()) ?? [];
     await cluster.command(line.replace("<n>", "2"));

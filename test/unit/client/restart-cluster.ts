@@ -9,12 +9,18 @@ import { serve } from "@hono/node-server";
 import { onTestFinished, vi } from "vitest";
 import { createProgram } from "../../../cli/program.ts";
 import type { QuorateClient } from "../../../client/quorate-client.ts";
+import { ELR_FEATURE } from "../../../src/state/features/features.ts";
 import { LiveGateway, type LiveOptions, WITH_AUTHORIZER } from "../gateway/live-gateway.ts";
 import { liveClient } from "./live-client.ts";
 
 const RACKS: Readonly<Record<number, string>> = { 11: "a", 12: "a", 13: "b" };
 /** In one request. */
 const MAX_ASSIGNMENTS = 250;
+
+/** A cluster with or without eligible leader replicas. Without, it has no cluster-wide min ISR. */
+export function withElr(isOn: boolean): LiveOptions {
+  return { features: { [ELR_FEATURE]: Number(isOn) } };
+}
 
 export class RestartCluster {
   /** What the last command has printed to standard error. */

@@ -52,7 +52,7 @@ test("a stream holds the batches of a fencing back until the record that fences,
 test("a change whose batch was cleaned from the log gets no cause", async () => {
   const [entry] = await live.client.history.ofPartition("orders", 1).all();
   expect(explainHistory([{ ...entry!, batch: null }])).toMatchObject([
-    { text: "ISR 101, 102 → 102", timestampMs: null, reasons: [] },
+    { text: "ISR 101, 102 → 102; ELR none → 101", timestampMs: null, reasons: [] },
   ]);
 });
 

@@ -31,6 +31,8 @@ export interface Answer {
 export interface LiveOptions extends Pick<ClusterOptions, "ownFormat" | "workBudget"> {
   readonly controllers?: readonly number[];
   readonly metadataVersion?: number;
+  /** For `secured`: feature levels that replace those of a new cluster. */
+  readonly features?: Readonly<Record<string, number>>;
   /** The properties of every controller, by Kafka's names. */
   readonly properties?: Readonly<Record<string, string>>;
   /** The bootstrap token, for deployments with authentication. */
@@ -111,6 +113,7 @@ export class LiveGateway implements ControllerTransport {
       body: JSON.stringify({
         cluster_id,
         metadata_version: metadataVersion,
+        features: options.features,
         controllers: controllers.map(({ id, host, port }) => ({ id, host, port })),
       }),
     });

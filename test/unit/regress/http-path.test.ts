@@ -11,6 +11,7 @@ const listeners = [{ name: "HTTP", host: "127.0.0.1", port: 9101 }];
 test("a leader must also wait for the eligible leader replicas, because they can be elected", async () => {
   const gateway = LiveGateway.formatted(11, { metadataVersion: 25 });
   const data = [{ feature_name: "eligible.leader.replicas.version", level: 1 }];
+  await gateway.ask("PUT", "/broker-configs/min.insync.replicas", { value: "2" });
   await gateway.ask("POST", "/features:update", { data });
   const [, broker_epoch] = await gateway.join(11, 12);
   await gateway.ask("POST", "/topics", {

@@ -21,7 +21,7 @@ const partitionAtRisk = v.strictObject({
   min_isr: v.pipe(
     v.nullable(count),
     v.description(
-      "The topic's min.insync.replicas; null unless you have DESCRIBE_CONFIGS on the topic.",
+      "The min.insync.replicas that the check applied; null unless you have DESCRIBE_CONFIGS on the topic.",
     ),
   ),
 });
@@ -83,7 +83,7 @@ export const RESTART_SCHEMAS = {
       v.boolean(),
       v.description(
         "False if the controller does not know a default for min.insync.replicas, and assumes " +
-          "1. It cannot read the brokers' properties files.",
+          "2. It cannot read the brokers' properties files.",
       ),
     ),
   }),

@@ -61,6 +61,7 @@ export const clusterReads = {
     run: (view, _, context) => ({
       finalized: finalizedFeatures(view, context),
       supported: SUPPORTED_FEATURES,
+      /** Null while the metadata has no cluster-wide min.insync.replicas. */
       minIsr: clusterMinIsr(view),
     }),
   }),

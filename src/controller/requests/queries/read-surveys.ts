@@ -9,10 +9,10 @@ import { SeededMap } from "../../../base/seeded-keys.ts";
 import { isPause, type Pause, type Steps } from "../../../base/steps.ts";
 import { int32, listOf, shortText } from "../../../limits/call-input.ts";
 import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
+import { knownMinIsrDefault } from "../../../state/brokers/leader-min-isr.ts";
 import { absentBrokers, StopCheck } from "../../../state/brokers/stop-check.ts";
-import { ConfigSource, effectiveTopicConfigs } from "../../../state/configs/effective-config.ts";
 import type { PartitionAt, PartitionPosition } from "../../../state/model/metadata-view.ts";
-import { MIN_ISR_CONFIG, MinIsr, searchIncompleteIsrs } from "../../../state/partitions/min-isr.ts";
+import { MinIsr, searchIncompleteIsrs } from "../../../state/partitions/min-isr.ts";
 import { searchPartitions } from "../../../state/partitions/partition-steps.ts";
 import { diskProblemOf } from "../../../state/partitions/replica-problems.ts";
 import { finalReplicas, RackRule } from "../../../state/planning/rack-spread.ts";
@@ -108,9 +108,6 @@ export const surveyReads = {
       const absentIds = absent.map(({ brokerId }) => brokerId);
       const running = view.brokers().filter(({ brokerId }) => !absentIds.includes(brokerId));
       const agesMs = running.map((broker) => sessions?.maxHeartbeatAgeMs(broker, nowMs) ?? 0);
-      const config = effectiveTopicConfigs(view, new Map()).find(
-        ({ name }) => name === MIN_ISR_CONFIG,
-      );
       return {
         absent,
         /** The age of the oldest heartbeat among the running brokers. 0 unless we are active. */
@@ -118,7 +115,7 @@ export const surveyReads = {
         /**
          * False if we know no default min.insync.replicas, so that each broker's own file decides.
          */
-        hasMinIsrDefault: config?.configSource !== ConfigSource.DEFAULT_CONFIG,
+        hasMinIsrDefault: knownMinIsrDefault(view) !== null,
       };
     },
   }),

@@ -30,6 +30,19 @@ describe("bootstrap records", () => {
     state.apply(...records);
     expect(missingBootstrapRecords(state.view(), DOCUMENT, { config, nowMs: 1000 })).toEqual([]);
   });
+
+  it.each([
+    [{}, "2"],
+    [{ hasApacheDefaults: true }, "1"],
+  ] as const)(
+    "without the property, a document with %j gives min.insync.replicas=%s",
+    (fields, value) => {
+      const context = { config: controllerConfig(), nowMs: 1000 };
+      const document = { ...DOCUMENT, ...fields };
+      const records = missingBootstrapRecords(new StateUnderTest().view(), document, context);
+      expect(records.filter(({ type }) => type === "config")).toMatchObject([{ data: { value } }]);
+    },
+  );
 });
 
 describe("the first access token", () => {

@@ -134,10 +134,8 @@ export class MonitoredBrokers {
 
   registrationOf(id: number, process = "second"): RequestInit<"brokerRegistration"> {
     const request = registration(this.cluster, id, `${process}-${id}`.padEnd(22, "A"));
-    const elr = { name: ELR_FEATURE, minSupportedVersion: 0, maxSupportedVersion: 1 };
     return {
       ...request,
-      features: [...(request.features ?? []), elr],
       listeners: Array.from({ length: this.listenerCounts.get(id) ?? 1 }, (_, index) => ({
         name: index === 0 ? "PLAINTEXT" : `LISTENER_${index}`,
         host: this.hosts.get(id) ?? `broker-${id}`,

@@ -57,10 +57,8 @@ class Site {
   /** Registers a new process, and makes it active. */
   start(id: number, logDirs = [uuid(2000 + id)]): void {
     const request = registration(this.cluster, id, uuid(3000 + this.#processes++));
-    const elr = { name: ELR_FEATURE, minSupportedVersion: 0, maxSupportedVersion: 1 };
-    const features = [...(request.features ?? []), elr];
     const stream = this.connect();
-    const response = stream.call("brokerRegistration", { ...request, features, logDirs });
+    const response = stream.call("brokerRegistration", { ...request, logDirs });
     expect(response.errorCode).toBe(NONE);
     this.running.set(id, stream);
     this.beat(id);

@@ -22,6 +22,7 @@ export function registration(
     features: [
       { name: "metadata.version", minSupportedVersion: 7, maxSupportedVersion: 33 },
       { name: "kraft.version", minSupportedVersion: 0, maxSupportedVersion: 1 },
+      { name: "eligible.leader.replicas.version", minSupportedVersion: 0, maxSupportedVersion: 1 },
       { name: "group.version", minSupportedVersion: 0, maxSupportedVersion: 1 },
       { name: "transaction.version", minSupportedVersion: 0, maxSupportedVersion: 2 },
     ],

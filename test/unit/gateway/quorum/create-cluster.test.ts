@@ -123,7 +123,7 @@ test("creating the cluster formats every controller with the same document", asy
   expect(await response.json()).toEqual({
     kind: "KafkaCluster",
     metadata: { self, resource_name: `crn:///kafka=${clusterId}` },
-    warnings: [],
+    warnings: [expect.stringContaining("min.insync.replicas=2")],
     cluster_id: clusterId,
     voters: CONTROLLERS.map(({ id, host, port }, index) => ({
       controller_id: id,
@@ -131,7 +131,12 @@ test("creating the cluster formats every controller with the same document", asy
       host,
       port,
     })),
-    features: { "metadata.version": 25, "group.version": 1, "transaction.version": 2 },
+    features: {
+      "metadata.version": 25,
+      "eligible.leader.replicas.version": 1,
+      "group.version": 1,
+      "transaction.version": 2,
+    },
   });
 });
 

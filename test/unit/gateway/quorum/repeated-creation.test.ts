@@ -18,10 +18,10 @@ function formatted(...ids: number[]) {
   const { cluster } = gateway;
   const document = { ...cluster.document, accessToken: TOKEN };
   for (const id of ids) cluster.api(id, { kind: "format", document });
-  const create = (token: FirstAccessToken = TOKEN) =>
+  const create = (token: FirstAccessToken = TOKEN, release: string | null = null) =>
     createCluster(gateway, new VirtualTimers(cluster.nowMs, (ms) => cluster.run(ms)), {
       clusterId: null,
-      release: null,
+      release,
       features: {},
       controllers: document.controllers,
       firstToken: async () => token,
@@ -37,6 +37,11 @@ test("another bootstrap token neither finishes a creation nor gets the token of 
   expect((await create()).wasComplete).toBe(false);
   await expect(create(OTHER_TOKEN)).rejects.toThrow("Its first access token cannot be shown again");
   expect((await create()).wasComplete).toBe(true);
+});
+
+test("the request for release 4.0 returns the first token of a 4.0 cluster without eligible leader replicas", async () => {
+  const { create } = formatted(1, 2, 3);
+  expect(await create(TOKEN, "4.0")).toMatchObject({ wasComplete: true, warnings: [] });
 });
 
 test("an empty voter is formatted only while the others have a leader", async () => {

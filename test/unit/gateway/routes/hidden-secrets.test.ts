@@ -38,7 +38,7 @@ async function recordsOf(type: string): Promise<Data[]> {
 test("the log hides the values of sensitive broker configs", async () => {
   const configs = await recordsOf("CONFIG_RECORD");
   expect(configs.map(({ name, value }) => [name, value])).toEqual([
-    ["min.insync.replicas", "1"],
+    ["min.insync.replicas", "2"],
     [PASSWORD, HIDDEN],
     ["log.retention.ms", "7"],
     ["of.a.plugin", HIDDEN],

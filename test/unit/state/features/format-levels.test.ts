@@ -76,7 +76,7 @@ it.each([
 ])(
   "formatting with release %s resolves to the feature levels of Kafka's formatter",
   (release, level, name, features) => {
-    expect(resolveFormat({ release })).toEqual({
+    expect(resolveFormat({ release, hasApacheDefaults: true })).toEqual({
       metadataVersion: level,
       name,
       features,
@@ -145,7 +145,7 @@ it.each(firstRecords)(
   "bootstrap records of $level equal those of a Kafka controller",
   (recorded) => {
     const { level, records } = recorded;
-    const resolved = resolveFormat({ release: level });
+    const resolved = resolveFormat({ release: level, hasApacheDefaults: true });
     if (resolved instanceof Refusal) throw new Error(resolved.message ?? "");
     const features = new Map(Object.entries(resolved.features));
     expect(bootstrapRecords({ metadataVersion: resolved.metadataVersion, features })).toEqual(
