@@ -19,8 +19,8 @@ interface SizeGoal extends Scope, DiskLimits {
 }
 
 /**
- * Like the controller's planner, it skips partitions without a leader, and those with fewer
- * replicas than min.insync.replicas. `fullIds` are the brokers that had no room for a replica.
+ * Like the controller's planner, it skips partitions without a leader, and those that a copy would
+ * take below min.insync.replicas. `fullIds` are the brokers that had no room for a replica.
  */
 export async function planBySize(
   client: QuorateClient,
@@ -31,7 +31,7 @@ export async function planBySize(
   const sized = partitions.map((partition) => {
     const { topic_name: topic, replica_ids, removing_replicas, leader_id } = partition;
     const replicas = replica_ids.filter((id) => !removing_replicas.includes(id));
-    const isSkipped = leader_id < 0 || replicas.length < minIsrOf(topic);
+    const isSkipped = leader_id < 0 || replicas.length < minIsrOf(topic, replicas.length);
     const bytes = partitionBytes(logDirs, replica_ids, partitionName(partition)) ?? 0;
     return { bytes, replicas, isFixed: isSkipped || !isInScope(goal, topic) };
   });
@@ -70,6 +70,8 @@ async function readMetadata(client: QuorateClient) {
   // Ask a topic for the default, which may come from controller properties that the image lacks.
   const plain = partitions.find(({ topic_name }) => !minIsrs.has(topic_name));
   const config = plain && (await client.topicConfigs.get(plain.topic_name, MIN_ISR_CONFIG));
-  const minIsrOf = (topic: string) => minIsrs.get(topic) ?? Number(config?.value.value);
+  // While an operation copies the only replica of a partition, it holds an inherited value at 1.
+  const minIsrOf = (topic: string, replicaCount: number) =>
+    minIsrs.get(topic) ?? (replicaCount === 1 ? 1 : Number(config?.value.value));
   return { racks, partitions, minIsrOf };
 }

@@ -59,11 +59,11 @@ async function expectAllMessages(topic: string, count: number): Promise<void> {
   expect(received[BULK.prefix]).toEqual([[0, BULK.count - 1]]);
 }
 
-test("no operation stops the producers of a topic with one replica, and it moves once its min ISR is lowered", async () => {
+test("no operation stops the producers of a topic with one replica, and it moves unless it has its own min ISR", async () => {
   const { client, session } = cluster;
   const send = () => session.produce("logs", { count: 20, prefix: "a", client: WITHOUT_RETRIES });
-  await run("config set min.insync.replicas=2 --broker-defaults");
   await create("logs", [[11], [11]]);
+  await run("config set min.insync.replicas=2 --topic logs");
 
   const output = await run(`rebalance ${EXECUTE} --rate 1KiB --wait`);
   expect(output).toContain("Skipped partitions    2: logs/0, logs/1");
@@ -76,7 +76,7 @@ test("no operation stops the producers of a topic with one replica, and it moves
   expect(await replicasOf("logs")).toEqual([[11], [11]]);
   expect((await send()).failures).toBe(0);
 
-  await run("config set min.insync.replicas=1 --topic logs");
+  await run("config reset min.insync.replicas --topic logs");
   await run(`rebalance --topics logs --to 13 ${EXECUTE} --rate 1KiB`);
   await expect
     .poll(async () => (await replicasOf("logs")).flat().sort(), POLL)
@@ -85,6 +85,8 @@ test("no operation stops the producers of a topic with one replica, and it moves
   await run("reassignment rate unlimited");
   await run("reassignment list --wait");
   expect((await replicasOf("logs")).flat().sort()).toEqual([11, 13]);
+  const { value: minIsr } = await client.topicConfigs.get("logs", "min.insync.replicas");
+  expect(minIsr).toMatchObject({ value: "2", source: "DYNAMIC_DEFAULT_BROKER_CONFIG" });
   await expectAllMessages("logs", BULK.count + 40);
 });
 

@@ -24,6 +24,7 @@ import { defaultDirectory } from "../partitions/replica-assignment.ts";
 import { TopicRuleCache } from "../partitions/topic-rules.ts";
 import { finalReplicas } from "../planning/rack-spread.ts";
 import { targetRecords } from "./assignments.ts";
+import { decideHeldMinIsr } from "./held-min-isr.ts";
 import { acceptedSteps } from "./move-order.ts";
 import type { Selection } from "./move-queue.ts";
 import { CopySlots, partitionKey, progressOf } from "./move-steps.ts";
@@ -78,7 +79,8 @@ export function* decideOperationProgress(
   const mayStartMoves = next.state === "running" && selection !== null;
   const startedIndexes = mayStartMoves ? yield* startingMoves(draft, selection, timeMs) : [];
   const { records: throttleRecords, ...throttles } = yield* decideThrottles(view, next);
-  const records = [...throttleRecords, ...draft.changes.values()];
+  const minIsrRecords = yield* decideHeldMinIsr(view, operation.moves, next.moves);
+  const records = [...throttleRecords, ...minIsrRecords, ...draft.changes.values()];
 
   const needsNoMoreMoves = mayStartMoves ? selection.isGoalReached : next.state === "cancelling";
   const hasCleanedUp = next.moves.length === 0 && throttles.throttledTopics.length === 0;

@@ -127,7 +127,7 @@ export class Layout {
     const size = this.rules.sizeOf(partition);
     const blocker = blockerOf(partition, size);
     const isSkipped =
-      this.rules.goal.kind === "rebalance" && size < this.#minIsr.configured(topicId);
+      this.rules.goal.kind === "rebalance" && this.#minIsr.isStoppedByCopy(topicId, size);
     if (blocker === null && !isSkipped) {
       this.table.addPartition(brokers, this.rules.rolesOf(partition), size);
       return;

@@ -37,15 +37,10 @@ export class RiskCheck {
     this.racks = new RackRule(view, leavingIds);
   }
 
-  /**
-   * The risks of one move. Brokers cap min.insync.replicas at the number of replicas, including any
-   * that is still being copied. If a partition has fewer replicas than that config, a move thus
-   * raises its minimum, and producers are refused until the copy is done.
-   */
   risksOf({ topicId, from, to }: Move): MoveRisk[] {
     const risks: MoveRisk[] = [];
     const isCopying = to.some((id) => !from.includes(id));
-    if (isCopying && from.length < this.#minIsr.configured(topicId)) risks.push("outage");
+    if (isCopying && this.#minIsr.isStoppedByCopy(topicId, from.length)) risks.push("outage");
     if (this.racks.isWorse(from, to)) risks.push("rack-spread");
     return risks;
   }

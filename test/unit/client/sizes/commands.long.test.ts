@@ -100,13 +100,15 @@ test("a rebalance by size shows the disks, runs, and leaves nothing for a second
   );
 });
 
-test("a rebalance by size keeps to its scope and to the limit, and skips topics below the default min ISR", async () => {
+test("a rebalance by size keeps to its scope and to the limit, and skips topics below their own min ISR", async () => {
   const topics = { a: [10, 10], b: [10, 10], single: [30] };
   const { cluster, sizes } = await start(topics, { "min.insync.replicas": "2" });
-  await cluster.client.topicConfigs.reset("single", "min.insync.replicas");
+  await cluster.client.topicConfigs.set("single", "min.insync.replicas", "2");
   const plan = (options: string) => movesOf(cluster, `rebalance --by size ${sizes} ${options}`);
   expect(await plan("--topics a,single --to 12")).toEqual(["a/0 12", "a/1 12"]);
   expect(await plan("--exclude-topics a --to 13 --max-disk-percent 15")).toEqual(["b/0 13"]);
+  await cluster.client.topicConfigs.reset("single", "min.insync.replicas");
+  expect(await plan("--topics single --to 12")).toEqual(["single/0 12"]);
   await expect(plan("--to 14")).rejects.toThrow(
     "--to names broker 14, but only brokers 11, 12, 13",
   );

@@ -101,7 +101,8 @@ test("plans and operations name only the topics that the caller may describe", a
     await expect(operations.plan({ ...DRAIN, exclude_topics: [name] }).first()).rejects.toThrow(
       `Topic ${name} does not exist.`,
     );
-  await gateway.ask("PUT", "/broker-configs/min.insync.replicas", { value: "2" });
+  const minIsrs = ["a", "secret", "z"].map((name) => `/topics/${name}/configs/min.insync.replicas`);
+  for (const path of minIsrs) await gateway.ask("PUT", path, { value: "2" });
   const hidden = { topic_name: null, partition_id: null };
   const names = [{ topic_name: "a" }, hidden, { topic_name: "z" }];
   expect((await operations.plan(DRAIN).first()).value.risks[0]?.partitions).toMatchObject(names);
@@ -109,7 +110,7 @@ test("plans and operations name only the topics that the caller may describe", a
   expect(rebalance.skipped_partitions).toMatchObject(names);
   const refusal = await operations.start(DRAIN).catch((error: Error) => error.message);
   expect(refusal).toMatch(/Affected partitions: [az]\/0, [az]\/0 and 1 more\./);
-  await gateway.ask("DELETE", "/broker-configs/min.insync.replicas");
+  for (const path of minIsrs) await gateway.ask("DELETE", path);
 
   await gateway.ask("POST", "/operations", raise);
   gateway.cluster.run(1000);
