@@ -58,7 +58,7 @@ test.each([
   "%j with %j gives eligible leader replicas the level %s, and prints min.insync.replicas=%s",
   async (lines, args, level, minIsr) => {
     const { format, document } = newController(lines);
-    const [, warning = ""] = await format(`--standalone ${args}`);
+    const warning = (await format(`--standalone ${args}`)).join();
     expect(document().features["eligible.leader.replicas.version"]).toBe(level);
     expect(/cluster-wide min.insync.replicas=(\d)/.exec(warning)?.[1]).toBe(minIsr);
   },

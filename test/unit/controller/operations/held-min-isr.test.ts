@@ -61,7 +61,7 @@ test("the move of a replicated partition keeps the value", () => {
 });
 
 test("the value is not lowered while a partition of the topic has an ELR", () => {
-  const moving = newCluster([[12, 13], [11]]);
+  const moving = newCluster([[13], [11]]);
   moving.beat(13, { wantFence: true });
   expect(moving.partitions()[0]?.partition.elr).toEqual([13]);
   expect(moving.start(DRAIN)).toContain("`--accept outage`");
