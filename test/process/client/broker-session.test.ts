@@ -104,6 +104,8 @@ test("a follower is required from the proposal to add it, and until the metadata
   };
   const [one, two] = await Promise.all([started(101, undefined, { fetch: cutOff }), started(102)]);
   const { session, first } = one;
+  // Below the minimum, a removed follower would still be required as a member of the ELR.
+  await admin.clusterConfigs.set("min.insync.replicas", "1");
   await createOrders([101, 102], [session]);
   const proposeWhileCutOff = async (propose: () => boolean, isr: number[]) => {
     [isCutOff, refusedCount] = [true, 0];
@@ -127,6 +129,7 @@ test("a refused proposal is withdrawn", async () => {
     return fetch(url, init);
   };
   const [one, two] = await Promise.all([started(101, undefined, { fetch: held }), started(102)]);
+  await admin.clusterConfigs.set("min.insync.replicas", "1");
   await createOrders([101, 102], [one.session]);
   one.session.shrinkIsr(one.first(), [102]);
   await expect.poll(() => one.first().isr).toEqual([101]);

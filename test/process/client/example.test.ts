@@ -2,7 +2,6 @@
 
 import { test } from "vitest";
 import { freePorts } from "../../../host/ports.ts";
-import { ELR_FEATURE } from "../../../src/state/features/features.ts";
 import { deploy } from "../../harness/deployment/deployment.ts";
 import { ExampleFleet, SHORT_SESSIONS } from "../../support/example-fleet.ts";
 
@@ -11,14 +10,13 @@ test("the example brokers lose no acknowledged message in a crash, a restart and
   context.onTestFinished(deployment.close);
   const token = await deployment.createCluster();
   const fleet = new ExampleFleet(context, deployment.url, token, await freePorts(3));
-  const { accessTokens, features } = fleet.client;
+  const { accessTokens } = fleet.client;
   const newToken = async () => (await accessTokens.create({ principal: "Broker:example" })).value;
   const first = await newToken();
   const ids = [101, 102, 103];
   fleet.setToken(first.access_token);
   await Promise.all(ids.map((id) => fleet.start(id)));
   fleet.setToken((await newToken()).access_token);
-  await features.update({ data: [{ feature_name: ELR_FEATURE, level: 1 }] });
   await fleet.createOrders();
   fleet.startWriting();
   for (const [id, signal] of [
