@@ -1,34 +1,20 @@
-// Parses a "moment", which is a point in the log's history given as an offset, a time or an age.
+// Finds the point in the log's history that a command is given as an offset, a time or an age.
 
 import { InvalidArgumentError } from "commander";
+import { messageOf } from "../../client/http/quorate-error.ts";
 import type { KafkaLogBatch, QuorateClient } from "../../client/quorate-client.ts";
+import { type Moment, parseMoment } from "../../client/sentences/moment.ts";
 
-/** If neither field is set, the moment is now. */
-export interface Moment {
-  readonly offset?: number;
-  readonly timestampMs?: number;
-}
+// biome-ignore lint/performance/noBarrelFile: the commands get everything about moments from here.
+export { MOMENT_FORMS, type Moment } from "../../client/sentences/moment.ts";
 
-export const MOMENT_FORMS =
-  "an offset, a time such as 2026-01-31T14:03Z, an age such as 10m, or now";
-
-const UNITS_MS: Readonly<Record<string, number>> = {
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
-
-/** Parses one of `MOMENT_FORMS`. A time without a zone is local time. */
+/** Parses a command's argument. A time without a zone is local time, as in the log of `npm start`. */
 export function momentOf(text: string): Moment {
-  if (text === "now") return {};
-  const [, digits, unit = ""] = /^(\d{1,15})([smhd]?)$/.exec(text) ?? [];
-  if (digits !== undefined && unit === "") return { offset: Number(digits) };
-  const timestampMs = /^\d{4}-\d\d-\d\d/.test(text)
-    ? Date.parse(text)
-    : Date.now() - Number(digits) * (UNITS_MS[unit] ?? Number.NaN);
-  if (Number.isNaN(timestampMs)) throw new InvalidArgumentError(`Expected ${MOMENT_FORMS}.`);
-  return { timestampMs: Math.max(timestampMs, 0) };
+  try {
+    return parseMoment(text, { nowMs: Date.now() });
+  } catch (error) {
+    throw new InvalidArgumentError(messageOf(error));
+  }
 }
 
 interface ResolvedMoment {

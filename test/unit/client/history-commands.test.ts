@@ -215,8 +215,9 @@ test("a moment is an offset, a time, an age or now", () => {
   const beforeMs = Date.now();
   const nowMs = (momentOf("2h").timestampMs ?? 0) + 7_200_000;
   expect(beforeMs <= nowMs && nowMs <= Date.now()).toBe(true);
-  for (const text of ["", "-1", "5w", "2026-13-45"])
-    expect(() => momentOf(text)).toThrow("Expected an offset");
+  for (const text of ["", "-1", "5w"]) expect(() => momentOf(text)).toThrow("Expected an offset");
+  expect(() => momentOf("2026-02-31")).toThrow("2026-02-31 00:00:00 does not exist in local time.");
+  expect(() => momentOf("2999-01-01T00:00Z")).toThrow("is in the future");
 });
 
 test("quorate log --from takes a time, and begins with the first record at or after it", async () => {
