@@ -89,7 +89,7 @@ test("quorate why names the failed broker as the cause of the new leader", async
     Leadership can return to the preferred replica, broker 101, once it is in the ISR again.
 
     OFFSET  TIME                      CHANGE
-    34      <time>  leader 101 → 102; ISR 101, 102 → 102
+    34      <time>  leader 101 → 102; ISR 101, 102 → 102; ELR none → 101
                                         because broker 101 went silent and was fenced (recorded)
                                         because the controller received no heartbeat from it for 10 s (recorded)
     25      <time>  orders/0 was created: leader 101; replicas 101, 102; ISR 101, 102
@@ -108,8 +108,8 @@ test("quorate diff prints the changed fields, and takes an offset inside a batch
     await textOf(diffLines(client, { offset: healthy }, { offset: fenced - 1 }, {})),
   ).toMatchInlineSnapshot(`
     "From offset 29 (<time>) to offset 34 (<time>)
-    ~ orders/0: leader 101 → 102; ISR 101, 102 → 102
-    ~ orders/1: ISR 101, 102 → 102
+    ~ orders/0: leader 101 → 102; ISR 101, 102 → 102; ELR none → 101
+    ~ orders/1: ISR 101, 102 → 102; ELR none → 101
     ~ solo/0: leader 101 → none; ISR 101 → none; ELR none → 101
     ~ broker 101: state active → fenced
     5 records: 0 added, 0 removed, 4 changed"
