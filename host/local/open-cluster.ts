@@ -4,6 +4,7 @@
 import { verdictOf } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { tokenText } from "../../src/controller/call-data/access-token-text.ts";
+import type { LocalToken } from "../../workers/bindings/host.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import { gatewayClient } from "../network/outbound/gateway-client.ts";
 import type { BootstrapToken } from "../storage/secrets/local-access.ts";
@@ -19,7 +20,7 @@ export interface ControllerEndpoint {
 export interface OpenedCluster {
   readonly clusterId: string;
   readonly isNew: boolean;
-  /** The first access token, unless it was printed before; null when authentication is off. */
+  /** The first access token, unless it was saved before; null when authentication is off. */
   readonly accessToken: string | null;
 }
 
@@ -33,6 +34,7 @@ interface NewCluster {
   readonly ifMissing?: string | undefined;
   /** Null when authentication is off. */
   readonly bootstrap: BootstrapToken | null;
+  readonly localToken?: LocalToken | undefined;
 }
 
 const REQUEST_TIMEOUT_MS = 20_000;
@@ -40,9 +42,9 @@ const REQUEST_TIMEOUT_MS = 20_000;
 /** Returns the cluster; creates it when there is none. */
 export async function openCluster(
   baseUrl: string,
-  { controllers, clusterId: wantedId, release, bootstrap, ifMissing }: NewCluster,
+  { controllers, clusterId: wantedId, release, bootstrap, localToken, ifMissing }: NewCluster,
 ): Promise<OpenedCluster> {
-  const { cluster } = clientOf(baseUrl, bootstrap?.text ?? null);
+  const { cluster } = clientOf(baseUrl, bootstrap?.text ?? localToken?.text ?? null);
   const clusterId = await clusterIdOf(cluster);
   if (clusterId !== null) {
     if ((wantedId ?? clusterId) !== clusterId) {
@@ -71,7 +73,7 @@ export function lostClusterMessage(data: string): string {
 }
 
 /**
- * The first access token, when an earlier start created the cluster but stopped before it printed
+ * The first access token, when an earlier start created the cluster but stopped before it saved
  * the token.
  */
 async function firstTokenOfEarlierStart(

@@ -98,21 +98,3 @@ export function describeDemo(data: string): string[] {
     `  quorate demo revive 12${option}`,
   ];
 }
-
-/** Describes the first access token; empty when there is none to print. */
-export function describeToken(
-  token: string | null,
-  { baseUrl, clusterId }: { readonly baseUrl: string; readonly clusterId: string },
-): string[] {
-  if (token === null) return [];
-  return [
-    "",
-    `Access token of ${ADMIN_PRINCIPAL}, shown only once:`,
-    "",
-    `  TOKEN=${token}`,
-    "",
-    "Check it:",
-    "",
-    `  curl -H "Authorization: Bearer $TOKEN" ${baseUrl}${clusterPath(clusterId)}/caller`,
-  ];
-}

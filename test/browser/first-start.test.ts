@@ -15,6 +15,9 @@ import { withDescendants } from "../support/process-tree.ts";
 import { checkedBrowser } from "./checks.ts";
 
 const browser = checkedBrowser();
+const AS_IF_ON_TERMINAL = {
+  NODE_OPTIONS: "--import=data:text/javascript,process.stdout.isTTY=true",
+};
 
 /** The header Authorization that `quorate topic list` sends to another program at this port. */
 async function credentialsSentTo(port: number, cwd: string): Promise<Set<unknown>> {
@@ -39,7 +42,8 @@ async function expectNoProcessAfter(signal: NodeJS.Signals, { child }: Running):
 }
 
 test("the link signs in, commands find the cluster and keep its token private, and a restart continues", async () => {
-  const first = await startDev(["--demo", "--property=broker.session.timeout.ms=60000"]);
+  const options = ["--demo", "--property=broker.session.timeout.ms=60000"];
+  const first = await startDev(options, undefined, AS_IF_ON_TERMINAL);
   const { cwd } = first;
   const page = await browser.open(/^Console +(\S+)$/m.exec(first.output())![1]!);
   await page.getByText("The cluster is healthy").waitFor();
@@ -67,6 +71,9 @@ test("the link signs in, commands find the cluster and keep its token private, a
 
   const second = await startDev(["--demo"], cwd);
   expect(second.output()).toContain("Opened the existing cluster.");
+  // Output that is not a terminal may end up in a log.
+  expect(second.output()).not.toContain("kr_");
+  expect(second.output()).toMatch(/^Console .* the token in \S+\/admin\.token\)$/m);
   expect(quorate(["topic", "list"], { cwd }).stdout).toMatch(/^kept /m);
   await expectNoProcessAfter("SIGINT", second);
   expect(second.child.exitCode).toBe(0);

@@ -2,6 +2,7 @@
 
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
@@ -71,9 +72,8 @@ export async function startQuorum(
       async () => pattern.exec(output)?.[1],
     );
   const url = await printed(/^Console +(\S+)$[\s\S]*Ctrl-C/m);
-  const token = output.includes("requires an access token")
-    ? await printed(/TOKEN=(\S+)\n/)
-    : undefined;
+  const [, tokenFile] = /^The (?:HTTP API|cluster) .* in (\S+)\.$/m.exec(output) ?? [];
+  const token = tokenFile && readFileSync(tokenFile, "utf8").trim();
   const client = new QuorateClient({ url, token });
   return {
     url,

@@ -2,7 +2,15 @@
 // one, and files with secrets are readable by their owner only.
 
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -34,7 +42,7 @@ beforeAll(async () => {
     kafkaPort: await freeTriple(),
   };
   quorum = await start(options, (line) => lines.push(line));
-  token = lines.join("\n").match(/TOKEN=(kr_\S+)/)?.[1] ?? "";
+  token = readFileSync(join(data, "admin.token"), "utf8").trim();
 });
 
 afterAll(async () => {
@@ -49,9 +57,13 @@ async function statusOf(path: string, accessToken: string | null): Promise<numbe
   return response.status;
 }
 
-test("the first start prints the access token of User:admin, which the HTTP API requires", async () => {
+test("the first start saves the access token of User:admin, and prints only its path", async () => {
   expect(token).toMatch(/^kr_[A-Za-z0-9_-]{12}_[A-Za-z0-9_-]{43}$/);
-  expect(lines).toContain("The HTTP API requires an access token.");
+  expect(lines).toContain(
+    `The HTTP API requires an access token. The first token of User:admin is in ${realpathSync(data)}/admin.token.`,
+  );
+  expect(lines.join("\n")).not.toContain("kr_");
+  expect(statSync(join(data, "admin.token")).mode & 0o777).toBe(0o600);
   const path = `/kafka/v3/clusters/${quorum.clusterId}/caller`;
   expect(await statusOf(path, token)).toBe(200);
   expect(await statusOf(path, null)).toBe(401);
@@ -143,15 +155,16 @@ test("a bridged Kafka connection is closed when its access token is revoked", as
   await bridge.close();
 });
 
-test("a later start prints no access token, even with a bootstrap token left by another start", async () => {
+test("a later start saves no access token, even with a bootstrap token left by another start", async () => {
   await quorum.close();
   writeFileSync(join(data, "bootstrap-token"), "left behind by a start that created no cluster");
+  rmSync(join(data, "admin.token"));
   lines = [];
   const again = await start(options, (line) => lines.push(line));
   expect(again.clusterId).toBe(quorum.clusterId);
   quorum = again;
   expect(lines.join("\n")).not.toContain("kr_");
-  expect(lines.join("\n")).toContain('curl -H "Authorization: Bearer $TOKEN" ');
+  expect(lines.join("\n")).toContain('curl -H "Authorization: Bearer $QUORATE_TOKEN" ');
   expect(existsSync(join(data, "bootstrap-token"))).toBe(false);
   expect(await statusOf(`/kafka/v3/clusters/${quorum.clusterId}/caller`, token)).toBe(200);
 });

@@ -22,7 +22,6 @@ let adminToken = "";
 let urls: readonly string[];
 
 beforeAll(async () => {
-  const lines: string[] = [];
   const httpPort = await freeTriple();
   const properties = {
     "quorate.http.authentication.required": "true",
@@ -30,10 +29,8 @@ beforeAll(async () => {
     "super.users": "User:admin;User:ANONYMOUS",
   };
   const options = { data, processes: true, properties, httpPort, kafkaPort: await freeTriple() };
-  quorum = await start({ ...options, controllerIds: [1, 2, 3], program: MAIN }, (line) =>
-    lines.push(line),
-  );
-  adminToken = lines.join("\n").match(/TOKEN=(kr_\S+)/)?.[1] ?? "";
+  quorum = await start({ ...options, controllerIds: [1, 2, 3], program: MAIN }, () => {});
+  adminToken = quorum.accessToken ?? "";
   urls = [0, 1, 2].map((index) => `http://127.0.0.1:${httpPort + index}`);
   admin = new QuorateClient({ url: quorum.baseUrl, token: adminToken });
 });

@@ -36,7 +36,8 @@ test.each([[[]], [["--processes"]]])(
     const start = await runUntil(args, "/caller", {
       env: { DELEGATION_TOKEN_SECRET_KEY: DELEGATION },
     });
-    const [, token] = /TOKEN=(\S+)/.exec(start.output()) ?? [];
+    const tokenFile = join(data, "admin.token");
+    const token = readFileSync(tokenFile, "utf8").trim();
     const { value: quorum } = await new QuorateClient({ url, token }).quorum.get();
     const firstPort = Number(args[args.indexOf("--kafka-port") + 1]);
     const leader = await KafkaClient.open(firstPort + quorum.leader_id - 1);
@@ -50,11 +51,12 @@ test.each([[[]], [["--processes"]]])(
     expect(files.filter((path) => /[0-9a-f]{64}\.sqlite$/.test(path))).toHaveLength(3);
     expect(paths.filter((path) => (lstatSync(path).mode & 0o077) !== 0)).toEqual([]);
     const texts = [
-      ...files.map((path) => readFileSync(path, "latin1")),
+      start.output(),
+      ...files.filter((path) => path !== tokenFile).map((path) => readFileSync(path, "latin1")),
       ...runningProcesses().map(({ command }) => command),
     ];
     expect(
-      [BOOTSTRAP, DELEGATION, token!].filter((secret) =>
+      [BOOTSTRAP, DELEGATION, token].filter((secret) =>
         texts.some((text) => text.includes(secret)),
       ),
     ).toEqual([]);

@@ -285,9 +285,9 @@ test.each([
   ["GET /metrics", "Host: a", "401"],
   ["GET /livez", "Host: a", "200"],
   ["POST /livez", "Host: a", "401"],
-  ["GET /livez", "Host: a/metrics?", "401"],
+  ["GET /livez", "Host: a/metrics?", "400"],
   ["GET /assets/../metrics", "Host: a", "401"],
-  ["GET /assets/%2e%2e/metrics", "Host: a", "401"],
+  ["GET /assets/%2e%2e/metrics", "Host: a", "400"],
   ["GET http://a/metrics?/livez", "Host: a", "401"],
 ])("with a local token, %s with %j gets %s", async (line, headers, status) => {
   const { send, seen } = await started({ localToken: { path: "token", text: "secret" } });
