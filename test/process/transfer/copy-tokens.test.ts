@@ -1,0 +1,37 @@
+/** Which access tokens a cluster gets from a backup, with the real commands and a deployment. */
+
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { saveBackup } from "../../../cli/restore/backup.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { quorate, testFolder } from "../../support/command.ts";
+import { freeTriple } from "../../support/free-triple.ts";
+import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
+
+test("a copy of a running cluster gets none of its tokens, but its replacement gets them all", async () => {
+  const { url, owner, create } = await deploy({ vars: { CONTROLLER_IDS: "1" } });
+  const source = await create("source", { first_port: await freeTriple() });
+  const { value: bridge } = await source.client.accessTokens.create({ principal: "Broker:bridge" });
+  const cwd = testFolder();
+  await saveBackup(source.client, join(cwd, "backup"));
+  const outcomeOf = async (cluster: string, command: string) => {
+    const args = [...command.split(" "), "backup", "--url", url, "--cluster", cluster, "--execute"];
+    const env = { BOOTSTRAP_TOKEN: DEPLOYMENT_TOKEN };
+    const { status, stdout, stderr } = quorate(args, { env, cwd });
+    expect(status, stderr).toBe(0);
+    const admin = new QuorateClient({ url, cluster, token: stdout });
+    const tokens = await admin.accessTokens.list().all();
+    const hasToken = tokens.some(({ token_id }) => token_id === bridge.token_id);
+    await owner.registry.delete(cluster);
+    return { count: tokens.length, hasToken, isNoted: stderr.includes("add --keep-tokens") };
+  };
+  const dropped = { count: 1, hasToken: false, isNoted: true };
+  const kept = { count: 3, hasToken: true, isNoted: false };
+
+  expect(await outcomeOf("beside", "restore --accept=unverified")).toEqual(dropped);
+  expect(await outcomeOf("asked", "restore --accept=unverified --keep-tokens")).toEqual(kept);
+  expect(await outcomeOf("recovered", "recover --accept=unverified,source-running")).toEqual(kept);
+  await owner.registry.delete("source");
+  expect(await outcomeOf("apart", "restore --accept=unverified,source-running")).toEqual(dropped);
+  expect(await outcomeOf("successor", "restore --accept=unverified")).toEqual(kept);
+});
