@@ -74,6 +74,41 @@ test("the administrator's token can be revoked only when another one of it never
   expect(revokeAfter("permanent---", "User:admin", null)).toBe("token-changed");
 });
 
+test("a rotation is refused if a lost response could lock the administrator out", () => {
+  const cluster = guardedCluster();
+  const admin = new HttpClient(cluster);
+  const rotate = (client: HttpClient, secret: string): string =>
+    verdict(
+      client.change({
+        what: "rotate",
+        tokenId: ADMIN.tokenId,
+        secretHash: hashOf(secret),
+        overlapMs: 60_000,
+      }),
+    );
+  const brief = { tokenId: "expiring----", secret: "brief" };
+  admin.change({
+    what: "create",
+    tokenId: brief.tokenId,
+    principal: "User:admin",
+    lifetimeMs: 60_000,
+    secretHash: hashOf(brief.secret),
+    description: "",
+  });
+  const expiring = new HttpClient(cluster, brief);
+  expect([rotate(admin, "a"), rotate(expiring, "b")]).toEqual([
+    "POLICY_VIOLATION",
+    "POLICY_VIOLATION",
+  ]);
+  // Nobody may have this second token any more, as after a recovery.
+  admin.addAdministratorToken();
+  expect(rotate(admin, "c")).toBe("POLICY_VIOLATION");
+  const spare = new HttpClient(cluster, { tokenId: "spare-token-", secret: "spare" });
+  expect(rotate(spare, "d")).toBe("token-changed");
+  // The gateway retries a rotation after a leader change, even if it has been applied.
+  expect(rotate(admin, "d")).toBe("token-changed");
+});
+
 test("quorate start refuses wrong super users, and authentication for a cluster without a token", async () => {
   const options = { ...(await startArguments()), processes: false };
   const startWith = (properties: Record<string, string>) =>

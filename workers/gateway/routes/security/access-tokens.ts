@@ -159,7 +159,7 @@ const rotate = route({
   tag: "Security",
   summary: "Rotate an access token",
   description:
-    "Only this response contains the new token. No permission is needed for the caller's own token, unless the caller is a broker.",
+    "Only this response contains the new token. No permission is needed for the caller's own token, unless the caller is a broker. The administrator must send another of its tokens.",
   params: { token_id: tokenId },
   noIdempotencyReason: SECRET_NOT_STORED,
   body: fields({
@@ -180,7 +180,11 @@ const rotate = route({
       schema: ACCESS_TOKEN_SCHEMAS.KafkaAccessTokenShown,
     },
   },
-  errors: { ...UNKNOWN_TOKEN, 40002: "A later rotation has overtaken this one." },
+  errors: {
+    ...UNKNOWN_TOKEN,
+    40002:
+      "A later rotation has overtaken this one, or a lost response could lock the administrator out.",
+  },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const { token_id: id } = call.params;
