@@ -17,9 +17,6 @@ interface CreateOptions {
   readonly expiresIn?: number;
 }
 
-const OPEN_RESOURCES_WARNING =
-  "Take care if your brokers have allow.everyone.if.no.acl.found=true: the first ACL on a resource closes it to everyone else, so --read-only stops all producers and consumers that have no ACLs";
-
 export function addAccessCommands(program: Command): void {
   addTokenCommands(program);
   const acl = program.command("acl").description("grant and remove roles, and list ACLs");
@@ -33,8 +30,9 @@ export function addAccessCommands(program: Command): void {
         "create, describe, change and delete topics with this prefix",
         addValue,
       );
-  const grant = "grant roles to a principal, such as User:bob";
-  add("allow", `${grant}. ${OPEN_RESOURCES_WARNING}`).summary(grant).action(run(allowRoles));
+  add("allow", "grant roles to a principal, such as User:bob")
+    .addOption(yesOption())
+    .action(run(allowRoles));
   add("remove", "take roles away from a principal")
     .addOption(
       new Option("--all", "remove every ACL that allows this principal something").conflicts([

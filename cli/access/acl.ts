@@ -4,6 +4,7 @@ import type { AclEntry } from "../../client/areas/acls.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { CLUSTER_NAME, WILDCARD } from "../../src/protocol/acl-vocabulary.ts";
 import { checkPrincipal } from "../command/arguments.ts";
+import { type ConfirmOptions, confirm } from "../command/confirm.ts";
 import { usageError } from "../command/exit-status.ts";
 import { listOutput, type Output } from "../command/output.ts";
 
@@ -21,16 +22,57 @@ const DESCRIBE: readonly Operation[] = ["DESCRIBE", "DESCRIBE_CONFIGS"];
 const CREATE: readonly Operation[] = ["CREATE", ...DESCRIBE];
 const MANAGE: readonly Operation[] = [...CREATE, "ALTER", "ALTER_CONFIGS", "DELETE"];
 
-/** Creates the ACLs of the roles in one change. */
+const ALLOW_EVERYONE = "allow.everyone.if.no.acl.found";
+
+/** Creates the ACLs of the roles in one change. Asks first if that can lock out other clients. */
 export async function allowRoles(
   client: QuorateClient,
   principal: string,
-  roles: Roles,
+  options: Roles & ConfirmOptions,
 ): Promise<Output> {
-  const acls = aclsOf(principal, roles);
+  const acls = aclsOf(principal, options);
+  const closed = options.yes ? [] : await openResources(client, acls);
+  if (closed.length > 0) {
+    await confirm(
+      options,
+      `With ${ALLOW_EVERYONE}=true, the first ACL on a resource closes it to everyone else. Kafka clients and brokers without their own ACLs would lose access to: ${closed.join(", ")}.`,
+    );
+  }
   const { value: failures } = await client.acls.createMany(acls);
   if (failures.length > 0) throw new Error(failures[0]?.message);
   return aclTable(acls);
+}
+
+/** Names the resources of `acls` that Kafka clients can use only as long as no ACL covers them. */
+async function openResources(client: QuorateClient, acls: readonly AclEntry[]): Promise<string[]> {
+  if (!(await allowsEveryone(client))) return [];
+  const existing = await client.acls.search({}).all();
+  const open = acls.filter((acl) => !existing.some((other) => covers(other, acl)));
+  return [...new Set(open.map(describeResource))];
+}
+
+/** A value that is hidden from the caller counts as true. */
+async function allowsEveryone(client: QuorateClient): Promise<boolean> {
+  const { has_authorizer: hasAuthorizer, voters } = (await client.quorum.diagnostics()).value;
+  const isOn = ({ name, value }: { name: string; value: string | null }): boolean =>
+    name === ALLOW_EVERYONE && value?.trim().toLowerCase() !== "false";
+  return (
+    hasAuthorizer && voters.some(({ probe }) => probe && (probe.properties?.some(isOn) ?? true))
+  );
+}
+
+/** Whether `acl` applies to every resource to which `other` applies. */
+function covers(acl: AclEntry, other: AclEntry): boolean {
+  if (acl.resource_type !== other.resource_type) return false;
+  if (acl.pattern_type === "PREFIXED")
+    return other.resource_name !== WILDCARD && other.resource_name.startsWith(acl.resource_name);
+  const isSame = other.pattern_type === "LITERAL" && other.resource_name === acl.resource_name;
+  return isSame || acl.resource_name === WILDCARD;
+}
+
+function describeResource({ resource_type: type, resource_name: name }: AclEntry): string {
+  if (type === "CLUSTER") return "the cluster";
+  return name === WILDCARD ? `all ${type.toLowerCase()}s` : `topics that begin with ${name}`;
 }
 
 /** Deletes the roles' ACLs, even if another role of the principal needs them too. */
