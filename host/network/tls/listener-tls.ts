@@ -97,6 +97,12 @@ export class ListenerTls {
     // Validate the properties first, so that `quorate migrate check` finds mistakes without the
     // files.
     const tls = new ListenerTls(options, properties);
+    if (tls.clientAuth !== "none" && !trust.isSet && options.isClient !== true) {
+      throw propertyError(
+        properties.get("ssl.truststore.location"),
+        `the listener ${options.listener} checks client certificates, so it needs a trust store. Without one, it would accept the certificates of all public authorities`,
+      );
+    }
     for (const source of [keys, trust].filter(({ isSet }) => isSet)) {
       const store = await ReloadingStore.open(source);
       tls.#stores.push(store);

@@ -155,7 +155,7 @@ export class StoreSource {
     if (this.kind === "truststore" && !this.isSet && this.#valueOf(this.#location) === "")
       throw propertyError(
         this.#location,
-        "expected a file. Remove the property to trust the public authorities",
+        "expected a file. Remove the property to trust the public authorities for outgoing connections",
       );
     const hasPassword = this.#password.value !== "";
     if (hasPassword && !this.isSet)

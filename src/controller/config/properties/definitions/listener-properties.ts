@@ -110,7 +110,7 @@ export const TLS_PROPERTIES = {
   },
   "ssl.truststore.location": {
     byDefault: null,
-    doc: "The file with the trusted certificates. Without a trust store, the public authorities that Node includes are trusted.",
+    doc: "The file with the trusted certificates. It is required with `ssl.client.auth`. Without it, the certificates of other voters are checked against the public authorities that Node includes.",
   },
   "ssl.truststore.password": {
     byDefault: null,
