@@ -54,7 +54,7 @@ jobs:
           QUORATE_IMAGE: quorate:${{ env.VERSION }}
       - name: Chart
         run: |
-          helm lint --strict --kube-version 1.28.0 ops/chart --set clusterId=a,bootstrapTokenSecret=a,image.repository=a
+          helm lint --strict --kube-version 1.28.0 ops/chart --set clusterId=a,bootstrapTokenSecret=a,image.repository=a,tls.secret=a
           cp LICENSE NOTICE ops/chart
           helm package ops/chart --destination "$RUNNER_TEMP"
           mv "$RUNNER_TEMP/quorate-$VERSION.tgz" "release/quorate-chart-$VERSION.tgz"

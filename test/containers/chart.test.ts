@@ -205,7 +205,12 @@ test("the schema refuses invalid values, and the API server accepts the defaults
     await expect(helm("template", `--set=${value}`)).rejects.toThrow(
       "values don't meet the specifications",
     );
-  const defaults = await helm("template", "--set=tls.secret=,antiAffinity=required,replicas=5");
+  await expect(helm("template", "--set=tls.secret=")).rejects.toThrow("Set tls.secret");
+  await expect(helm("template", "--set=tls.enabled=false")).rejects.toThrow("Remove one of them");
+  const defaults = await helm(
+    "template",
+    "--set=tls.secret=,tls.enabled=false,antiAffinity=required,replicas=5",
+  );
   await node.run(
     ["kubectl", "apply", "--dry-run=server", "--validate=strict", "--filename=-"],
     defaults,
@@ -257,7 +262,8 @@ test("a rolling update stops a pod only when the previous one is ready", async (
   await expect
     .poll(() => linesOf("kubectl.log").length, PATIENT)
     .toBeGreaterThanOrEqual(PODS.length);
-  await upgrade("newCluster=false");
+  // Any upgrade of a running cluster turns QUORATE_NEW_CLUSTER off, which restarts the pods.
+  expect(await helm("upgrade", "--reuse-values")).not.toContain("newCluster=false");
   await kubectl("rollout", "status", "statefulset/quorate", "--timeout=20m");
   const steps = linesOf("kubectl.log").flatMap((line) => {
     const [name, uid, ready, deleted] = line.split(" ");

@@ -4,6 +4,14 @@
 {{- if ne $installed $voters }}
 {{- fail (printf "replicas and firstNodeId describe the first voters, and cannot change: keep %s. To add a voter, raise additionalReplicas and run `quorate voter add <id>`. See \"Change the number of voters\" in docs/operating/containers.md." (replace "-from-" " and " $installed)) }}
 {{- end }}
+{{- $isPlaintext := eq (toString .Values.tls.enabled) "false" }}
+{{- if not (or .Values.tls.secret $isPlaintext) }}
+{{- fail "Set tls.secret to a Secret with the controllers' certificate. See \"Install the chart\" in docs/operating/containers.md. To run without TLS, set tls.enabled=false, but then every pod that reaches port 9093 can vote and change the metadata." }}
+{{- end }}
+{{- if and .Values.tls.secret $isPlaintext }}
+{{- fail "tls.secret is set, but tls.enabled is false. Remove one of them." }}
+{{- end }}
+{{- $newCluster := include "quorate.newCluster" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -58,12 +66,12 @@ spec:
             - name: QUORATE_INITIAL_CONTROLLERS
               value: {{ include "quorate.voters" . }}
             - name: QUORATE_NEW_CLUSTER
-              value: {{ .Values.newCluster | quote }}
+              value: {{ quote $newCluster }}
             - name: QUORATE_RELEASE_VERSION
               value: {{ .Values.releaseVersion | quote }}
             - name: BOOTSTRAP_TOKEN
               valueFrom:
-                secretKeyRef: { name: {{ quote .Values.bootstrapTokenSecret }}, key: token, optional: {{ not .Values.newCluster }} }
+                secretKeyRef: { name: {{ quote .Values.bootstrapTokenSecret }}, key: token, optional: {{ eq $newCluster "false" }} }
             {{- include "quorate.clientVariables" . | nindent 12 }}
             {{- range .Values.env }}
             - {{ toJson . }}
