@@ -21,9 +21,9 @@ replicas: 3
 firstNodeId: 3000
 # The number of controllers added later. Each pod becomes ready after you run `quorate voter add` for it.
 additionalReplicas: 0
-# Whether the controllers start a new cluster when all volumes are empty. Set it to false after the
-# installation, so that losing all volumes does not create an empty cluster.
-newCluster: true
+# Whether the controllers start a new cluster when all volumes are empty. By default they do until the first
+# upgrade that finds a ready pod. Tools that only render the chart, such as Argo CD, must set it to false.
+newCluster: null
 # The Kafka release of the oldest broker of a new cluster, such as "3.9". Default: 4.0.
 # From 4.0 on, the cluster gets min.insync.replicas=2 unless the properties name a value, so a topic with
 # two replicas refuses acks=all while one of its brokers is down. To change it later, run
@@ -36,8 +36,9 @@ properties: {}
 env: []
 
 tls:
-  # The name of a Secret with the certificate that all controllers share.
-  # Without it, the controller listener and the HTTP API are unencrypted.
+  # With false, nothing is encrypted, and every pod that reaches the controllers can vote and change the metadata.
+  enabled: true
+  # Required with TLS. The name of a Secret with the certificate that all controllers share.
   secret: ""
   # The entry of that Secret with the private key and the certificate chain, as PEM.
   keystore: tls-combined.pem

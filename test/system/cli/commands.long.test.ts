@@ -4,7 +4,7 @@
  */
 
 import { execFile } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { commandsOf, fullNameOf } from "../../../cli/command/command-tree.ts";
@@ -317,10 +317,8 @@ test("the commands that change the voters print JSON", async () => {
 
 test("a denied command names the missing permission, and exits with 77", async () => {
   const required = ["--property", "quorate.http.authentication.required=true"];
-  const { url, running, run } = await startQuorum(...ACLS, ...required);
-  // The token follows the line for which the start waits.
-  await expect.poll(() => running.output(), { timeout: 60_000 }).toMatch(/kr_[\w-]{56}/);
-  const [token = ""] = /kr_[\w-]{56}/.exec(running.output()) ?? [];
+  const { url, data, run } = await startQuorum(...ACLS, ...required);
+  const token = readFileSync(join(data, "admin.token"), "utf8").trim();
   const { json } = session({ QUORATE_URL: url, QUORATE_TOKEN: token });
   const [created] = await json("token create --principal User:bob");
   const bob = session({ QUORATE_URL: url, QUORATE_TOKEN: created.access_token });
