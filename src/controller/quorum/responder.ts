@@ -4,7 +4,9 @@
  */
 
 import { assert } from "../../base/assert.ts";
+import type { Steps } from "../../base/steps.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
+import type { Decision } from "../../state/model/decision.ts";
 import type { ApiFailure, WrittenReply } from "../call-data/api.ts";
 import type { OffsetAndEpoch } from "../call-data/offset-and-epoch.ts";
 
@@ -18,6 +20,8 @@ interface AsOf extends OffsetAndEpoch {
 export interface ResponseSender {
   /** Whether the response to a change waits for the brokers to fetch it (see `propagation.ts`). */
   readonly awaitsBrokers?: boolean;
+  /** Lets the audit log see a decision before its records are appended. */
+  auditing?(decision: Decision<object>): Steps<void>;
   /**
    * Sends the response body (`ResponseInit` of the request's API). Either this or `refuse` is
    * called, once. `asOf` is null for reads that any controller may answer, and for the responses of

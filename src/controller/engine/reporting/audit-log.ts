@@ -23,8 +23,15 @@ export interface AuditedRequest {
   readonly forwardedBy?: Pick<AuditedRequest, "principal" | "host" | "tokenId"> | null;
   /** For example "CreateTopics". */
   readonly request: string;
-  /** The resources that the request changes, for example "Topic:orders". */
+  /**
+   * For example "Topic:orders". These are the changed resources, or the requested ones if nothing
+   * was changed.
+   */
   readonly resources: readonly string[];
+  /** For a change: the entries of the same request for which the caller had no permission. */
+  readonly deniedCount?: number;
+  /** For a change: the entries of the same request that have failed for any other reason. */
+  readonly failedCount?: number;
   /** The owner of the token that the request has changed. */
   readonly owner?: string | undefined;
 }
@@ -79,7 +86,7 @@ function endOfLine(resources: readonly string[], start: number): number {
 
 function fieldsOf({ request: audited, outcome, at, range }: AuditLine): LogFields {
   const { requestId, clientId, principal, host, request, resources, forwardedBy } = audited;
-  const { tokenId, owner } = audited;
+  const { tokenId, owner, deniedCount, failedCount } = audited;
   return {
     principal: clipped(principal),
     host: clipped(host),
@@ -87,6 +94,8 @@ function fieldsOf({ request: audited, outcome, at, range }: AuditLine): LogField
     request,
     resources: resources.slice(range?.start ?? 0, range?.end ?? MAX_RESOURCES).map(clipped),
     resourceCount: resources.length,
+    deniedCount: deniedCount || undefined,
+    failedCount: failedCount || undefined,
     owner: owner && clipped(owner),
     outcome,
     offset: at.offset,

@@ -1,4 +1,4 @@
-/** The resources that a change affects, as the audit log names them. */
+/** The resources that a request asks to change, as the audit log names them. */
 
 import { nameOf, ResourceType } from "../../../protocol/acl-vocabulary.ts";
 import type { ApiName, RequestOf } from "../../../protocol/apis.ts";
@@ -22,7 +22,7 @@ type Resources = {
   ) => readonly string[];
 };
 
-const topic = (name: string | null) => `Topic:${name ?? ""}`;
+export const topic = (name: string | null) => `Topic:${name ?? ""}`;
 const broker = (id: number) => `Broker:${id}`;
 
 /** The type requires an entry for every audited API, so a new API cannot be forgotten. */
@@ -45,13 +45,7 @@ const RESOURCES: Resources = {
   electLeaders: ({ topicPartitions }) =>
     topicPartitions?.map((partition) => topic(partition.topic)) ?? ["Topic:any"],
   updateFeatures: ({ featureUpdates }) => featureUpdates.map(({ feature }) => `Feature:${feature}`),
-  alterClientQuotas: ({ entries }) =>
-    entries.map(({ entity }) => {
-      const parts = entity.map(({ entityType, entityName }) => {
-        return `${entityType}=${entityName ?? "<default>"}`;
-      });
-      return `ClientQuota:${parts.join(",")}`;
-    }),
+  alterClientQuotas: ({ entries }) => entries.map(({ entity }) => quotaOf(entity)),
   alterUserScramCredentials: ({ deletions, upsertions }) =>
     [...deletions, ...upsertions].map(({ name }) => `User:${name}`),
   createDelegationToken: ({ ownerPrincipalName: owner }) =>
@@ -83,10 +77,17 @@ export function changedResources(
   return isAudited(api) ? RESOURCES[api](request as never, delegationTokenId) : [];
 }
 
-function configsOf(resource: { resourceType: number; resourceName: string }): string {
+export function configsOf(resource: { resourceType: number; resourceName: string }): string {
   return `${nameOf(ConfigResource, resource.resourceType)}_CONFIG:${resource.resourceName}`;
 }
 
-function aclOn(resourceType: number, resourceName: string, principal: string): string {
+export function quotaOf(
+  entity: readonly { readonly entityType: string; readonly entityName: string | null }[],
+): string {
+  const parts = entity.map((part) => `${part.entityType}=${part.entityName ?? "<default>"}`);
+  return `ClientQuota:${parts.join(",")}`;
+}
+
+export function aclOn(resourceType: number, resourceName: string, principal: string): string {
   return `Acl:${nameOf(ResourceType, resourceType)}:${resourceName} for ${principal}`;
 }

@@ -7,16 +7,19 @@ import type { AccessTokenFacts } from "../../call-data/access-tokens.ts";
 import type { ApiFailure, WrittenReply } from "../../call-data/api.ts";
 import { lastCommitted, type OffsetAndEpoch } from "../../call-data/offset-and-epoch.ts";
 import { firstErrorCode } from "../../call-data/response-errors.ts";
+import type { LocalMetadata } from "../../engine/metadata/local-metadata.ts";
 import type { AuditedRequest, AuditLog } from "../../engine/reporting/audit-log.ts";
 import type { Responder, ResponseSender } from "../../quorum/responder.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { clientHost } from "../authorization/client-host.ts";
+import { type BatchOutcome, batchOutcome } from "./batch-outcome.ts";
 import type { Request } from "./request.ts";
 
 const UNKNOWN_OUTCOMES = ["REQUEST_TIMED_OUT", "NOT_CONTROLLER"];
 
 export interface AuditParts {
   readonly audit: AuditLog;
+  readonly metadata: LocalMetadata;
   readonly replica: Pick<Replica, "highWatermark" | "epoch">;
 }
 
@@ -30,7 +33,7 @@ export function auditingResponder(
   caller: Caller | null,
 ): Responder {
   const audited = auditedRequest(request, caller);
-  return audited === null ? request.responder : withAudit(parts, audited, request.responder);
+  return audited === null ? request.responder : withAudit(parts, audited, request);
 }
 
 function auditedRequest(request: Request, caller: Caller | null): AuditedRequest | null {
@@ -54,24 +57,37 @@ function auditedRequest(request: Request, caller: Caller | null): AuditedRequest
 }
 
 function withAudit(
-  { audit, replica }: AuditParts,
+  { audit, replica, metadata }: AuditParts,
   request: AuditedRequest,
-  responder: Responder,
+  { responder, batch }: Pick<Request, "responder" | "batch">,
 ): Responder {
+  /** Null until a batch is decided. */
+  let decided: BatchOutcome | "no-records" | null = null;
+  /** A line that reports a change names only the resources that it applies to. */
+  const changed = (): AuditedRequest =>
+    decided === null || decided === "no-records" ? request : { ...request, ...decided };
   function add(outcome: string, at: OffsetAndEpoch | null, response?: unknown): void {
-    const audited = withOwner(withCreatedToken(request, response), response);
+    const named = outcome === "changed" ? changed() : request;
+    const audited = withOwner(withCreatedToken(named, response), response);
     audit.add({ request: audited, outcome, at: at ?? lastCommitted(replica) });
   }
   const sender: ResponseSender = {
     awaitsBrokers: responder.awaitsBrokers === true,
+    *auditing(decision) {
+      if (batch === undefined) return;
+      const hasRecords = decision.records.length > 0;
+      decided = hasRecords ? yield* batchOutcome(batch, decision, metadata.view()) : "no-records";
+    },
     respond(response, asOf) {
       add(asOf?.isChanged === true ? "changed" : unchangedOutcome(response), asOf, response);
       responder.respond(response, asOf);
     },
     refuse(error, message, nothingWritten) {
       const outcome = errorOutcome(errorName(error));
-      const mayHaveChanged = nothingWritten !== true && UNKNOWN_OUTCOMES.includes(outcome);
-      audit.add({ request, outcome, mayHaveChanged, at: lastCommitted(replica) });
+      const mayHaveChanged =
+        nothingWritten !== true && decided !== "no-records" && UNKNOWN_OUTCOMES.includes(outcome);
+      const named = mayHaveChanged ? changed() : request;
+      audit.add({ request: named, outcome, mayHaveChanged, at: lastCommitted(replica) });
       responder.refuse(error, message, nothingWritten);
     },
   };

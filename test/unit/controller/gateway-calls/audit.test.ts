@@ -332,6 +332,8 @@ describe("content of audit lines", () => {
 
   it("Further lines name all resources of a change", () => {
     const names = [...Array.from({ length: 30 }, (_, i) => `${i}`.padEnd(200, "x")), TOPIC];
+    for (const name of names.slice(0, -1)) admin.written("createTopics", creation(name));
+    cluster.logged.length = 0;
     admin.written("deleteTopics", { topics: names.map((name) => ({ name })), timeoutMs: 1000 });
     expect(lines().flatMap(({ resources }) => resources)).toEqual(
       names.map((name) => `Topic:${name}`),

@@ -43,9 +43,9 @@ test("a waiting request does not keep the buffer of its closed connection", () =
 
 test("the audit log names all resources of a change that is committed after its timeout", () => {
   const { cluster, stream } = clusterWithBroker();
-  stream.call("createTopics", creation("t"));
-  cluster.logged.length = 0;
   const names = [..."0123456789t"];
+  for (const name of names) stream.call("createTopics", creation(name));
+  cluster.logged.length = 0;
   stream.call("deleteTopics", { topics: names.map((name) => ({ name })), timeoutMs: 0 });
   const lines = cluster.logged.filter(({ event }) => event === "audit");
   expect(lines.map(({ fields }) => fields)).toMatchObject([

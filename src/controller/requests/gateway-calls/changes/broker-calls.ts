@@ -105,5 +105,6 @@ export const brokerCalls = {
       const deadlineMs = parts.scheduler.nowMs + CHANGE_TIMEOUT_MS;
       return { ...decision, deadlineMs };
     },
+    batch: { recordTypes: ["partitionChange"], results: ({ results }) => results },
   }),
 };

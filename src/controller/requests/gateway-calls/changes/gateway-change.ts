@@ -31,6 +31,7 @@ import type { LeaderHint } from "../../../quorum/not-controller.ts";
 import { notControllerReply, refusedWhenAborted } from "../../../quorum/not-controller.ts";
 import { type HttpResponder, type Responder, replyToGateway } from "../../../quorum/responder.ts";
 import type { Caller } from "../../authorization/caller.ts";
+import type { Batch } from "../../dispatch/batch-outcome.ts";
 import type { HttpSender, Request, Turn } from "../../dispatch/request.ts";
 import type { RequestDispatcher } from "../../dispatch/request-dispatcher.ts";
 import { causeOf, type HandlerParts } from "../../kafka/handlers/handler.ts";
@@ -78,6 +79,8 @@ interface Change<Fields extends v.ObjectEntries, Kind, Body> {
   name(input: InputOf<Fields>): string;
   /** What the audit log names as changed, for example "Broker:1". */
   resources(input: InputOf<Fields>): readonly string[];
+  /** Only for a change whose entries succeed or fail on their own. */
+  readonly batch?: Batch<NoInfer<Body>>;
   readonly permission: RequiredAction<InputOf<Fields>>;
   /** A further check of a caller that has the permission. */
   denial?(
@@ -129,6 +132,7 @@ class ChangeRequest implements Request {
   readonly sender: HttpSender;
   readonly responder: Responder;
   readonly isAudited = true;
+  readonly batch: Batch | undefined;
   readonly isEssential: boolean;
   readonly idempotencyKey: string | undefined;
   readonly #idempotency: Idempotency | undefined;
@@ -143,6 +147,7 @@ class ChangeRequest implements Request {
     reply: Send<object>,
   ) {
     this.name = change.name(input);
+    this.batch = change.batch;
     this.sender = { kind: "http", identity: sender };
     const replyOf = (response: object, { offset, epoch }: OffsetAndEpoch) =>
       response instanceof Refusal
