@@ -65,13 +65,15 @@ test("the check, the maintenance and the counts of 200,000 partitions stay withi
     expect(cluster.view().markedCounts().imbalancedPartitions).toBe(0);
 
     cluster.run(12_000, [2, 3]);
-    expect(
-      sumOf(cluster, { what: "min-isr-counts", from: null }, ({ counts }) => counts["at-min-isr"]),
-    ).toBe(PARTITIONS);
     const { minIsrGauge } = cluster.parts.reads;
     expect(minIsrGauge.read()).toBeNull();
     cluster.finish();
     expect(minIsrGauge.read()).toEqual({ "at-min-isr": PARTITIONS, "under-min-isr": 0 });
+    // The survey would reuse the gauge's result, so make it count again.
+    change(cluster, "enable");
+    expect(
+      sumOf(cluster, { what: "min-isr-counts", from: null }, ({ counts }) => counts["at-min-isr"]),
+    ).toBe(PARTITIONS);
   });
   expect(work).toBeLessThanOrEqual(DEFAULT_UNITS + MAX_STEP);
 }, 600_000);

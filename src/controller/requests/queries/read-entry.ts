@@ -18,6 +18,7 @@ import type { QuorumDescription } from "../../call-data/read-result.ts";
 import type { AllowedNames } from "../authorization/allowed-names.ts";
 import { onTopic } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
+import type { MinIsrGauge } from "./min-isr-gauge.ts";
 import type { PlanCache } from "./plan-cache.ts";
 import type { TopicVisibility } from "./visible-topics.ts";
 
@@ -34,6 +35,7 @@ export interface ReadContext {
   readonly caller: Caller;
   readonly allowedNames: AllowedNames;
   readonly plans: PlanCache;
+  readonly minIsrGauge: Pick<MinIsrGauge, "surveying">;
   /** Undefined unless this controller is active. */
   readonly sessions:
     | (ReadonlyBrokerSessions &

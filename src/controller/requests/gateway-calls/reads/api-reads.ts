@@ -82,9 +82,9 @@ export class ApiReads {
     const room = new WaitingRoom(WORK.waitingLogReads, waitingMemory);
     this.log = new LogReads(parts, room);
     this.watches = new WatchReads(parts, { log: this.log, room });
-    this.#views = new ViewReads(parts, this.watches.images);
-    this.#offsets = new OffsetReads(parts, this.#views, waitingMemory);
     this.minIsrGauge = new MinIsrGauge(parts);
+    this.#views = new ViewReads(parts, this.watches.images, this.minIsrGauge);
+    this.#offsets = new OffsetReads(parts, this.#views, waitingMemory);
     this.brokerTokenGauge = new BrokerTokenGauge(parts);
   }
 
