@@ -4,7 +4,7 @@
  */
 
 import type { MetadataChange, MetadataItem } from "../generated/types.ts";
-import { brokerState, configText, idList, idSet } from "./words.ts";
+import { aclTarget, brokerState, configText, idList, idSet } from "./words.ts";
 
 export interface FieldChange {
   readonly name: string;
@@ -142,7 +142,7 @@ function viewOf(item: MetadataItem): ItemView {
       return [
         `ACL for ${item.principal}`,
         {
-          [item.permission]: `${item.operation} on ${item.pattern_type} ${item.resource_type} ${item.resource_name} from ${item.host}`,
+          [item.permission]: `${item.operation} on ${aclTarget(item)}`,
         },
       ];
     case "PRODUCER_IDS":

@@ -31,6 +31,8 @@ export interface LogEvent {
   readonly topicAction: "created" | "deleted" | "configured" | null;
   /** Some of the partitions with the most important change. */
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
+  /** The number of partition changes, of which `partitions` is a sample. */
+  readonly partitionChanges: number;
   /** The number of records collected. With a filter, it can be less than the offsets suggest. */
   readonly recordCount: number;
 }
@@ -163,6 +165,10 @@ function describe(summary: BatchSummary): Described {
     topic: summary.topic ?? null,
     topicAction: topicActionOf(summary),
     partitions: partitionsOf(summary),
+    partitionChanges: PARTITION_EFFECTS.reduce(
+      (sum, one) => sum + (groups.get(one)?.count ?? 0),
+      0,
+    ),
   };
   const similarKey =
     kind === "other"
@@ -194,10 +200,11 @@ function sentenceOf(
       cause?.reason === "leader-balance" ? "leadership returned to the preferred replicas" : null;
     return { kind: "partition", text: joined(cause?.operation ?? prefix, effects) };
   }
-  if (groups.has("TOPIC_RECORD")) {
+  const topics = groups.get("TOPIC_RECORD");
+  if (topics !== undefined) {
     const partitions = groups.get("PARTITION_RECORD");
     const size = partitions === undefined ? "" : ` with ${counted(partitions.count, "partition")}`;
-    return { kind: "topic", text: phrases(["TOPIC_RECORD"]) + size };
+    return { kind: "topic", text: phraseOf("TOPIC_RECORD", topics, size) };
   }
   const keys = [...groups.keys()].filter((key) => !BOOKKEEPING.test(key)).sort();
   if (keys.length === 0) return { kind: "bookkeeping", text: "no metadata changed" };
@@ -219,7 +226,9 @@ function additionalPhrases(
     if (key.includes("BROKER"))
       return group.samples.flatMap((one) => brokerEventOf(undefined, [one])?.text ?? []);
     const isPartOfNewTopic = groups.has("TOPIC_RECORD") && PARTS_OF_TOPIC.test(key);
-    return BOOKKEEPING.test(key) || isPartOfNewTopic || key === "CLEAR_ELR_RECORD"
+    // The main sentence has the new topics with their size, so it does not contain their phrase.
+    const isTold = key === "TOPIC_RECORD" && kind === "topic";
+    return BOOKKEEPING.test(key) || isPartOfNewTopic || isTold || key === "CLEAR_ELR_RECORD"
       ? []
       : phraseOf(key, group);
   });

@@ -36,10 +36,11 @@ export const SIZE_UNITS = [
 
 /**
  * Formats a config value, and adds a readable unit to times and sizes: "2592000000 (30 days)". A
- * null value is a hidden secret.
+ * null value is a hidden secret, and an empty one is shown as "".
  */
 export function configText(name: string, value: string | null): string {
   if (value === null) return "[hidden]";
+  if (value.trim() === "") return JSON.stringify(value);
   if (!/\.(ms|bytes)$/.test(name) || !/^\d{1,15}$/.test(value)) return value;
   const unit = (name.endsWith(".ms") ? TIME_UNITS : SIZE_UNITS).find(
     ([size]) => Number(value) >= size,
@@ -57,6 +58,16 @@ export function configText(name: string, value: string | null): string {
  */
 export function factorText(factors: readonly number[] = []): string {
   return factors.length > 1 ? `${factors[0]} to ${factors.at(-1)}` : String(factors[0] ?? "-");
+}
+
+/** What an ACL applies to: "PREFIXED TOPIC pay from *". */
+export function aclTarget(acl: {
+  readonly pattern_type: string;
+  readonly resource_type: string;
+  readonly resource_name: string;
+  readonly host: string;
+}): string {
+  return `${acl.pattern_type} ${acl.resource_type} ${acl.resource_name} from ${acl.host}`;
 }
 
 /** "11, 12", or "none". */

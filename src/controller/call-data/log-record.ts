@@ -2,6 +2,7 @@
 
 import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { Json } from "../../protocol/json-form.ts";
+import type { AclState } from "../../state/model/metadata-view.ts";
 
 /** A decoded record of the log. */
 export interface LogRecordJson {
@@ -18,6 +19,8 @@ export interface LogRecordJson {
   readonly topicName?: string | undefined;
   /** The owner of a token or the principal of an ACL, as long as the state knows it. */
   readonly affectedPrincipal?: string | undefined;
+  /** For a RemoveAccessControlEntryRecord: the ACL, as long as the state knows it. */
+  readonly removedAcl?: AclState | undefined;
   /** The cause of the whole batch, if the log records it. */
   readonly cause?: BatchCause | undefined;
   /** For a KRaftVoters record: how it differs from the previous one. */

@@ -66,11 +66,14 @@ test("a line about ACLs names all their principals, and removing all grants keep
   ]);
   await removeAllGrants(client, "User:carol");
   await client.acls.delete({ ...acl, principal: "User:carol" });
+  const denials = [..."abcdefgh"].map(
+    (name) => `User:bob: DENY READ on LITERAL TOPIC ${name} from *`,
+  );
   expect(await sentences()).toEqual([
-    "7 ACLs were created for User:carol, by User:admin",
-    "10 ACLs were created for User:bob, User:carol, by User:admin",
-    "7 ACLs were deleted for User:carol, by User:admin",
-    "an ACL for User:carol was deleted, by User:admin",
+    "7 ACLs were created for User:carol (ALLOW READ, DESCRIBE, DESCRIBE_CONFIGS on LITERAL CLUSTER kafka-cluster from *; ALLOW DESCRIBE, DESCRIBE_CONFIGS on LITERAL TOPIC * from *; ALLOW DESCRIBE, DESCRIBE_CONFIGS on LITERAL GROUP * from *), by User:admin",
+    `10 ACLs were created for User:bob, User:carol (${denials.join("; ")}; 2 more), by User:admin`,
+    expect.stringMatching(/^7 ACLs were deleted for User:carol \(ALLOW .*\), by User:admin$/),
+    "an ACL was deleted for User:carol (DENY READ on LITERAL TOPIC z from *), by User:admin",
   ]);
 });
 

@@ -6,7 +6,9 @@ import type {
   RetainedOffsets,
   VoterSetChange,
 } from "../../../src/controller/call-data/log-record.ts";
+import { bareAcl } from "../../../src/controller/requests/queries/item-json.ts";
 import type { BatchCause } from "../../../src/protocol/batch-cause.ts";
+import type { AclState } from "../../../src/state/model/metadata-view.ts";
 
 export function recordJson(record: LogRecordJson) {
   return {
@@ -20,12 +22,19 @@ export function recordJson(record: LogRecordJson) {
     version: record.version,
     topic_name: record.topicName,
     affected_principal: record.affectedPrincipal,
+    acl: aclJson(record),
     cause: causeJson(record.cause),
     voter_change: voterChangeJson(record.voterChange),
     empties_last_replica: record.emptiesLastReplica,
     // The JSON of a record is always an object.
     data: record.data as Readonly<Record<string, unknown>>,
   };
+}
+
+/** The fields of an AccessControlEntryRecord are those of its ACL. */
+function aclJson({ type, data, removedAcl }: LogRecordJson) {
+  const acl = type === "ACCESS_CONTROL_ENTRY_RECORD" ? (data as unknown as AclState) : removedAcl;
+  return acl && bareAcl(acl);
 }
 
 export function voterChangeJson(change: VoterSetChange | undefined) {

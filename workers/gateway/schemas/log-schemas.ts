@@ -5,6 +5,8 @@ import { CLUSTER_SCHEMAS } from "./cluster-schemas.ts";
 import { Cause, count, ids, int, item, list, VoterSetChange } from "./common-schemas.ts";
 import { SECURITY_SCHEMAS } from "./security-schemas.ts";
 
+const aclFields = v.omit(SECURITY_SCHEMAS.KafkaAcl, ["kind", "metadata", "cluster_id"]).entries;
+
 const LogRecord = v.strictObject({
   offset: count,
   batch_base_offset: count,
@@ -26,6 +28,15 @@ const LogRecord = v.strictObject({
       v.description(
         "The owner of the token, or the principal of the ACL, that the record changes. A removal " +
           "has it only while the state before its batch is retained.",
+      ),
+    ),
+  ),
+  acl: v.optional(
+    v.pipe(
+      v.strictObject(aclFields),
+      v.description(
+        "The ACL that the record creates or deletes. A deletion has it only while the state " +
+          "before its batch is retained.",
       ),
     ),
   ),
@@ -53,7 +64,7 @@ function line<const T extends string, const E extends v.ObjectEntries>(type: T, 
 }
 
 const { KafkaBroker, KafkaController } = CLUSTER_SCHEMAS;
-const { KafkaAcl, KafkaScramCredential, QuotaEntity } = SECURITY_SCHEMAS;
+const { KafkaScramCredential, QuotaEntity } = SECURITY_SCHEMAS;
 const MetadataItem = v.variant("type", [
   line("FEATURE", { feature_name: v.string(), level: int }),
   line("CONTROLLER", v.omit(KafkaController, ["kind", "metadata", "cluster_id"]).entries),
@@ -115,7 +126,7 @@ const MetadataItem = v.variant("type", [
     max_timestamp_ms: int,
     expiration_timestamp_ms: int,
   }),
-  line("ACL", v.omit(KafkaAcl, ["kind", "metadata", "cluster_id"]).entries),
+  line("ACL", aclFields),
   line("PRODUCER_IDS", { next_producer_id: v.string() }),
 ]);
 const imageStart = line("IMAGE", { cluster_id: v.string(), offset: count, epoch: int });

@@ -12,6 +12,7 @@ import {
 } from "../../../protocol/acl-vocabulary.ts";
 import { ANY_FEATURE } from "../../../state/features/features.ts";
 import type {
+  AclState,
   BrokerState,
   ControllerState,
   Endpoint,
@@ -111,19 +112,22 @@ function clientJson(item: ClientItem) {
         expiration_timestamp_ms: item.token.expirationTimestampMs,
       };
     case "acl":
-      return {
-        type: "ACL" as const,
-        resource_type: nameOf(ResourceType, item.acl.resourceType),
-        resource_name: item.acl.resourceName,
-        pattern_type: nameOf(PatternType, item.acl.patternType),
-        principal: item.acl.principal,
-        host: item.acl.host,
-        operation: nameOf(AclOperation, item.acl.operation),
-        permission: nameOf(Permission, item.acl.permissionType),
-      };
+      return { type: "ACL" as const, ...bareAcl(item.acl) };
     case "producer-ids":
       return { type: "PRODUCER_IDS" as const, next_producer_id: item.nextProducerId };
   }
+}
+
+export function bareAcl(acl: Omit<AclState, "id">) {
+  return {
+    resource_type: nameOf(ResourceType, acl.resourceType),
+    resource_name: acl.resourceName,
+    pattern_type: nameOf(PatternType, acl.patternType),
+    principal: acl.principal,
+    host: acl.host,
+    operation: nameOf(AclOperation, acl.operation),
+    permission: nameOf(Permission, acl.permissionType),
+  };
 }
 
 function listenersJson(endpoints: readonly Endpoint[]) {
