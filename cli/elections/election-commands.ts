@@ -8,6 +8,7 @@ import { yesOption } from "../command/confirm.ts";
 import { usageError } from "../command/exit-status.ts";
 import { filteredListOutput, listOutput, type Output } from "../command/output.ts";
 import { withCommandConfig } from "../operations/operation-options.ts";
+import { elect } from "./elect.ts";
 import {
   EVIDENCE_TEXTS,
   electUncleanly,
@@ -51,11 +52,14 @@ async function runPreferred(
 ): Promise<Output> {
   const found = topic === undefined ? null : await partitionsOf(client, topic, index);
   const partitions = found?.map(({ topic_name, partition_id }) => ({ topic_name, partition_id }));
-  const { value } = await client.elections.elect({
+  const { results, refusal } = await elect(client, {
     election_type: "PREFERRED",
     partitions: partitions ?? null,
   });
-  return resultOutput(value.data);
+  return {
+    ...resultOutput(results),
+    notes: refusal && results.length > 1 ? [refusal.message] : [],
+  };
 }
 
 async function runUnclean(

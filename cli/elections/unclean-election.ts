@@ -14,6 +14,7 @@ import { CommandError, ExitStatus } from "../command/exit-status.ts";
 import { note } from "../command/output.ts";
 import { partitionName } from "../sizes/log-dirs.ts";
 import { candidateTable, type Proposal } from "./candidate-table.ts";
+import { elect } from "./elect.ts";
 import { chooseLeader, lossWith, type Obstacle, replicasOf } from "./leader-choice.ts";
 import { readLogEnds } from "./log-ends.ts";
 
@@ -126,13 +127,13 @@ async function requestElections(
   const results = new Map<string, ElectionResult>();
   for (const [leaderId, all] of Map.groupBy(chosen, ({ choice }) => Number(choice))) {
     for (let start = 0; start < all.length; start += PARTITIONS_PER_REQUEST) {
-      const { value } = await client.elections.elect({
+      const elections = await elect(client, {
         election_type: "UNCLEAN",
         leader_id: leaderId,
         accept_data_loss: acceptsDataLoss,
         partitions: all.slice(start, start + PARTITIONS_PER_REQUEST).map(partitionJson),
       });
-      for (const result of value.data) results.set(partitionName(result), result);
+      for (const result of elections.results) results.set(partitionName(result), result);
     }
   }
   return results;

@@ -11,7 +11,8 @@ export class TopicConfigsArea extends TopicConfigsEndpoints {
    * Changes the configs of several topics. Each topic's changes succeed or fail together, and the
    * response's `value` lists the failures.
    *
-   * @throws {QuorateError} 40002 if the request contains too many changes.
+   * @throws {QuorateError} The first topic's error if all topics fail, with the rest in
+   *   `failures`. 40002 if the request contains too many changes.
    */
   alterMany(
     changes: AlterConfigsOfTopicsRequest,

@@ -1,4 +1,4 @@
-/** Builds the parts of a URL that identify a cluster. */
+/** Builds the parts of a URL that identify a cluster or a topic. */
 
 const MAX_PARAMETER_LENGTH = 100;
 
@@ -8,6 +8,14 @@ const MAX_PARAMETER_LENGTH = 100;
  */
 export function clusterParameter(clusterId: string): string {
   return /^\.{0,2}$/.test(clusterId) || clusterId.length > MAX_PARAMETER_LENGTH ? "~" : clusterId;
+}
+
+/**
+ * Returns the value for `{topic_name}`, before percent-encoding. Kafka allows a topic named "-",
+ * but in some paths that means all topics, so we send `~` for it. No topic can have that name.
+ */
+export function topicParameter(name: string): string {
+  return name === "-" ? "~" : name;
 }
 
 /** Returns a cluster's path, escaped so that it is safe to paste into a shell. */

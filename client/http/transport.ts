@@ -11,6 +11,7 @@ import { Addresses, type Fetch } from "./addresses.ts";
 import { type ApiResponse, apiResponseOf } from "./api-response.ts";
 import { Backoff, jittered, sleep } from "./backoff.ts";
 import type { CallOptions } from "./call-options.ts";
+import { topicParameter } from "./cluster-path.ts";
 import type { Endpoint, RequestParts } from "./endpoint.ts";
 import {
   errorOf,
@@ -317,11 +318,13 @@ function headersOf({ headers = {} }: RequestParts): Headers {
 function pathOf({ path }: Endpoint, { params = {} }: RequestParts): string {
   return path.replaceAll(/\{(\w+)\}/g, (_, name: string) => {
     const text = String(params[name] ?? "");
-    // URL normalization removes these segments, so the request would address another resource.
-    if (text === "" || text === "." || text === "..") {
+    const isTopic = name === "topic_name";
+    // The request would address another resource: URL normalization removes the first three, and
+    // `~` stands for the topic "-".
+    if (text === "" || text === "." || text === ".." || (isTopic && text === "~")) {
       throw invalidRequest(`${name} is ${JSON.stringify(text)}`);
     }
-    return encodeURIComponent(text);
+    return encodeURIComponent(isTopic ? topicParameter(text) : text);
   });
 }
 

@@ -133,7 +133,7 @@ function sentValue(mediaType: string, body: Buffer): unknown {
   return lines.map((line) => JSON.parse(line));
 }
 
-test("a generated Java client runs a broker, calls every read, and downloads a backup that restores", async () => {
+test("a generated Java client runs a broker, reads the failures of batches, calls every read, and downloads a backup that restores", async () => {
   const folder = testFolder();
   const { url, owner, create } = await deploy();
   const document = await (await fetch(`${url}/openapi.json`)).text();
@@ -162,6 +162,15 @@ test("a generated Java client runs a broker, calls every read, and downloads a b
     "returned: leader 102, ISR [102, 101]",
     "old epoch: 40903",
   ]);
+  expect((await java(classpath, ["Batches", url, token, clusterId])).trimEnd().split("\n")).toEqual(
+    [
+      "failed ACLs: []",
+      "failed ACLs: [1 40002]",
+      "failed topics: []",
+      "failed topics: [absent 40403]",
+      "status 404: [absent, missing]",
+    ],
+  );
 
   const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }];
   const { broker_epoch } = (await client.brokers.register({ broker_id: 103, listeners })).value;

@@ -65,7 +65,11 @@ test("a broker in maintenance leads only while no other replica is in sync", asy
   cluster.setIsr("orders", 0, [11]);
   await cluster.client.brokers.enableMaintenance(11, { holder: "h", force: true });
   await cluster.createTopic("new", 1, [11, 13]);
-  await cluster.client.elections.elect({ election_type: "PREFERRED" });
+  await expect(
+    cluster.client.elections.elect({ election_type: "PREFERRED" }),
+  ).rejects.toMatchObject({
+    failures: [{ topic_name: "new", error: "PREFERRED_LEADER_NOT_AVAILABLE" }],
+  });
   expect([await cluster.leaders(), await cluster.leaders("new")]).toEqual([[11, 12], [13]]);
   expect(cluster.setIsr("orders", 0, [11, 13])).toBe(ErrorCode.NEW_LEADER_ELECTED);
   expect(await cluster.leaders()).toEqual([13, 12]);

@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { setJson } from "../../../cli/command/output.ts";
+import { elect } from "../../../cli/elections/elect.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { HEAD, startOffline } from "./offline-cluster.ts";
 import { RestartCluster } from "./restart-cluster.ts";
@@ -94,8 +95,8 @@ test("over HTTP, a leader must be available, and may lack messages only with con
       leader_id,
       accept_data_loss,
     };
-    const { value } = await client.elections.elect({ election_type: "UNCLEAN", ...request });
-    return value.data.map(({ error, message }) => error && `${error}: ${message}`)[0];
+    const { results } = await elect(client, { election_type: "UNCLEAN", ...request });
+    return results.map(({ error, message }) => error && `${error}: ${message}`)[0];
   };
   expect(await choose(13, true)).toBe("ELIGIBLE_LEADERS_NOT_AVAILABLE: Broker 13 is not active.");
   expect(await choose(14, true)).toBe(
@@ -134,12 +135,15 @@ test("a broker that has left the ISR later, but uncleanly, is not elected while 
     expect.stringContaining("broker 12 may have newer messages, but cannot lead now"),
   ]);
   const partitions = [{ topic_name: "t", partition_id: 0 }];
-  const { value } = await cluster.client.elections.elect({
+  const election = cluster.client.elections.elect({
     election_type: "UNCLEAN",
     leader_id: 11,
     partitions,
   });
-  expect(value.data).toMatchObject([{ error: "POLICY_VIOLATION" }]);
+  await expect(election).rejects.toMatchObject({
+    status: 400,
+    failures: [{ error: "POLICY_VIOLATION" }],
+  });
 });
 
 test("broker unregister warns if it lets an emptied replica lead, and why names the loss", async () => {

@@ -4,11 +4,12 @@ import * as v from "valibot";
 import { MAX_CALL_ITEMS } from "../../../src/limits/call-input.ts";
 import { MAX_LOG_ENDS } from "../../../src/state/partitions/decide-chosen-leader.ts";
 import { kafkaError, requireNoError } from "../http/kafka-error.ts";
+import { IF_ALL_FAIL, resultsJson } from "../routing/batches.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { boolean, fields, int32, listOf, offset, oneOf, text } from "../routing/input.ts";
 import { ALTER_CLUSTER, type Route, route } from "../routing/route.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
-import { resultJson, withoutDuplicatePartitions } from "./reassignments.ts";
+import { withoutDuplicatePartitions } from "./reassignments.ts";
 import { TIMEOUT_MS } from "./topics.ts";
 
 const ELECTION_TYPES = ["PREFERRED", "UNCLEAN"] as const;
@@ -49,7 +50,8 @@ const elect = route({
     "election gives an offline partition a leader from its active replicas, as Kafka's " +
     "ElectLeaders does, and can lose acknowledged messages. If you choose the broker with " +
     "leader_id, and another replica may have more messages, you must also set " +
-    "accept_data_loss. Omit partitions to cover every partition that needs an election.",
+    "accept_data_loss. Omit partitions to cover every partition that needs an election. " +
+    `Each partition succeeds or fails on its own. ${IF_ALL_FAIL} ELECTION_NOT_NEEDED is no failure.`,
   body: fields({
     election_type: oneOf(ELECTION_TYPES),
     partitions: v.optional(
@@ -79,7 +81,10 @@ const elect = route({
     },
   },
   errors: {
-    40002: "The request has too many partitions. Errors of single partitions are in the response.",
+    409: "All elections have failed, and the first partition has no replica that can be elected.",
+    40002:
+      "The request has too many partitions. Or all elections were refused, the first because it could lose messages.",
+    40403: "All elections have failed, and the first partition does not exist.",
   },
   permission: ALTER_CLUSTER,
   async handle(call) {
@@ -106,11 +111,12 @@ const elect = route({
       }));
       const choice = { leaderId, acceptsDataLoss, partitions: named };
       const { results } = await call.quorumClient.call("choose-leader", { choice });
-      const data = results.map(({ topic, partitionIndex, errorCode, errorMessage }) => ({
-        topic_name: topic,
-        partition_id: partitionIndex,
-        ...resultJson(errorCode, errorMessage),
-      }));
+      const data = resultsJson(
+        results.map((result) => ({
+          ...result,
+          place: { topic_name: result.topic, partition_id: result.partitionIndex },
+        })),
+      );
       return call.ok(call.links.list("KafkaElectionResultList", [], "elections", data));
     }
     const byTopic =
@@ -128,14 +134,15 @@ const elect = route({
       { idempotent: false },
     );
     requireNoError(response.errorCode, null);
-    const data = response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
-      partitionResult.map(({ partitionId, errorCode, errorMessage }) => ({
-        topic_name: topic,
-        partition_id: partitionId,
-        ...resultJson(errorCode, errorMessage),
+    const results = response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
+      partitionResult.map((result) => ({
+        ...result,
+        place: { topic_name: topic, partition_id: result.partitionId },
       })),
     );
-    return call.ok(call.links.list("KafkaElectionResultList", [], "elections", data));
+    return call.ok(
+      call.links.list("KafkaElectionResultList", [], "elections", resultsJson(results)),
+    );
   },
 });
 

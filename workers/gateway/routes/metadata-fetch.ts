@@ -17,7 +17,7 @@ import { badRequest } from "../http/kafka-error.ts";
 import { admitted, responseBody } from "../routing/bodies.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { integerText, text } from "../routing/input.ts";
-import { brokerId } from "../routing/parameters.ts";
+import { brokerId, isTopicName } from "../routing/parameters.ts";
 import { READ_CLUSTER, type Route, route } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { updatesJson, watchPosition } from "../routing/updates.ts";
@@ -61,10 +61,6 @@ function watchedTopics(list: string | undefined): string[] | null {
   throw badRequest(
     `Invalid query parameter "topics". Allowed: 1 to ${MAX_WATCHED_TOPICS} topic names, separated by commas.`,
   );
-}
-
-function isTopicName(name: string): boolean {
-  return /^[\w.-]{1,249}$/.test(name);
 }
 
 /**

@@ -1,12 +1,12 @@
 /** Routes that list, start and cancel partition reassignments. */
 
 import * as v from "valibot";
-import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
 import type { Page } from "../../../src/controller/call-data/api.ts";
 import type { FoundPartitions } from "../../../src/controller/call-data/read-result.ts";
 import type { PartitionState } from "../../../src/state/model/metadata-view.ts";
-import { errorFacts, kafkaError, notFound, requireNoError } from "../http/kafka-error.ts";
+import { kafkaError, notFound, requireNoError } from "../http/kafka-error.ts";
 import { readVisible } from "../quorum/read-visible.ts";
+import { IF_ALL_FAIL, resultsJson } from "../routing/batches.ts";
 import { areDistinct, boolean, fields, int32, listOf, text } from "../routing/input.ts";
 import {
   consistencyQuery,
@@ -30,6 +30,7 @@ import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
 import { PARTITION } from "./partitions.ts";
 import { onTopicOfPath, TIMEOUT_MS, TOPIC, TOPICS } from "./topics.ts";
 
+const COLLECTION = "topics/-/partitions/-/reassignment";
 const OF_ALL = `${TOPICS}/-/partitions/-/reassignment`;
 const OF_TOPIC = `${TOPIC}/partitions/-/reassignment`;
 const OF_PARTITION = `${PARTITION}/reassignment`;
@@ -61,8 +62,9 @@ async function listReassignments(call: Call<unknown, PageQuery, unknown>, topic:
   );
   const data = items.map((at) => reassignmentJson(call.links, at.topic, at.index, at.partition));
   const link = call.nextLink(next);
-  const collection = `topics/${encodeURIComponent(topic ?? "-")}/partitions/-/reassignment`;
-  return call.links.list("KafkaReassignmentList", [], collection, data, link);
+  if (topic === null) return call.links.list("KafkaReassignmentList", [], COLLECTION, data, link);
+  const steps = [["topics", topic]] as const;
+  return call.links.list("KafkaReassignmentList", steps, "partitions/-/reassignment", data, link);
 }
 
 const listAll = route({
@@ -218,7 +220,7 @@ const alter = route({
   client: "reassignments.alter",
   tag: "Partitions",
   summary: "Start or cancel partition reassignments",
-  description: "Each partition succeeds or fails on its own. Null replicas cancel a reassignment.",
+  description: `Null replicas cancel a reassignment. Each partition succeeds or fails on its own. ${IF_ALL_FAIL}`,
   body: fields({
     data: v.pipe(
       listOf(
@@ -240,7 +242,10 @@ const alter = route({
     },
   },
   errors: {
-    40002: "The request has too many changes. Errors of single partitions are in the response.",
+    404: "All partitions were refused, and the first has no reassignment to cancel.",
+    40002:
+      "The request has too many changes. Or all partitions were refused, the first for its replicas.",
+    40403: "All partitions were refused, and the first does not exist.",
   },
   permission: ALTER_CLUSTER,
   async handle(call) {
@@ -260,14 +265,14 @@ const alter = route({
     );
     requireNoError(response.errorCode, response.errorMessage);
     const results = response.responses.flatMap(({ name, partitions }) =>
-      partitions.map(({ partitionIndex, errorCode, errorMessage }) => ({
-        topic_name: name,
-        partition_id: partitionIndex,
-        ...resultJson(errorCode, errorMessage),
+      partitions.map((result) => ({
+        ...result,
+        place: { topic_name: name, partition_id: result.partitionIndex },
       })),
     );
-    const collection = "topics/-/partitions/-/reassignment";
-    return call.ok(call.links.list("KafkaReassignmentResultList", [], collection, results));
+    return call.ok(
+      call.links.list("KafkaReassignmentResultList", [], COLLECTION, resultsJson(results)),
+    );
   },
 });
 
@@ -283,14 +288,6 @@ export function withoutDuplicatePartitions<
     (entries) => areDistinct(entries, placeOf),
     "must not have duplicate partitions",
   );
-}
-
-/** The result for one partition: an error, or nulls on success. */
-export function resultJson(errorCode: number, errorMessage: string | null) {
-  if (errorCode === ErrorCode.NONE) return { error: null, error_code: null, message: null };
-  const error = errorName(errorCode);
-  const facts = errorFacts(error, errorMessage);
-  return { error, error_code: facts.errorCode, message: facts.message };
 }
 
 export const reassignmentRoutes: readonly Route[] = [

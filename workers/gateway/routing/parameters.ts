@@ -16,11 +16,22 @@ export const partitionId = integerText(0, INT32_MAX, "The index of a partition i
 export const offsetParameter = (description: string) =>
   integerText(0, Number.MAX_SAFE_INTEGER, description);
 
+/** Stands for the topic "-" in a path, where "-" can mean all topics. No topic has this name. */
+export const DASH_TOPIC = "~";
+
 /** Invalid topic names get 404 rather than 400, so the name is not validated here. */
 export const topicName = v.pipe(
   v.string(),
-  v.metadata({ description: "The name of a topic.", maxLength: MAX_TOPIC_NAME_LENGTH }),
+  v.metadata({
+    description: `The name of a topic. Write ${DASH_TOPIC} for the topic named -, because - can mean all topics.`,
+    maxLength: MAX_TOPIC_NAME_LENGTH,
+  }),
+  v.transform((given) => (given === DASH_TOPIC ? "-" : given)),
 );
+
+export function isTopicName(name: string): boolean {
+  return /^[\w.-]{1,249}$/.test(name);
+}
 
 /** Returns the topic name of a path; throws 404 for a name that is too long to exist. */
 export function requireTopicName(name: string): string {

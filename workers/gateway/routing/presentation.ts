@@ -11,6 +11,7 @@ import { INTERNAL_TOPICS } from "../../../src/state/model/topic-name.ts";
 import { clusterParameter } from "../http/cluster-parameter.ts";
 import { CLUSTERS } from "./cluster-path.ts";
 import { baseUrl, type GatewayContext } from "./gateway-context.ts";
+import { DASH_TOPIC } from "./parameters.ts";
 
 /** One step of a path below a cluster, such as `topics/orders`. */
 export type Step = readonly [collection: string, id: string | number];
@@ -34,6 +35,11 @@ const CRN_NAMES: Readonly<Record<string, string>> = {
   snapshots: "snapshot",
 };
 
+function pathOfStep([collection, id]: Step): string {
+  const isDashTopic = collection === "topics" && id === "-";
+  return `/${collection}/${isDashTopic ? DASH_TOPIC : encodeURIComponent(id)}`;
+}
+
 /** Builds the links and resource names of one cluster. */
 export class Links {
   readonly #base: string;
@@ -45,7 +51,7 @@ export class Links {
   }
 
   url(steps: readonly Step[], collection = ""): string {
-    const path = steps.map(([name, id]) => `/${name}/${encodeURIComponent(id)}`).join("");
+    const path = steps.map(pathOfStep).join("");
     return `${this.#base}${path}${collection === "" ? "" : `/${collection}`}`;
   }
 

@@ -43,13 +43,31 @@ export function list<
   });
 }
 
+const RefusedEntry = v.strictObject({
+  index: v.optional(v.pipe(int, v.description("The position of an ACL in the request."))),
+  topic_name: v.optional(v.string()),
+  partition_id: v.optional(int),
+  error: v.pipe(v.string(), v.description("The Kafka name of the error.")),
+  error_code: int,
+  message: v.string(),
+});
+
 export const COMMON_SCHEMAS = {
   ResourceMetadata,
   ListMetadata,
   Relationship: related,
+  RefusedEntry,
   Error: v.strictObject({
     error_code: v.pipe(int, v.description("The HTTP status or a more specific five-digit code.")),
     message: v.pipe(v.string(), v.description("The reason and the allowed values.")),
+    failures: v.optional(
+      v.pipe(
+        v.array(RefusedEntry),
+        v.description(
+          "Only if every entry of a batch was refused. The list ends after 256 KiB, and the message then says so.",
+        ),
+      ),
+    ),
   }),
 };
 

@@ -118,26 +118,16 @@ async function send(example: Example, token: string | null): Promise<Answered> {
   };
 }
 
-/** Expects that the request is refused, or that all of its resources are. */
+/** Expects that the request is refused, or that a list omits all of its resources. */
 function expectNothing({ operationId }: Example, answered: Answered, what: string): void {
-  const { permission } = routeOf(operationId);
+  const { permission, method } = routeOf(operationId);
   const isEach = permission !== null && permission !== "token" && permission.resource === "each";
-  if (!isEach) {
+  if (!isEach || method !== "GET") {
     expect(answered.status, `${what}: ${answered.text}`).toBe(403);
     expect(JSON.parse(answered.text)).toMatchObject({ error_code: 40301 });
     return;
   }
-  const body = JSON.parse(answered.text) as {
-    data?: unknown[];
-    failures?: { error_code: number }[];
-  };
-  if (answered.status === 207) {
-    expect(
-      body.failures?.map((failure) => failure.error_code),
-      what,
-    ).toEqual([40301, 40301]);
-    return;
-  }
+  const body = JSON.parse(answered.text) as { data?: unknown[] };
   expect(answered.status, `${what}: ${answered.text}`).toBe(200);
   expect(body.data, what).toEqual([]);
 }

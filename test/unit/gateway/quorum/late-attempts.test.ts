@@ -199,7 +199,7 @@ test("after a 412, the same key serves the request with the current ETag", async
 
 test("a choice of leaders whose reply is too large to store is executed once", async () => {
   const largest = choice("x".repeat(60), 10_000);
-  expect((await ask(largest, KEY)).body.data).toHaveLength(10_000);
+  expect((await ask(largest, KEY)).body.message).toMatch(/^All 10000 entries were refused/);
   const again = gateway.cluster.api(gateway.cluster.leader(), gateway.requests.findLast(isChange)!);
   expect(again).toMatchObject({ error: "REQUEST_TIMED_OUT", replayed: true });
 });

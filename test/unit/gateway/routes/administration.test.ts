@@ -112,7 +112,11 @@ test("invalid ACLs are refused, in a batch each on its own", async () => {
   expect(batch.body).toEqual({ failures: [{ index: 1, error_code: 40002, message }] });
   const none = await gateway.ask("POST", "/acls:batch", { data: [wrong] });
   expect(none.status).toBe(400);
-  expect(none.body).toEqual({ error_code: 40002, message: `Entry 0: ${message}` });
+  expect(none.body).toEqual({
+    error_code: 40002,
+    message: `Entry 0: ${message}`,
+    failures: [{ index: 0, error: "INVALID_REQUEST", error_code: 40002, message }],
+  });
   expect(await aclNames("")).toEqual(["orders"]);
   const any = await gateway.ask("POST", "/acls", { ...ACL, operation: "ANY" });
   expect(any).toMatchObject({ status: 400, body: { error_code: 400 } });
@@ -314,12 +318,17 @@ test("electLeaders elects a leader for partitions that need one", async () => {
   expect((await gateway.get("/topics/t/partitions/0")).body.leader_id).toBe(101);
   const elect = async (election_type: string) => {
     const partitions = [{ topic_name: "t", partition_id: 0 }];
-    return (await gateway.ask("POST", "/elections", { election_type, partitions })).body.data;
+    return (await gateway.ask("POST", "/elections", { election_type, partitions })).body;
   };
-  expect(await elect("UNCLEAN")).toMatchObject([{ error: "ELECTION_NOT_NEEDED", error_code: 409 }]);
-  expect(await elect("PREFERRED")).toMatchObject([{ error: "PREFERRED_LEADER_NOT_AVAILABLE" }]);
+  expect(await elect("UNCLEAN")).toMatchObject({
+    data: [{ error: "ELECTION_NOT_NEEDED", error_code: 409 }],
+  });
+  expect(await elect("PREFERRED")).toMatchObject({
+    error_code: 409,
+    failures: [{ error: "PREFERRED_LEADER_NOT_AVAILABLE" }],
+  });
   const all = await gateway.ask("POST", "/elections", { election_type: "PREFERRED" });
-  expect(all.body.data).toMatchObject([{ topic_name: "t", partition_id: 0 }]);
+  expect(all.body.failures).toMatchObject([{ topic_name: "t", partition_id: 0 }]);
 });
 
 test("a broker registered with an Idempotency-Key is unfenced after reading its registration", async () => {

@@ -120,7 +120,7 @@ test("the configs of all topics are listed in pages and altered topic by topic",
   });
   const alter = "/topics/-/configs:alter";
   const both = [entry("orders", "1"), entry("payments", "2")];
-  expect((await gateway.ask("POST", alter, { data: both })).status).toBe(204);
+  expect((await gateway.ask("POST", alter, { data: both })).status).toBe(200);
   const part = await gateway.ask("POST", alter, {
     data: [entry("absent", "1"), entry("orders", "3")],
   });

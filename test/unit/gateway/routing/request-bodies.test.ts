@@ -46,7 +46,7 @@ test.each([
     ["POST", "/topics/-/configs:alter", `{"data":[{"topic_name":"${name}","configs":[${entry}]}]}`],
   ] as const) {
     await gateway.ask("DELETE", config);
-    expect(await send(method, path, body)).toBe(204);
+    expect(await send(method, path, body)).toBe(path.includes("/-/") ? 200 : 204);
     const { body: stored } = await gateway.get(config);
     expect([stored.value, stored.source]).toEqual([value, "DYNAMIC_TOPIC_CONFIG"]);
   }
@@ -79,7 +79,7 @@ test.each([
   ["/broker-configs:alter", 204, 403],
   ["/brokers/101/configs:alter", 204, 403],
   ["/topics/t/configs:alter", 204, 403],
-  ["/topics/-/configs:alter", 204, 204],
+  ["/topics/-/configs:alter", 200, 200],
   ["/acls:batch", 201, 403],
 ])("%s accepts an empty list, but stores nothing for a stranger", async (path, ...statuses) => {
   const stranger = {
