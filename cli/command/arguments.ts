@@ -66,6 +66,18 @@ export function integerOf(text: string): number {
   throw new InvalidArgumentError("Expected a non-negative integer.");
 }
 
+/** Accepts `12`, and `broker 12` as commands print it. */
+export function brokerIdOf(text: string): number {
+  const [, digits] = /^\s*(?:broker\s*)?(\d{1,10})\s*$/i.exec(text) ?? [];
+  if (digits !== undefined) return Number(digits);
+  throw new InvalidArgumentError("Expected the ID of one broker, such as 12.");
+}
+
+/** Collects names that are separated by commas, from a repeatable option. */
+export function addNames(text: string, before: readonly string[] = []): string[] {
+  return [...new Set([...before, ...text.split(",").map((name) => name.trim())])];
+}
+
 /** The help of an argument that `partitionOf` reads. */
 export const TOPIC_OR_PARTITION = "name of the topic, or a partition such as orders/3";
 

@@ -11,6 +11,7 @@ import { CONNECTION_OPTIONS } from "./command-tree.ts";
 import { CommandError, exitWithError, requestErrorOf } from "./exit-status.ts";
 import { localDeployment, localTokenFor } from "./local-deployment.ts";
 import { type Output, show } from "./output.ts";
+import { refuseRepeatedOptions } from "./repeated-options.ts";
 
 export interface GatewayOptions {
   /** One or more base URLs, separated by commas. */
@@ -35,6 +36,9 @@ export function addClientCommand(parent: Command, name: string, description: str
   command.addOption(urlListOption().default(DEFAULT_URL, byDefault)).hook("preAction", () => {
     const local = hasDefaultUrl(command) ? localDeployment() : null;
     if (local !== null) command.setOptionValue("url", local.url);
+  });
+  parent.hook("preSubcommand", (_, chosen) => {
+    if (chosen === command) refuseRepeatedOptions(command);
   });
   return withClusterOption(withTokenOptions(command)).optionsGroup("Options:");
 }

@@ -32,6 +32,9 @@ export interface WhyOptions {
 }
 
 const OLDER_CHANGES = "There are older changes. Use --limit to show more.";
+const BACKWARDS =
+  "The first moment is later than the second, so this diff runs backwards: what was created is shown as removed.";
+const NOT_COMPARED = "A diff leaves out access tokens, policies, and changes that were undone.";
 const NO_CAUSES = "Apache Kafka records no causes, so each reason is inferred from the changes.";
 
 /** The state of a partition, the reason for its leader, and its changes, newest first. */
@@ -39,9 +42,9 @@ export async function explainPartition(
   client: QuorateClient,
   topic: string,
   index: number,
-  { at = {}, limit }: WhyOptions,
+  { at, limit }: WhyOptions,
 ): Promise<Output> {
-  const { offset: atOffset, notes } = await resolveMoment(client, at);
+  const { offset: atOffset, text: asOf, notes } = await resolveMoment(client, at ?? {});
   const { value: partition } = await client.partitions.get(topic, index, { atOffset });
   const entries: HistoryEntry[] = [];
   let oldestOffset = 0;
@@ -55,6 +58,7 @@ export async function explainPartition(
   const { leader_id: leader, replica_ids: replicas, isr, leader_epoch: epoch } = partition;
   const rows = explainHistory(entries.slice(0, limit)).flatMap(stepRows);
   const lines = [
+    ...(at === undefined ? [] : [`As of ${asOf}`]),
     `${topic}/${index}: leader ${leader < 0 ? "none" : leader}; replicas ${idList(replicas)}; ISR ${idList(isr)}; leader epoch ${epoch}`,
     explainLeader(entries).text,
     ...[explainChoice(entries), nextStepOf(partition)].flatMap((text) => text?.split("\n") ?? []),
@@ -137,6 +141,7 @@ export async function explainVoters(
       });
     });
   const lines = [
+    ...(moment === undefined ? [] : [`As of ${moment.text}`]),
     newest === undefined
       ? "This quorum is static: its voters are set in controller.quorum.voters, so the log has no history of them."
       : `Voters: ${idSet(newest.voter_ids)}.`,
@@ -185,7 +190,12 @@ export async function* diffLines(
     yield json ? logJson(change) : printable(changeLine(change));
   }
   const records = counted(Math.abs(to.offset - from.offset), "record");
+  const filter = types === undefined ? "" : ` (only ${types.join(", ")})`;
   if (!json)
-    yield `${records}: ${totals.ADDED} added, ${totals.REMOVED} removed, ${totals.CHANGED} changed`;
+    yield `${records}: ${totals.ADDED} added, ${totals.REMOVED} removed, ${totals.CHANGED} changed${filter}`;
   for (const text of new Set([...from.notes, ...to.notes])) note(text);
+  if (from.offset > to.offset) note(BACKWARDS);
+  const isEmpty = Object.values(totals).every((total) => total === 0);
+  if (isEmpty && from.offset !== to.offset)
+    note(`${NOT_COMPARED} See \`quorate log --from ${Math.min(from.offset, to.offset) + 1}\`.`);
 }

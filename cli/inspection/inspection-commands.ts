@@ -4,6 +4,8 @@ import { type Command, Option } from "commander";
 import type { LogRecordType, QuorateClient } from "../../client/quorate-client.ts";
 import { UNKNOWN_TOPIC } from "../../host/output/explain.ts";
 import {
+  addNames,
+  brokerIdOf,
   checkPrincipal,
   integerOf,
   partitionOf,
@@ -62,18 +64,18 @@ export function addInspectionCommands(program: Command): void {
       `where to begin: ${MOMENT_FORMS} (default: the start of the log, or its end with --follow)`,
       momentOf,
     )
-    .option("--type <types>", "only records of these types, separated by commas", listOf)
+    .option("--type <types>", "only records of these types, separated by commas", addNames)
     .option("--topic <name>", "only records about this topic")
-    .option("--broker <id>", "only records about this broker", integerOf)
+    .option("--broker <id>", "only records about this broker", brokerIdOf)
     .option("--principal <name>", "only changes made by this principal, such as User:alice")
     .action(run(printLog));
   addClientCommand(program, "watch", "print the metadata and then each change, one item per line")
     .option(
       "--broker <id>",
       "leave out the partitions that have no replica on this broker",
-      integerOf,
+      brokerIdOf,
     )
-    .option("--topics <names>", "only these topics, separated by commas", listOf)
+    .option("--topics <names>", "only these topics, separated by commas", addNames)
     .option("--changes-only", "do not print the current metadata first", false)
     .action(run(printWatch));
   addHistoryCommands(program);
@@ -93,7 +95,7 @@ function addHistoryCommands(program: Command): void {
   addClientCommand(program, "diff", "show how the metadata has changed between two points in time")
     .argument("<from>", MOMENT_FORMS, momentOf)
     .argument("[to]", "the point to compare with, in the same format (default: now)", momentOf)
-    .option("--type <types>", "only items of these types, such as topic,config", listOf)
+    .option("--type <types>", "only items of these types, such as topic,config", addNames)
     .action(run(printDiff));
 }
 
@@ -141,7 +143,11 @@ async function printLog(client: QuorateClient, options: LogOptions): Promise<voi
   void stopSignal().then(() => stop.abort());
   const { follow, records, topic, broker, principal } = options;
   if (principal !== undefined) checkPrincipal(principal);
-  const from = options.from && (await firstOffsetFrom(client, options.from));
+  const first = options.from && (await firstOffsetFrom(client, options.from));
+  const from =
+    records || options.from?.offset === undefined
+      ? first
+      : await batchStart(client, options.from.offset);
   // The gateway refuses unknown types, and lists the valid ones.
   const types = options.type?.map((name) => name.toUpperCase() as LogRecordType);
   const json = isJson();
@@ -150,8 +156,23 @@ async function printLog(client: QuorateClient, options: LogOptions): Promise<voi
   for (const text of await logStartNotes(client, options.from ?? (follow ? {} : undefined)))
     note(text);
   const check = topic === undefined ? null : noteUnknownTopic(client, topic, stop.signal);
-  for await (const line of logLines(client, logOptions)) write(line);
+  let isEmpty = true;
+  for await (const line of logLines(client, logOptions)) {
+    isEmpty = false;
+    write(line);
+  }
   await check;
+  const isFiltered = Object.values(filter).some((given) => given !== undefined);
+  if (isEmpty && isFiltered && !follow) note("Nothing in the log matches the filter.");
+}
+
+/**
+ * The first offset of the batch that contains an offset. A sentence describes a whole batch, and is
+ * printed with its last offset. An offset outside the log is left for the read to refuse.
+ */
+async function batchStart(client: QuorateClient, offset: number): Promise<number> {
+  const { value: batch } = await client.log.batch({ offset });
+  return offset > batch.last_offset ? offset : Math.min(offset, batch.base_offset);
 }
 
 /**
@@ -169,8 +190,4 @@ async function noteUnknownTopic(
     if (requestErrorOf(error)?.errorCode === UNKNOWN_TOPIC)
       note(`The topic ${topic} does not exist now. See \`quorate topic list\`.`);
   }
-}
-
-function listOf(text: string): string[] {
-  return text.split(",").map((word) => word.trim());
 }

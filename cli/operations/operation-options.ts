@@ -3,7 +3,7 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { MAX_ACTIVE_MOVES } from "../../src/state/operations/move-steps.ts";
 import { RISKS } from "../../src/state/planning/plan.ts";
-import { countUpTo, integerOf } from "../command/arguments.ts";
+import { addNames, brokerIdOf, countUpTo } from "../command/arguments.ts";
 import { usageError } from "../command/exit-status.ts";
 import type { SizeOptions } from "../sizes/cluster-sizes.ts";
 
@@ -71,11 +71,7 @@ function addRisks(text: string, before: readonly AcceptedRisk[] = []): AcceptedR
 }
 
 export function addIds(text: string, before: readonly number[] = []): number[] {
-  return [...new Set([...before, ...text.split(",").map(integerOf)])];
-}
-
-function addNames(text: string, before: readonly string[] = []): string[] {
-  return [...new Set([...before, ...text.split(",")])];
+  return [...new Set([...before, ...text.split(",").map(brokerIdOf)])];
 }
 
 export function withCommandConfig(command: Command): Command {

@@ -69,7 +69,8 @@ test("quorate why voters lists the changes with their requests, and the controll
     2       <time>  the voters 1, 2 were written to the log"
   `);
   expect(await why(client, 1, addedOffset)).toMatchInlineSnapshot(`
-    "Voters: 1, 2, 3.
+    "As of offset 13 (<time>)
+    Voters: 1, 2, 3.
 
     OFFSET  TIME                      CHANGE
     11      <time>  controller 3 became a voter: the voters are now 1, 2, 3
