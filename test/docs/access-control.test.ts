@@ -16,9 +16,11 @@ test("the access control guide gives a team its roles, replaces tokens, takes ac
     // The commands also accept a whole token in place of its ID.
     "<token ID>": "$(cat payments.token)",
     "<old token ID>": "$(cat bridge-old.token)",
+    "<your token ID>": "$QUORATE_TOKEN",
     "<issued token ID>": "$(cat backup.token)",
   }).filter(({ section }) => section !== "Lost or leaked tokens");
-  expect(examples).toHaveLength(11);
+  expect(examples).toHaveLength(12);
+  const [replaceOwn] = examples.splice(4, 1);
   const leaving = examples.splice(7);
   const takeAway = examples.pop()!;
   await shell.run(
@@ -57,4 +59,14 @@ test("the access control guide gives a team its roles, replaces tokens, takes ac
     await shell.checkLines({ command, output: output.replace("1a7PdfVWYXDu", issuedId) });
   expect(await shell.run("quorate token list")).not.toMatch(/User:(carol|backup)/);
   expect(await shell.run("quorate acl list")).toBe("No ACLs.");
+
+  await shell.run(". .wrangler/quorate/env");
+  await expect(shell.run("quorate token rotate $QUORATE_TOKEN")).rejects.toThrow(
+    "could lock the administrator out",
+  );
+  await shell.checkLines(replaceOwn!);
+  await expect(shell.run("quorate token list")).rejects.toThrow("was revoked");
+  expect(await shell.run("quorate token list --token-file admin-new.token")).toContain(
+    "User:admin",
+  );
 });

@@ -76,7 +76,8 @@ export class MovingCluster {
   /** Starts Quorate on a data folder, and waits for an active controller. */
   async startQuorate(data: string): Promise<RunningQuorum & { client: QuorateClient }> {
     const ports = { httpPort: await freeTriple(), kafkaPort: this.#ports[0] };
-    const options = { data, ...ports, processes: false, release: "3.9", properties: AUTHORIZER };
+    const properties = { ...AUTHORIZER, "quorate.http.authentication.required": "false" };
+    const options = { data, ...ports, processes: false, release: "3.9", properties };
     // A new cluster gets the IDs of `startApache`, so that it can be exported to those nodes.
     const controllerIds = existsSync(data) ? undefined : [1, 2, 3];
     this.#quorate = await start({ ...options, controllerIds }, (line) => this.events.push(line));

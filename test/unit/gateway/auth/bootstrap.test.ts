@@ -118,9 +118,14 @@ test("a retried create is a conflict after the first access token was rotated", 
   const gateway = unformatted();
   const { body } = await create(gateway, BOOTSTRAP_TOKEN);
   const [clusterId, token] = [String(body.cluster_id), String(body.access_token)];
-  const path = `/kafka/v3/clusters/${clusterId}/access-tokens/${token.slice(3, 15)}/rotation`;
-  const headers = { "Content-Type": "application/json", Authorization: `Bearer ${token}` };
-  expect((await gateway.raw(path, { method: "POST", headers, body: "{}" })).status).toBe(200);
+  const post = (path: string, bearer: string) =>
+    gateway.raw(`/kafka/v3/clusters/${clusterId}/access-tokens${path}`, {
+      method: "POST",
+      headers: { "Content-Type": "application/json", Authorization: `Bearer ${bearer}` },
+      body: "{}",
+    });
+  const spare = (await (await post("", token)).json()) as { access_token: string };
+  expect((await post(`/${token.slice(3, 15)}/rotation`, spare.access_token)).status).toBe(200);
   const again = await create(gateway, BOOTSTRAP_TOKEN);
   expect([again.status, JSON.stringify(again.body)]).toEqual([
     409,

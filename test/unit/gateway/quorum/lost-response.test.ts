@@ -38,7 +38,8 @@ test("a partition increase returns the topic even if it used up the request rate
 
 test("rotating the caller's own token returns the new secret even if the first response was lost", async () => {
   const gateway = await LiveGateway.secured(62);
-  const id = gateway.token?.slice(3, 15);
+  gateway.token = await gateway.makeToken("User:alice");
+  const id = gateway.tokenId;
   loseFirst(gateway, "change-token", () => {});
   const { status, body } = await gateway.ask("POST", `/access-tokens/${id}/rotation`, {});
   expect([status, body.token_id]).toEqual([200, id]);
