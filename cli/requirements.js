@@ -14,6 +14,10 @@ function fail(message) {
   process.exit(1);
 }
 
+if (!isClone && !exists("../dist/main.js"))
+  fail(
+    "This copy of Quorate has not been built. An install from a git URL must be allowed to run its `prepare` script. Install it again without --ignore-scripts, or install the tarball from `npm pack`.",
+  );
 if (isClone && !exists("../node_modules/esbuild"))
   fail("The dependencies of this clone are missing. Run `npm ci`, without --omit=dev.");
 if (isClone && !process.features.typescript)

@@ -2,22 +2,40 @@
 
 import { execFile } from "node:child_process";
 import { cpSync, existsSync, rmSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { ROOT } from "./command.ts";
 
 const run = promisify(execFile);
 
 /**
- * Runs `npm pack` and returns the path of the tarball in `folder`. It builds in a copy, so
- * concurrent tests share no dist/.
+ * The environment of a user's shell: without the Node of this clone, and without the variables of
+ * `npm run`.
  */
-export async function packTarball(folder: string): Promise<string> {
+export const USER_ENV: NodeJS.ProcessEnv = {
+  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("npm_"))),
+  PATH: String(process.env.PATH)
+    .split(delimiter)
+    .filter((path) => !path.includes("node_modules"))
+    .join(delimiter),
+};
+
+/** Copies the files that git does not ignore to a new folder in `folder`, and returns its path. */
+export async function copyClone(folder: string): Promise<string> {
   const clone = join(folder, "clone");
   const listed = await run("git", ["ls-files", "-zco", "--exclude-standard"], { cwd: ROOT });
   for (const path of listed.stdout.split("\0").filter(Boolean)) {
     if (existsSync(join(ROOT, path))) cpSync(join(ROOT, path), join(clone, path));
   }
+  return clone;
+}
+
+/**
+ * Runs `npm pack` and returns the path of the tarball in `folder`. It builds in a copy, so
+ * concurrent tests share no dist/.
+ */
+export async function packTarball(folder: string): Promise<string> {
+  const clone = await copyClone(folder);
   symlinkSync(join(ROOT, "node_modules"), join(clone, "node_modules"));
   const packed = await run("npm", ["pack", "-s", "--pack-destination", folder], { cwd: clone });
   rmSync(clone, { recursive: true });

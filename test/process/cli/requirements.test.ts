@@ -1,4 +1,4 @@
-/** A clone that cannot run says what is missing. */
+/** A clone or a package that cannot run says what is missing. */
 
 import { spawnSync } from "node:child_process";
 import { cpSync } from "node:fs";
@@ -21,5 +21,15 @@ test("a Node that does not run TypeScript names the version that a clone needs",
   expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
     status: 1,
     stderr: `A clone needs Node 22.18 or newer; this is Node ${process.versions.node}.\n`,
+  });
+});
+
+test("a package that was installed without its build says so", () => {
+  const cwd = testFolder();
+  for (const name of ["cli/bin.js", "cli/requirements.js", "package.json"])
+    cpSync(join(ROOT, name), join(cwd, name));
+  expect(spawnSync(process.execPath, ["cli/bin.js"], { cwd, encoding: "utf8" })).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/^This copy of Quorate has not been built\. .*\n$/),
   });
 });
