@@ -22,8 +22,14 @@ const FILE = v.object({
   ),
 });
 
-/** Throws a usage error for an invalid file, and for one that names a log directory. */
-export function readAssignmentFile(path: string): Assignment[] {
+export interface AssignmentFile {
+  readonly assignments: Assignment[];
+  /** The number of partitions for which the file names a log directory. */
+  readonly withLogDirsCount: number;
+}
+
+/** Throws a usage error for an invalid file. */
+export function readAssignmentFile(path: string): AssignmentFile {
   if (!existsSync(path))
     throw usageError(
       `${path} does not exist. \`quorate reassignment export\` prints a file to begin with.`,
@@ -38,16 +44,15 @@ export function readAssignmentFile(path: string): Assignment[] {
   // Check for duplicates here. A large file takes several requests, which the controller checks
   // separately.
   const names = new Set<string>();
-  return parsed.output.partitions.map(({ topic, partition, replicas, log_dirs }) => {
+  const { partitions } = parsed.output;
+  const assignments = partitions.map(({ topic, partition, replicas }) => {
     if (names.has(`${topic}/${partition}`))
       throw usageError(`${path} lists ${topic}/${partition} twice.`);
     names.add(`${topic}/${partition}`);
-    if (log_dirs.every((directory) => directory === "any"))
-      return { topic_name: topic, partition_id: partition, replicas };
-    throw usageError(
-      `${path} names a log directory for ${topic}/${partition}, which a controller cannot choose. Remove log_dirs, or use kafka-reassign-partitions.sh.`,
-    );
+    return { topic_name: topic, partition_id: partition, replicas };
   });
+  const withLogDirs = partitions.filter(({ log_dirs }) => log_dirs.some((one) => one !== "any"));
+  return { assignments, withLogDirsCount: withLogDirs.length };
 }
 
 /** The content of a file, as an object and with one line for each partition. */

@@ -230,7 +230,12 @@ async function applyFile(
   path: string,
   options: ExecuteOptions,
 ): Promise<Output> {
-  const assignments = readAssignmentFile(path);
+  const { assignments, withLogDirsCount } = readAssignmentFile(path);
+  // Kafka's tool names the directory of every replica in the file that it prints for a rollback.
+  if (withLogDirsCount > 0)
+    note(
+      `Warning: the log directories that the file names for ${counted(withLogDirsCount, "partition")} are ignored. The brokers will choose the directories of new replicas, and the others stay where they are. To move replicas between directories, use kafka-reassign-partitions.sh.`,
+    );
   const request = { goal: "assignments", assignments } as const;
   await validateRequest(client, request, RISKS);
   const targets = new Map(assignments.map((one) => [nameOf(one), one.replicas]));

@@ -10,13 +10,16 @@ import { rateOf } from "../../../cli/operations/operation-options.ts";
 import { startReassignment } from "../../../cli/operations/reassignment-commands.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { liveClient } from "./live-client.ts";
+import { RestartCluster } from "./restart-cluster.ts";
 
-function read(content: string) {
+function saved(content: string) {
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "plan.json"), content);
-  return readAssignmentFile(join(folder, "plan.json"));
+  return join(folder, "plan.json");
 }
+
+const read = (content: string) => readAssignmentFile(saved(content)).assignments;
 
 test("a rate needs a unit, and only the word unlimited removes the throttle", () => {
   expect(["1.5KiB", "10MB/s", "1gib", "unlimited"].map(rateOf)).toEqual([1536, 1e7, 2 ** 30, 0]);
@@ -24,13 +27,30 @@ test("a rate needs a unit, and only the word unlimited removes the throttle", ()
     expect(() => rateOf(text)).toThrow("with a unit");
 });
 
-test("Apache's file is read unless it is malformed or names a log directory", () => {
+test("Apache's file is read unless it is malformed", () => {
   const file =
     '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1],"log_dirs":["any"]}]}';
   expect(read(file)).toEqual([{ topic_name: "t", partition_id: 0, replicas: [1] }]);
-  expect(() => read(file.replace("any", "/disk"))).toThrow("names a log directory for t/0");
   expect(() => read(file.replace("[1]", "1"))).toThrow("The field partitions.0.replicas");
   expect(() => read(`Proposed partition reassignment ${file}`)).toThrow("Invalid JSON");
+});
+
+test("Kafka's rollback file is applied, with a warning that its log directories are ignored", async () => {
+  const cluster = await RestartCluster.start();
+  const fileWith = (directory: string) => {
+    const log_dirs = ["any", directory, "any"];
+    const partitions = [{ topic: "orders", partition: 0, replicas: [13, 12, 11], log_dirs }];
+    return saved(JSON.stringify({ version: 1, partitions }));
+  };
+  const preview = await cluster.command(`reassignment apply ${fileWith("any")}`);
+  expect(cluster.notes).toEqual([]);
+  const path = fileWith("/var/lib/kafka/data");
+  const warning = expect.stringMatching(/^Warning: .* for 1 partition.* The brokers will choose/);
+  expect(await cluster.command(`reassignment apply ${path}`)).toEqual(preview);
+  expect(cluster.notes).toEqual([warning]);
+  expect((await cluster.command(`reassignment apply ${path} --execute`))[0]).toBe(0);
+  expect(cluster.notes).toContainEqual(warning);
+  expect((await cluster.client.operations.current()).value?.goal).toBe("assignments");
 });
 
 test("a topic shows the range of its replication factors, without replicas that are being added", async () => {
