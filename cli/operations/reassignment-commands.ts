@@ -113,7 +113,7 @@ export function addReassignmentCommands(program: Command): void {
     .requiredOption(
       "--replicas <id,...>",
       "the complete new list of replicas; the first is the preferred leader",
-      (text) => text.split(",").map(integerOf),
+      (text, before: number[] = []) => [...before, ...text.split(",").map(integerOf)],
     )
     .addOption(yesOption())
     .action(run(startReassignment));
