@@ -101,7 +101,7 @@ test("Quorate runs below a path of the same Worker without printing errors, and 
   const origin = `http://127.0.0.1:${port}`;
   const options = `--http-port ${port} --kafka-port ${await freePortRange(6)} --log text`;
   const first = await serve(`${commandsWith("quorate dev")} ${options}`, "Press Ctrl-C");
-  expect(first.output()).toContain(`Console     ${origin}/quorate/#token=`);
+  expect(first.output()).toContain(`Console     ${origin}/quorate (sign in with the token in `);
   await run(commandsWith("token create"));
   await first.stop();
 

@@ -57,7 +57,7 @@ test("the last step of a Kafka upgrade names the remaining features, and the job
   const shown = /^ {4}These features.*?\n\n/ms.exec(guide)![0].replaceAll(/^ {4}/gm, "").trim();
   expect(await upgrade.confirm("upgrade metadata.version")).toContain(shown);
   expect(await upgrade.run("feature list")).toContain(shown);
-  for (const name of ["eligible", "share", "streams"]) await upgrade.confirm(`upgrade ${name}`);
+  for (const name of ["share", "streams"]) await upgrade.confirm(`upgrade ${name}`);
   expect(await upgrade.run("feature list")).not.toContain("below the defaults");
 
   const metrics = procedureOf(shell, "metrics", "Scrape the metrics");
