@@ -1,22 +1,25 @@
 /** Finds the properties that differ from their defaults, for `quorate doctor`. */
 
-import {
-  CONTROLLER_DEFAULTS,
-  isSensitiveBrokerConfig,
-} from "../../../state/configs/broker-config.ts";
+import { brokerConfigType, CONTROLLER_DEFAULTS } from "../../../state/configs/broker-config.ts";
 import type { Definitions } from "./definitions/definition.ts";
+import { NODE_PROPERTIES } from "./definitions/listener-properties.ts";
 import { CLOUDFLARE_PROPERTIES } from "./definitions/quorum-properties.ts";
 import type { Properties } from "./listeners.ts";
 import { COMMON_PROPERTIES } from "./typed-property.ts";
+import { VOTER_PRINCIPALS_PROPERTY } from "./voter-principals.ts";
 
 /** The value is null if it is hidden. */
 export type ChangedProperty = { readonly name: string; readonly value: string | null };
 
-const DEFINITIONS: Definitions = { ...COMMON_PROPERTIES, ...CLOUDFLARE_PROPERTIES };
+const DEFINITIONS: Definitions = {
+  ...COMMON_PROPERTIES,
+  ...CLOUDFLARE_PROPERTIES,
+  [VOTER_PRINCIPALS_PROPERTY]: NODE_PROPERTIES[VOTER_PRINCIPALS_PROPERTY],
+};
 
 /**
- * Sorted by name, and without a self-hosted controller's listeners, folders and logins. Hides the
- * same values as DescribeConfigs, apart from Quorate's own properties, which are not secret.
+ * Sorted by name, and without a self-hosted controller's listeners, folders and logins. Hides
+ * passwords.
  */
 export function changedProperties(properties: Properties): ChangedProperty[] {
   return [...properties.keys()].sort().flatMap((name) => {
@@ -26,7 +29,7 @@ export function changedProperties(properties: Properties): ChangedProperty[] {
     const value = properties.get(name) ?? "";
     // A note means that the default is not the same everywhere.
     if (value === String(byDefault ?? "") && note === undefined) return [];
-    const isHidden = isSensitiveBrokerConfig(name) && !name.startsWith("quorate.");
+    const isHidden = brokerConfigType(name) === "PASSWORD";
     return { name, value: isHidden ? null : value };
   });
 }

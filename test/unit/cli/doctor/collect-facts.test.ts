@@ -85,7 +85,7 @@ test("the properties that differ from their defaults are listed without their se
   };
   expect(await propertyLines(LiveGateway.formatted(1, { properties }))).toEqual([
     "ok        history       complete since the cluster was created; the retention is 90 days",
-    "ok        properties    delegation.token.secret.key=(hidden), delete.topic.enable=false, log.retention.hours=24, metadata.max.retention.ms=7776000000, quorate.history.records=-1, quorate.http.authentication.required=false, super.users=(hidden)",
+    "ok        properties    delegation.token.secret.key=(hidden), delete.topic.enable=false, log.retention.hours=24, metadata.max.retention.ms=7776000000, quorate.history.records=-1, quorate.http.authentication.required=false, super.users=User:admin",
   ]);
 });
 

@@ -19,12 +19,16 @@ export const ACCESS_PROPERTIES = {
   "quorate.http.authentication.required": {
     byDefault: true,
     note: "`quorate start`, and `quorate controller` on loopback: `false`",
-    doc: "Whether the HTTP API requires an access token. With `false`, every client has all permissions over HTTP. Unless it is set, `quorate controller` with TLS, SASL or an authorizer requires [the local token](../operating/tls.md#the-local-token) on loopback.",
+    doc: "Whether the HTTP API requires an access token. With `false`, every client has all permissions over HTTP. Unless it is set, `quorate controller` with TLS, SASL or an authorizer requires [the local token](../operating/tls.md#the-local-token) on loopback. So does `quorate start` with an authorizer.",
   },
   "quorate.http.client.address.header": {
     byDefault: "CF-Connecting-IP",
     note: "`quorate start`: none. `quorate controller`: one that it sets itself",
     doc: "The HTTP header from which the gateway takes the address of a client, for ACLs, the log and the limit on failed authentications. Name only a header that your proxy always overwrites, such as `X-Real-IP`, or clients can forge their address. Without a header, every client has the address `127.0.0.1`, or `unknown` if it reaches Cloudflare from the internet, and the limit on failed authentications is off. `wrangler dev` is for local use only: it trusts what its clients send in this header.",
+  },
+  "quorate.kept.properties": {
+    byDefault: null,
+    doc: "Quorate sets this itself, for `quorate doctor`. It lists the properties whose values [the cluster keeps](configuration.md#kept-properties) because nobody names them now.",
   },
   "delegation.token.secret.key": {
     byDefault: null,
