@@ -120,7 +120,7 @@ test("quorate diff prints the changed fields, and takes an offset inside a batch
     "From offset 12 (the oldest state) to offset 34 (<time>)
     + topic orders: partitions 2
     + topic solo: partitions 2
-    22 records: 2 added, 0 removed, 0 changed"
+    22 records: 2 added, 0 removed, 0 changed (only TOPIC)"
   `);
   await expect(textOf(diffLines(client, { offset: 9999 }, {}, {}))).rejects.toThrow(
     /^Offset 9999 is outside the history. Allowed: \d+ to \d+.$/,
