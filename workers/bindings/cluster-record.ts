@@ -3,6 +3,7 @@
 // `workers/gateway/registry`.
 
 import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
+import type { KeptValues } from "./kept-values.ts";
 
 /** The key of a `ClusterScope` in `env`. It is a symbol, because any name could be a user's. */
 export const SCOPE = Symbol("cluster");
@@ -36,8 +37,10 @@ export interface ClusterRecord {
   /** The location hint for each of `controllerIds`, or an empty list if there are no hints. */
   readonly regions: readonly string[];
   readonly jurisdiction: (typeof JURISDICTIONS)[number] | null;
-  /** Controller properties, which override the deployment's properties. */
+  /** The cluster's own properties, and copies of `kept`. `ownProperties` tells them apart. */
   readonly properties: Readonly<Record<string, string>>;
+  /** Absent until a deployment or a restore has named one of the kept properties. */
+  readonly kept?: KeptValues;
   /** The IDs of the controllers that were added later, including any that were removed again. */
   readonly addedIds: readonly number[];
   /**
@@ -85,6 +88,12 @@ export type RegistryChange =
   | { readonly kind: "undelete" }
   /** The key stops a delayed request from marking a newer cluster with the same name. */
   | { readonly kind: "mark-formatted"; readonly key: string }
+  /** Gives an unformatted cluster the kept properties of the source that is being restored. */
+  | {
+      readonly kind: "restore";
+      readonly key: string;
+      readonly properties: ClusterRecord["properties"];
+    }
   /**
    * These three come from a cluster's own administrator, so they apply only to the cluster with
    * this key.
@@ -133,5 +142,6 @@ export interface RegistryCopyRpc extends Pick<RegistryRpc, "lookUp"> {
 
 /** The RPC method by which a Durable Object of a cluster gets its record. */
 export interface RecordRpc {
-  configure(record: ClusterRecord): Promise<void>;
+  /** Returns the values that the object keeps, which the registry may have missed. */
+  configure(record: ClusterRecord): Promise<KeptValues | undefined>;
 }

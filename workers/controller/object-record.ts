@@ -8,7 +8,9 @@ import { clusterKeyOfName, controllerIdOfName } from "../bindings/controller-stu
 import type { Env } from "../bindings/env.ts";
 import { isCloudflare } from "../bindings/host.ts";
 import { forgetHostFaults } from "../bindings/host-faults.ts";
+import { effectiveProperties, keepNewer } from "../bindings/kept-values.ts";
 import { EXPECTED_RESTART } from "../bindings/lifecycle.ts";
+import { loadRecord } from "./kept-record.ts";
 
 /**
  * Returns the `env` for this object's controller. Returns null if the controller must not run,
@@ -19,7 +21,7 @@ export function objectEnv(ctx: DurableObjectState, env: Env): Env | null {
   // database may be damaged, and the controller must be the first to read it so that it reports the
   // damage.
   if (!isCloudflare(env)) return env;
-  const record = ctx.storage.kv.get<ClusterRecord>(RECORD_KEY);
+  const record = loadRecord(ctx.storage, env);
   return record !== undefined && isServing(record, Date.now()) ? clusterEnv(env, record) : null;
 }
 
@@ -51,16 +53,19 @@ export async function storeRecord(
   ctx: DurableObjectState,
   record: ClusterRecord,
   hasStarted: boolean,
+  env: Env,
 ): Promise<void> {
   const { storage, id } = ctx;
   if (record.key !== clusterKeyOfName(id.name))
     throw new Error("Cannot store the record: it is of another cluster");
-  const stored = storage.kv.get<ClusterRecord>(RECORD_KEY);
+  const stored = loadRecord(storage);
   if (stored !== undefined && stored.version >= record.version) return;
-  const isSame = JSON.stringify(stored?.properties ?? {}) === JSON.stringify(record.properties);
+  const merged = keepNewer(record, stored?.kept ?? {});
+  const textOf = (one: ClusterRecord): string => JSON.stringify(effectiveProperties(one, env));
+  const isSame = stored !== undefined && textOf(stored) === textOf(merged);
   await ctx.blockConcurrencyWhile(async () => {
     if (record.state === "purged") await storage.deleteAll();
-    else storage.kv.put(RECORD_KEY, record);
+    else storage.kv.put(RECORD_KEY, merged);
     if (!hasStarted || (isSame && record.state === "active")) return;
     await storage.sync();
     stop(ctx, record, "was changed or deleted");

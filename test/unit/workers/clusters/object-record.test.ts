@@ -11,10 +11,10 @@ const RECORD = { ...registered("a"), version: 5 };
 async function runningController() {
   const { ctx, calls } = new ObjectState(`${RECORD.key}/controller-1`);
   expect(objectEnv(ctx, {})).toBeNull();
-  await storeRecord(ctx, RECORD, false);
+  await storeRecord(ctx, RECORD, false, {});
   calls.length = 0;
   const send = (changes: Partial<ClusterRecord>) =>
-    storeRecord(ctx, { ...RECORD, version: 6, ...changes }, true);
+    storeRecord(ctx, { ...RECORD, version: 6, ...changes }, true, {});
   return { calls, send, canRun: () => objectEnv(ctx, {}) !== null };
 }
 
