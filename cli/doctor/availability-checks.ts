@@ -102,7 +102,7 @@ function checkDataCentres({ diagnostics }: MeasuredFacts): Outcome {
 function sharedPlaces(placement: Placement, voterCount: number, remedy: string): Finding[] {
   if (voterCount <= 2) {
     const size = voterCount === 1 ? "one voter" : "two voters";
-    const message = `A quorum of ${size} stops if one voter fails. To grow it to three voters, run \`quorate voter add <id>\`, on Cloudflare with --region.`;
+    const message = `A quorum of ${size} stops if one voter fails. To grow it to three voters, run \`quorate voter add <id>\`.`;
     return [warning(message)];
   }
   return groupsOf(placement)

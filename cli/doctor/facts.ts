@@ -91,6 +91,8 @@ export interface PartitionFacts {
 }
 
 export interface Facts {
+  /** Whether the API requires the local token, although access tokens are off. */
+  readonly hasLocalToken?: boolean;
   readonly url: string;
   readonly clusterId: string;
   readonly quorum: QuorumFacts;

@@ -32,6 +32,7 @@ const PARTITIONS = {
     { ...ACTIVE, broker_id: 12, rack: "b", can_check_listeners: true },
   ],
   rackViolations: 0,
+  features: { "eligible.leader.replicas.version": 1 },
   unprotectedTopics: [],
 };
 
@@ -135,8 +136,9 @@ test("a sound cluster passes every check, and each line shows what was observed"
     "ok        heartbeats    frequent enough for the session",
     "ok        partitions    9 partitions on 2 brokers",
     "ok        racks         2 racks",
+    "ok        power-failure eligible leader replicas are on",
     "",
-    "17 ok",
+    "18 ok",
   ]);
 });
 
