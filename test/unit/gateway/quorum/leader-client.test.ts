@@ -377,7 +377,7 @@ test("a write has an unknown outcome when its response is lost and no new leader
 test("a write whose response was lost is still a retry after a follower has redirected it", async () => {
   const last = vi.fn(leads);
   const leader = leaderOf({ 1: lost, 2: follows(3), 3: last });
-  const outcome = await leader.call({ ...WRITE, idempotency: gatewayIdempotency() });
+  const outcome = await leader.call({ ...WRITE, idempotency: gatewayIdempotency(0) });
   expect(outcome).toEqual({ kind: "answered", reply: WRITTEN, isRepeated: true });
   expect(last.mock.calls).toMatchObject([[{ idempotency: { isOnlyAttempt: false } }]]);
 });
