@@ -205,7 +205,7 @@ test("a voter cannot send a peer message in the name of another one", () => {
   const messagesOf3 = [
     message("voter-report", { report }),
     message("request-round", { voterId: 3, isUrgent: false, last: null }),
-    message("compute-digest", digest),
+    message("compute-digest", { ...digest, directoryId: ZERO_UUID }),
     message("verdict", { ...round, digest: null, isSplit: false }),
     encodeConfirmLeaderRequest({ leaderEpoch: epoch, leaderId: 3, voterDirectoryId: ZERO_UUID }),
   ];

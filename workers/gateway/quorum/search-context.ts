@@ -9,6 +9,8 @@ export interface LeaderCache {
   leaderId: number | null;
   /** The cluster ID, which never changes once the cluster exists. */
   clusterId: string | null;
+  /** The committed offset in the last reply that had one. */
+  offset?: number;
 }
 
 /** What all calls to one cluster share. */

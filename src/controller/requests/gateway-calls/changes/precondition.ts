@@ -85,12 +85,15 @@ export function checkPrecondition(
 export function checkRegistrationOrder(
   { scope }: ActiveController,
   request: RequestOf<"brokerRegistration">,
-  observedOffset: number,
+  offsets: { readonly observedOffset: number; readonly sameLogDirsOffset: number | undefined },
   { responder }: Turn,
 ): boolean {
   const view = scope.metadata.view();
   const current = view.broker(request.brokerId);
-  if (current === null || current.registrationOffset <= observedOffset) return true;
+  if (current === null) return true;
+  const isSame = current.logDirs.join() === request.logDirs.join();
+  const observedOffset = (isSame ? offsets.sameLogDirsOffset : undefined) ?? offsets.observedOffset;
+  if (current.registrationOffset <= observedOffset) return true;
   // A retry of the current registration is harmless, because it writes nothing.
   if (decideRepeatedHttpRegistration(request, view) !== null) return true;
   const message = `Another request has registered broker ${request.brokerId} after offset ${observedOffset}. Retry the request. If it has an observed_offset, read a new offset first.`;
