@@ -153,7 +153,8 @@ test("a forged request for the digest of another offset does not change the resu
   const cluster = new DivergingCluster(OPEN);
   const { endOffset } = cluster;
   cluster.setConfig();
-  forge(cluster, "compute-digest", { ...FORGED_REQUEST, endOffset });
+  const { directoryId } = cluster.parts(cluster.follower).settings.membership;
+  forge(cluster, "compute-digest", { ...FORGED_REQUEST, endOffset, directoryId });
   expect(cluster.verify()).toEqual(["equal", "equal", "equal"]);
   expect(cluster.events("states-compared", ...REPAIRS)).toEqual([ALL_EQUAL]);
 });
