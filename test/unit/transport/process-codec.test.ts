@@ -71,6 +71,6 @@ test("each result keeps its call, and equal replies of a batch arrive as one obj
   ];
   const decoded = decodeResults(encodeResults(results));
   expect(decoded).toEqual(results);
-  const { reply } = decoded[0]![1] as { reply: GatewayReply[] };
+  const { reply } = decoded[0]![1] as { reply: readonly GatewayReply[] };
   expect(reply.map((one) => reply.indexOf(one))).toEqual([0, 1, 1, 0]);
 });
