@@ -32,6 +32,8 @@ test("a copy of a running cluster gets none of its tokens, but its replacement g
   expect(await outcomeOf("asked", "restore --accept=unverified --keep-tokens")).toEqual(kept);
   expect(await outcomeOf("recovered", "recover --accept=unverified,source-running")).toEqual(kept);
   await owner.registry.delete("source");
+  await owner.registry.register("empty", {});
+  await create("unrelated", { cluster_id: "other" });
   expect(await outcomeOf("apart", "restore --accept=unverified,source-running")).toEqual(dropped);
   expect(await outcomeOf("successor", "restore --accept=unverified")).toEqual(kept);
 });
