@@ -4,7 +4,7 @@ export type Severity = "info" | "warning" | "critical";
 
 /** A number with separators: "25,000". */
 export function grouped(count: number): string {
-  return String(count).replace(/\B(?=(\d{3})+$)/g, ",");
+  return count.toLocaleString("en-US");
 }
 
 /** "1 partition", "25,000 partitions". */

@@ -16,9 +16,9 @@ export function decodeBase64(text: string): Uint8Array {
   return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
 }
 
-/** Encodes a text so that it needs no escaping in a URL. */
-export function encodeBase64Url(text: string): string {
-  const padded = encodeBase64(new TextEncoder().encode(text));
+/** Encodes bytes or a text so that they need no escaping in a URL. */
+export function encodeBase64Url(data: Uint8Array | string): string {
+  const padded = encodeBase64(typeof data === "string" ? new TextEncoder().encode(data) : data);
   return padded.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 

@@ -5,7 +5,9 @@
  * same token.
  */
 
+import { bytesToHex } from "@noble/hashes/utils.js";
 import { timingSafeEqual } from "hono/utils/buffer";
+import { encodeBase64Url } from "../../../src/base/base64.ts";
 import type { AccessToken } from "../../../src/controller/call-data/access-token-text.ts";
 import type { FirstAccessToken } from "../../../src/controller/call-data/access-tokens.ts";
 import { ADMIN_PRINCIPAL } from "../../../src/controller/config/administrator.ts";
@@ -59,8 +61,8 @@ export async function firstAccessToken(
 ): Promise<{ readonly token: AccessToken; readonly first: FirstAccessToken }> {
   const id = await hmac(bootstrapToken, `id ${clusterId}`);
   const tokenId = tokenIdOf(id.subarray(0, TOKEN_ID_BYTES));
-  const secret = base64url(await hmac(bootstrapToken, clusterId));
-  const hash = toHex(await secretHash(secret));
+  const secret = encodeBase64Url(await hmac(bootstrapToken, clusterId));
+  const hash = bytesToHex(await secretHash(secret));
   return {
     token: { tokenId, secret },
     first: { tokenId, principal: ADMIN_PRINCIPAL, secretHash: hash },
@@ -76,23 +78,11 @@ export function firstTokenSecret({ bootstrapToken, clusterKey }: Access): string
  * Encodes a token id. It never begins with a dash, which command lines would parse as an option.
  */
 export function tokenIdOf(bytes: Uint8Array): string {
-  return base64url(bytes).replace(/^-/, "A");
-}
-
-/** Encodes bytes as base64url without padding. */
-export function base64url(bytes: Uint8Array): string {
-  return btoa(String.fromCharCode(...bytes))
-    .replaceAll("+", "-")
-    .replaceAll("/", "_")
-    .replaceAll("=", "");
+  return encodeBase64Url(bytes).replace(/^-/, "A");
 }
 
 async function hmac(key: string, text: string): Promise<Uint8Array> {
   const encoder = new TextEncoder();
   const material = await crypto.subtle.importKey("raw", encoder.encode(key), HMAC, false, ["sign"]);
   return new Uint8Array(await crypto.subtle.sign("HMAC", material, encoder.encode(text)));
-}
-
-function toHex(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }

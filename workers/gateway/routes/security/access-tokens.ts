@@ -4,10 +4,11 @@
  */
 
 import * as v from "valibot";
+import { encodeBase64Url } from "../../../../src/base/base64.ts";
 import { tokenText } from "../../../../src/controller/call-data/access-token-text.ts";
 import type { AccessTokenFacts } from "../../../../src/controller/call-data/access-tokens.ts";
 import { secretHash } from "../../auth/bearer.ts";
-import { base64url, TOKEN_ID_BYTES, tokenIdOf } from "../../auth/bootstrap.ts";
+import { TOKEN_ID_BYTES, tokenIdOf } from "../../auth/bootstrap.ts";
 import { notFound } from "../../http/kafka-error.ts";
 import { CLUSTER } from "../../routing/cluster-path.ts";
 import { fields, integer, text } from "../../routing/input.ts";
@@ -50,7 +51,7 @@ function randomBytes(size: number): Uint8Array {
 }
 
 function newSecret(): string {
-  return base64url(randomBytes(SECRET_BYTES));
+  return encodeBase64Url(randomBytes(SECRET_BYTES));
 }
 
 const UNKNOWN_TOKEN = { 404: "The access token does not exist." };

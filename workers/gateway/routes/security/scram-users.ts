@@ -1,5 +1,6 @@
 /** Routes that list, set and delete SCRAM credentials. Responses never contain secrets. */
 
+import { decodeBase64 } from "hono/utils/encode";
 import * as v from "valibot";
 import type { ScramCredentialFacts } from "../../../../src/controller/call-data/read-result.ts";
 import { scramMechanismName } from "../../../../src/controller/requests/queries/item-json.ts";
@@ -172,8 +173,8 @@ async function salted(
   if (body.password !== undefined) {
     return saltPassword(body.password, { mechanism: name, iterations: body.iterations }, pbkdf2);
   }
-  const saltedPassword = bytesOf(body.salted_password ?? "");
-  const salt = bytesOf(body.salt ?? "");
+  const saltedPassword = decodeBase64(body.salted_password ?? "");
+  const salt = decodeBase64(body.salt ?? "");
   if (saltedPassword.length !== saltedBytes(name)) {
     throw badRequest(
       `Field "salted_password" must have ${saltedBytes(name)} bytes for ${name}, as base64.`,
@@ -181,10 +182,6 @@ async function salted(
   }
   if (salt.length === 0) throw badRequest('Field "salt" must not be empty.');
   return { saltedPassword, salt };
-}
-
-function bytesOf(text: string): Uint8Array {
-  return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
 }
 
 /**
