@@ -2,11 +2,14 @@
 
 import { type Command, InvalidArgumentError } from "commander";
 import { baseUrlsOf } from "../../client/http/addresses.ts";
+import { verdictOf } from "../../client/http/verdict.ts";
 import { MAX_BACKUP_AGE_HOURS } from "../../client/sentences/backups.ts";
+import { gatewayClient } from "../../host/network/outbound/gateway-client.ts";
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, clientOf, type GatewayOptions, run } from "../command/client-command.ts";
 import { show } from "../command/output.ts";
 import { collectFacts } from "./collect-facts.ts";
+import { type Facts, Missing } from "./facts.ts";
 import { CHECK_NAMES, type CheckName, EXIT_STATUS, reportLines, reportOf } from "./report.ts";
 
 interface DoctorOptions extends GatewayOptions {
@@ -45,10 +48,24 @@ export function addDoctorCommand(program: Command): void {
           backupPath: options.backup,
           maxBackupAgeMs: options.maxBackupAge * 3_600_000,
         });
-        const report = reportOf(facts, options.skip);
+        const report = reportOf(
+          { ...facts, hasLocalToken: await hasLocalToken(facts) },
+          options.skip,
+        );
         show({ value: report, lines: reportLines(report) });
         process.exitCode = EXIT_STATUS[report.status];
       }),
+    );
+}
+
+/** The gateway does not know of the local token, so find out by leaving it out. */
+async function hasLocalToken({ url, diagnostics }: Facts): Promise<boolean> {
+  if (diagnostics instanceof Missing || diagnostics.is_authentication_required) return false;
+  return gatewayClient({ url, maxTries: 1 })
+    .caller()
+    .then(
+      () => false,
+      (error: unknown) => verdictOf(error) === 401,
     );
 }
 

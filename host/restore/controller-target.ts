@@ -14,6 +14,7 @@ import type { Risk } from "./checks.ts";
 import { newDirectories } from "./directories-target.ts";
 import { withQuorumProbe } from "./quorum-probe.ts";
 import type { Source } from "./source.ts";
+import { omissionRisks } from "./source-properties.ts";
 import type { Target } from "./target.ts";
 
 const POLL_MS = 100;
@@ -42,10 +43,17 @@ export function controllerTarget(source: Source, file: ControllerFile): Target {
   requireOwner(directory);
   return {
     description: `controller ${self.id} in ${directory}, as the only voter. Recover no other controller`,
-    propertiesAdvice: "Check that this controller's properties file sets them.",
+    propertiesAdvice: "Check that this controller's properties file sets all that you need.",
     controllers: [self],
     keepsListener: true,
-    risks: source.authorizer === "yes" && !file.config.authorizerEnabled ? [LOST_AUTHORIZER] : [],
+    risks: [
+      ...(source.authorizer === "yes" && !file.config.authorizerEnabled ? [LOST_AUTHORIZER] : []),
+      ...omissionRisks(
+        source.properties,
+        Object.fromEntries(file.config.properties),
+        "this controller's properties file",
+      ),
+    ],
     async write() {
       const { epoch, accessToken, write } = await newDirectories(source, [self], listenerName);
       mkdirSync(directory, { recursive: true });

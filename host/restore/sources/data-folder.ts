@@ -4,6 +4,7 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Sql } from "../../../src/base/sql.ts";
+import { hasAuthorizer, valuesToKeep } from "../../../src/controller/config/kept-properties.ts";
 import { bootstrapEndpointsOf } from "../../../src/controller/quorum/hosted-quorum.ts";
 import { UnsupportedStorageError } from "../../../src/controller/storage/format-store.ts";
 import { sqlSourceStores } from "../../../src/controller/storage/node-stores.ts";
@@ -14,7 +15,7 @@ import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
 import { controllerIdsOf } from "../../storage/data/controller-ids.ts";
 import { isHostRunning } from "../../storage/data/data-lock.ts";
-import { recordedAuthorizer, recordedProtection } from "../../storage/data/start-properties.ts";
+import { keptInFolder } from "../../storage/data/start-properties.ts";
 import {
   databasePaths,
   findDatabase,
@@ -100,6 +101,7 @@ function copyOf(sql: Sql, path: string, id: number | null): MetadataCopy | null 
     batches: () => batchesFrom(log, start?.endOffset ?? 0),
   });
   const election = elections.load();
+  const kept = keptInFolder(path);
   const copy: MetadataCopy = {
     kind: "quorate",
     path,
@@ -114,8 +116,9 @@ function copyOf(sql: Sql, path: string, id: number | null): MetadataCopy | null 
     election,
     excludesFormerVoters: document.restore?.excludesFormerVoters === true,
     bootstrapServers: bootstrapEndpointsOf(document),
-    isAuthenticationRequired: AUTHENTICATION_REQUIRED in recordedProtection(path),
-    hasAuthorizer: recordedAuthorizer(path),
+    isAuthenticationRequired: AUTHENTICATION_REQUIRED in (kept ?? {}),
+    hasAuthorizer: kept && hasAuthorizer(kept),
+    properties: valuesToKeep(kept ?? {}),
   };
   return copy;
 }

@@ -1,87 +1,112 @@
-// Checks the properties of `quorate start`. It refuses settings that would lock out the brokers or
-// the administrator. It also remembers whether authentication and the authorizer (the
-// "protections") were on, so that forgetting an option at the next start does not turn them off.
+// The properties of `quorate start`. A data folder keeps the values of `KEPT_PROPERTIES`, and a start
+// refuses settings that would lock out the brokers or the administrator.
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import {
   ADMIN_PRINCIPAL,
   superUsersProblem,
 } from "../../../src/controller/config/administrator.ts";
 import { controllerConfig } from "../../../src/controller/config/controller-config.ts";
+import {
+  AUTHORIZER,
+  KEPT_PROPERTIES,
+  omittedValues,
+  type PropertyValues,
+  parseSettings,
+  settingsOf,
+  valuesToKeep,
+  withKeptValues,
+} from "../../../src/controller/config/kept-properties.ts";
 import { ANONYMOUS } from "../../../src/state/model/principal.ts";
 import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
 import { reportIgnoredProperties } from "../../output/ignored-properties.ts";
 import { localProperties } from "../secrets/local-access.ts";
-import { writePrivateFile } from "../secrets/private-files.ts";
+import { writeDurableFile } from "../secrets/private-files.ts";
 
-type Properties = Readonly<Record<string, string>>;
-
-/** Has a line for each protection that the last start had switched on. */
+/** Has a line `name=value` for each kept value. Release 40df7dbd refuses to start without them. */
 const FILE = "protection";
-const AUTHORIZER = "authorizer.class.name";
-/** The value that switches each protection off. */
-const OFF: Properties = { [AUTHENTICATION_REQUIRED]: "false", [AUTHORIZER]: "" };
+/** The line that confirms the kept `super.users`. */
+const RESTRICT_ANONYMOUS = "--restrict-anonymous";
+/** Unlike a deployment, `quorate start` requires no tokens by default, so it keeps that too. */
+const NAMES = [...KEPT_PROPERTIES, AUTHENTICATION_REQUIRED];
+/** The file has no line for these settings, because release 40df7dbd would read it as the opposite. */
+const OFF = [`${AUTHORIZER}=`, `${AUTHENTICATION_REQUIRED}=false`];
+
+interface PropertyOptions {
+  readonly properties?: PropertyValues;
+  readonly restrictAnonymous?: boolean;
+  readonly processes?: boolean;
+}
+
+export interface StartProperties {
+  /** The given properties, and the kept values that they leave out. */
+  readonly properties: PropertyValues;
+  /** Stores the values. Call it before a controller runs with them, so that a crash loses none. */
+  keep(): void;
+  /** Undoes `keep` after a failed start, because the controllers may have rejected the values. */
+  revert(): void;
+}
 
 /** Throws for an invalid property. A controller would only log the error. */
 export function checkProperties(
-  {
-    properties = {},
-    restrictAnonymous = false,
-    processes = false,
-  }: {
-    readonly properties?: Properties;
-    readonly restrictAnonymous?: boolean;
-    readonly processes?: boolean;
-  },
+  { properties = {} }: PropertyOptions,
   print: (line: string) => void,
 ): void {
-  const config = controllerConfig(localProperties(properties));
+  controllerConfig(localProperties(properties));
   reportIgnoredProperties(new Map(Object.entries(properties)), null, print);
-  const isAnonymousRestricted = config.authorizerEnabled && !config.superUsers.has(ANONYMOUS);
-  if (isAnonymousRestricted && processes) {
+}
+
+/** Reads a locked data folder. Throws if the properties would lock someone out. */
+export function startProperties(
+  data: string,
+  { properties: named = {}, restrictAnonymous = false, processes = false }: PropertyOptions,
+  print: (line: string) => void,
+): StartProperties {
+  const path = join(data, FILE);
+  const before = existsSync(path) ? readFileSync(path, "utf8") : null;
+  const kept = keptInFolder(data) ?? {};
+  const omitted = settingsOf(omittedValues(kept, named));
+  if (omitted.length > 0)
+    print(`Keeping ${omitted.join(", ")}. To change a value, pass another with --property.`);
+  const properties = withKeptValues(named, kept);
+  const config = controllerConfig(localProperties(properties));
+  const isRestricted = config.authorizerEnabled && !config.superUsers.has(ANONYMOUS);
+  if (isRestricted && processes) {
     throw new Error(
       `With --processes the controllers connect to each other as ${ANONYMOUS}. Add that principal to super.users, or omit --processes.`,
     );
   }
-  if (isAnonymousRestricted && !restrictAnonymous) {
+  if (isRestricted && !restrictAnonymous && !before?.split("\n").includes(RESTRICT_ANONYMOUS)) {
+    const ifKept =
+      AUTHORIZER in named
+        ? ""
+        : ` This cluster keeps the authorizer of its last start, or of the source of its restore. To run without one, pass --property ${AUTHORIZER}=`;
     throw new Error(
-      `Brokers on this machine connect as ${ANONYMOUS}, and exit if the authorizer refuses them. Use --property 'super.users=${ADMIN_PRINCIPAL};${ANONYMOUS}', or --restrict-anonymous if all brokers use a bridge or have ACLs.`,
+      `Brokers on this machine connect as ${ANONYMOUS}, and exit if the authorizer refuses them. Use --property 'super.users=${ADMIN_PRINCIPAL};${ANONYMOUS}', or ${RESTRICT_ANONYMOUS} if all brokers use a bridge or have ACLs.${ifKept}`,
     );
   }
   const problem = superUsersProblem(config, ADMIN_PRINCIPAL);
   if (problem !== null) throw new Error(problem);
+  return {
+    properties,
+    keep: () => keepInFolder(data, properties, isRestricted),
+    revert: () =>
+      before === null ? rmSync(path, { force: true }) : writeDurableFile(path, before),
+  };
 }
 
-/** Throws if the properties omit a protection of the last start. */
-export function checkProtection(data: string, properties: Properties = {}): void {
-  const messages = Object.entries(recordedProtection(data))
-    .filter(([name]) => !(name in properties))
-    .map(([name, value]) =>
-      // If its source does not record whether it had an authorizer, a restore assumes one from
-      // ACLs.
-      name === AUTHORIZER
-        ? `This cluster had an authorizer at its last start, or was restored from a source that probably had one. If ACLs should restrict Kafka clients, pass --property ${name}=${value}. If they are only for access tokens, pass --property ${name}=`
-        : `The last start had --property ${name}=${value}. Pass it again, or switch it off with --property ${name}=${OFF[name]}`,
-    );
-  if (messages.length > 0) throw new Error(messages.join("\n"));
-}
-
-/** The protections of the last start, or of the source of a restore. */
-export function recordedProtection(data: string): Properties {
+/** Undefined if neither `quorate start` nor a restore has used the folder. */
+export function keptInFolder(data: string): PropertyValues | undefined {
   const path = join(data, FILE);
-  const lines = existsSync(path) ? [...readFileSync(path, "utf8").matchAll(/^(.+?)=(.*)$/gm)] : [];
-  return Object.fromEntries(lines.map(([, name, value]) => [name, value]));
+  return existsSync(path) ? parseSettings(readFileSync(path, "utf8").split(/\r?\n/)) : undefined;
 }
 
-/** Whether the last start had an authorizer; undefined if `quorate start` never used the folder. */
-export function recordedAuthorizer(data: string): boolean | undefined {
-  return existsSync(join(data, FILE)) ? AUTHORIZER in recordedProtection(data) : undefined;
-}
-
-export function recordProtection(data: string, properties: Properties = {}): void {
-  const on = Object.entries(properties).filter(
-    ([name, value]) => name in OFF && value.trim().toLowerCase() !== OFF[name],
-  );
-  writePrivateFile(join(data, FILE), on.map(([name, value]) => `${name}=${value}\n`).join(""));
+export function keepInFolder(data: string, properties: PropertyValues, isRestricted = false): void {
+  const lines = settingsOf(valuesToKeep(properties, NAMES))
+    .filter((line) => !OFF.includes(line.toLowerCase()))
+    // A list of super users may span several lines.
+    .map((line) => line.replace(/[\r\n]/g, " "));
+  if (isRestricted) lines.push(RESTRICT_ANONYMOUS);
+  writeDurableFile(join(data, FILE), lines.map((line) => `${line}\n`).join(""));
 }

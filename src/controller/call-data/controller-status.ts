@@ -32,4 +32,6 @@ export interface ControllerStatus {
 export interface Protection {
   readonly hasAuthorizer: boolean;
   readonly requiresToken: boolean;
+  /** Its values of `KEPT_PROPERTIES`. Release 40df7dbd does not send them. */
+  readonly properties?: Readonly<Record<string, string>>;
 }

@@ -13,6 +13,7 @@ import type { FormatDocument } from "../call-data/format-document.ts";
 import { SNAPSHOT_CHUNK } from "../call-data/restore.ts";
 import { SNAPSHOT_ID } from "../call-data/snapshots.ts";
 import type { ControllerConfig } from "../config/controller-config.ts";
+import { valuesToKeep } from "../config/kept-properties.ts";
 import type { ControllerMetrics } from "../engine/reporting/controller-metrics.ts";
 import type { Faults } from "../engine/reporting/faults.ts";
 import { voterEndpoints } from "../quorum/quorum-description.ts";
@@ -162,6 +163,7 @@ function statusOf(node: CalledNode, nowMs: number): ControllerStatus {
     protection: {
       hasAuthorizer: config.authorizerEnabled,
       requiresToken: config.httpAuthenticationRequired,
+      properties: valuesToKeep(Object.fromEntries(config.properties)),
     },
   };
   if (state.kind !== "open") return closed;

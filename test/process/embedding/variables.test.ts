@@ -6,7 +6,6 @@ import { requireValidConfig } from "../../../cli/deploy/config-mistakes.ts";
 import type { Diagnostics } from "../../../cli/doctor/facts.ts";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
-import { testFolder } from "../../support/command.ts";
 import { DEPLOYMENT_TOKEN, deploy } from "../../support/registry-deployment.ts";
 
 /** Expects that `deploy check` and the log have the same message as the API. */
@@ -50,31 +49,6 @@ test("the bootstrap token may end with a line break", async () => {
   const vars = { CONTROLLER_COUNT: "1", BOOTSTRAP_TOKEN: `${DEPLOYMENT_TOKEN}\n` };
   const { client } = await (await deploy({ vars })).create("one");
   expect((await client.caller()).value.principal).toBe("User:admin");
-});
-
-test("a deployment that omits the authorizer is reported until it is set, even to nothing", async () => {
-  const folder = testFolder();
-  let token: string | undefined;
-  /** Returns the warnings, which must be the same in the log and the diagnostics. */
-  const deployWith = async (authorizer?: string) => {
-    const properties = authorizer === undefined ? {} : { "authorizer.class.name": authorizer };
-    const CONTROLLER_PROPERTIES = { "super.users": "User:admin", ...properties };
-    const vars = { CONTROLLER_COUNT: "1", CONTROLLER_PROPERTIES };
-    const { url, create, lines, close } = await deploy({ folder, vars });
-    token ??= (await create("one")).token;
-    const { quorum } = new QuorateClient({ url, cluster: "one", token });
-    await quorum.get();
-    const reported = (await quorum.diagnostics()).value.voters[0]!.probe!.configuration_warnings;
-    const logged = () => lines.filter(({ config }) => config === "authorizer.class.name");
-    await expect.poll(() => logged().map(({ reason }) => reason)).toEqual(reported);
-    await close();
-    return reported;
-  };
-  const lost = [expect.stringMatching(/^This cluster ran with an authorizer, but /)];
-  expect(await deployWith()).toEqual([]);
-  expect(await deployWith(STANDARD_AUTHORIZER)).toEqual([]);
-  expect([await deployWith(), await deployWith()]).toEqual([lost, lost]);
-  expect([await deployWith(""), await deployWith()]).toEqual([[], []]);
 });
 
 test("the diagnostics say that a new cluster has its whole history", async () => {

@@ -49,7 +49,7 @@ test("a restored backup has the topics and tokens of its source, and a new admin
   expect([readdirSync(join(file, "..")), statSync(file).mode & 0o777]).toEqual([["backup"], 0o600]);
   const { gateway, client, formattedIds } = emptyDeployment();
   const { lines } = await execute(file, { client, execute: false });
-  expect(lines.join("\n")).toMatch(/contain no controller properties.*--empty --property/);
+  expect(lines.join("\n")).toMatch(/only controller properties.*--empty --property/);
   expect(lines.join("\n")).not.toMatch(/becomes the administrator|had an authorizer/);
   await expect(execute(file, { client, accept: ["source-running"] })).rejects.toThrow(
     "--accept unverified",

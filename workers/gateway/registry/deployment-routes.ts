@@ -110,13 +110,30 @@ function creatingAnyCluster(single: Route): Route {
   };
 }
 
+/** Only a deployment with a registry can keep the properties of the source. */
+function describingAnyRestore(single: Route): Route {
+  return {
+    ...single,
+    async handle(call) {
+      const progress = await (await single.handle(call)).json<object>();
+      return call.context.json({ ...progress, properties: call.quorumClient.access.properties });
+    },
+  };
+}
+
 function restoringAnyCluster(single: Route): Route {
   return {
     ...single,
     async handle(call) {
       const { context, quorumClient } = call;
-      if (canManage(quorumClient) && (call.params as { position: number }).position === 0)
-        await registerAndUse(context, clusterNameOf(context.req.url) ?? DEFAULT_CLUSTER, {});
+      if (canManage(quorumClient) && (call.params as { position: number }).position === 0) {
+        const name = clusterNameOf(context.req.url) ?? DEFAULT_CLUSTER;
+        const { key } = await registerAndUse(context, name, {});
+        // This comes before the upload, because the controllers lose its parts when they restart.
+        const { properties } = call.body as Pick<ClusterSettings, "properties">;
+        if (properties !== undefined)
+          await changeCluster(context, name, { kind: "restore", key, properties });
+      }
       return single.handle(call);
     },
   };
@@ -136,6 +153,7 @@ function finishingAnyRestore(single: Route): Route {
 const OTHERS: readonly Route[] = [
   ...CLUSTER_ROUTES.map((one) => {
     if (one.operationId === "createCluster") return creatingAnyCluster(one);
+    if (one.operationId === "getRestore") return describingAnyRestore(one);
     if (one.operationId === "finishRestore") return finishingAnyRestore(one);
     return one.operationId === "uploadRestorePart" ? restoringAnyCluster(one) : one;
   }),

@@ -5,6 +5,7 @@
  */
 
 import * as v from "valibot";
+import { omittedValues } from "../../../src/controller/config/kept-properties.ts";
 import { clusterEnv, registryOf } from "../../bindings/cluster-env.ts";
 import {
   CLUSTER_NAME_PATTERN,
@@ -14,6 +15,7 @@ import {
   type RegistryChange,
 } from "../../bindings/cluster-record.ts";
 import type { Env } from "../../bindings/env.ts";
+import { keptProperties, namedProperties, ownProperties } from "../../bindings/kept-values.ts";
 import { HINTS, MAX_CONTROLLERS } from "../../bindings/placement.ts";
 import { realTimers, withDeadline } from "../../bindings/timers.ts";
 import { unauthenticated } from "../auth/bearer.ts";
@@ -36,6 +38,7 @@ import {
   oneOf,
   text,
 } from "../routing/input.ts";
+import { propertyValues } from "../routing/property-values.ts";
 import { type Route, route } from "../routing/route.ts";
 import { REGISTRY_SCHEMAS } from "../schemas/registry-schemas.ts";
 import { controllerHostOf } from "../transport/controller-host.ts";
@@ -58,10 +61,6 @@ const lifetime = v.pipe(
   integer(1, 2 ** 31 - 1),
   v.description("The cluster is deleted after this time."),
 );
-const properties = dictionary(text(255), text(4096), {
-  message: "must be an object of strings",
-  shape: { type: "string" },
-});
 const propertyChanges = dictionary(text(255), v.nullable(text(4096)), {
   message: "must be an object whose values are strings or null",
   shape: { anyOf: [{ type: "string" }, { type: "null" }] },
@@ -78,7 +77,7 @@ export const SETTINGS = {
   ),
   regions: v.optional(listOf(oneOf(HINTS), MAX_CONTROLLERS)),
   jurisdiction: v.optional(oneOf(JURISDICTIONS)),
-  properties: v.optional(properties),
+  properties: v.optional(propertyValues),
   expires_in_seconds: v.optional(lifetime),
 };
 
@@ -159,7 +158,8 @@ function recordJson(
   record: ClusterRecord,
   addedRegions: ReadonlyMap<number, string | null> = new Map(),
 ) {
-  const { name, key, state, jurisdiction, properties, dueMs } = record;
+  const { name, key, state, jurisdiction, dueMs } = record;
+  const named = namedProperties(record, context.env as Env);
   return {
     kind: "RegisteredCluster" as const,
     name,
@@ -169,7 +169,8 @@ function recordJson(
     controller_ids: voterIdsOf(record),
     regions: regionsOf(record, addedRegions),
     jurisdiction,
-    properties,
+    properties: ownProperties(record),
+    kept_properties: omittedValues(keptProperties(record), named),
     created_timestamp_ms: record.createdMs,
     expiry_timestamp_ms: state === "active" ? dueMs : null,
     purge_timestamp_ms: state === "deleted" ? dueMs : null,
@@ -302,7 +303,7 @@ const update = route({
   client: "registry.update",
   summary: "Change the properties or the expiry of a cluster",
   description:
-    "Properties that the request does not name keep their values. Send null to remove a property or the expiry. If a property changes, all of the cluster's controllers restart.",
+    "Properties that the request does not name keep their values. Send null to remove a property, including its kept value, or the expiry. If a property changes, all of the cluster's controllers restart.",
   body: fields({
     properties: v.optional(propertyChanges),
     expires_in_seconds: v.optional(v.nullable(lifetime)),

@@ -268,6 +268,14 @@ export const CLUSTER_SCHEMAS = {
     controller_ids: v.array(int),
     has_authorizer: v.boolean(),
     is_authentication_required: v.boolean(),
+    properties: v.optional(
+      v.pipe(
+        v.record(v.string(), v.string()),
+        v.description(
+          "The values that the new cluster has for the kept properties. Absent if the deployment cannot keep those of the source.",
+        ),
+      ),
+    ),
     empty_controller_ids: v.pipe(
       v.array(int),
       v.description("The controllers that have not been restored yet."),

@@ -43,7 +43,7 @@ const Probe = v.strictObject({
   ),
   configuration_warnings: described(
     v.array(v.string()),
-    "Warnings about the controller's properties, such as an authorizer that is no longer set.",
+    "Warnings about the controller's properties, such as a kept value that grants access.",
   ),
   properties: described(
     v.nullable(v.array(Property)),

@@ -22,6 +22,12 @@ const RegisteredCluster = v.strictObject({
   ),
   jurisdiction: v.nullable(v.string()),
   properties: v.record(v.string(), v.string()),
+  kept_properties: v.optional(
+    described(
+      v.record(v.string(), v.string()),
+      "The values that the cluster keeps from an earlier deployment or from a restore, because neither `properties` nor the deployment names another.",
+    ),
+  ),
   created_timestamp_ms: int,
   expiry_timestamp_ms: described(v.nullable(int), "When an active cluster is deleted."),
   purge_timestamp_ms: described(v.nullable(int), "When a deleted cluster loses its storage."),

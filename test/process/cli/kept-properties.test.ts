@@ -1,0 +1,54 @@
+/** `quorate start` keeps its protections until someone names another value. */
+
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { type StartOptions, start } from "../../../host/local/start.ts";
+import { quorate, runUntil, startArguments, testFolder } from "../../support/command.ts";
+import { PROTECTIONS, protectionsOf } from "../../support/kept-cluster.ts";
+import { execute } from "../transfer/kafka-files.ts";
+
+async function newFolder() {
+  const { args, ...place } = await startArguments();
+  const options = { ...place, controllerIds: [1], processes: false };
+  /** Starts and stops the cluster, and returns the protections with which it ran. */
+  const run = async (more: Partial<StartOptions> = {}) => {
+    const { baseUrl, accessToken, close } = await start({ ...options, ...more }, () => undefined);
+    return protectionsOf(baseUrl, accessToken ?? undefined).finally(close);
+  };
+  return { options, run, args: [...args, "--controller-ids=1"] };
+}
+
+test("a plain start keeps the protections, and doctor shows them", async () => {
+  const { options, run, args } = await newFolder();
+  await run({ properties: PROTECTIONS });
+  const changed = [...args, "--property=default.replication.factor=3"];
+  const running = await runUntil(changed, "Press Ctrl-C");
+  const access = [`--url=${options.url}`, `--token-file=${join(options.data, "local-token")}`];
+  const { stdout } = quorate(["doctor", ...access]);
+  expect(stdout).toContain(
+    "default.replication.factor=3, delete.topic.enable=false (kept), metadata.max.retention.ms=7776000000 (kept)",
+  );
+  expect(stdout).toContain("super.users=User:admin;User:ANONYMOUS (kept)");
+  expect(stdout).toMatch(/^ok +access +the local token required, with authorizer$/m);
+  const file = join(testFolder(), "backup");
+  expect(quorate(["backup", file, ...access]).status).toBe(0);
+  await running.stop();
+
+  const copy = await newFolder();
+  const { data, kafkaPort, controllerIds } = copy.options;
+  await execute(file, { data, kafkaPort, controllerIds });
+  const restored = { ...PROTECTIONS, "default.replication.factor": "3" };
+  const { "authorizer.class.name": _, ...withoutAuthorizer } = restored;
+  expect(await copy.run()).toEqual([restored]);
+  await copy.run({ properties: { "authorizer.class.name": "" } });
+  expect(await copy.run()).toEqual([withoutAuthorizer]);
+});
+
+test("a value that the controllers reject is not kept", async () => {
+  const { run } = await newFolder();
+  const properties = { "delete.topic.enable": "false" };
+  await run({ properties });
+  const rejected = { "quorate.http.authentication.required": "true" };
+  await expect(run({ properties: rejected })).rejects.toThrow("has no access token");
+  expect(await run()).toEqual([properties]);
+});
