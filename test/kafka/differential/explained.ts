@@ -78,6 +78,16 @@ export const EXPLAINED: readonly Explained[] = [
       SHUTDOWNS.has(api) && (apache.isResigned || hasMorePartitionChanges(apache, ours)),
   },
   {
+    name: "a removed replica that is added again while it is in the ELR",
+    isRare: true,
+    row: "a broker in the ELR whose replica a reassignment has removed, and that is added again",
+    reason: "An Apache controller keeps it in the ELR, although the broker has deleted its log.",
+    matches: ({ api, kind, deviations }) =>
+      api === "alterPartitionReassignments" &&
+      kind === "records" &&
+      deviations.every(({ path }) => path.includes(".eligibleLeaderReplicas")),
+  },
+  {
     name: "changes of partitions with an emptied replica",
     isRare: true,
     row: "the last replica in the ISR or ELR returns with a new disk",
