@@ -69,7 +69,9 @@ test("ten topics that are created in a row fold into one event", async () => {
     for (const topic_name of "abcdefghij")
       await live.client.topics.create({ topic_name, partitions_count: 2 });
   });
-  expect(events).toEqual(["info: 10 topics were created with 20 partitions, by User:admin"]);
+  expect(events).toEqual([
+    "info: 10 topics were created with 20 partitions (a, b, c, d, e, f, g, h, 2 more), by User:admin",
+  ]);
 });
 
 test("an event says whether its topic was created, configured or deleted", async () => {
@@ -143,7 +145,7 @@ test("the sentence for a batch of several decisions names each of them", () => {
     { type: "REMOVE_ACCESS_CONTROL_ENTRY_RECORD", data: {} },
   );
   expect(collected(records).events()[0]?.text).toBe(
-    "broker 1 was fenced; broker 2 was fenced; topic orders was created; an ACL was deleted",
+    "broker 1 was fenced; broker 2 was fenced; topic orders was created; an ACL was deleted (details not retained)",
   );
 });
 

@@ -11,7 +11,11 @@ import { int32, listOf, shortText } from "../../../limits/call-input.ts";
 import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
 import { knownMinIsrDefault } from "../../../state/brokers/leader-min-isr.ts";
 import { absentBrokers, StopCheck } from "../../../state/brokers/stop-check.ts";
-import type { PartitionAt, PartitionPosition } from "../../../state/model/metadata-view.ts";
+import type {
+  MetadataView,
+  PartitionAt,
+  PartitionPosition,
+} from "../../../state/model/metadata-view.ts";
 import { MinIsr, searchIncompleteIsrs } from "../../../state/partitions/min-isr.ts";
 import { searchPartitions } from "../../../state/partitions/partition-steps.ts";
 import { diskProblemOf } from "../../../state/partitions/replica-problems.ts";
@@ -22,6 +26,7 @@ import {
   type ReplicaCounts,
 } from "../../call-data/read-result.ts";
 import { onTopic } from "../authorization/authorization.ts";
+import type { MinIsrPart } from "./min-isr-gauge.ts";
 import { partitionPosition, positionText } from "./page-position.ts";
 import { metadataRead } from "./read-entry.ts";
 import { visibilityById } from "./read-lists.ts";
@@ -40,16 +45,8 @@ export const surveyReads = {
   "min-isr-counts": metadataRead({
     input: { from: FROM },
     permission: describeCluster,
-    *run(view, { from }) {
-      const minIsr = new MinIsr(view);
-      const counts = { "at-min-isr": 0, "under-min-isr": 0 };
-      const search: Search = (position) => searchIncompleteIsrs(view, position);
-      const next = yield* visitingPart(from, search, (at) => {
-        const state = minIsr.stateOf(at);
-        if (state !== null) counts[state] += 1;
-      });
-      return { counts, next };
-    },
+    run: (view, { from }, { minIsrGauge }) =>
+      minIsrGauge.surveying(view, from, () => countingMinIsr(view, from)),
   }),
   /**
    * A null id stands for all brokers. With a broker id, only the counts of that broker are
@@ -163,6 +160,17 @@ export const surveyReads = {
     },
   }),
 };
+
+function* countingMinIsr(view: MetadataView, from: string | null): Steps<MinIsrPart> {
+  const minIsr = new MinIsr(view);
+  const counts = { "at-min-isr": 0, "under-min-isr": 0 };
+  const search: Search = (position) => searchIncompleteIsrs(view, position);
+  const next = yield* visitingPart(from, search, (at) => {
+    const state = minIsr.stateOf(at);
+    if (state !== null) counts[state] += 1;
+  });
+  return { counts, next };
+}
 
 /**
  * Visits the partitions of one part. Returns where the next part begins; null after the last one.
