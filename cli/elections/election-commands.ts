@@ -2,7 +2,7 @@
 
 import { type Command, Option } from "commander";
 import type { KafkaElectionResultList, QuorateClient } from "../../client/quorate-client.ts";
-import { integerOf, partitionOf, TOPIC_OR_PARTITION } from "../command/arguments.ts";
+import { brokerIdOf, integerOf, partitionOf, TOPIC_OR_PARTITION } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { yesOption } from "../command/confirm.ts";
 import { usageError } from "../command/exit-status.ts";
@@ -35,7 +35,7 @@ export function addElectionCommands(program: Command): void {
     "unclean",
     "compare the replicas of offline partitions, and elect the most complete ones",
   )
-    .option("--leader <id>", "broker to elect (default: the most complete replica)", integerOf)
+    .option("--leader <id>", "broker to elect (default: the most complete replica)", brokerIdOf)
     .addOption(
       new Option(
         "--accept <risk>",

@@ -155,13 +155,15 @@ async function printLog(client: QuorateClient, options: LogOptions): Promise<voi
   const logOptions = { follow, records, json, from, ...filter, signal: stop.signal, note };
   for (const text of await logStartNotes(client, options.from ?? (follow ? {} : undefined)))
     note(text);
-  const check = topic === undefined ? null : noteUnknownTopic(client, topic, stop.signal);
+  const checkTopic = async () => topic && (await noteUnknownTopic(client, topic, stop.signal));
+  // Unless the log has no end, read it first, so that an invalid name gets only its error.
+  const check = follow ? checkTopic() : null;
   let isEmpty = true;
   for await (const line of logLines(client, logOptions)) {
     isEmpty = false;
     write(line);
   }
-  await check;
+  await (check ?? checkTopic());
   const isFiltered = Object.values(filter).some((given) => given !== undefined);
   if (isEmpty && isFiltered && !follow) note("Nothing in the log matches the filter.");
 }

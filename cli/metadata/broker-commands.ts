@@ -11,7 +11,7 @@ import {
 import { explainFencing, FENCING_FORGOTTEN } from "../../client/sentences/history.ts";
 import { brokerState, counted, duration } from "../../client/sentences/words.ts";
 import { listed } from "../../src/base/name-list.ts";
-import { integerOf } from "../command/arguments.ts";
+import { brokerIdOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
 import { timeText } from "../command/moment.ts";
@@ -26,7 +26,7 @@ export function addBrokerCommands(program: Command): void {
     .description("list brokers, prepare their restart, and remove them");
   addClientCommand(broker, "list", "list the registered brokers").action(run(listBrokers));
   addClientCommand(broker, "describe", "show the state, replicas and registration of a broker")
-    .argument("<id>", "node id of the broker", integerOf)
+    .argument("<id>", "node id of the broker", brokerIdOf)
     .action(run(describeBroker));
   addDecommissionCommands(broker);
   addRestartCommands(broker);
@@ -35,7 +35,7 @@ export function addBrokerCommands(program: Command): void {
     "unregister",
     "remove a stopped broker from the cluster; does not move its replicas",
   )
-    .argument("<id>", "node id of the broker", integerOf)
+    .argument("<id>", "node id of the broker", brokerIdOf)
     .addOption(yesOption())
     .action(run(unregisterBroker));
 }

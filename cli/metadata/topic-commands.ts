@@ -9,7 +9,7 @@ import type {
 } from "../../client/quorate-client.ts";
 import { configText, counted, factorText } from "../../client/sentences/words.ts";
 import { MAX_REPLICATION_FACTOR } from "../../src/state/partitions/placement.ts";
-import { addConfig, countUpTo, dryRunOption, integerOf } from "../command/arguments.ts";
+import { addConfig, brokerIdOf, countUpTo, dryRunOption, integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
 import { usageError } from "../command/exit-status.ts";
@@ -101,7 +101,7 @@ export function addTopicCommands(program: Command): void {
   const partition = program.command("partition").description("find partitions that need attention");
   addClientCommand(partition, "list", "list partitions by state, such as offline, or by broker")
     .addOption(new Option("--state <state>", "the state to list").choices(STATES))
-    .option("--broker <id>", "only partitions with a replica on this broker", integerOf)
+    .option("--broker <id>", "only partitions with a replica on this broker", brokerIdOf)
     .action(run(listPartitions));
 }
 

@@ -95,6 +95,15 @@ test.each(["", "my topic", "orders ", "orders,payments", "orders/0"])(
   },
 );
 
+test.each([
+  ["/log/timeline?from=20&to=5", "from must not be above to."],
+  ["/history?resource_type=TOPIC&resource_name=my+topic", 'one topic, not "my topic".'],
+  ["/history?resource_type=TOPIC&resource_name=orders&config_name=", "config_name is empty."],
+])("GET %s is refused instead of matching nothing", async (path, reason) => {
+  const { status, body } = await live.gateway.get(path);
+  expect([status, body.message]).toEqual([400, expect.stringContaining(reason)]);
+});
+
 test("a repeated list of types selects all of them", async () => {
   expect(await logged("--type topic_record --type register_broker_record")).toEqual([
     "broker 11 registered",

@@ -18,6 +18,8 @@ import { batchJson, causeJson, recordJson, retainedJson } from "../routing/log-p
 import {
   brokerId,
   consistencyQuery,
+  isTopicName,
+  notTopicName,
   offsetParameter,
   pageOf,
   pageQuery,
@@ -89,6 +91,7 @@ const timeline = route({
   permission: READ_CLUSTER,
   async handle(call) {
     const { from: fromOffset = 0, to: toOffset = null, samples } = call.query;
+    if (toOffset !== null && fromOffset > toOffset) throw badRequest("from must not be above to.");
     const found = await call.quorumClient.read({ what: "timeline", fromOffset, toOffset, samples });
     return call.ok({
       ...call.links.list("KafkaLogTimeline", [], "log/timeline", found.batches.map(batchJson)),
@@ -128,6 +131,8 @@ function checkResource({ type, name, partitionIndex, configName }: HistoryResour
   if (name === "" && type !== "BROKER") {
     throw badRequest(`resource_name is required for resource_type ${type}.`);
   }
+  if (configName === "") throw badRequest("config_name is empty. For all configs, leave it out.");
+  if (type === "TOPIC" && !isTopicName(name)) throw notTopicName("resource_name", name);
   if (name !== "" && type === "BROKER" && !v.safeParse(brokerId, name).success) {
     throw badRequest(
       "Invalid resource_name. Allowed: the id of a broker, or none for all brokers.",

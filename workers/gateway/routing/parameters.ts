@@ -4,7 +4,7 @@ import * as v from "valibot";
 import { decodeBase64Url } from "../../../src/base/base64.ts";
 import type { Consistency, Page } from "../../../src/controller/call-data/api.ts";
 import { AclOperation } from "../../../src/protocol/acl-vocabulary.ts";
-import { badRequest, kafkaError } from "../http/kafka-error.ts";
+import { badRequest, type HttpError, kafkaError } from "../http/kafka-error.ts";
 import { booleanText, integerText, text } from "./input.ts";
 
 const INT32_MAX = 2 ** 31 - 1;
@@ -31,6 +31,13 @@ export const topicName = v.pipe(
 
 export function isTopicName(name: string): boolean {
   return /^[\w.-]{1,249}$/.test(name);
+}
+
+/** Refuses a filter that can never match, whose empty result would look like an answer. */
+export function notTopicName(parameter: string, given: string): HttpError {
+  return badRequest(
+    `Query parameter "${parameter}" must be the name of one topic, not ${JSON.stringify(given)}. Allowed: letters, digits, ".", "_" and "-".`,
+  );
 }
 
 /** Returns the topic name of a path; throws 404 for a name that is too long to exist. */
