@@ -58,7 +58,7 @@ test("lists, counts and metrics agree on min ISR, also during reassignments and 
     0,
     "TOPIC   PARTITION  LEADER  REPLICAS  ISR    ELR  MIN ISR",
     "orders  1          12      12,11,13  12,11  -    under",
-    "pair    0          11      11,13,12  11     -    under",
+    "pair    0          11      11,13,12  11     12   under",
   ]);
 });
 
