@@ -2,19 +2,25 @@
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { saveBackup } from "../../../cli/restore/backup.ts";
 import { bundleWorker } from "../../../tools/build/worker.ts";
 import { extractRevision, PREVIOUS_REVISION } from "../../harness/previous-build.ts";
 import { testFolder } from "../../support/command.ts";
 import { PROTECTIONS, protectionsOf } from "../../support/kept-cluster.ts";
 import { deploy } from "../../support/registry-deployment.ts";
+import { execute } from "../transfer/kafka-files.ts";
 
 const POLL = { timeout: 30_000 };
 
-/** Returns a function that deploys a build, and checks the protections of all three voters. */
-async function createdByRelease(properties: Record<string, string>) {
+function releasedWorker(): Promise<string> {
   const sources = testFolder();
   extractRevision(PREVIOUS_REVISION, sources);
-  const release = await bundleWorker(join(sources, "workers/index.ts"));
+  return bundleWorker(join(sources, "workers/index.ts"));
+}
+
+/** Returns a function that deploys a build, and checks the protections of all three voters. */
+async function createdByRelease(properties: Record<string, string>) {
+  const release = await releasedWorker();
   let current = await deploy({ script: release, vars: { CONTROLLER_PROPERTIES: properties } });
   const { token } = await current.create("default");
   return async (
@@ -54,4 +60,16 @@ test("an update that leaves the authorizer out keeps it, with the administrator 
   );
   await expectAfter("current", { "authorizer.class.name": "", "super.users": "" }, {});
   await expectAfter("current", {}, {});
+});
+
+test("a restore into the release, which cannot keep the backup's properties, asks first", async () => {
+  const vars = { CONTROLLER_PROPERTIES: PROTECTIONS };
+  const { client } = await (await deploy({ vars })).create("default");
+  const file = join(testFolder(), "backup");
+  await saveBackup(client, file);
+  const { owner } = await deploy({ script: await releasedWorker(), vars });
+  await expect(execute(file, { client: owner })).rejects.toThrow("--accept unprotected");
+  const accept = ["unverified", "source-running", "unprotected"] as const;
+  const { lines } = await execute(file, { client: owner, accept });
+  expect(lines.at(-1)).toContain("Formatted all controllers");
 });

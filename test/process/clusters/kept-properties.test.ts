@@ -92,3 +92,20 @@ test("a restore brings the protections into a deployment that names only some of
     .poll(() => protectionsOf(url, String(token)), POLL)
     .toEqual([restored, restored, restored]);
 });
+
+test("a restore makes the administrator a super user only if the operator accepts that", async () => {
+  const properties = { ...PROTECTIONS, "super.users": "User:alice" };
+  const open = { ...properties, "quorate.http.authentication.required": "false" };
+  const source = await deploy({ script, vars: { CONTROLLER_PROPERTIES: open } });
+  const anonymous = new QuorateClient({ url: source.url });
+  await anonymous.cluster.create({ size: 1 });
+  const file = join(testFolder(), "backup");
+  await saveBackup(anonymous, file);
+  const { url, owner: client } = await deploy({ script, vars: { CONTROLLER_IDS: "1" } });
+  await expect(execute(file, { client })).rejects.toThrow("--accept unprotected");
+  const accept = ["unverified", "source-running", "unprotected"] as const;
+  const { token } = await execute(file, { client, accept });
+  await expect
+    .poll(() => protectionsOf(url, String(token)), POLL)
+    .toEqual([{ ...properties, "super.users": "User:alice;User:admin" }]);
+});

@@ -91,6 +91,12 @@ test("a restore stops if it would drop the authorizer of a source without ACLs",
   };
   const selfHosted = controllerFileOf(new Map(Object.entries(written)));
   await expect(plan({ file: selfHosted })).rejects.toThrow("--accept unprotected");
+  const planWith = (more: object) =>
+    plan({ file: controllerFileOf(new Map(Object.entries({ ...written, ...more }))) });
+  await expect(
+    planWith({ "authorizer.class.name": properties["authorizer.class.name"] }),
+  ).rejects.toThrow("--accept unprotected");
+  await planWith(properties);
   const data = join(testFolder(), "data");
   await execute(file, { data });
   const again = execute(data, { client: emptyDeployment().client });
