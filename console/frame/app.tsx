@@ -15,10 +15,17 @@ import { WhyScreen } from "../screens/why.tsx";
 import { atOffset, href, path } from "../state/location.ts";
 import { followLogEnd } from "../state/log-end.ts";
 import { phase } from "../state/session.ts";
-import { followVoters } from "../state/voters.ts";
+import { followVoters, isPaused, isStale } from "../state/voters.ts";
+import { AddressGuard } from "./address-guard.tsx";
 import { Entrance } from "./entrance.tsx";
 import { Header, ListHeader } from "./header.tsx";
-import { FaultNotice, MomentGuard, OutageNotice, ReadReplicaNotice } from "./notices.tsx";
+import {
+  FaultNotice,
+  MomentGuard,
+  OutageNotice,
+  PausedNotice,
+  ReadReplicaNotice,
+} from "./notices.tsx";
 import { Settings } from "./shortcuts.tsx";
 import { TimeBar } from "./time-bar.tsx";
 
@@ -35,11 +42,18 @@ const SCREENS = new Map([
 export function App() {
   const isReference = path.value === "/docs";
   const showsCluster = phase.value === "ready" && !isReference;
+  const isPast = showsCluster && atOffset.value !== undefined;
+  const isGrey = isStale.value && !isReference && phase.value !== "sign-in";
   return (
-    <div class={showsCluster && atOffset.value !== undefined ? "page past" : "page"}>
+    <div class={`page${isPast ? " past" : ""}${isGrey ? " stale" : ""}`}>
       <Header />
       <main tabIndex={-1}>
-        {isReference && <ReferenceScreen />}
+        {isGrey && isPaused.value && <PausedNotice />}
+        {isReference && (
+          <AddressGuard>
+            <ReferenceScreen />
+          </AddressGuard>
+        )}
         {showsCluster ? <Cluster /> : !isReference && <Entrance />}
       </main>
       {showsCluster && <TimeBar />}
@@ -66,9 +80,11 @@ function Cluster() {
       <ReadReplicaNotice />
       <OutageNotice />
       <FaultNotice />
-      <MomentGuard>
-        <Screen key={path.value} pathname={path.value.replace(/(?<=.)\/$/, "")} />
-      </MomentGuard>
+      <AddressGuard>
+        <MomentGuard>
+          <Screen key={path.value} pathname={path.value.replace(/(?<=.)\/$/, "")} />
+        </MomentGuard>
+      </AddressGuard>
     </>
   );
 }

@@ -1,20 +1,25 @@
 /** What the console shows until it can read a cluster. */
 
+import { signal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { Command, quorate, quoted } from "../parts/commands.tsx";
-import { Heading, submitting } from "../parts/layout.tsx";
-import { ListLink, State } from "../parts/text.tsx";
-import { clusterName, hasRegistry, isList } from "../state/location.ts";
-import { accountLimit, phase, signIn, signInProblem } from "../state/session.ts";
+import { Command, quorate, quoted, Setup } from "../parts/commands.tsx";
+import { Refusal, submitting } from "../parts/fields.tsx";
+import { Heading } from "../parts/layout.tsx";
+import { ListLink } from "../parts/text.tsx";
+import { tokenOf } from "../state/input.ts";
+import {
+  clusterName,
+  deploymentUrl,
+  hasRegistry,
+  isList,
+  isLocalCluster,
+} from "../state/location.ts";
+import { accountLimit, needsToken, phase, signIn, signInProblem } from "../state/session.ts";
 import { AccountLimitNotice, LostNotice } from "./notices.tsx";
 
 const NAME = clusterName ?? "default";
-/** Whether this could be the local cluster that `npm start` creates. */
-const IS_LOCAL =
-  hasRegistry &&
-  !isList &&
-  NAME === "default" &&
-  ["localhost", "127.0.0.1"].includes(location.hostname);
+/** The form is removed while a token is checked, so its checkbox is kept here. */
+const staysSignedIn = signal(false);
 
 export function Entrance() {
   switch (phase.value) {
@@ -27,14 +32,20 @@ export function Entrance() {
             title={hasRegistry ? `There is no cluster named ${NAME}` : "There is no cluster yet"}
             about="The gateway runs. This page continues as soon as the cluster exists."
           />
-          {IS_LOCAL && (
+          {isLocalCluster && (
             <p>
               <code>npm start</code> creates this cluster when it starts.
             </p>
           )}
+          <Setup isForDeployment />
           <Command
-            label="Create it, with the bootstrap token in BOOTSTRAP_TOKEN"
-            text={quorate(hasRegistry ? `cluster create ${quoted(NAME)}` : "cluster create")}
+            label={
+              hasRegistry ? "Create it" : "Create it, with the bootstrap token in BOOTSTRAP_TOKEN"
+            }
+            text={quorate(
+              hasRegistry ? `cluster create ${quoted(NAME)}` : "cluster create",
+              deploymentUrl,
+            )}
           />
           <ListLink />
         </div>
@@ -60,8 +71,18 @@ export function Entrance() {
         </div>
       );
     default:
-      return <div class="skeleton" role="status" aria-busy="true" aria-label="Connecting" />;
+      return (
+        <p class="entrance" role="status" aria-busy="true">
+          {needsToken() ? "Checking the token…" : "Connecting…"}
+        </p>
+      );
   }
+}
+
+function submitToken(text: string): void {
+  const token = tokenOf(text);
+  if (token !== undefined) signIn(token, staysSignedIn.value);
+  else signInProblem.value = "This is not a token. A token is one word, in ASCII characters.";
 }
 
 function SignIn() {
@@ -77,18 +98,14 @@ function SignIn() {
             : `${clusterName === undefined ? "This cluster" : `Cluster ${clusterName}`} requires an access token. The console only reads.`
         }
       />
-      {IS_LOCAL && (
+      {isLocalCluster && (
         <p>
           Under <code>npm start</code>, open the link that it has printed after “Console”. That link
-          signs you in.
+          signs you in. You can also paste it below.
         </p>
       )}
-      <form onSubmit={submitting((field) => signIn(field("token"), field("keep") !== ""))}>
-        {signInProblem.value && (
-          <p role="alert">
-            <State tone="critical">{signInProblem.value}</State>
-          </p>
-        )}
+      <form onSubmit={submitting((field) => submitToken(field("token")))}>
+        <Refusal reason={signInProblem.value} />
         {/* A password manager would otherwise offer the token of another cluster. */}
         {hasRegistry && (
           <input hidden readOnly autocomplete="username" value={isList ? "(deployment)" : NAME} />
@@ -100,13 +117,19 @@ function SignIn() {
             name="token"
             type="password"
             required
-            pattern="\s*[!-~]+\s*"
             placeholder={isList ? undefined : "kr_…"}
             autocomplete="current-password"
           />
         </label>
         <label class="row">
-          <input name="keep" type="checkbox" /> Stay signed in until this tab is closed
+          <input
+            type="checkbox"
+            checked={staysSignedIn.value}
+            onChange={({ currentTarget }) => {
+              staysSignedIn.value = currentTarget.checked;
+            }}
+          />{" "}
+          Stay signed in until this tab is closed
         </label>
         <button type="submit" class="primary">
           Sign in
@@ -114,12 +137,14 @@ function SignIn() {
       </form>
       {!isList && (
         <>
+          <h2>For administrators: create a token</h2>
+          <Setup />
           <Command
-            label="An administrator creates a token, with their own in QUORATE_TOKEN"
+            label="Create the token"
             text={quorate("token create --principal User:viewer")}
           />
           <Command
-            label="A new user has no permissions, so the administrator also grants read access"
+            label="A new user has no permissions, so also grant read access"
             text={quorate("acl allow User:viewer --read-only")}
           />
           <ListLink />

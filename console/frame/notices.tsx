@@ -1,6 +1,6 @@
 /**
  * The notices at the top of every screen. They report an outage or a fault, or say that the data
- * comes from a read replica or from the past.
+ * is stale, or comes from a read replica or from the past.
  */
 
 import type { ComponentChildren } from "preact";
@@ -11,12 +11,30 @@ import { copyText } from "../../client/sentences/read-replica.ts";
 import { withholdSentences } from "../../client/sentences/withheld-votes.ts";
 import { idList } from "../../client/sentences/words.ts";
 import { Heading, Table, Verdict } from "../parts/layout.tsx";
+import { Prose } from "../parts/prose.tsx";
 import { State, Time } from "../parts/text.tsx";
 import { atOffset, here, href, navigate } from "../state/location.ts";
-import { findMoment, historyStart, shownBatch } from "../state/moment.ts";
+import { historyStart, nearestBatch, shownBatch } from "../state/moment.ts";
 import { useQuery } from "../state/query.ts";
 import { accountLimit, newestOffset } from "../state/session.ts";
 import { faults, follower, lastAvailableMs, members, outage } from "../state/voters.ts";
+
+export function PausedNotice() {
+  return (
+    <div class="paused-notice">
+      <Verdict tone="warning" title="Paused. This page does not show the current state.">
+        <p>
+          {lastAvailableMs.value !== null && (
+            <>
+              It was last current at <Time ms={lastAvailableMs.value} isFull />.{" "}
+            </>
+          )}
+          An idle tab sends no requests. Press any key or move the pointer to continue.
+        </p>
+      </Verdict>
+    </div>
+  );
+}
 
 export function ReadReplicaNotice() {
   if (follower.value === undefined) return null;
@@ -90,7 +108,11 @@ export function OutageNotice() {
           </p>
         )}
         {members.value !== null &&
-          withholdSentences(members.value).map((text) => <p key={text}>{withCommands(text)}</p>)}
+          withholdSentences(members.value).map((text) => (
+            <p key={text}>
+              <Prose text={text} />
+            </p>
+          ))}
         {lastAvailableMs.value !== null && (
           <p>
             Grey values are as of <Time ms={lastAvailableMs.value} isFull />.
@@ -113,13 +135,6 @@ export function OutageNotice() {
   );
 }
 
-/** Shows the parts between backticks as code. */
-function withCommands(text: string) {
-  return text
-    .split("`")
-    .map((part, index) => (index % 2 === 0 ? part : <code key={part}>{part}</code>));
-}
-
 export function FaultNotice() {
   if (faults.value.length === 0) return null;
   const isCritical = faults.value.some(({ name }) => faultSeverity(name) === "critical");
@@ -134,7 +149,7 @@ export function FaultNotice() {
                 Controller {controllerId}: {name}.
               </b>
             </State>{" "}
-            {cause} {withCommands(remedy)}
+            <Prose text={`${cause} ${remedy}`} />
             {detail !== null && <p class="note">{detail}</p>}
           </li>
         );
@@ -151,7 +166,7 @@ export function MomentGuard({ children }: { children: ComponentChildren }) {
   const at = atOffset.value;
   const { value, isLoading } = useQuery(
     [],
-    async () => (at === undefined ? null : findMoment(String(at))),
+    async () => (at === undefined ? null : nearestBatch({ offset: at })),
     { reloadOn: "never" },
   );
   const batch = (!isLoading && value) || null;

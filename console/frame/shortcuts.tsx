@@ -1,7 +1,7 @@
 /** Keyboard shortcuts, and the dialog that lists them with the settings. */
 
 import { ListLink } from "../parts/text.tsx";
-import { atOffset, here, href, navigate, param } from "../state/location.ts";
+import { atOffset, here, href, isLocalTime, navigate } from "../state/location.ts";
 import { stepBack, stepForward, travel } from "../state/moment.ts";
 import { shortcutMode, theme } from "../state/preferences.ts";
 import { needsToken, phase, signOut } from "../state/session.ts";
@@ -102,7 +102,7 @@ export function Settings() {
       />
       <Choice
         label="Time zone"
-        value={param("tz") ?? ""}
+        value={isLocalTime.value ? "local" : ""}
         options={{ UTC: "", Local: "local" }}
         set={(tz) => navigate(here({ tz }), "replace")}
       />

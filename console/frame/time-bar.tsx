@@ -3,18 +3,20 @@
  * rather than time, so idle hours take up no room.
  */
 
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { verdictOf } from "../../client/http/verdict.ts";
 import { duration, grouped } from "../../client/sentences/words.ts";
-import { submitting } from "../parts/layout.tsx";
+import { Refusal, Select, submitting } from "../parts/fields.tsx";
 import { Mark, State, Time } from "../parts/text.tsx";
-import { isIdle, nowMs } from "../state/activity.ts";
-import { atOffset, here, integerParam, navigate } from "../state/location.ts";
-import { loadMarks } from "../state/marks.ts";
+import { nowMs } from "../state/activity.ts";
+import { atOffset, here, integerParam, path } from "../state/location.ts";
+import { loadAllMarks } from "../state/marks.ts";
 import {
   dateTime,
   findMoment,
   historyStart,
+  momentOf,
+  nearestBatch,
   oldestOffset,
   shownBatch,
   stepBack,
@@ -25,6 +27,7 @@ import {
 } from "../state/moment.ts";
 import { isQuorumDown, type Read, useQuery } from "../state/query.ts";
 import { api, newestOffset } from "../state/session.ts";
+import { isPaused, isStale, polledMs } from "../state/voters.ts";
 
 const SPANS = [1000, 100_000];
 
@@ -32,12 +35,15 @@ const SPANS = [1000, 100_000];
 export function stepToMark(direction: -1 | 1): Promise<void> {
   return travel(async () => {
     const at = atOffset.value ?? Number.POSITIVE_INFINITY;
-    const offsets = (await loadMarks()).map(({ offset }) => offset);
-    const target =
+    const { rows, cutOffset } = await loadAllMarks();
+    const mark =
       direction < 0
-        ? (offsets.findLast((offset) => offset < at) ?? 0)
-        : offsets.find((offset) => offset > at);
-    return target === undefined ? undefined : (await findMoment(String(target))).at_offset;
+        ? rows.find(({ offset }) => offset < at)
+        : rows.findLast(({ offset }) => offset > at);
+    if (cutOffset > 0 && (direction < 0 ? mark === undefined : at < cutOffset))
+      throw new RangeError(`The marks begin at offset ${cutOffset}. Compare lists earlier ones.`);
+    if (mark === undefined && direction > 0) return undefined;
+    return (await nearestBatch({ offset: mark?.offset ?? 0 })).at_offset;
   });
 }
 
@@ -64,16 +70,17 @@ export function TimeBar() {
     (size) => scale !== undefined && size < newestOffset.value - scale.oldestOffset,
   );
   const goTo = (text: string) =>
-    travel(async () =>
-      /^(now|live|)$/i.test(text) ? undefined : (await findMoment(text)).at_offset,
-    );
+    travel(async () => {
+      const moment = momentOf(text || "now");
+      return Object.keys(moment).length === 0 ? undefined : (await findMoment(moment)).at_offset;
+    });
+  const clearProblem = (): void => {
+    travelProblem.value = null;
+  };
+  useLayoutEffect(clearProblem, [path.value, atOffset.value, isQuorumDown.value]);
   return (
     <footer>
-      {travelProblem.value && (
-        <p class="bar" role="alert">
-          <State tone="critical">{travelProblem.value}</State>
-        </p>
-      )}
+      <Refusal reason={travelProblem.value} />
       <div class="bar">
         <Position />
         <div class="travel">
@@ -104,21 +111,15 @@ export function TimeBar() {
             ›
           </button>
         </div>
-        {spans.length > 0 && (
-          <select
-            aria-label="Range of the time bar"
-            value={span ?? ""}
-            onChange={({ currentTarget }) =>
-              navigate(here({ span: currentTarget.value }), "replace")
-            }
-          >
-            <option value="">All records</option>
-            {spans.map((size) => (
-              <option key={size} value={size}>
-                Last {grouped(size)}
-              </option>
-            ))}
-          </select>
+        {(spans.length > 0 || span !== undefined) && (
+          <Select
+            name="span"
+            label="Range of the time bar"
+            options={[
+              ["", "All records"],
+              ...spans.map((size) => [String(size), `Last ${grouped(size)}`] as const),
+            ]}
+          />
         )}
         <form onSubmit={submitting((field) => goTo(field("moment")))}>
           <input
@@ -126,6 +127,7 @@ export function TimeBar() {
             aria-label="Go to an offset or a time"
             placeholder="Go to offset, 14:03, 1h ago"
             autocomplete="off"
+            onInput={clearProblem}
           />
         </form>
       </div>
@@ -150,18 +152,15 @@ function Position() {
       </div>
     );
   }
-  if (isIdle.value)
+  if (isStale.value || isQuorumDown.value)
     return (
       <div class="position">
-        <State tone="warning">Paused. Press any key.</State>
+        <State tone={isStale.value ? "warning" : "critical"}>
+          {isPaused.value ? "Paused. Press any key." : "Not live"}
+        </State>
       </div>
     );
-  if (isQuorumDown.value)
-    return (
-      <div class="position">
-        <State tone="critical">Not live</State>
-      </div>
-    );
+  if (polledMs.value === null) return <div class="position muted">Connecting…</div>;
   return (
     <div class="position">
       <Mark tone="good" />
@@ -172,7 +171,7 @@ function Position() {
 }
 
 function Slider({ start, samples }: Scale) {
-  const { value: marks = [] } = useQuery([], loadMarks, {
+  const { value: marks } = useQuery([], loadAllMarks, {
     isAlwaysLive: true,
     pauseMs: 5000,
   });
@@ -190,7 +189,7 @@ function Slider({ start, samples }: Scale) {
       if (offset >= end) return undefined;
       // If the slider lands inside a batch, snap to the boundary in the direction of the move.
       const isBack = offset < (atOffset.value ?? end);
-      return (isBack ? (await api().log.batch({ offset })).value : await findMoment(String(offset)))
+      return (isBack ? (await api().log.batch({ offset })).value : await nearestBatch({ offset }))
         .at_offset;
     });
     setDragged(null);
@@ -217,7 +216,7 @@ function Slider({ start, samples }: Scale) {
         onKeyDown={stepWithArrows}
       />
       <div aria-hidden="true">
-        {marks
+        {marks?.rows
           .filter(({ offset }) => offset >= start)
           .map(({ offset, style, text }) => (
             <a
@@ -236,7 +235,7 @@ function Slider({ start, samples }: Scale) {
         {dragged === null && <span>offset {start}</span>}
         <span class="hint">
           {dragged === null ? (
-            "Drag to go back"
+            `Drag to go back${marks && marks.cutOffset > start ? `. Marks begin at ${marks.cutOffset}` : ""}`
           ) : (
             <>
               offset {dragged}, about {timeAt(dragged)}

@@ -5,7 +5,8 @@ import { brokerStateWithDisks } from "../../client/sentences/disks.ts";
 import { duration } from "../../client/sentences/words.ts";
 import { atOffset } from "../state/location.ts";
 import { clusterId } from "../state/session.ts";
-import { Command, quoted } from "./commands.tsx";
+import { isStale } from "../state/voters.ts";
+import { Command, demoCommand, quoted } from "./commands.tsx";
 import { Empty } from "./layout.tsx";
 import { State } from "./text.tsx";
 
@@ -13,7 +14,7 @@ import { State } from "./text.tsx";
 const RECENT_MS = 3000;
 
 export function ageText(ageMs: number | null | undefined): string {
-  if (ageMs === null || ageMs === undefined) return "unknown";
+  if (ageMs === null || ageMs === undefined || isStale.value) return "unknown";
   return ageMs < RECENT_MS ? "just now" : `${duration(ageMs)} ago`;
 }
 
@@ -32,7 +33,7 @@ export function JoinCommands() {
       />
       <Command
         label="Without Java: stop this quorum and start one with simulated brokers, in a clone"
-        text="npm start -- --demo"
+        text={demoCommand()}
       />
     </>
   );

@@ -1,8 +1,17 @@
 /** The console is read-only, so it shows commands that the user can copy to make changes. */
 
 import { useRef, useState } from "preact/hooks";
-import { clusterPath } from "../../client/http/cluster-path.ts";
-import { atOffset, baseUrl } from "../state/location.ts";
+import { clusterPath, topicParameter } from "../../client/http/cluster-path.ts";
+import {
+  atOffset,
+  baseUrl,
+  deploymentUrl,
+  hasRegistry,
+  isList,
+  isLocal,
+  isLocalCluster,
+  isLoopback,
+} from "../state/location.ts";
 import { clusterId, needsToken } from "../state/session.ts";
 import { revealed } from "./hidden-characters.ts";
 
@@ -16,11 +25,26 @@ export function quoted(text: string): string {
   return /^[\w.:/=,@-]+$/.test(text) ? text : `'${revealed(text).replaceAll("'", "'\\''")}'`;
 }
 
-/** Builds a curl command for a path on this gateway. */
-export function curlAt(method: string, path: string, body?: unknown): string {
+/** Whether a command has to send a token. A registry always requires one. */
+function hasToken(isForDeployment: boolean): boolean {
+  return needsToken() || (isForDeployment && hasRegistry);
+}
+
+/**
+ * Builds a curl command for a path on this gateway. With `isForDeployment`, it sends the bootstrap
+ * token, and its URL does not name this cluster.
+ */
+export function curlAt(
+  method: string,
+  path: string,
+  body?: unknown,
+  isForDeployment = false,
+): string {
+  const url = (isForDeployment ? deploymentUrl : baseUrl) + path;
   return [
-    `curl ${method === "GET" ? "" : `-X ${method} `}${quoted(baseUrl + path)}`,
-    needsToken() && '-H "Authorization: Bearer $QUORATE_TOKEN"',
+    `curl ${method === "GET" ? "" : `-X ${method} `}${quoted(url)}`,
+    hasToken(isForDeployment) &&
+      `-H "Authorization: Bearer $${isForDeployment ? "BOOTSTRAP" : "QUORATE"}_TOKEN"`,
     body !== undefined && `-H 'Content-Type: application/json' -d ${quoted(JSON.stringify(body))}`,
   ]
     .filter(Boolean)
@@ -32,6 +56,11 @@ export function curl(method: string, path: string, body?: unknown): string {
   return curlAt(method, clusterPath(clusterId.value ?? "").slice("/kafka".length) + path, body);
 }
 
+/** A topic's path in the API, relative to the cluster. */
+export function topicApiPath(name: string): string {
+  return `/topics/${encodeURIComponent(topicParameter(name))}`;
+}
+
 /** Builds a curl command that reads at the offset that the console is showing. */
 export function curlRead(path: string): string {
   const at = atOffset.value;
@@ -41,8 +70,15 @@ export function curlRead(path: string): string {
   );
 }
 
-export function quorate(args: string): string {
-  return `quorate ${args} --url ${quoted(baseUrl)}`;
+export function quorate(args: string, url = baseUrl): string {
+  // Commands send the token of `npm start` only to the address that it has printed.
+  return `quorate ${args} --url ${quoted(isLocal ? url.replace("//localhost", "//127.0.0.1") : url)}`;
+}
+
+/** The command that starts the demo, at this page's port if that is on the user's computer. */
+export function demoCommand(): string {
+  const keepsPort = isLoopback && !["", "8787"].includes(location.port);
+  return `npm start -- --demo${keepsPort ? ` --http-port ${location.port}` : ""}`;
 }
 
 export function kafkaTool(name: string, args: string): string {
@@ -76,6 +112,40 @@ export function Command({ label, text }: { label?: string; text: string }) {
   );
 }
 
+interface SetupProps {
+  /** Whether the commands need the bootstrap token, rather than an access token. */
+  isForDeployment?: boolean;
+  /** Whether the commands use only curl, and not `quorate`. */
+  isCurl?: boolean;
+}
+
+/** The line that prepares a new terminal for the commands after it, if they need one. */
+export function Setup({ isForDeployment = isList, isCurl = false }: SetupProps) {
+  // `quorate` finds the bootstrap token of `npm start` by itself.
+  if (isForDeployment ? isLocal && !isCurl : isLocalCluster)
+    return (
+      <Command
+        label="In a new terminal, first run this in the folder of npm start"
+        text=". .wrangler/quorate/env"
+      />
+    );
+  const [name, token] = isForDeployment
+    ? ["BOOTSTRAP_TOKEN", `the bootstrap token${isLocal ? " from .dev.vars" : ""}`]
+    : ["QUORATE_TOKEN", "your access token"];
+  const asksToken = hasToken(isForDeployment);
+  const steps = [
+    !isCurl && 'export PATH="$PWD/ops:$PATH"',
+    asksToken && `printf 'Token: '; read -rs ${name}; export ${name}`,
+  ].filter(Boolean);
+  if (steps.length === 0) return null;
+  return (
+    <Command
+      label={`In a new terminal, first run this${isCurl ? "" : " in a clone of Quorate"}${asksToken ? `, and paste ${token}` : ""}`}
+      text={steps.join("; ")}
+    />
+  );
+}
+
 /** Lists the tasks related to a screen, each with one or more alternative commands. */
 export function Commands({ tasks }: { tasks: Readonly<Record<string, readonly string[]>> }) {
   return (
@@ -84,9 +154,10 @@ export function Commands({ tasks }: { tasks: Readonly<Record<string, readonly st
         <strong>Commands</strong> <span class="muted">{Object.keys(tasks).join(" · ")}</span>
       </summary>
       <p class="muted">
-        The console is read-only. Changes apply to the live cluster. <code>$BROKER</code> is the
-        host and port of a broker; <code>quorate</code> is short for <code>npx quorate</code>.
+        The console is read-only. Changes apply to the live cluster. For Kafka's tools, set{" "}
+        <code>BROKER</code> to the host and port of a broker.
       </p>
+      <Setup />
       {Object.entries(tasks).map(([task, texts]) => (
         <div key={task}>
           <p class="command-label">

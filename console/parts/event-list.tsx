@@ -4,8 +4,8 @@ import { useComputed } from "@preact/signals";
 import type { LogRecord } from "../../client/quorate-client.ts";
 import type { LogEvent } from "../../client/sentences/events.ts";
 import { noteOf } from "../../client/sentences/record-phrases.ts";
-import { counted } from "../../client/sentences/words.ts";
-import { here, href, integerParam, navigate, topicPath } from "../state/location.ts";
+import { counted, grouped } from "../../client/sentences/words.ts";
+import { here, href, integerParam, logHref, navigate, topicPath } from "../state/location.ts";
 import type { EventPage } from "../state/log-window.ts";
 import { PAGE_ROWS, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
@@ -43,7 +43,7 @@ export function EventList({ page: { events, isOldestPartial } }: { page: EventPa
 }
 
 function EventRow({ event, isPartial }: { event: LogEvent; isPartial: boolean }) {
-  const { firstOffset, lastOffset, partitions } = event;
+  const { firstOffset, lastOffset, partitions, partitionChanges } = event;
   const isOpen = useComputed(() => integerParam("open") === firstOffset).value;
   return (
     <li>
@@ -66,6 +66,9 @@ function EventRow({ event, isPartial }: { event: LogEvent; isPartial: boolean })
             {partitions.map((one) => (
               <PartitionLink key={`${one.topic}/${one.partition}`} {...one} />
             ))}
+            {partitionChanges > partitions.length && (
+              <span class="muted">and {grouped(partitionChanges - partitions.length)} more</span>
+            )}
           </p>
         )}
       </div>
@@ -118,7 +121,7 @@ function Sentence({
   );
 }
 
-function EventRecords({ event: { firstOffset, lastOffset } }: { event: LogEvent }) {
+function EventRecords({ event: { firstOffset, lastOffset, recordCount } }: { event: LogEvent }) {
   const count = lastOffset - firstOffset + 1;
   const maxRecords = Math.min(count, PAGE_ROWS);
   const query = useQuery(
@@ -128,10 +131,16 @@ function EventRecords({ event: { firstOffset, lastOffset } }: { event: LogEvent 
   );
   return (
     <div class="opened">
+      {recordCount < count && (
+        <p class="note">
+          This is the whole change with its {counted(count, "record")}, of which the sentence above
+          describes {grouped(recordCount)}.
+        </p>
+      )}
       <Loaded query={query}>{({ value }) => <RecordList records={value.data} />}</Loaded>
-      {count > maxRecords && (
+      {count > (query.value?.value.data.length ?? maxRecords) && (
         <p class="more">
-          <a href={href("/log", { view: "records", before: lastOffset + 1 })}>
+          <a href={logHref(lastOffset, { view: "records" })}>
             Browse all {counted(count, "record")}
           </a>
         </p>

@@ -2,10 +2,12 @@
 
 import type { Listing } from "../../client/calls/listing.ts";
 import type { HistoryEntry, KafkaHistory } from "../../client/quorate-client.ts";
-import { explainHistory, type HistoryStep } from "../../client/sentences/history.ts";
+import { explainHistory, explainLeader, type HistoryStep } from "../../client/sentences/history.ts";
 import { counted } from "../../client/sentences/words.ts";
+import { whenActive } from "../state/activity.ts";
 import { here, href, integerParam, path } from "../state/location.ts";
 import { MAX_ROWS, type Query, type Read, type Rows, useQuery } from "../state/query.ts";
+import { api } from "../state/session.ts";
 import { Section } from "./layout.tsx";
 import { Loaded } from "./loaded.tsx";
 import { BrokerLink, EventColumns, Mark, Time, TravelLinks } from "./text.tsx";
@@ -37,6 +39,19 @@ export function useHistory(
   });
 }
 
+/** Reads a partition's history back to the last change of its leader, as `quorate why` does. */
+export async function loadLeaderChange(
+  topic: string,
+  index: number,
+  options: Read & { readonly pageSize?: number },
+): Promise<readonly HistoryEntry[]> {
+  for await (const { value } of api().history.ofPartition(topic, index, options).pages()) {
+    if (explainLeader(value.data).step !== null) return value.data;
+    await whenActive(options.signal);
+  }
+  return [];
+}
+
 export function HistorySection({ query }: { query: Query<History> }) {
   return (
     <Section title="History" aside="Newest first">
@@ -60,6 +75,9 @@ export function HistorySection({ query }: { query: Query<History> }) {
                     Show older changes
                   </a>
                 </p>
+              )}
+              {hasMore && rows.length >= MAX_ROWS && (
+                <p class="note">Older changes are not shown. Go back in time to see them.</p>
               )}
               {!hasMore && !isComplete && (
                 <p class="note">

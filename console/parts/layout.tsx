@@ -1,10 +1,11 @@
-/** The blocks that screens are made of: headings, sections, tables, facts, tabs and fields. */
+/** The blocks that screens are made of: headings, sections, tables, facts and tabs. */
 
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import { grouped } from "../../client/sentences/words.ts";
-import { clusterName, here, navigate, param } from "../state/location.ts";
+import { clusterName, here, param } from "../state/location.ts";
 import { MAX_ROWS, PAGE_ROWS, rowLimit } from "../state/query.ts";
+import { Prose } from "./prose.tsx";
 import { Mark, type Tone } from "./text.tsx";
 
 interface Titled {
@@ -51,7 +52,7 @@ export function Verdict({ tone, title, children }: Titled & { tone: Tone }) {
       <Mark tone={tone} />
       <div>
         <p class="statement" role="status">
-          {title}
+          <Prose text={title} />
         </p>
         {children}
       </div>
@@ -166,37 +167,4 @@ export function Tabs({ name, tabs }: { name: string; tabs: readonly Tab[] }) {
       ))}
     </nav>
   );
-}
-
-/** A field for the URL parameter `name`. */
-export function Search({ name, label }: { name: string; label: string }) {
-  return (
-    <input
-      type="search"
-      name={name}
-      aria-label={label}
-      placeholder={label}
-      autocomplete="off"
-      autocapitalize="off"
-      spellcheck={false}
-      value={param(name) ?? ""}
-      onInput={({ currentTarget }) =>
-        navigate(
-          here({ [name]: currentTarget.value, rows: undefined, before: undefined }),
-          "replace",
-        )
-      }
-    />
-  );
-}
-
-/** A submit handler that passes on the text of the form's fields. */
-export function submitting(
-  use: (field: (name: string) => string) => unknown,
-): (event: Event) => void {
-  return (event) => {
-    event.preventDefault();
-    const data = new FormData(event.currentTarget as HTMLFormElement);
-    use((name) => String(data.get(name) ?? "").trim());
-  };
 }

@@ -6,8 +6,9 @@ import { verdictOf } from "../../client/http/verdict.ts";
 import { atOffset } from "../state/location.ts";
 import { isQuorumDown, type Query } from "../state/query.ts";
 import { principal } from "../state/session.ts";
-import { Command, quorate, quoted } from "./commands.tsx";
+import { Command, quorate, quoted, Setup } from "./commands.tsx";
 import { Empty } from "./layout.tsx";
+import { Prose } from "./prose.tsx";
 import { State } from "./text.tsx";
 
 interface LoadedProps<T> {
@@ -34,7 +35,7 @@ export function Loaded<T>({ query: { value, error, isLoading }, name, children }
 
 function Problem({ error, name }: { error: unknown; name: string | undefined }) {
   const status = verdictOf(error);
-  const message = messageOf(error);
+  const message = <Prose text={messageOf(error)} />;
   if (status === 404 && name !== undefined) {
     return (
       <Empty
@@ -48,8 +49,9 @@ function Problem({ error, name }: { error: unknown; name: string | undefined }) 
     return (
       <Empty title="This part needs another permission.">
         <p>{message}</p>
+        <Setup />
         <Command
-          label="An administrator can grant everything that the console needs"
+          label="An administrator can grant everything that the console needs, with their own token"
           text={quorate(`acl allow ${quoted(principal.value ?? "User:ANONYMOUS")} --read-only`)}
         />
       </Empty>

@@ -14,6 +14,7 @@ import { type Read, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
 import { Facts, Section, Table } from "./layout.tsx";
 import { Loaded } from "./loaded.tsx";
+import { Prose } from "./prose.tsx";
 import { PartitionLink, State, Time } from "./text.tsx";
 
 type Position = Pick<KafkaOperation["blockers"][number], "topic_name" | "partition_id">;
@@ -89,7 +90,7 @@ function Progress({ operation }: { operation: KafkaOperation }) {
         <State tone={isStalled || state === "paused" ? "warning" : "info"}>
           The {operationTitle(operation)} is {stateText}: {operationProgress(operation)}.
         </State>{" "}
-        {operation.pause_reason}
+        <Prose text={operation.pause_reason ?? ""} />
       </p>
       {!hasEnded(operation) && (
         <progress aria-label="Finished moves" value={finished} max={finished + (remaining ?? 1)} />
@@ -109,7 +110,7 @@ function Blockers({
       <ul>
         {blockers.map((blocker, index) => (
           <li key={index}>
-            {partitionLink(blocker)} {blocker.reason}
+            {partitionLink(blocker)} <Prose text={blocker.reason} />
           </li>
         ))}
       </ul>
@@ -130,8 +131,11 @@ function Moves({ moves }: Pick<KafkaOperation, "moves">) {
         ["Age", (move) => duration(move.age_ms)],
         [
           "Progress",
-          ({ stall_reason: reason, slow_reason: advice }) =>
-            reason === null ? (advice ?? "copying") : <State tone="warning">{reason}</State>,
+          ({ stall_reason: reason, slow_reason: advice }) => (
+            <State tone={reason === null ? "info" : "warning"}>
+              <Prose text={reason ?? advice ?? "copying"} />
+            </State>
+          ),
         ],
       ]}
     />

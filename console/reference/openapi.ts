@@ -151,25 +151,29 @@ const BODIES: Readonly<Record<string, object>> = {
 
 /**
  * Builds an example request with all required parameters and fields. `known` supplies real values
- * from this cluster, such as its ID.
+ * from this cluster, such as its ID. `placeholders` are the words that the user must replace.
  */
 export function exampleOf(
   operation: Operation,
   known: Readonly<Record<string, unknown>>,
-): { path: string; body: unknown } {
+): { path: string; body: unknown; placeholders: string[] } {
   const config = Object.entries(CONFIG_NAMES).find(([part]) => operation.path.includes(part))?.[1];
   const values = { ...VALUES, name: config, ...known };
   const query = new URLSearchParams();
+  const placeholders: string[] = [];
   let { path } = operation;
   for (const { name, schema, required, in: place } of operation.parameters) {
-    const text = String(exampleValue(name, schema, values));
+    if (!required && name !== "resource_name" && name !== "rack") continue;
+    const text = String(exampleValue(name, schema, values, placeholders));
     if (place === "path") path = path.replace(`{${name}}`, encodeURIComponent(text));
-    else if (required || name === "resource_name" || name === "rack") query.set(name, text);
+    else query.set(name, text);
   }
   const schema = schemaOf(operation.requestBody);
   return {
     path: query.size === 0 ? path : `${path}?${query}`,
-    body: BODIES[operation.operationId] ?? (schema && exampleValue("", schema, values)),
+    body:
+      BODIES[operation.operationId] ?? (schema && exampleValue("", schema, values, placeholders)),
+    placeholders,
   };
 }
 
@@ -177,20 +181,22 @@ function exampleValue(
   name: string,
   schema: Schema,
   values: Readonly<Record<string, unknown>>,
+  placeholders: string[],
 ): unknown {
   const { properties, required = [], items, anyOf: [variant] = [] } = schema;
   if (values[name] !== undefined) return values[name];
-  if (variant !== undefined) return exampleValue(name, variant, values);
-  if (items !== undefined) return [exampleValue(name, items, values)];
-  if (properties === undefined)
-    return (
-      schema.enum?.[0] ??
-      (schema.type === "integer" ? Math.max(schema.minimum ?? 0, 0) : name.toUpperCase())
-    );
+  if (variant !== undefined) return exampleValue(name, variant, values, placeholders);
+  if (items !== undefined) return [exampleValue(name, items, values, placeholders)];
+  if (schema.enum !== undefined) return schema.enum[0];
+  if (schema.type === "integer") return Math.max(schema.minimum ?? 0, 0);
+  if (properties === undefined) {
+    placeholders.push(name.toUpperCase());
+    return name.toUpperCase();
+  }
   const fields = Object.entries(properties).filter(
     ([field]) => required.includes(field) || field === "value",
   );
   return Object.fromEntries(
-    fields.map(([field, child]) => [field, exampleValue(field, child, values)]),
+    fields.map(([field, child]) => [field, exampleValue(field, child, values, placeholders)]),
   );
 }

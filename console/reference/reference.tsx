@@ -2,12 +2,14 @@
 
 import { useEffect, useRef } from "preact/hooks";
 import { clusterParameter } from "../../client/http/cluster-path.ts";
-import { Command, curlAt } from "../parts/commands.tsx";
-import { Empty, Heading, Search, Section } from "../parts/layout.tsx";
+import { Command, curlAt, Setup } from "../parts/commands.tsx";
+import { Refusal, Search } from "../parts/fields.tsx";
+import { Empty, Heading, Section } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
+import { Prose } from "../parts/prose.tsx";
 import { here, param, ROOT_PATH } from "../state/location.ts";
-import { useQuery } from "../state/query.ts";
-import { api, clusterId, newestOffset } from "../state/session.ts";
+import { type Read, useQuery } from "../state/query.ts";
+import { api, clusterId, newestOffset, phase } from "../state/session.ts";
 import {
   dereferenced,
   exampleOf,
@@ -17,7 +19,6 @@ import {
   type Reference,
   schemaOf,
 } from "./openapi.ts";
-import { Prose } from "./prose.tsx";
 import { Field, Fields } from "./schema-fields.tsx";
 
 const CLUSTER_PATH = "/kafka/v3/clusters/{cluster_id}";
@@ -48,21 +49,21 @@ export function ReferenceScreen() {
 
 function Operations({ reference }: { reference: Reference }) {
   const words = (param("q") ?? "").toLowerCase().split(/\s+/);
-  const matching = operationsOf(reference).filter(
-    ({ method, path, summary, operationId, tags, parameters }) => {
-      const text = [
-        method,
-        path,
-        summary,
-        operationId,
-        ...tags,
-        ...parameters.map(({ name }) => name),
-      ]
-        .join(" ")
-        .toLowerCase();
-      return words.every((word) => text.includes(word));
-    },
-  );
+  const opened = param("operation");
+  const all = operationsOf(reference);
+  const matching = all.filter(({ method, path, summary, operationId, tags, parameters }) => {
+    const text = [
+      method,
+      path,
+      summary,
+      operationId,
+      ...tags,
+      ...parameters.map(({ name }) => name),
+    ]
+      .join(" ")
+      .toLowerCase();
+    return words.every((word) => text.includes(word));
+  });
   if (matching.length === 0)
     return (
       <Empty title={`No operation matches "${param("q")}".`}>
@@ -85,14 +86,18 @@ function Operations({ reference }: { reference: Reference }) {
           <Prose text={reference.info.description} />
         </p>
         <p class="muted">
-          In the paths below, … stands for <code>{CLUSTER_PATH}</code>.
+          In the paths below, … stands for <code>{CLUSTER_PATH}</code>. The topics and brokers in
+          the commands are those of the demo, so replace them with your own.
         </p>
+        {opened !== undefined && !all.some(({ operationId }) => operationId === opened) && (
+          <Refusal reason={`There is no operation named "${opened}".`} />
+        )}
         {tags.map(({ name, description }) => (
           <div key={name} id={encodeURIComponent(name)}>
             <Section title={name} aside={<Prose text={description} />}>
               {byTag.get(name)?.map((operation) => {
                 const { operationId: id, method, path, summary } = operation;
-                const isOpen = param("operation") === id;
+                const isOpen = opened === id;
                 return (
                   <article key={id} id={id}>
                     <a
@@ -125,6 +130,13 @@ function permissionText(permission: Operation["x-required-right"]): string {
     : `${permission.operation} on the ${permission.resourceType.toLowerCase()}`;
 }
 
+/** A controller of this cluster, and preferably not its leader. Undefined if we cannot ask. */
+async function loadControllerId(read: Read): Promise<number | undefined> {
+  if (phase.peek() !== "ready") return undefined;
+  const { data } = (await api().quorum.listMembers(read).first()).value;
+  return (data.find(({ state }) => state?.role === "follower") ?? data[0])?.controller_id;
+}
+
 function Details({ operation }: { operation: Operation }) {
   const { method, description, parameters, responses } = operation;
   const element = useRef<HTMLDivElement>(null);
@@ -133,7 +145,14 @@ function Details({ operation }: { operation: Operation }) {
       element.current?.parentElement?.scrollIntoView({ block: "nearest" });
   }, []);
   const offset = Math.max(0, newestOffset.peek());
+  const controller = useQuery([phase.value], loadControllerId, {
+    reloadOn: "never",
+    isAlwaysLive: true,
+  });
+  const isForDeployment =
+    operation.tags.includes("Registry") || operation.operationId === "createCluster";
   const example = exampleOf(operation, {
+    ...(controller.value !== undefined && { controller_id: controller.value }),
     cluster_id: clusterId.value === null ? undefined : clusterParameter(clusterId.value),
     from: offset,
     to: offset,
@@ -143,14 +162,25 @@ function Details({ operation }: { operation: Operation }) {
     (one) => one !== undefined,
   );
   return (
-    <div class="details" ref={element}>
+    <div class="details" ref={element} aria-busy={controller.isLoading}>
       {description && (
         <p>
           <Prose text={description} />
         </p>
       )}
-      <p class="muted">Permission: {permissions.map(permissionText).join(" and ")}.</p>
-      <Command text={curlAt(method, example.path, example.body)} />
+      <p class="muted">
+        Permission:{" "}
+        {isForDeployment ? "the bootstrap token" : permissions.map(permissionText).join(" and ")}.
+      </p>
+      <Setup isCurl isForDeployment={isForDeployment} />
+      <Command
+        label={
+          example.placeholders.length > 0
+            ? `Replace ${example.placeholders.join(" and ")}, and run`
+            : "Run"
+        }
+        text={curlAt(method, example.path, example.body, isForDeployment)}
+      />
       {operation["x-codeSamples"]?.map(({ source }) => (
         <p key={source} class="command-label">
           With the TypeScript client: <code>{source}</code>

@@ -1,7 +1,7 @@
 /** The fields of a JSON schema as a nested list. */
 
+import { Prose } from "../parts/prose.tsx";
 import type { Schema } from "./openapi.ts";
-import { Prose } from "./prose.tsx";
 
 function typeOf(schema: Schema): string {
   const variants = schema.anyOf ?? schema.oneOf;

@@ -1,17 +1,20 @@
 /** All brokers, and one broker with its history and its replicas. */
 
 import type { KafkaBroker } from "../../client/quorate-client.ts";
-import { brokerDiskSentences } from "../../client/sentences/disks.ts";
-import { brokerState, counted, grouped, noneVisible } from "../../client/sentences/words.ts";
+import { brokerDiskSentences, brokerStateWithDisks } from "../../client/sentences/disks.ts";
+import { counted, grouped, noneVisible } from "../../client/sentences/words.ts";
 import { ageText, BrokerState, NoBrokers } from "../parts/broker-state.tsx";
 import { Commands, curl, curlRead, kafkaTool, quorate } from "../parts/commands.tsx";
+import { Search } from "../parts/fields.tsx";
 import { HistorySection, useHistory } from "../parts/history-list.tsx";
-import { Empty, Facts, Heading, More, Search, Section, Table } from "../parts/layout.tsx";
+import { Empty, Facts, Heading, More, Section, Table } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { OperationDetails, RunningProgress, useOperation } from "../parts/operation-progress.tsx";
 import { PartitionTable } from "../parts/partition-table.tsx";
+import { Prose } from "../parts/prose.tsx";
 import { ReplicaChart } from "../parts/replica-chart.tsx";
 import { BrokerLink } from "../parts/text.tsx";
+import { brokerIdOf, contains } from "../state/input.ts";
 import { atOffset, href, param } from "../state/location.ts";
 import { type Read, rowLimit, useQuery, useRows } from "../state/query.ts";
 import { api } from "../state/session.ts";
@@ -27,6 +30,23 @@ const withHeartbeat = (read: Read) => ({
 function heartbeatText({ heartbeat_age_ms: ageMs }: KafkaBroker): string {
   if (ageMs === undefined) return "not recorded";
   return ageMs === null ? "no session" : ageText(ageMs);
+}
+
+function addressText({ host, port }: KafkaBroker): string {
+  return host === null ? "none" : `${host}:${port}`;
+}
+
+/** A number must be a whole ID, rack or port. Otherwise 12 would match every broker at 127.0.0.1. */
+function matches(broker: KafkaBroker, search: string): boolean {
+  const { broker_id: id, rack, port } = broker;
+  const number = brokerIdOf(search);
+  if (number !== undefined) return number === id || search === rack || search === String(port);
+  const cells = [
+    rack === null ? "none" : `rack ${rack}`,
+    addressText(broker),
+    brokerStateWithDisks(broker),
+  ];
+  return cells.some((cell) => contains(cell, search));
 }
 
 export function BrokersScreen() {
@@ -58,9 +78,7 @@ export function BrokersScreen() {
       <Loaded query={query}>
         {(brokers) => {
           if (brokers.length === 0) return <NoBrokers />;
-          const rows = brokers.filter((one) =>
-            [one.broker_id, one.rack, one.host, brokerState(one)].join(" ").includes(text),
-          );
+          const rows = brokers.filter((one) => matches(one, text));
           if (rows.length === 0) return <Empty title={`No broker matches "${text}".`} />;
           return (
             <>
@@ -74,7 +92,7 @@ export function BrokersScreen() {
                   atOffset.value === undefined && ["Last heartbeat", heartbeatText],
                   atOffset.value === undefined && ["Metadata lag", lagOf, "number"],
                   ["Rack", (row) => row.rack ?? "none"],
-                  ["Address", (row) => (row.host === null ? "none" : `${row.host}:${row.port}`)],
+                  ["Address", addressText],
                 ]}
               />
               <More hasMore={rows.length > rowLimit()} advice="Search to find others." />
@@ -104,6 +122,8 @@ export function BrokerScreen({ id }: { id: number }) {
   });
   const history = useHistory((options) => api().history.ofBroker(id, options));
   const replicas = useRows([], (options) => api().brokers.listPartitions(id, options));
+  const disks =
+    query.value && brokerDiskSentences(query.value.value, counts.value?.value.brokers[0]).join(" ");
   return (
     <>
       <Heading title={`Broker ${id}`}>
@@ -117,8 +137,7 @@ export function BrokerScreen({ id }: { id: number }) {
             facts={{
               State: <BrokerState broker={broker} />,
               "Last heartbeat": heartbeatText(broker),
-              "Disk problems":
-                brokerDiskSentences(broker, counts.value?.value.brokers[0]).join(" ") || false,
+              "Disk problems": disks ? <Prose text={disks} /> : false,
               Rack: broker.rack ?? "none",
               "Broker epoch": broker.broker_epoch,
               Listeners: broker.listeners

@@ -2,10 +2,12 @@
 
 import type { RegisteredCluster } from "../../client/quorate-client.ts";
 import { counted } from "../../client/sentences/words.ts";
-import { Command, Commands, quorate } from "../parts/commands.tsx";
-import { type Column, Empty, Heading, More, Search, Table } from "../parts/layout.tsx";
+import { Command, Commands, quorate, Setup } from "../parts/commands.tsx";
+import { Search } from "../parts/fields.tsx";
+import { type Column, Empty, Heading, More, Table } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Time } from "../parts/text.tsx";
+import { contains } from "../state/input.ts";
 import { LIST_PATH, param } from "../state/location.ts";
 import { rowLimit, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
@@ -20,21 +22,32 @@ const COLUMNS: readonly Column<RegisteredCluster>[] = [
 ];
 
 export function ClustersScreen() {
-  const query = useQuery([], ({ signal }) => api().registry.list({ signal }).all(), {
-    reloadOn: "never",
-  });
+  const query = useQuery(
+    [],
+    async ({ signal }) => ({
+      clusters: await api().registry.list({ signal }).all(),
+      loadedMs: Date.now(),
+    }),
+    {
+      reloadOn: "never",
+    },
+  );
   return (
     <>
       <Heading
         title="Clusters"
         about={
-          query.value &&
-          `${counted(query.value.length, "cluster")} in this deployment. Each has its own access tokens.`
+          query.value && (
+            <>
+              {counted(query.value.clusters.length, "cluster")} in this deployment, as of{" "}
+              <Time ms={query.value.loadedMs} isFull />. Each has its own access tokens.
+            </>
+          )
         }
       >
         <Search name="search" label="Search by name" />
       </Heading>
-      <Loaded query={query}>{(clusters) => <ClusterTable clusters={clusters} />}</Loaded>
+      <Loaded query={query}>{({ clusters }) => <ClusterTable clusters={clusters} />}</Loaded>
       <Commands
         tasks={{
           List: [quorate("cluster list")],
@@ -51,11 +64,11 @@ function ClusterTable({ clusters }: { clusters: readonly RegisteredCluster[] }) 
   if (clusters.length === 0)
     return (
       <Empty title="This deployment has no cluster.">
+        <Setup />
         <Command label="Create one" text={quorate("cluster create my-cluster")} />
       </Empty>
     );
-  const search = (param("search") ?? "").toLowerCase();
-  const found = clusters.filter(({ name }) => name.includes(search));
+  const found = clusters.filter(({ name }) => contains(name, param("search") ?? ""));
   if (found.length === 0) return <Empty title="No name contains this text." />;
   const rows = found.slice(0, rowLimit());
   return (

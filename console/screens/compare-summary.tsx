@@ -6,9 +6,10 @@
 import type { KafkaClusterCounts } from "../../client/quorate-client.ts";
 import { grouped } from "../../client/sentences/words.ts";
 import { Facts, Section } from "../parts/layout.tsx";
+import { Loaded } from "../parts/loaded.tsx";
 import { OffsetLink, State, Time } from "../parts/text.tsx";
 import { quickCounts, withTotals } from "../state/counts.ts";
-import { href } from "../state/location.ts";
+import { here, logHref, param } from "../state/location.ts";
 import { loadMarks } from "../state/marks.ts";
 import { useQuery } from "../state/query.ts";
 
@@ -17,7 +18,7 @@ interface Range {
   to: number;
 }
 
-const MAX_INCIDENTS = 5;
+const FIRST_INCIDENTS = 10;
 /** Each entry has a title, a field of the counts, and the tone to use if that count is above 0. */
 const TOTALS = [
   ["Active brokers", "active_brokers", "info"],
@@ -68,34 +69,45 @@ export function Totals({ from, to }: Range) {
  * broker has since returned or did not exist at `from`. `from` must be the lower offset.
  */
 export function Incidents({ from, to }: Range) {
-  const { value = [], isLoading } = useQuery(
-    [to],
-    ({ signal }) => loadMarks({ atOffset: to, signal }),
-    { reloadOn: "never" },
-  );
-  const marks = value.filter(({ offset }) => offset > from).reverse();
+  const query = useQuery([from, to], ({ signal }) => loadMarks(from, { atOffset: to, signal }), {
+    reloadOn: "never",
+  });
+  if (query.value === undefined && query.error === undefined) return <div aria-busy="true" />;
   return (
-    <div aria-busy={isLoading}>
-      {marks.length > 0 && (
-        <Section
-          title="Fencings and elections in between"
-          aside={marks.length > MAX_INCIDENTS && `The last ${MAX_INCIDENTS}`}
-        >
-          <ol class="events">
-            {marks.slice(0, MAX_INCIDENTS).map(({ offset, timestampMs, style, text }) => (
-              <li key={offset}>
-                {timestampMs === undefined ? <span /> : <Time ms={timestampMs} />}
-                <OffsetLink offset={offset} />
-                <span class={`mark ${style}`} />
-                <p class="sentence">{text}</p>
-                <div class="actions">
-                  <a href={href("/log", { before: offset + 1 })}>Show in the log</a>
-                </div>
-              </li>
-            ))}
-          </ol>
-        </Section>
-      )}
-    </div>
+    <Loaded query={query}>
+      {({ rows, cutOffset }) => {
+        const shown = param("incidents") === undefined ? rows.slice(0, FIRST_INCIDENTS) : rows;
+        if (rows.length === 0 && cutOffset === 0) return null;
+        return (
+          <Section title="Fencings and elections in between">
+            <ol class="events">
+              {shown.map(({ offset, timestampMs, style, text }) => (
+                <li key={offset}>
+                  {timestampMs === undefined ? <span /> : <Time ms={timestampMs} />}
+                  <OffsetLink offset={offset} />
+                  <span class={`mark ${style}`} />
+                  <p class="sentence">{text}</p>
+                  <div class="actions">
+                    <a href={logHref(offset)}>Show in the log</a>
+                  </div>
+                </li>
+              ))}
+            </ol>
+            {shown.length < rows.length && (
+              <p class="note">
+                These are the last {shown.length}.{" "}
+                <a href={here({ incidents: "all" })}>Show all {grouped(rows.length)}</a>
+              </p>
+            )}
+            {cutOffset > 0 && (
+              <p class="note">
+                The search stopped at offset {cutOffset}.{" "}
+                <a href={here({ from, to: cutOffset })}>Compare up to there</a> to see earlier ones.
+              </p>
+            )}
+          </Section>
+        );
+      }}
+    </Loaded>
   );
 }

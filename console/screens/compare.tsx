@@ -9,14 +9,23 @@ import { verdictOf } from "../../client/http/verdict.ts";
 import type { KafkaLogBatch, MetadataChange, MetadataItem } from "../../client/quorate-client.ts";
 import { describeChange } from "../../client/sentences/changes.ts";
 import { counted, grouped } from "../../client/sentences/words.ts";
-import { Command, Commands, curl, quorate } from "../parts/commands.tsx";
-import { Empty, Heading, Search, submitting } from "../parts/layout.tsx";
+import { Command, Commands, curl, quorate, Setup } from "../parts/commands.tsx";
+import { Refusal, Search, Select, submitting } from "../parts/fields.tsx";
+import { Empty, Heading } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { SnapshotTable, useSnapshots } from "../parts/snapshots.tsx";
-import { State, Time } from "../parts/text.tsx";
+import { Time } from "../parts/text.tsx";
 import { whenActive } from "../state/activity.ts";
-import { atOffset, here, href, integerParam, navigate, param } from "../state/location.ts";
-import { findMoment, historyStart } from "../state/moment.ts";
+import { contains } from "../state/input.ts";
+import { atOffset, here, href, integerParam, logHref, navigate, param } from "../state/location.ts";
+import {
+  dateTime,
+  findMoment,
+  historyStart,
+  momentOf,
+  nearestBatch,
+  zoneName,
+} from "../state/moment.ts";
 import { type Read, useQuery } from "../state/query.ts";
 import { api, newestOffset } from "../state/session.ts";
 import { ChangeList, ITEM_TITLES } from "./change-list.tsx";
@@ -49,6 +58,22 @@ function readable(batch: KafkaLogBatch): KafkaLogBatch {
   return { ...batch, at_offset: Math.max(batch.at_offset, historyStart(batch)) };
 }
 
+/** Finds where a comparison ends. Before the history, it would claim that nothing differs. */
+async function findEnd(text: string): Promise<KafkaLogBatch> {
+  const moment = momentOf(text);
+  const batch = await findMoment(moment);
+  const startMs = batch.history_start_timestamp_ms ?? batch.timestamp_ms;
+  const isOld =
+    (moment.offset ?? Number.NaN) < historyStart(batch) ||
+    (moment.timestampMs ?? startMs) < startMs;
+  if (!isOld) return readable(batch);
+  throw new RangeError(
+    moment.offset === undefined
+      ? `"${text}" is before the kept history, which begins at ${dateTime(startMs)} ${zoneName()}.`
+      : `Offset ${moment.offset} is before the kept history, which begins at ${historyStart(batch)}.`,
+  );
+}
+
 /**
  * Compares the moments in the URL's `from` and `to`. By default, `to` is the time bar's position,
  * and `from` is an hour earlier.
@@ -60,17 +85,14 @@ async function compare(
   const start = param("from");
   const end = param("to") ?? String(at ?? "now");
   const type = param("type");
-  const last = findMoment(end).then(readable);
+  const earlier = start === undefined ? undefined : momentOf(start);
+  const last = findEnd(end);
   const hourBefore = async (): Promise<KafkaLogBatch> => {
     const endMs = end === "now" ? Date.now() : (await last).timestamp_ms;
     return (await api().log.batch({ timestampMs: endMs - HOUR_MS })).value;
   };
-  const first = (start === undefined ? hourBefore() : findMoment(start)).then(readable);
+  const first = (earlier === undefined ? hourBefore() : findMoment(earlier)).then(readable);
   const [from, to] = await Promise.all([first, last]);
-  if (Number(end) < historyStart(to))
-    throw new RangeError(
-      `Offset ${end} is before the kept history, which begins at ${historyStart(to)}.`,
-    );
   const types = type === undefined ? undefined : [type as MetadataItem["type"]];
   const total = Math.abs(to.at_offset - from.at_offset);
   let result: Comparison = { from, to, changes: [], examined: 0, total, progress: "starting" };
@@ -122,7 +144,7 @@ export function CompareScreen() {
     <>
       <Heading
         title="Compare"
-        about="What differs between two moments. Enter offsets, times (14:03) or ages (1h ago)."
+        about={`What differs between two moments. Enter offsets, ages (1h ago) or times (14:03) in ${zoneName()}.`}
       />
       <RangeForm />
       {param("at") !== undefined && param("to") === undefined && (
@@ -146,25 +168,28 @@ export function CompareScreen() {
 function RangeForm() {
   const [problem, setProblem] = useState<string | null>(null);
   // Put offsets in the URL rather than "1h ago", so that the link shows the same range later.
-  const select = async (...texts: string[]): Promise<void> => {
+  const select = async (start: string, end: string): Promise<void> => {
     try {
-      const [from, to] = await Promise.all(
-        texts.map(async (text) => (text === "" ? undefined : (await findMoment(text)).at_offset)),
-      );
+      const from = start === "" ? undefined : (await findMoment(momentOf(start))).at_offset;
+      const to = (await findEnd(end)).at_offset;
       setProblem(null);
-      const moment = texts[1] === "now" ? { at: undefined } : {};
+      const moment = end === "now" ? { at: undefined } : {};
       navigate(here({ from, to, limit: undefined, rows: undefined, ...moment }));
     } catch (error) {
       setProblem((error as Error).message);
     }
   };
   const form = useRef<HTMLFormElement>(null);
-  useLayoutEffect(() => form.current?.reset(), [param("from"), param("to")]);
+  useLayoutEffect(() => {
+    form.current?.reset();
+    setProblem(null);
+  }, [param("from"), param("to")]);
   const end = String(atOffset.value ?? "now");
   return (
     <form
       class="range"
       ref={form}
+      onInput={() => setProblem(null)}
       onSubmit={submitting((field) => select(field("from"), field("to") || end))}
     >
       <div class="row">
@@ -192,11 +217,7 @@ function RangeForm() {
           </button>
         ))}
       </div>
-      {problem && (
-        <p role="alert">
-          <State tone="critical">{problem}</State>
-        </p>
-      )}
+      <Refusal reason={problem} />
     </form>
   );
 }
@@ -225,10 +246,10 @@ function SnapshotChoice() {
         list.data.length > 0 ? (
           <SnapshotTable list={list} />
         ) : (
-          <Command
-            label="The active controller has no snapshot yet. Create one"
-            text={quorate("snapshot create")}
-          />
+          <Empty title="The active controller has no snapshot yet.">
+            <Setup />
+            <Command label="Create one" text={quorate("snapshot create")} />
+          </Empty>
         )
       }
     </Loaded>
@@ -243,7 +264,7 @@ function Moment({ batch }: { batch: KafkaLogBatch }) {
   const offset = batch.at_offset;
   const { value, isLoading } = useQuery(
     [offset],
-    async () => (offset === batch.last_offset ? batch : findMoment(String(offset))),
+    async () => (offset === batch.last_offset ? batch : nearestBatch({ offset })),
     { reloadOn: "never" },
   );
   return (
@@ -272,9 +293,15 @@ function Range({ from, to }: Pick<Comparison, "from" | "to">) {
     <>
       <p>
         From <Moment batch={from} /> to <Moment batch={to} />.{" "}
-        <a href={href("/log", { before: lastOffset + 1 })}>The log</a> has the steps in between.{" "}
+        <a href={logHref(lastOffset)}>The log</a> has the steps in between.{" "}
         <Newer from={from.at_offset} to={to.at_offset} />
       </p>
+      {from.at_offset > to.at_offset && (
+        <p class="problem" role="alert">
+          From is later than To, so this comparison runs backwards: what was created is listed as
+          removed. <a href={here({ from: to.at_offset, to: from.at_offset })}>Swap them</a>
+        </p>
+      )}
       {from.at_offset === historyStart(from) && (
         <p class="note">
           {startMs === null ? (
@@ -298,18 +325,11 @@ function Filters() {
   return (
     <div class="row">
       <Search name="q" label="Filter by name" />
-      <select
-        aria-label="Type"
-        value={param("type") ?? ""}
-        onChange={({ currentTarget }) => navigate(here({ type: currentTarget.value }))}
-      >
-        <option value="">All types</option>
-        {Object.entries(ITEM_TITLES).map(([type, title]) => (
-          <option key={type} value={type}>
-            {title}
-          </option>
-        ))}
-      </select>
+      <Select
+        name="type"
+        label="Type"
+        options={[["", "All types"], ...Object.entries(ITEM_TITLES)]}
+      />
     </div>
   );
 }
@@ -317,7 +337,8 @@ function Filters() {
 function Result({ from, to, changes, examined, total, progress }: Comparison) {
   const text = param("q")?.trim() ?? "";
   const shown =
-    text === "" ? changes : changes.filter((change) => describeChange(change).name.includes(text));
+    text === "" ? changes : changes.filter((change) => contains(describeChange(change).name, text));
+  const isFiltered = text !== "" || param("type") !== undefined;
   const isComplete = progress === "complete";
   const lastOffset = Math.max(from.at_offset, to.at_offset);
   return (
@@ -326,7 +347,7 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
         <p class="statement" role="status">
           {progress === "starting"
             ? "Comparing"
-            : `${isComplete ? "" : "At least "}${counted(changes.length, "difference")} in`}{" "}
+            : `${isComplete ? "" : "At least "}${counted(shown.length, isFiltered ? "matching difference" : "difference")} in`}{" "}
           {counted(total, "record")}
         </p>
         <Filters />
@@ -349,9 +370,7 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
         </p>
       )}
       {shown.length === 0 && isComplete && (
-        <Empty
-          title={text || param("type") ? "No difference matches the filter." : "Nothing differs."}
-        >
+        <Empty title={isFiltered ? "No difference matches the filter." : "Nothing differs."}>
           {from.at_offset > historyStart(from) && (
             <p>
               <a href={here({ from: from.base_offset - 1 })}>Start one batch earlier</a>

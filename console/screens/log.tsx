@@ -3,8 +3,10 @@
 import type { LogFilter } from "../../client/quorate-client.ts";
 import { Commands, curl, quorate, quoted } from "../parts/commands.tsx";
 import { EventList, isEventInUse, RecordList } from "../parts/event-list.tsx";
-import { Empty, Heading, Search, Tabs } from "../parts/layout.tsx";
+import { Refusal, Search, Select } from "../parts/fields.tsx";
+import { Empty, Heading, Tabs } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
+import { brokerIdOf, topicNameOf, topicNameProblem } from "../state/input.ts";
 import { here, href, integerParam, navigate, param } from "../state/location.ts";
 import { type EventPage, endOffsetOf, useEvents } from "../state/log-window.ts";
 import { zoneName } from "../state/moment.ts";
@@ -32,16 +34,25 @@ interface ViewProps {
   before: number | undefined;
 }
 
+/** Reads the filters in the URL. If `problem` is set, they must not be used. */
+function readFilter(): { filter: LogFilter; problem: string | null } {
+  const topic = topicNameOf(param("topic") ?? "");
+  const brokerText = param("broker")?.trim() ?? "";
+  const broker = brokerIdOf(brokerText);
+  // We need not validate these, because the gateway refuses unknown types.
+  const types = param("type")?.split(",") as LogFilter["types"];
+  const problem =
+    brokerText !== "" && broker === undefined
+      ? `Cannot read "${brokerText}". Enter one broker ID, such as 12.`
+      : topicNameProblem(topic);
+  return { filter: { topic: topic || undefined, broker, types }, problem };
+}
+
 export function LogScreen() {
-  const filter = {
-    topic: param("topic")?.trim() || undefined,
-    broker: integerParam("broker"),
-    // We need not validate these, because the gateway refuses unknown types.
-    types: param("type")?.split(",") as LogFilter["types"],
-  };
+  const { filter, problem } = readFilter();
   const before = integerParam("before");
-  const options = ["topic", "broker", "type"]
-    .map((name) => (param(name) ? ` --${name} ${quoted(param(name) ?? "")}` : ""))
+  const options = Object.entries({ topic: filter.topic, broker: filter.broker, type: filter.types })
+    .map(([name, value]) => (value === undefined ? "" : ` --${name} ${quoted(String(value))}`))
     .join("");
   const View = param("view") === "records" ? Records : Events;
   return (
@@ -52,19 +63,12 @@ export function LogScreen() {
       >
         <Search name="topic" label="Exact topic name" />
         <Search name="broker" label="Broker id" />
-        <select
-          aria-label="Record types"
-          value={param("type") ?? ""}
-          onChange={({ currentTarget }) =>
-            navigate(here({ type: currentTarget.value, before: undefined }))
-          }
-        >
-          {Object.entries(RECORD_TYPES).map(([title, types]) => (
-            <option key={title} value={types}>
-              {title}
-            </option>
-          ))}
-        </select>
+        <Select
+          name="type"
+          label="Record types"
+          options={Object.entries(RECORD_TYPES).map(([title, types]) => [types, title])}
+          resets={{ before: undefined }}
+        />
       </Heading>
       <Tabs
         name="view"
@@ -73,7 +77,8 @@ export function LogScreen() {
           ["records", "Records"],
         ]}
       />
-      {options !== "" && (
+      <Refusal reason={problem} />
+      {problem === null && options !== "" && (
         <p class="note">
           Only matching records are shown and counted.{" "}
           <a href={href("/log", { view: param("view") })}>Clear the filters</a>
@@ -81,10 +86,11 @@ export function LogScreen() {
       )}
       {before !== undefined && (
         <p class="note">
-          Below offset {before}. <a href={here({ before: undefined })}>Back to the newest</a>
+          Below offset {endOffsetOf(before)}.{" "}
+          <a href={here({ before: undefined })}>Back to the newest</a>
         </p>
       )}
-      <View filter={filter} before={before} />
+      {problem === null && <View filter={filter} before={before} />}
       <Commands
         tasks={{
           "Follow the log": [quorate(`log --follow${options}`)],

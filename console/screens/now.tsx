@@ -10,10 +10,12 @@ import { counted, grouped, sentencesOf } from "../../client/sentences/words.ts";
 import { NoBrokers } from "../parts/broker-state.tsx";
 import { Commands, curl, kafkaTool, quorate } from "../parts/commands.tsx";
 import { EventList, isEventInUse } from "../parts/event-list.tsx";
+import { loadLeaderChange } from "../parts/history-list.tsx";
 import { Section, useTitle, Verdict } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { OperationSummary } from "../parts/operation-progress.tsx";
 import { PARTITION_STATES } from "../parts/partition-table.tsx";
+import { Prose } from "../parts/prose.tsx";
 import { Mark, PartitionLink, Time } from "../parts/text.tsx";
 import { whenActive } from "../state/activity.ts";
 import { quickCounts, withTotals } from "../state/counts.ts";
@@ -21,7 +23,7 @@ import { atOffset, href } from "../state/location.ts";
 import { useEvents } from "../state/log-window.ts";
 import { firstRows, isQuorumDown, type Read, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
-import { faults, members, membersError } from "../state/voters.ts";
+import { faults, isPaused, members, membersError } from "../state/voters.ts";
 import {
   BrokerTable,
   ControllerTable,
@@ -174,7 +176,7 @@ function Overview({ failedReads, ...cluster }: Cluster & { failedReads: readonly
   });
   return (
     <>
-      <HealthVerdict {...cluster} health={health} />
+      {!isPaused.value && <HealthVerdict {...cluster} health={health} />}
       {brokers.length === 0 && counts.topics === 0 ? (
         quorum.live && <NoBrokers />
       ) : (
@@ -224,7 +226,11 @@ function HealthVerdict({ health, ...cluster }: Cluster & { health: Health }) {
   const details = sentences.slice(HEADLINE_SENTENCES).join(" ");
   return (
     <Verdict tone={TONES[health.verdict]} title={sentences.slice(0, HEADLINE_SENTENCES).join(" ")}>
-      {details !== "" && <p>{details}</p>}
+      {details !== "" && (
+        <p>
+          <Prose text={details} />
+        </p>
+      )}
       {counts.offline_partitions > 0 && <OfflineExample />}
       {quorum.leaderId !== undefined && (
         <p class="leader">
@@ -248,17 +254,15 @@ function OfflineExample() {
     } = await firstRows(api().partitions.listByState("offline", { ...read, pageSize: 1 }), 1);
     if (first === undefined) return null;
     const { topic_name: topic, partition_id: partition } = first;
-    const { rows } = await firstRows(
-      api().history.ofPartition(topic, partition, { ...read, pageSize: 3 }),
-      3,
-    );
+    const rows = await loadLeaderChange(topic, partition, { ...read, pageSize: 3 });
     const disks = replicaDiskSentences(first).join(" ");
     return { topic, partition, disks, reason: explainLeader(rows).step?.reasons[0] };
   });
   return value?.reason || value?.disks ? (
     <p>
       <PartitionLink topic={value.topic} partition={value.partition} /> lost its leader
-      {value.reason && ` because ${value.reason.text}`}.{value.disks && ` ${value.disks}`}
+      {value.reason && ` because ${value.reason.text}`}.
+      {value.disks && <Prose text={` ${value.disks}`} />}
     </p>
   ) : null;
 }

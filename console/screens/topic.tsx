@@ -1,9 +1,10 @@
 /** One topic: its partitions, its own configs and its history. */
 
 import { configText, counted, factorText } from "../../client/sentences/words.ts";
-import { Commands, curl, curlRead, kafkaTool, quoted } from "../parts/commands.tsx";
+import { Commands, curl, curlRead, kafkaTool, quoted, topicApiPath } from "../parts/commands.tsx";
+import { submitting } from "../parts/fields.tsx";
 import { HistorySection, useHistory } from "../parts/history-list.tsx";
-import { Facts, Heading, More, Section, submitting } from "../parts/layout.tsx";
+import { Facts, Heading, More, Section } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { PartitionTable } from "../parts/partition-table.tsx";
 import { href, navigate, topicPath } from "../state/location.ts";
@@ -98,7 +99,7 @@ export function TopicScreen({ name }: { name: string }) {
 }
 
 function TopicCommands({ name, partitions }: { name: string; partitions: number }) {
-  const path = topicPath(name);
+  const path = topicApiPath(name);
   const topic = `--topic ${quoted(name)}`;
   return (
     <Commands

@@ -2,23 +2,24 @@
 
 import type { KafkaPartition } from "../../client/quorate-client.ts";
 import { counted, factorText, grouped, noneVisible } from "../../client/sentences/words.ts";
-import { Command, Commands, curl, curlRead, kafkaTool, quorate } from "../parts/commands.tsx";
 import {
-  Empty,
-  Heading,
-  More,
-  Search,
-  submitting,
-  type Tab,
-  Table,
-  Tabs,
-} from "../parts/layout.tsx";
+  Command,
+  Commands,
+  curl,
+  curlRead,
+  kafkaTool,
+  quorate,
+  Setup,
+} from "../parts/commands.tsx";
+import { Refusal, Search, submitting } from "../parts/fields.tsx";
+import { Empty, Heading, More, type Tab, Table, Tabs } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { PARTITION_STATES, PartitionTable } from "../parts/partition-table.tsx";
 import { PartitionLink, State } from "../parts/text.tsx";
 import { quickCounts, withTotals } from "../state/counts.ts";
+import { topicNameOf, topicNameProblem } from "../state/input.ts";
 import { href, navigate, param, topicPath } from "../state/location.ts";
-import { MAX_ROWS, type Read, useQuery, useRows } from "../state/query.ts";
+import { MAX_ROWS, type Query, type Read, useQuery, useRows } from "../state/query.ts";
 import { api } from "../state/session.ts";
 
 const createCommand = (): string =>
@@ -38,8 +39,21 @@ async function loadHealth(read: Read) {
   return { counts, unhealthy: Map.groupBy(lists.flat(), (one) => one.topic_name) };
 }
 
+type Health = Awaited<ReturnType<typeof loadHealth>>;
+
+/** Reads "orders" or "orders/3". If `problem` is set, the search cannot be used. */
+function readSearch(text: string) {
+  const [, prefix = "", index = ""] = /^([^/]*)\/?(.*)$/s.exec(topicNameOf(text)) ?? [];
+  const partition = prefix !== "" && /^\d{1,10}$/.test(index) ? Number(index) : undefined;
+  const problem =
+    index !== "" && partition === undefined
+      ? `Cannot read "${text}". Enter a partition as in orders/3.`
+      : topicNameProblem(prefix);
+  return { prefix, partition: problem === null ? partition : undefined, problem };
+}
+
 export function TopicsScreen() {
-  const health = useQuery<Awaited<ReturnType<typeof loadHealth>>>(
+  const health = useQuery<Health>(
     [],
     async (read, show) => withTotals(await loadHealth(read), read, show),
     { pauseMs: 1000 },
@@ -47,8 +61,7 @@ export function TopicsScreen() {
   const { counts, unhealthy } = health.value ?? {};
   const totals = counts?.is_partial ? undefined : counts;
   const selected = PARTITION_STATES.find(({ state }) => state === param("state"));
-  const [prefix = "", index = ""] = (param("q") ?? "").trim().split("/");
-  const partition = /^\d+$/.test(index) ? Number(index) : undefined;
+  const { prefix, partition, problem } = readSearch(param("q") ?? "");
   const open = () => partition !== undefined && navigate(href(topicPath(prefix, partition)));
   return (
     <div aria-busy={health.isLoading}>
@@ -77,7 +90,10 @@ export function TopicsScreen() {
           ),
         ]}
       />
-      {partition !== undefined && (
+      {selected !== undefined && param("q") !== undefined && (
+        <p class="note">The search for "{param("q")}" applies only to the tab "All topics".</p>
+      )}
+      {selected === undefined && partition !== undefined && (
         <p class="note">
           Press Enter to open <PartitionLink topic={prefix} partition={partition} />.
         </p>
@@ -91,7 +107,11 @@ export function TopicsScreen() {
         </p>
       )}
       {selected === undefined ? (
-        <TopicList prefix={prefix} hasTopics={(counts?.topics ?? 0) > 0} unhealthy={unhealthy} />
+        problem === null ? (
+          <TopicList prefix={prefix} health={health} />
+        ) : (
+          <Refusal reason={problem} />
+        )
       ) : (
         <PartitionList key={selected.state} {...selected} />
       )}
@@ -110,16 +130,28 @@ export function TopicsScreen() {
   );
 }
 
-function TopicList({
-  prefix,
-  hasTopics,
-  unhealthy,
-}: {
-  prefix: string;
-  /** Whether the cluster has topics, including those that the user may not describe. */
-  hasTopics: boolean;
-  unhealthy: Map<string, KafkaPartition[]> | undefined;
-}) {
+/** Explains an empty list. Only the counts tell whether there are topics that the user cannot see. */
+function NoTopics({ health }: { health: Query<Health> }) {
+  return (
+    <Loaded query={health}>
+      {({ counts }) =>
+        counts.topics > 0 ? (
+          <Empty title="You may not describe any of the topics.">
+            <p>An administrator can give you the role --read-only, which shows all topics.</p>
+          </Empty>
+        ) : (
+          <Empty title={noneVisible("There are no topics")}>
+            <Setup isCurl />
+            <Command label="With an active broker, create one" text={createCommand()} />
+          </Empty>
+        )
+      }
+    </Loaded>
+  );
+}
+
+function TopicList({ prefix, health }: { prefix: string; health: Query<Health> }) {
+  const unhealthy = health.value?.unhealthy;
   const query = useRows([prefix], (options) =>
     api().topics.list({ ...options, prefix: prefix || undefined, includeReplicationFactors: true }),
   );
@@ -135,18 +167,7 @@ function TopicList({
               </p>
             </Empty>
           );
-        if (rows.length === 0 && hasTopics)
-          return (
-            <Empty title="You may not describe any of the topics.">
-              <p>An administrator can give you the role --read-only, which shows all topics.</p>
-            </Empty>
-          );
-        if (rows.length === 0)
-          return (
-            <Empty title={noneVisible("There are no topics")}>
-              <Command label="With an active broker, create one" text={createCommand()} />
-            </Empty>
-          );
+        if (rows.length === 0) return <NoTopics health={health} />;
         return (
           <>
             <Table

@@ -1,23 +1,29 @@
 /** A guided exercise. Each step has a command, and is done when the log contains its event. */
 
+import type { Signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
+import { useMemo } from "preact/hooks";
 import type { KafkaSnapshotList } from "../../client/quorate-client.ts";
 import type { LogEvent } from "../../client/sentences/events.ts";
 import { JoinCommands } from "../parts/broker-state.tsx";
-import { Command, curl } from "../parts/commands.tsx";
+import { Command, curl, demoCommand, quorate, Setup } from "../parts/commands.tsx";
 import { Empty, Heading } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { SnapshotTable, useSnapshots } from "../parts/snapshots.tsx";
 import { PartitionLink, Time, TravelLinks } from "../parts/text.tsx";
 import { quickCounts } from "../state/counts.ts";
-import { atOffset, href } from "../state/location.ts";
-import { useEvents } from "../state/log-window.ts";
-import { useQuery } from "../state/query.ts";
+import { atOffset, baseUrl, hasRegistry, href, logHref } from "../state/location.ts";
+import { endOffsetOf, useEvents } from "../state/log-window.ts";
+import { stored } from "../state/preferences.ts";
+import { type Read, useQuery } from "../state/query.ts";
+import { api, clusterId } from "../state/session.ts";
 import { follower, members } from "../state/voters.ts";
 
 /** The tour stops nodes, so it is disabled for larger clusters, which are probably in real use. */
 const MAX_TOPICS = 100;
 const SEARCHED_EVENTS = 500;
+const FAILURES = ["session-expired", "connections-closed", "crash-reported", "hold-ended"];
+const DONE_EARLIER = "Done earlier.";
 
 interface Step {
   readonly title: string;
@@ -27,14 +33,45 @@ interface Step {
   readonly result: ComponentChildren;
 }
 
+/** Loads what the events do not tell. The metadata shows some steps even after the log is cleaned. */
+async function loadState(read: Read) {
+  const [counts, notes, topics] = await Promise.all([
+    quickCounts(read),
+    api().log.read({
+      types: ["NO_OP_RECORD"],
+      before: endOffsetOf(),
+      maxRecords: SEARCHED_EVENTS,
+      signal: read.signal,
+    }),
+    api()
+      .topics.list({ ...read, prefix: "tour", pageSize: 1 })
+      .first(),
+  ]);
+  const hasTopic = topics.value.data[0]?.topic_name === "tour";
+  const configs = hasTopic ? await api().topicConfigs.list("tour", read).all() : [];
+  const hasConfig = configs.some(({ source }) => source === "DYNAMIC_TOPIC_CONFIG");
+  const transfer = notes.value.data.find(({ cause }) => cause?.request === "TransferLeadership");
+  return {
+    transferOffset: transfer?.offset ?? Number.POSITIVE_INFINITY,
+    topics: counts.topics,
+    hasBroker: counts.active_brokers > 0,
+    hasTopic,
+    hasConfig,
+  };
+}
+
+type TourState = Awaited<ReturnType<typeof loadState>>;
+
 /** `events` are newest first. */
-function stepsOf(events: readonly LogEvent[]): Step[] {
+function stepsOf(events: readonly LogEvent[], state: TourState): Step[] {
   const seen = (event: LogEvent | undefined) => event && <Seen event={event} />;
   const joined = events.filter(({ brokerAction }) => brokerAction === "unfenced");
   const ofTopic = (action: "created" | "configured") =>
     events.find(({ topic, topicAction }) => topic === "tour" && topicAction === action);
-  const fenced = events.find(({ brokerAction }) => brokerAction === "session-expired");
+  const fenced = events.find(({ brokerAction }) => FAILURES.includes(brokerAction ?? ""));
   const elections = events.filter(({ kind }) => kind === "election");
+  // A restart leads to an election with the same reason, so look for the request before it.
+  const transfer = elections.findLast(({ firstOffset }) => firstOffset > state.transferOffset);
   return [
     {
       title: "Find the active controller",
@@ -48,7 +85,7 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       about:
         "A broker registers, fetches the log as an observer, and is unfenced when it has caught up.",
       commands: <JoinCommands />,
-      result: seen(joined.at(-1)),
+      result: seen(joined.at(-1)) ?? (state.hasBroker && DONE_EARLIER),
     },
     {
       title: "Create a topic",
@@ -57,7 +94,7 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       commands: (
         <Command text={curl("POST", "/topics", { topic_name: "tour", partitions_count: 3 })} />
       ),
-      result: seen(ofTopic("created")),
+      result: seen(ofTopic("created")) ?? (state.hasTopic && DONE_EARLIER),
     },
     {
       title: "Change a config",
@@ -66,7 +103,7 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       commands: (
         <Command text={curl("PUT", "/topics/tour/configs/retention.ms", { value: "3600000" })} />
       ),
-      result: seen(ofTopic("configured")),
+      result: seen(ofTopic("configured")) ?? (state.hasConfig && DONE_EARLIER),
     },
     {
       title: "Lose a broker",
@@ -75,7 +112,7 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       commands: (
         <Command
           label="End a real broker with kill -9. In the demo, run"
-          text="npx quorate demo silence 12"
+          text="quorate demo silence 12"
         />
       ),
       result: seen(fenced),
@@ -87,7 +124,7 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       commands: (
         <Command
           label="Start a real broker again. In the demo, run"
-          text="npx quorate demo revive 12"
+          text="quorate demo revive 12"
         />
       ),
       result: seen(fenced && joined.find(({ firstOffset }) => firstOffset > fenced.lastOffset)),
@@ -96,20 +133,21 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       title: "Replace the active controller",
       about:
         "The voters elect a leader in a higher epoch. It has every committed record, so no metadata is lost.",
-      commands: (
-        <Command
-          label="Transfer the leadership to a voter that is not the leader, for example"
-          text={`npx quorate voter lead ${followerId()}`}
-        />
-      ),
-      result: seen(elections.find(({ firstOffset }) => firstOffset > 0)),
+      commands: <TransferCommand />,
+      result: seen(transfer),
     },
   ];
 }
 
-function followerId(): number | string {
+function TransferCommand() {
   const voter = members.value?.data.find(({ state }) => state?.role === "follower");
-  return voter?.controller_id ?? "<id>";
+  if (voter === undefined) return <p>This step needs a second controller that is running.</p>;
+  return (
+    <Command
+      label="Transfer the leadership to a voter that is not the leader, for example"
+      text={quorate(`voter lead ${voter.controller_id}`)}
+    />
+  );
 }
 
 function snapshotSteps(list: KafkaSnapshotList | undefined): Step[] {
@@ -138,8 +176,8 @@ function snapshotSteps(list: KafkaSnapshotList | undefined): Step[] {
       commands: (
         <>
           <Command
-            label="Start the demo again with a tiny retention, which lasts until you delete .quorate-demo"
-            text="npm start -- --demo --property metadata.max.retention.bytes=1"
+            label="Stop the demo with Ctrl-C. In that terminal, start it again with a tiny retention, and with any other options that you gave it. The retention lasts until you delete .quorate-demo"
+            text={`${hasRegistry ? demoCommand() : `quorate start --demo --http-port ${location.port}`} --property metadata.max.retention.bytes=1`}
           />
           <Command
             label="Each controller has its own snapshots, so create one on the new leader"
@@ -156,13 +194,18 @@ function snapshotSteps(list: KafkaSnapshotList | undefined): Step[] {
   ];
 }
 
-const doneTitles = new Set<string>();
-
-/** Remembers finished steps, because the tour's last step removes their records from the log. */
-function remembered(step: Step): Step {
-  if (step.result) doneTitles.add(step.title);
-  if (step.result || atOffset.value !== undefined || !doneTitles.has(step.title)) return step;
-  return { ...step, result: "Done earlier." };
+/**
+ * Remembers finished steps in the browser, because the tour's last step removes their records from
+ * the log.
+ */
+function remembered(steps: Step[], kept: Signal<string>): Step[] {
+  if (atOffset.value !== undefined) return steps;
+  const earlier = kept.peek().split(",");
+  const all = steps.map((step) =>
+    !step.result && earlier.includes(step.title) ? { ...step, result: DONE_EARLIER } : step,
+  );
+  kept.value = all.flatMap(({ title, result }) => (result ? title : [])).join();
+  return all;
 }
 
 function Seen({ event }: { event: LogEvent }) {
@@ -173,9 +216,7 @@ function Seen({ event }: { event: LogEvent }) {
         <Time ms={event.timestampMs} /> {event.text}
       </p>
       <p class="related">
-        <a href={href("/log", { before: event.lastOffset + 1, open: event.firstOffset })}>
-          Records
-        </a>
+        <a href={logHref(event.lastOffset, { open: event.firstOffset })}>Records</a>
         <TravelLinks path="/" from={event.firstOffset - 1} to={event.lastOffset} />
         {partition && (
           <span>
@@ -188,20 +229,17 @@ function Seen({ event }: { event: LogEvent }) {
 }
 
 export function TourScreen() {
-  const counts = useQuery([], quickCounts);
+  const query = useQuery([], loadState);
   return (
     <div class="prose">
       <Heading
         title="A tour of KRaft"
         about="Run each command in a terminal. A step is ticked when its records reach the log."
       />
-      <Command
-        label="Under npm start, first load the address and the token"
-        text=". .wrangler/quorate/env"
-      />
-      <Loaded query={counts}>
-        {({ topics }) =>
-          topics > MAX_TOPICS || follower.value !== undefined ? (
+      <Setup />
+      <Loaded query={query}>
+        {(state) =>
+          state.topics > MAX_TOPICS || follower.value !== undefined ? (
             <Empty
               title={`The tour is off for ${follower.value ? "a read replica" : `clusters with more than ${MAX_TOPICS} topics`}.`}
             >
@@ -211,7 +249,7 @@ export function TourScreen() {
               />
             </Empty>
           ) : (
-            <Steps />
+            <Steps state={state} />
           )
         }
       </Loaded>
@@ -219,13 +257,17 @@ export function TourScreen() {
   );
 }
 
-function Steps() {
+function Steps({ state }: { state: TourState }) {
+  const kept = useMemo(() => stored("localStorage", `tour ${baseUrl} ${clusterId.value}`), []);
   const snapshots = useSnapshots();
   const query = useEvents({ size: SEARCHED_EVENTS });
   return (
     <Loaded query={{ ...query, isLoading: query.isLoading || snapshots.isLoading }}>
       {({ events }) => {
-        const steps = [...stepsOf(events), ...snapshotSteps(snapshots.value)].map(remembered);
+        const steps = remembered(
+          [...stepsOf(events, state), ...snapshotSteps(snapshots.value)],
+          kept,
+        );
         const next = steps.find(({ result }) => !result);
         const done = steps.filter(({ result }) => result).length;
         return (

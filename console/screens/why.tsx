@@ -1,14 +1,23 @@
 /** The screen for one partition, which explains why it has its leader and lists its history. */
 
-import type { KafkaPartition } from "../../client/quorate-client.ts";
+import type { HistoryEntry, KafkaPartition } from "../../client/quorate-client.ts";
 import { unregisteredSentences } from "../../client/sentences/disks.ts";
 import { explainChoice, explainLeader, nextStepOf } from "../../client/sentences/history.ts";
 import { idSet } from "../../client/sentences/words.ts";
-import { Commands, curl, curlRead, kafkaTool, quorate, quoted } from "../parts/commands.tsx";
-import { HistorySection, useHistory } from "../parts/history-list.tsx";
+import {
+  Commands,
+  curl,
+  curlRead,
+  kafkaTool,
+  quorate,
+  quoted,
+  topicApiPath,
+} from "../parts/commands.tsx";
+import { HistorySection, loadLeaderChange, useHistory } from "../parts/history-list.tsx";
 import { Facts, Heading, Verdict } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Health, healthOf, Leader, Replicas } from "../parts/partition-table.tsx";
+import { Prose } from "../parts/prose.tsx";
 import { Time } from "../parts/text.tsx";
 import { href, topicPath } from "../state/location.ts";
 import { useQuery } from "../state/query.ts";
@@ -20,8 +29,14 @@ export function WhyScreen({ topic, index }: { topic: string; index: number }) {
     async (read) => (await api().partitions.get(topic, index, read)).value,
   );
   const history = useHistory((options) => api().history.ofPartition(topic, index, options));
-  const why = history.value && explainLeader(history.value.rows);
-  const choice = history.value && explainChoice(history.value.rows);
+  const { rows, hasMore = false } = history.value ?? {};
+  const isOlder = hasMore && explainLeader(rows ?? []).step === null;
+  const older = useQuery(
+    [isOlder],
+    async (read) => (isOlder ? loadLeaderChange(topic, index, read) : undefined),
+    { pauseMs: 2000 },
+  );
+  const entries = isOlder ? older : { ...history, value: rows };
   return (
     <>
       <Heading
@@ -35,27 +50,13 @@ export function WhyScreen({ topic, index }: { topic: string; index: number }) {
       />
       <Loaded query={query} name={`Partition ${topic}/${index}`}>
         {(partition) => {
-          const [tone] = healthOf(partition);
-          const next = nextStepOf(partition);
-          const sinceMs = why?.step?.timestampMs;
           const { elr, adding_replicas: adding, removing_replicas: removing } = partition;
           return (
             <>
-              {why && (
-                <Verdict tone={tone === "info" ? "good" : tone} title={why.text}>
-                  <p>
-                    {sinceMs && (
-                      <>
-                        That was at <Time ms={sinceMs} isFull />.{" "}
-                      </>
-                    )}
-                    {choice}
-                  </p>
-                  {next?.split("\n").map((line) => (
-                    <p key={line}>{line}</p>
-                  ))}
-                  {tone !== "info" && <UnregisteredReplicas partition={partition} />}
-                </Verdict>
+              {history.value && (
+                <Loaded query={entries}>
+                  {(found) => <LeaderVerdict partition={partition} entries={found ?? []} />}
+                </Loaded>
               )}
               <Facts
                 facts={{
@@ -79,9 +80,40 @@ export function WhyScreen({ topic, index }: { topic: string; index: number }) {
   );
 }
 
+function LeaderVerdict({
+  partition,
+  entries,
+}: {
+  partition: KafkaPartition;
+  entries: readonly HistoryEntry[];
+}) {
+  const [tone] = healthOf(partition);
+  const { text, step } = explainLeader(entries);
+  return (
+    <Verdict tone={tone === "info" ? "good" : tone} title={text}>
+      <p>
+        {step?.timestampMs && (
+          <>
+            That was at <Time ms={step.timestampMs} isFull />.{" "}
+          </>
+        )}
+        {explainChoice(entries)}
+      </p>
+      {nextStepOf(partition)
+        ?.split("\n")
+        .map((line) => (
+          <p key={line}>
+            <Prose text={line} />
+          </p>
+        ))}
+      {tone !== "info" && <UnregisteredReplicas partition={partition} />}
+    </Verdict>
+  );
+}
+
 function PartitionCommands({ partition }: { partition: KafkaPartition }) {
   const { topic_name, partition_id, replica_ids: replicas } = partition;
-  const path = `${topicPath(topic_name)}/partitions/${partition_id}`;
+  const path = `${topicApiPath(topic_name)}/partitions/${partition_id}`;
   const name = `${quoted(topic_name)} ${partition_id}`;
   // For an offline partition, offer only Quorate's command. Kafka's unclean election does not
   // compare the replicas' logs.
@@ -114,5 +146,9 @@ function PartitionCommands({ partition }: { partition: KafkaPartition }) {
 function UnregisteredReplicas({ partition }: { partition: KafkaPartition }) {
   const { value: brokers } = useQuery([], (read) => api().brokers.list(read).all());
   const sentences = brokers ? unregisteredSentences(partition, brokers) : [];
-  return sentences.length === 0 ? null : <p>{sentences.join(" ")}</p>;
+  return sentences.length === 0 ? null : (
+    <p>
+      <Prose text={sentences.join(" ")} />
+    </p>
+  );
 }

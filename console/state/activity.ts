@@ -15,9 +15,11 @@ export const nowMs = signal(Date.now());
 
 export function monitorActivity(): void {
   let usedMs = Date.now();
-  for (const type of ["visibilitychange", "keydown", "pointerdown", "pointermove"]) {
+  for (const type of ["visibilitychange", "keydown", "pointerdown", "pointermove", "wheel"]) {
     document.addEventListener(type, () => {
       usedMs = Date.now();
+      // The timers of a hidden tab run rarely.
+      if (!isActive.value) nowMs.value = usedMs;
       isVisible.value = !document.hidden;
       isIdle.value = false;
     });

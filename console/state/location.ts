@@ -19,11 +19,21 @@ export const clusterName = /^\/clusters\/([^/]+)/.exec(firstPath)?.[1];
 const basePath = clusterName === undefined ? ROOT_PATH : `${LIST_PATH}/${clusterName}`;
 /** The base URL of the API for this page. */
 export const baseUrl = location.origin + basePath;
+/** The base URL of the registry. */
+export const deploymentUrl = location.origin + ROOT_PATH;
+
+export const isLoopback = ["localhost", "127.0.0.1"].includes(location.hostname);
+/** Whether this could be the deployment that `npm start` runs. */
+export const isLocal = hasRegistry && isLoopback;
+/** Whether this could be the cluster that `npm start` creates. */
+export const isLocalCluster = isLocal && !isList && (clusterName ?? "default") === "default";
 
 const url = signal(new URL(location.href));
 
 /** The current screen's path, without the prefix that names the cluster. */
 export const path = computed(() => url.value.pathname.slice(basePath.length) || "/");
+/** Every parameter, as its name and its value. */
+export const allParams = computed(() => [...url.value.searchParams]);
 /** The offset that all screens show; undefined while they are live. */
 export const atOffset = computed(() => integerParam("at"));
 export const isLocalTime = computed(() => param("tz") === "local");
@@ -36,6 +46,7 @@ export function param(name: string): string | undefined {
   return url.value.searchParams.get(name) || undefined;
 }
 
+/** `AddressGuard` refuses an address in which such a parameter is not a number. */
 export function integerParam(name: string): number | undefined {
   const text = param(name) ?? "";
   return /^\d{1,15}$/.test(text) ? Number(text) : undefined;
@@ -49,6 +60,12 @@ export function href(pathname: string, params: Params = {}): string {
 /** A link to this screen with other parameters. */
 export function here(params: Params): string {
   return withParams(url.value.pathname, url.value.search, params);
+}
+
+/** A link to the log down from an offset. It leaves the past if that offset is in its future. */
+export function logHref(lastOffset: number, params: Params = {}): string {
+  const at = (atOffset.value ?? -1) >= lastOffset ? atOffset.value : undefined;
+  return href("/log", { at, before: lastOffset + 1, ...params });
 }
 
 export function topicPath(topic: string, partition?: number): string {

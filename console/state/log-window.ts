@@ -8,7 +8,8 @@
 
 import { useMemo } from "preact/hooks";
 import { sleep } from "../../client/http/backoff.ts";
-import type { LogFilter } from "../../client/quorate-client.ts";
+import type { LogFilter, LogRecord } from "../../client/quorate-client.ts";
+import { electionReason } from "../../client/sentences/causes.ts";
 import { EventCollector, type LogEvent } from "../../client/sentences/events.ts";
 import { whenActive } from "./activity.ts";
 import { atOffset } from "./location.ts";
@@ -115,7 +116,7 @@ class LogWindow {
         maxRecords,
         signal,
       });
-      for (const record of value.data) this.#collector.add(record);
+      await this.#collect(value.data, signal);
       endOffset = Math.min(endOffset, value.high_watermark);
       // Cap what one read counts for, because a read replica can skip any number of idle batches.
       searched += Math.min(
@@ -152,8 +153,23 @@ class LogWindow {
         waitMs: PAUSE_MS,
         signal,
       });
-      for (const record of value.data) this.#collector.add(record);
+      await this.#collect(value.data, signal);
       this.#endOffset = value.next_offset;
+    }
+  }
+
+  async #collect(records: readonly LogRecord[], signal: AbortSignal): Promise<void> {
+    const { size, filter: { types } = {} } = this.#options;
+    for (const record of records) this.#collector.add(record);
+    if (types === undefined || types.includes("NO_OP_RECORD")) return;
+    // An election's reason is in the NoOpRecord after it. Adding that type to the filter would read
+    // every idle batch.
+    const elections = records.filter(({ type }) => type === "LEADER_CHANGE").slice(0, size);
+    for (const { batch_last_offset: last } of elections) {
+      await whenActive(signal);
+      const [next] = (await api().log.read({ offset: last + 1, maxRecords: 1, signal })).value.data;
+      if (next?.type === "NO_OP_RECORD" && electionReason(next.cause) !== null)
+        this.#collector.add(next);
     }
   }
 

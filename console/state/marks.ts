@@ -1,10 +1,13 @@
 /** The elections and broker failures that the time bar marks and Compare lists. */
 
+import type { HistoryEntry } from "../../client/quorate-client.ts";
 import { brokerEventOf } from "../../client/sentences/causes.ts";
-import type { Read } from "./query.ts";
+import { whenActive } from "./activity.ts";
+import { PAGE_ROWS, type Pages, type Read } from "./query.ts";
 import { api } from "./session.ts";
 
-const MAX_MARKS = 30;
+/** How many elections, and how many changes of brokers, one search reads at most. */
+const MAX_SEARCHED = 2000;
 
 interface TimeMark {
   readonly offset: number;
@@ -13,37 +16,90 @@ interface TimeMark {
   readonly text: string;
 }
 
-/** The last result with its offset. Compare usually needs what the time bar has just loaded. */
-let last: { readonly offset: number | null; readonly marks: readonly TimeMark[] } | undefined;
+interface Searched<T> {
+  /** Newest first. */
+  readonly rows: readonly T[];
+  /** If the search has reached its limit, rows below this offset can be missing. Otherwise 0. */
+  readonly cutOffset: number;
+  /** The offset at which the search began. */
+  readonly endOffset: number;
+}
 
-/** The newest elections and broker failures, in log order. */
-export async function loadMarks(read?: Read): Promise<readonly TimeMark[]> {
-  if (last !== undefined && last.offset === read?.atOffset) return last.marks;
-  const options = { ...read, pageSize: MAX_MARKS };
+export type Marks = Searched<TimeMark>;
+
+let known: Marks = { rows: [], cutOffset: 0, endOffset: -1 };
+
+/** All marks up to now. Only the first call reads the whole history. */
+export async function loadAllMarks(read?: Read): Promise<Marks> {
+  const older = known;
+  // An update usually finds few changes, and the controller reads a batch for each row.
+  const newer = await loadMarks(older.endOffset, read, older.endOffset < 0 ? PAGE_ROWS : 10);
+  const rows = newer.rows.filter(({ offset }) => offset <= newer.endOffset);
+  known =
+    newer.cutOffset > 0
+      ? { ...newer, rows }
+      : { ...newer, rows: [...rows, ...older.rows], cutOffset: older.cutOffset };
+  return known;
+}
+
+/** The marks after the offset `from`. */
+export async function loadMarks(from: number, read?: Read, pageSize = PAGE_ROWS): Promise<Marks> {
+  const options = { ...read, pageSize };
   const [elections, brokers] = await Promise.all([
-    api().quorum.listElections(options).first(),
-    api().history.ofBrokers(options).first(),
+    rowsAfter(from, api().quorum.listElections(options), read),
+    rowsAfter(from, api().history.ofBrokers(options), read),
   ]);
-  const marks = [
-    ...elections.value.data.map(({ offset, leader_id, timestamp_ms }) => ({
+  const cutOffset = Math.max(elections.cutOffset, brokers.cutOffset);
+  const rows = [
+    ...elections.rows.map(({ offset, leader_id, timestamp_ms }) => ({
       offset,
       timestampMs: timestamp_ms,
       style: "election",
       text: `controller ${leader_id} was elected`,
     })),
-    ...brokers.value.data.flatMap(({ offset, batch, changes }) => {
-      const isFenced = changes.some(
-        ({ before, after }) =>
-          before?.type === "BROKER" &&
-          after?.type === "BROKER" &&
-          !before.is_fenced &&
-          after.is_fenced,
-      );
-      const text =
-        brokerEventOf(batch?.cause, batch?.broker_records ?? [])?.text ?? "a broker was fenced";
-      return isFenced ? { offset, timestampMs: batch?.timestamp_ms, style: "warning", text } : [];
-    }),
-  ].sort((a, b) => a.offset - b.offset);
-  last = { offset: elections.offset === brokers.offset ? brokers.offset : null, marks };
-  return marks;
+    ...brokers.rows.filter(isFencing).map(({ offset, batch }) => ({
+      offset,
+      timestampMs: batch?.timestamp_ms,
+      style: "warning",
+      text: brokerEventOf(batch?.cause, batch?.broker_records ?? [])?.text ?? "a broker was fenced",
+    })),
+  ];
+  return {
+    rows: rows.filter(({ offset }) => offset >= cutOffset).sort((a, b) => b.offset - a.offset),
+    cutOffset,
+    endOffset: Math.min(elections.endOffset, brokers.endOffset),
+  };
+}
+
+async function rowsAfter<T extends { readonly offset: number }>(
+  from: number,
+  listing: Pages<T>,
+  read: Read | undefined,
+): Promise<Searched<T>> {
+  const rows: T[] = [];
+  let endOffset: number | null = null;
+  let cutOffset = 0;
+  for await (const { value, offset } of listing.pages()) {
+    endOffset ??= offset;
+    rows.push(...value.data);
+    const oldest = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
+    if (oldest <= from || value.metadata.next === null) break;
+    if (rows.length >= MAX_SEARCHED) {
+      cutOffset = oldest;
+      break;
+    }
+    await whenActive(read?.signal);
+  }
+  return {
+    rows: rows.filter(({ offset }) => offset > from),
+    cutOffset,
+    endOffset: endOffset ?? from,
+  };
+}
+
+function isFencing({ changes }: HistoryEntry): boolean {
+  return changes.some(
+    ({ before, after }) =>
+      before?.type === "BROKER" && after?.type === "BROKER" && !before.is_fenced && after.is_fenced,
+  );
 }

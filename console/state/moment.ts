@@ -5,8 +5,9 @@
 
 import { computed, signal } from "@preact/signals";
 import type { KafkaLogBatch } from "../../client/quorate-client.ts";
+import { type Moment, parseMoment } from "../../client/sentences/moment.ts";
 import { nowMs } from "./activity.ts";
-import { atOffset, here, isLocalTime, navigate } from "./location.ts";
+import { atOffset, here, isLocalTime, navigate, param } from "./location.ts";
 import { api, newestOffset } from "./session.ts";
 
 /** The batch at the offset in the URL; null while live. */
@@ -23,13 +24,6 @@ export const shownDay = computed(() =>
   dateTime(shownBatch.value?.timestamp_ms ?? nowMs.value).slice(0, 10),
 );
 
-const UNITS_MS: Readonly<Record<string, number>> = {
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
-
 export function zoneName(): string {
   return isLocalTime.value ? Intl.DateTimeFormat().resolvedOptions().timeZone : "UTC";
 }
@@ -40,12 +34,28 @@ export function dateTime(timestampMs: number): string {
   return new Date(timestampMs - shiftMs).toISOString().slice(0, 19).replace("T", " ");
 }
 
-/**
- * Finds the batch for "4182", "14:03", "2026-12-25 14:03:22", "1h ago" or "now". Throws for other
- * texts.
- */
-export async function findMoment(input: string): Promise<KafkaLogBatch> {
-  const position = positionOf(input.trim());
+/** Reads what the user has typed, in the zone and on the day that the page shows. */
+export function momentOf(text: string): Moment {
+  return parseMoment(text, {
+    nowMs: Date.now(),
+    zone: isLocalTime.value ? undefined : "UTC",
+    dayMs: shownBatch.value?.timestamp_ms,
+    // This includes the events that are displayed with the time that was typed.
+    roundsUp: true,
+  });
+}
+
+/** Like `nearestBatch`, but throws for an offset that the log has not reached. */
+export async function findMoment(moment: Moment): Promise<KafkaLogBatch> {
+  const batch = await nearestBatch(moment);
+  if ((moment.offset ?? 0) <= batch.newest_offset) return batch;
+  throw new RangeError(
+    `Offset ${moment.offset} does not exist yet. The newest offset is ${batch.newest_offset}.`,
+  );
+}
+
+/** Finds a moment's batch. Its `at_offset` is the nearest offset whose state can be read. */
+export async function nearestBatch(position: Moment): Promise<KafkaLogBatch> {
   const { value: batch } = await api().log.batch(position);
   if (position.offset === undefined) return batch;
   // As in the CLI, an offset inside a batch means the end of that batch. An offset before the start
@@ -68,28 +78,6 @@ export function historyStart(kept: {
   return Math.max(kept.oldest_offset, kept.log_start_offset - 1);
 }
 
-function positionOf(text: string): { offset?: number; timestampMs?: number } {
-  if (/^(now|live|)$/i.test(text)) return {};
-  if (/^\d{1,15}$/.test(text)) return { offset: Number(text) };
-  const [, count, unit] =
-    /^-?(\d+) ?(s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)(?: ago)?$/.exec(text) ?? [];
-  if (unit !== undefined)
-    return {
-      timestampMs: Math.max(0, Date.now() - Number(count) * (UNITS_MS[unit.charAt(0)] ?? 0)),
-    };
-  const [, day = shownDay.value, hour = "", rest, zone] =
-    /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d\d?)(:\d\d(?::\d\d)?)(?:\.\d+)? ?(Z|UTC)?$/.exec(text) ?? [];
-  const startMs = Date.parse(
-    `${day}T${hour.padStart(2, "0")}${rest}${isLocalTime.value && !zone ? "" : "Z"}`,
-  );
-  if (Number.isNaN(startMs))
-    throw new Error(
-      `Cannot read "${text}". Use an offset (4182), a time (14:03, 2026-12-25 14:03:22) or an age (1h ago).`,
-    );
-  // Use the end of the second, to include the events that are displayed with this time.
-  return { timestampMs: startMs + 999 };
-}
-
 let lastMove = Promise.resolve();
 
 /**
@@ -105,7 +93,7 @@ export function travel(
       travelProblem.value = null;
       // The notice about the past appears at the top of the page.
       if (at !== undefined && atOffset.value === undefined) scrollTo(0, 0);
-      if (at !== atOffset.value) navigate(here({ at, before: undefined }));
+      if (at?.toString() !== param("at")) navigate(here({ at, before: undefined }));
     })
     .catch((error: Error) => {
       travelProblem.value = error.message;
@@ -127,6 +115,6 @@ export function stepForward(): Promise<void> {
   return travel(async () => {
     const at = atOffset.value;
     if (at === undefined || at >= newestOffset.value) return undefined;
-    return (await findMoment(String(at + 1))).at_offset;
+    return (await nearestBatch({ offset: at + 1 })).at_offset;
   });
 }

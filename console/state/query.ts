@@ -103,7 +103,7 @@ export interface Rows<T> {
   readonly hasMore: boolean;
 }
 
-interface Pages<T> {
+export interface Pages<T> {
   pages(): AsyncIterable<
     ApiResponse<{
       readonly data: readonly T[];

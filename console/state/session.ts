@@ -12,12 +12,13 @@ import { QuorateClient } from "../../client/quorate-client.ts";
 import { whenActive } from "./activity.ts";
 import { baseUrl, isList } from "./location.ts";
 import { stored } from "./preferences.ts";
+import { forgetAddress, keepAddress, returnToAddress } from "./return-address.ts";
 
 /** A sign-in link has its token in the fragment, which browsers never send to a server. */
 const LINKED_TOKEN = /^#token=([\w-]+)$/;
 const RETRY_MS = 2000;
 /**
- * How long to wait for the token check before showing the screens anyway. Without an active
+ * How long to wait for the token check before asking each controller instead. Without an active
  * controller, the check takes seconds to fail.
  */
 const FIRST_CALLS_MS = 700;
@@ -91,7 +92,10 @@ export async function connect(): Promise<void> {
 /** Returns the token from the link that `npm start` prints, and removes it from the address bar. */
 function takeLinkedToken(): string | undefined {
   const linked = LINKED_TOKEN.exec(location.hash)?.[1];
-  if (linked) history.replaceState(null, "", location.pathname + location.search);
+  if (linked) {
+    history.replaceState(null, "", location.pathname + location.search);
+    returnToAddress();
+  }
   // If the console is already open, following the link changes only the fragment, so reload.
   addEventListener("hashchange", () => LINKED_TOKEN.test(location.hash) && location.reload());
   return linked;
@@ -99,9 +103,16 @@ function takeLinkedToken(): string | undefined {
 
 async function checkToken(): Promise<void> {
   phase.value = "connecting";
+  const sent = token;
   const checked = isList ? api().registry.list({ pageSize: 1 }).first() : identify();
-  await Promise.race([Promise.allSettled([checked]), sleep(FIRST_CALLS_MS)]);
-  if (phase.peek() === "connecting") phase.value = "ready";
+  // Without a token there is nothing to check, so the screens can begin to load.
+  const polled = sleep(FIRST_CALLS_MS).then(async () => {
+    if (isList) await checked;
+    else if (token !== "" && phase.peek() === "connecting")
+      await api().quorum.listMembers().first();
+  });
+  await Promise.race([checked, polled]).catch(() => {});
+  if (phase.peek() === "connecting" && token === sent) phase.value = "ready";
 }
 
 async function identify(): Promise<void> {
@@ -114,6 +125,7 @@ async function identify(): Promise<void> {
 export function signIn(text: string, isKept: boolean): void {
   token = text;
   keptToken.value = isKept ? text : "";
+  forgetAddress();
   void checkToken();
 }
 
@@ -135,6 +147,7 @@ async function monitoredFetch(url: string, init: RequestInit): Promise<Response>
       ? "This is not the bootstrap token."
       : "The access token is invalid, expired or revoked.";
     signOut(sent === "" ? null : problem);
+    keepAddress();
   }
   return response;
 }

@@ -9,14 +9,16 @@ import {
   faultsOfMetrics,
   type NamedFault,
 } from "../../client/sentences/faults.ts";
-import { whenActive } from "./activity.ts";
-import { path } from "./location.ts";
+import { isIdle, nowMs, whenActive } from "./activity.ts";
+import { atOffset, path } from "./location.ts";
 import { isLogFollowed } from "./log-end.ts";
 import { isQuorumDown } from "./query.ts";
 import { accountLimit, api, noteAccountLimit, noteOffset } from "./session.ts";
 
 const FAST_POLL_MS = 1000;
 const SLOW_POLL_MS = 4000;
+/** Longer than a pause and a request that times out, after which we report an outage. */
+const STALE_AFTER_MS = 15_000;
 
 export const members = signal<KafkaQuorumMemberList | null>(null);
 export const faults = signal<readonly NamedFault[]>([]);
@@ -26,6 +28,19 @@ const isUnreachable = signal(false);
 const isLost = signal(false);
 /** When the quorum last had a leader; null if this tab has not seen one. */
 export const lastAvailableMs = signal<number | null>(null);
+
+/** When the last poll ended, with any result; null before the first one. */
+export const polledMs = signal<number | null>(null);
+
+/** Whether the live view has stopped because the tab is idle. */
+export const isPaused = computed(() => isIdle.value && atOffset.value === undefined);
+
+/** Whether the live view is paused, or has had no response since it came back into use. */
+export const isStale = computed(() => {
+  const ageMs = nowMs.value - (polledMs.value ?? nowMs.value);
+  const isOld = ageMs > STALE_AFTER_MS && atOffset.value === undefined && outage.value === null;
+  return isPaused.value || isOld;
+});
 
 /** The read replica's state if `quorate follow` serves this console, and otherwise undefined. */
 export const follower = computed(() => members.value?.follower);
@@ -52,34 +67,44 @@ export const outage = computed(() => {
 export function followVoters(): () => void {
   const stop = new AbortController();
   void poll(stop.signal);
-  return () => stop.abort();
+  return () => {
+    stop.abort();
+    polledMs.value = null;
+    isQuorumDown.value = false;
+  };
 }
 
 async function poll(signal: AbortSignal): Promise<void> {
   for (await whenActive(signal); !signal.aborted; await whenActive(signal)) {
-    try {
-      members.value = (await api().quorum.listMembers({ signal }).first()).value;
-      membersError.value = undefined;
-      noteAccountLimit(undefined);
-      isUnreachable.value = false;
-      isLost.value = false;
-      faults.value = faultsOfMembers(members.value);
-      noteOffsets(members.value);
-    } catch (error) {
-      // Another cluster runs at this address now, so all offsets are void.
-      if (verdictOf(error) === 404) location.reload();
-      members.value = null;
-      membersError.value = signal.aborted ? undefined : error;
-      noteAccountLimit(error);
-      isLost.value = isClusterLost(error);
-      isUnreachable.value = !signal.aborted && (verdictOf(error) ?? 500) >= 500;
-      // At a limit, every controller would be reported as down, with a remedy that does not help.
-      const mayHaveFaults = verdictOf(error) === 503 && accountLimit.value === null;
-      faults.value = mayHaveFaults ? await faultsWithoutMembers(signal) : [];
-    }
+    await loadMembers(signal);
+    if (signal.aborted) return;
+    polledMs.value = Date.now();
     isQuorumDown.value = outage.value !== null;
     if (outage.value === null) lastAvailableMs.value = Date.now();
     await sleep(path.value === "/" || isQuorumDown.value ? FAST_POLL_MS : SLOW_POLL_MS, signal);
+  }
+}
+
+async function loadMembers(signal: AbortSignal): Promise<void> {
+  try {
+    members.value = (await api().quorum.listMembers({ signal }).first()).value;
+    membersError.value = undefined;
+    noteAccountLimit(undefined);
+    isUnreachable.value = false;
+    isLost.value = false;
+    faults.value = faultsOfMembers(members.value);
+    noteOffsets(members.value);
+  } catch (error) {
+    // Another cluster runs at this address now, so all offsets are void.
+    if (verdictOf(error) === 404) location.reload();
+    members.value = null;
+    membersError.value = signal.aborted ? undefined : error;
+    noteAccountLimit(error);
+    isLost.value = isClusterLost(error);
+    isUnreachable.value = !signal.aborted && (verdictOf(error) ?? 500) >= 500;
+    // At a limit, every controller would be reported as down, with a remedy that does not help.
+    const mayHaveFaults = verdictOf(error) === 503 && accountLimit.value === null;
+    faults.value = mayHaveFaults ? await faultsWithoutMembers(signal) : [];
   }
 }
 

@@ -76,8 +76,8 @@ test("a viewer's token opens every screen, is stored nowhere, and cannot registe
   }
   expect(failed).toEqual([]);
   expect(
-    await page.evaluate(() => [localStorage.length, sessionStorage.length, document.cookie]),
-  ).toEqual([0, 0, ""]);
+    await page.evaluate(() => [Object.keys(localStorage), sessionStorage.length, document.cookie]),
+  ).toEqual([[expect.stringMatching(/^quorate\.tour /)], 0, ""]);
   const viewer = new QuorateClient({ url, token: token.access_token });
   await expect(viewer.brokers.register({ ...BROKER, broker_id: 13 })).rejects.toMatchObject({
     status: 403,
@@ -102,6 +102,35 @@ test("a part that the token may not read names its permission, and the other par
     await show(page, path);
     await expect.poll(() => texts(page, ".empty strong")).toContain(title);
   }
+});
+
+test("a token without permissions is told so on Topics, and not advised to create one", async () => {
+  const { value } = await quorum.client.accessTokens.create({ principal: "User:nobody" });
+  const page = await browser.open(`${quorum.url}/topics`);
+  await signIn(page, value.access_token);
+  expect(await texts(page, ".empty strong")).toEqual(["This part needs another permission."]);
+  await expectAccessible(page, "no-permission");
+});
+
+test("the sign-in takes a pasted header, keeps its checkbox, and shows no screen for a wrong token", async () => {
+  const page = await browser.open(quorum.url);
+  await page.getByLabel("Stay signed in").check();
+  await page.fill("[name=token]", "my token");
+  await page.keyboard.press("Enter");
+  await page.getByText("This is not a token.").waitFor();
+
+  const release = Promise.withResolvers<void>();
+  await page.route(/\/kafka\//, (route) => release.promise.then(() => route.continue()));
+  const polled = page.waitForRequest(/quorum\/members/);
+  await page.fill("[name=token]", "kr_wrong");
+  await page.keyboard.press("Enter");
+  await polled;
+  expect(await texts(page, "main, footer")).toEqual(["Checking the token…"]);
+  release.resolve();
+
+  await signIn(page, `Bearer ${(await tokenOf("User:viewer")).access_token}`);
+  await page.reload();
+  await page.getByRole("button", { name: "User:viewer · Settings" }).waitFor();
 });
 
 test("a revoked token leads to the sign-in, and a new one back to the same screen", async () => {
@@ -137,7 +166,7 @@ test("markup in a rack, a client id and a token's description is shown as text",
 test("bidirectional, zero-width and control characters are shown as code points", async () => {
   await quorum.client.brokers.register({ ...BROKER, broker_id: 14, rack: "a\u202eb\u200b" });
   const { page } = await signedIn("/log?topic=a%1B%0Ab");
-  expect(await page.textContent(".commands .command code")).toContain("'a<U+001B><U+000A>b'");
+  expect(await page.textContent(".commands")).toContain("'a<U+001B><U+000A>b'");
   for (const path of ["/log?view=records", "/brokers", "/brokers/14", "/compare"]) {
     await show(page, path);
     expect(await page.textContent("main"), path).toContain("a<U+202E>b<U+200B>");
@@ -146,7 +175,7 @@ test("bidirectional, zero-width and control characters are shown as code points"
 
 test("a name from a link is quoted in the commands to copy", async () => {
   const { page } = await signedIn(`/log?topic=${encodeURIComponent("a'; reboot #")}`);
-  expect(await page.locator(".commands .command code").first().textContent()).toBe(
+  expect(await page.locator(".commands .command code").nth(1).textContent()).toBe(
     `quorate log --follow --topic 'a'\\''; reboot #' --url ${quorum.url}`,
   );
 });

@@ -31,7 +31,7 @@ const heading = (page: Page, name: string) =>
 test("the list needs the bootstrap token, and calls no controller", async () => {
   const deployment = await deployed({ "quorate.park.idle.ms": "1000" });
   const { url, create, owner, bootstrapToken } = deployment;
-  const token = await create("production", { regions: ["weur", "eeur", "enam"] });
+  const token = await create("production", { regions: [] });
   await create(LONG_NAME, { expires_in_seconds: 3600 });
   await create("old");
   await deployment.untilParked(9);
@@ -47,9 +47,9 @@ test("the list needs the bootstrap token, and calls no controller", async () => 
   await signIn(page, bootstrapToken);
   await page.getByText("3 clusters in this deployment").waitFor();
   expect(await texts(page, "td:nth-child(-n+4)")).toEqual([
-    ...["old", "deleted", "1, 2, 3", "any"],
-    ...["production", "active", "1, 2, 3", "weur, eeur, enam"],
-    ...[LONG_NAME, "active", "1, 2, 3", "any"],
+    ...["old", "deleted", "1, 2, 3", "weur, eeur, enam"],
+    ...["production", "active", "1, 2, 3", "any"],
+    ...[LONG_NAME, "active", "1, 2, 3", "weur, eeur, enam"],
   ]);
   expect(await texts(page, "td a")).toEqual(["production", LONG_NAME]);
   await expectAccessible(page, "clusters");

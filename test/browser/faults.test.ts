@@ -24,6 +24,12 @@ test("a fault shows its cause, remedy and detail, also without a majority, until
 
   await quorate.controller(3).kill();
   await expect.poll(faults).toEqual([line(2), line(3)]);
+  await expect
+    .poll(() => texts(page, ".outage .statement, .position"))
+    .toEqual([
+      "The majority is lost: 2 of 3 controllers are needed, and only controller 1 responds.",
+      "Not live",
+    ]);
   await page.setViewportSize(PHONE);
   await expectAccessible(page, "faults-phone");
 

@@ -54,10 +54,10 @@ test("a page waits for its cluster, follows a demo at the same address, and sees
   );
   await page.getByText("The cluster is healthy.").waitFor();
   await page.getByRole("link", { name: "Tour" }).click();
-  await page.getByText("3 of 9 steps done").waitFor();
+  await page.getByText("2 of 9 steps done").waitFor();
   await new QuorateClient({ url }).snapshots.create();
 
   await page.locator(".tour .done", { hasText: "Clean the log" }).waitFor();
   for (const name of ["Status", "Tour"]) await page.getByRole("link", { name }).click();
-  await page.getByText("4 of 9 steps done").waitFor();
+  await page.getByText("3 of 9 steps done").waitFor();
 });

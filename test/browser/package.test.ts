@@ -12,13 +12,13 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { ROOT } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
-import { packTarball } from "../support/tarball.ts";
+import { USER_ENV as env, packTarball } from "../support/tarball.ts";
 import { checkedBrowser } from "./checks.ts";
 
 const MAX_INSTALLED_BYTES = 200_000_000;
@@ -51,18 +51,6 @@ const browser = checkedBrowser();
 const folder = makeTestFolder("package");
 const cwd = join(folder.path, "project");
 const installed = join(cwd, "node_modules");
-
-/**
- * The environment of a user's shell: without the Node of this clone, and without the variables of
- * `npm run`.
- */
-const env: NodeJS.ProcessEnv = {
-  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("npm_"))),
-  PATH: String(process.env.PATH)
-    .split(delimiter)
-    .filter((path) => !path.includes("node_modules"))
-    .join(delimiter),
-};
 
 function run(command: string, args: readonly string[], variables: NodeJS.ProcessEnv = {}) {
   return promisify(execFile)(command, args, { cwd, env: { ...env, ...variables } });

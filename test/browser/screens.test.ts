@@ -42,7 +42,7 @@ test("the address that quorate start prints shows the active controller and the 
     const [election] = await quorum.client.quorum.listElections().all();
     const since = new Date(election!.timestamp_ms).toISOString().slice(0, 19).replace("T", " ");
     expect(await texts(page, ".verdict p")).toEqual([
-      "Broker 12 is fenced. 16 partitions are at min ISR.",
+      "Broker 12 is fenced. 19 partitions are at min ISR.",
       "19 partitions are under-replicated.",
       `Controller ${election!.leader_id} is the active controller in epoch ${election!.leader_epoch}, since ${since} UTC.`,
     ]);
@@ -63,7 +63,7 @@ test("the tiles are equally wide, and an older event shows its links only when i
   expect(await opacity()).toBe("1");
 });
 
-test("the script is smaller than 74 KB, is loaded once, and the policy blocks inline scripts", async () => {
+test("the script is smaller than 79 KB, is loaded once, and the policy blocks inline scripts", async () => {
   const page = await browser.open(quorum.url);
   const scriptBytes = () =>
     page.evaluate(() =>
@@ -71,7 +71,7 @@ test("the script is smaller than 74 KB, is loaded once, and the policy blocks in
         .filter(({ name }) => name.endsWith(".js"))
         .map((one) => one.transferSize),
     );
-  expect(await scriptBytes()).toEqual([expect.toSatisfy((bytes) => bytes > 0 && bytes < 74_000)]);
+  expect(await scriptBytes()).toEqual([expect.toSatisfy((bytes) => bytes > 0 && bytes < 79_000)]);
   await page.goto("/log");
   expect(await scriptBytes()).toEqual([0]);
   await page.evaluate(() => {
@@ -261,8 +261,8 @@ test("the commands of the tour tick its steps, and two snapshots can be compared
 });
 
 test("Compare says that it ends in the past, and leaves the past for a range up to now", async () => {
-  const page = await browser.open(`${quorum.url}/compare?at=7`);
-  const notice = page.getByText("Changes after offset 7 are not included.");
+  const page = await browser.open(`${quorum.url}/compare?at=${healthyOffset}`);
+  const notice = page.getByText(`Changes after offset ${healthyOffset} are not included.`);
   await notice.waitFor();
   await page.getByRole("button", { name: "1 hour" }).click();
   await notice.waitFor({ state: "detached" });
@@ -330,6 +330,13 @@ test("the API reference lists every operation, and a copied example runs in a sh
   const { stdout } = await shell(await page.evaluate(() => navigator.clipboard.readText()));
   expect(JSON.parse(stdout)).toMatchObject({ topic_name: "my-topic", partitions_count: 3 });
   await quorum.client.topics.delete("my-topic");
+});
+
+test("the API reference names a controller of this cluster", async () => {
+  const page = await browser.open(`${quorum.url}/docs?operation=transferLeadership`);
+  const { voters, leader_id } = (await quorum.client.quorum.get()).value;
+  const follower = voters.find(({ replica_id }) => replica_id !== leader_id)!.replica_id;
+  expect(await page.textContent(".command code")).toMatch(new RegExp(`\\b${follower}\\b`));
 });
 
 test("the API reference shows the code in its descriptions without backticks", async () => {

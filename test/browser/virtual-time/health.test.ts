@@ -14,6 +14,7 @@ import { consoleJson } from "../../../tools/build/console.ts";
 import { launchChromium } from "../../harness/chromium.ts";
 import { MemoryBucket } from "../../support/memory-bucket.ts";
 import { RestartCluster } from "../../unit/client/restart-cluster.ts";
+import { LiveGateway } from "../../unit/gateway/live-gateway.ts";
 
 const browser = await launchChromium();
 afterAll(() => browser.close());
@@ -130,7 +131,7 @@ async function createMonitorToken({ gateway }: RestartCluster): Promise<string> 
   return gateway.makeToken("User:monitor");
 }
 
-async function respond({ gateway }: RestartCluster, route: Route): Promise<void> {
+async function respond({ gateway }: { gateway: LiveGateway }, route: Route): Promise<void> {
   const request = route.request();
   const { pathname } = new URL(request.url());
   const file = FILES[pathname];
@@ -212,6 +213,25 @@ test("the console says what it cannot check, and names a limit of the account", 
   await expect.poll(notice).toEqual([expect.stringContaining("Free plan's daily requests")]);
   failure = [/^$/, {}];
   await expect.poll(statements).toEqual(["The cluster is healthy."]);
+});
+
+test("the console says that all storage is lost, also after a reload", async () => {
+  const cluster = {
+    gateway: Object.assign(LiveGateway.formatted(), { expectsStorage: () => true }),
+  };
+  const page = await browser.newPage();
+  onTestFinished(() => page.close());
+  await page.route("**", (route) => respond(cluster, route));
+  await page.goto("http://127.0.0.1:8080/");
+  const statements = () => page.locator(".statement").allInnerTexts();
+  await expect.poll(statements).toEqual(["The quorum is ready. No broker has registered."]);
+
+  const empty = new LiveGateway().cluster;
+  cluster.gateway.intercept = (_, request, id) => empty.api(id, request);
+  const lost = ["The cluster has lost the storage of all its controllers."];
+  await expect.poll(statements).toEqual(lost);
+  await page.reload();
+  await expect.poll(statements).toEqual(lost);
 });
 
 test("status and the console mark silent brokers during the hold, until they return", async () => {

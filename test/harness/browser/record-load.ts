@@ -32,8 +32,9 @@ export async function writeRecords(client: QuorateClient, seconds: number): Prom
   return offsets;
 }
 
-/** Lets the controllers accept that load. */
+/** Lets the controllers accept that load, and the browser read without a token. */
 export const LOAD_PROPERTIES = {
   "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:ANONYMOUS",
+  "quorate.http.authentication.required": "false",
 };

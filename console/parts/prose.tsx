@@ -1,6 +1,6 @@
-/** The descriptions of the OpenAPI document, which are Markdown. */
+/** Sentences from the API and the client, which put commands and names between backticks. */
 
-/** Shows what is between backticks as code. The descriptions use no other inline markup. */
+/** Shows what is between backticks as code. The sentences use no other inline markup. */
 export function Prose({ text = "" }: { text: string | undefined }) {
   return (
     <>
