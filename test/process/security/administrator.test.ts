@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { start } from "../../../host/local/start.ts";
+import { keptInFolder } from "../../../host/storage/data/start-properties.ts";
 import { AclOperation, Permission, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import { startArguments } from "../../support/command.ts";
 import { liveClient } from "../../unit/client/live-client.ts";
@@ -122,7 +123,7 @@ test("quorate start refuses wrong super users, and authentication for a cluster 
   expect(failure).toContain("run: quorate token create --principal User:admin");
 });
 
-test("quorate start refuses to lock out local brokers, and to drop a protection by omission or by a typo", async () => {
+test("quorate start refuses to lock out local brokers, and drops no protection by omission or by a typo", async () => {
   const options = { ...(await startArguments()), processes: false };
   const startWith = async (properties: Record<string, string>, restrictAnonymous = false) =>
     (await start({ ...options, properties, restrictAnonymous }, () => undefined)).close();
@@ -132,12 +133,9 @@ test("quorate start refuses to lock out local brokers, and to drop a protection 
     "Unknown property",
   );
   await startWith(strict, true);
-  await expect(startWith({})).rejects.toThrow(
-    "The last start had --property quorate.http.authentication.required=true",
-  );
-  await expect(startWith(REQUIRED)).rejects.toThrow(
-    "had an authorizer at its last start, or was restored from a source that probably had one",
-  );
+  await startWith({});
+  expect(keptInFolder(options.data)).toEqual(strict);
   await startWith({ "quorate.http.authentication.required": "false", "authorizer.class.name": "" });
   await startWith({});
+  expect(keptInFolder(options.data)).toEqual({ "super.users": "User:admin" });
 });
