@@ -54,10 +54,10 @@ function truncate(endOffset: number): void {
   disk.truncateState(endOffset);
 }
 
-function transaction(write: () => void): void {
+function transaction(write: () => void, storedEndOffset?: number): void {
   disk.begin();
   write();
-  disk.commit();
+  disk.commit(storedEndOffset);
 }
 
 const newestRow = () => disk.state.get("newest", 1000)?.value[0] ?? null;
@@ -258,4 +258,36 @@ test("after any writes, syncs, failures and crashes the disk has the contents of
       }
     }),
   );
+});
+
+describe("a batch that is appended but not written", () => {
+  beforeEach(() => {
+    transaction(() => append(0));
+    disk.sync();
+    transaction(() => append(1), 1);
+  });
+
+  const ends = () => [disk.log.endOffset, disk.state.lastOffset + 1, disk.durableEndOffset];
+
+  test("needs no flush, and is lost with its rows even if every transaction survives", () => {
+    expect([disk.pendingTransactions, ends()]).toEqual([0, [2, 2, 1]]);
+    transaction(() => disk.saveElection(electionOf(2)), 1);
+    disk.sync();
+    expect(ends()).toEqual([2, 2, 1]);
+    disk.crash(0);
+    expect([disk.election, ends()]).toEqual([electionOf(2), [1, 1, 1]]);
+  });
+
+  test.each([0, 1])("shares the fate of the transaction that writes it (%i survive)", (kept) => {
+    transaction(() => {});
+    disk.crash(kept);
+    expect(ends()).toEqual([1 + kept, 1 + kept, 1 + kept]);
+  });
+
+  test("outlasts the rollback of another transaction", () => {
+    disk.begin();
+    append(2);
+    disk.rollback();
+    expect(ends()).toEqual([2, 2, 1]);
+  });
 });

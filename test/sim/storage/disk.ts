@@ -4,6 +4,9 @@
  * it. `log` and `state` keep what was cleaned, because the invariants need it. The stores of an
  * instance refuse to read it. On a disk with a database, the controller reads that, and the five
  * stores are the record of what it has written.
+ *
+ * `log` and `state` also contain the batches that the owner has appended but not written yet. Those
+ * belong to no transaction, and every crash loses them.
  */
 
 import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
@@ -37,6 +40,13 @@ interface Transaction {
   endOffset: number;
   cutOffset: number;
   hasSavepoint: boolean;
+}
+
+/** A batch, or the rows of a batch, that only the owner's memory holds. */
+interface Unwritten {
+  readonly offset: number;
+  readonly addedIn: Transaction;
+  readonly undo: () => void;
 }
 
 /** A change of the log in a transaction. */
@@ -99,6 +109,8 @@ export class Disk {
   /** Transactions that are not durable yet, oldest first. */
   #pending: Transaction[] = [];
   #open: Transaction | null = null;
+  /** Oldest first. */
+  #unwritten: Unwritten[] = [];
   #changes: LogChange[] = [];
   /** The durable transactions since `takeCopy`, oldest first. */
   #sinceCopy: Transaction[] | null = null;
@@ -109,6 +121,11 @@ export class Disk {
 
   get pendingTransactions(): number {
     return this.#pending.length;
+  }
+
+  /** Whether a crash would lose batches even if every transaction survived. */
+  get hasUnwritten(): boolean {
+    return this.#unwritten.length > 0;
   }
 
   /** Checks that the instance may access the storage now. */
@@ -131,18 +148,23 @@ export class Disk {
     this.#changes = [];
   }
 
-  /** Ends the transaction; false when it wrote nothing. */
-  commit(): boolean {
+  /**
+   * Ends the transaction, which has written the log up to `storedEndOffset`. Returns false when it
+   * wrote nothing.
+   */
+  commit(storedEndOffset = Number.POSITIVE_INFINITY): boolean {
+    this.#write(storedEndOffset);
     const transaction = this.#open;
     this.#open = null;
     if (transaction === null || transaction.undo.length === 0) return false;
-    transaction.endOffset = this.log.endOffset;
+    transaction.endOffset = this.#unwritten[0]?.offset ?? this.log.endOffset;
     this.#pending.push(transaction);
     return true;
   }
 
   /** Undoes the writes of the open transaction. */
   rollback(): void {
+    while (this.#unwritten.at(-1)?.addedIn === this.#open) this.#unwritten.pop()?.undo();
     if (this.#open !== null) undo(this.#open);
     this.#open = null;
     this.#changes = [];
@@ -160,6 +182,7 @@ export class Disk {
 
   /** Power loss: the first `kept` pending transactions are on disk, the others are lost. */
   crash(kept: number): void {
+    for (const lost of this.#unwritten.splice(0).reverse()) lost.undo();
     this.rollback();
     for (const lost of this.#pending.splice(kept).reverse()) undo(lost);
     this.#onDurable(this.#pending.splice(0));
@@ -189,7 +212,7 @@ export class Disk {
     this.begin();
     this.beforeSqlWrite();
     const result = change();
-    this.commit();
+    this.commit(0);
     this.sync();
     return result;
   }
@@ -250,11 +273,12 @@ export class Disk {
 
   append(batch: Batch): void {
     this.log.append(batch);
-    this.#onUndo(() => this.log.truncate(batch.baseOffset));
+    this.#addUnwritten(batch.baseOffset, () => this.log.truncate(batch.baseOffset));
     this.#changes.push({ kind: "appended", batch });
   }
 
   truncateLog(endOffset: number): void {
+    this.#write(Number.POSITIVE_INFINITY);
     const { log } = this;
     const removed = [...readBatches(log.read(endOffset, Number.MAX_SAFE_INTEGER, log.endOffset))];
     const { durableEndOffset } = this;
@@ -270,10 +294,11 @@ export class Disk {
 
   putRows(offset: number, rows: readonly NewRow[]): void {
     this.state.putAll(offset, rows);
-    this.#onUndo(() => this.state.truncate(offset));
+    this.#addUnwritten(offset, () => this.state.truncate(offset));
   }
 
   truncateState(endOffset: number): void {
+    this.#write(Number.POSITIVE_INFINITY);
     if (endOffset === 0) this.saveRetention({ stateOrigin: this.retention.logStartOffset });
     const removed = this.state.entriesFrom(endOffset);
     this.state.truncate(endOffset);
@@ -305,11 +330,25 @@ export class Disk {
     this.durableEndOffset = Math.min(this.durableEndOffset, endOffset);
   }
 
+  #addUnwritten(offset: number, undo: () => void): void {
+    this.#unwritten.push({ offset, addedIn: this.#transaction(), undo });
+  }
+
+  /** Makes the batches and rows below `endOffset` part of the open transaction. */
+  #write(endOffset: number): void {
+    for (const { offset, undo } of this.#unwritten) if (offset < endOffset) this.#onUndo(undo);
+    this.#unwritten = this.#unwritten.filter(({ offset }) => offset >= endOffset);
+  }
+
   #onUndo(undo: () => void): Transaction {
-    const open = this.#open;
-    if (open === null) throw new Error("a store was written outside of a transaction");
+    const open = this.#transaction();
     open.undo.push(undo);
     return open;
+  }
+
+  #transaction(): Transaction {
+    if (this.#open === null) throw new Error("a store was written outside of a transaction");
+    return this.#open;
   }
 }
 

@@ -124,7 +124,6 @@ class OwnedLog implements StoredLog {
     this.#disk.append(batch);
     this.#tail?.append(batch);
     this.#remember();
-    this.#storeCommitted();
   }
 
   onCommit(endOffset: number): void {
@@ -139,6 +138,9 @@ class OwnedLog implements StoredLog {
 
   /** Appended batches start their way to the disk here, not earlier. */
   flush(): void {
+    if (this.storedEndOffset === this.endOffset) return;
+    this.#touch();
+    this.#storeCommitted();
     this.storedEndOffset = this.endOffset;
   }
 
@@ -160,7 +162,7 @@ class OwnedLog implements StoredLog {
     this.#disk.truncateLog(endOffset);
     this.#remember();
     this.#storeCommitted();
-    this.flush();
+    this.storedEndOffset = this.endOffset;
   }
 
   reset(start: EpochEnd): void {
@@ -168,10 +170,11 @@ class OwnedLog implements StoredLog {
     this.#touch();
     installSnapshot(this.#disk, start, this.#surroundings);
     this.#remember();
-    this.flush();
+    this.storedEndOffset = this.endOffset;
   }
 
   advanceStart(logStartOffset: number): void {
+    this.flush();
     this.#touch();
     this.#disk.saveRetention({ logStartOffset });
     this.#remember();
