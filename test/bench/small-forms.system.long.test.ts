@@ -30,7 +30,7 @@ test.for([
   ],
   ["watch broker-failure --brokers 4 --partitions 100", "| It restarts and returns to its ISRs |"],
   ["watch writer-wait --replicas 10 --rounds 1", "| The same, and the supervisor restarts it"],
-  ["etcd --rounds 1 --round-ms 200 --changes 1 --watchers 2", "| ms until 2 watching |"],
+  ["etcd --rounds 1 --round-ms 200 --changes 1 --watchers 2", "| ms until 2 watching, GET watch |"],
 ])(
   "npm run bench -- %s prints its results",
   { timeout: TIMEOUT_MS },

@@ -5,6 +5,7 @@ import { table, withParagraphAfter } from "./markdown.ts";
 const MARKER = "<!-- `npm run generate` copies this table from docs/reference/performance.md. -->";
 const HEADINGS = ["Measurement", "Self-hosted Quorate", "Quorate's Worker", "Apache"];
 const NOT_MEASURED = "–";
+const FAN_OUT = "A new topic reaches the last of 30 waiting brokers, with 100,000 partitions";
 
 /** Throws if `readme` lacks the marker, or `performancePage` one of the rows or its range. */
 export function withMeasuredResults(readme: string, performancePage: string): string {
@@ -31,6 +32,22 @@ function rowsOf(page: string): string[][] {
     [
       "Time until a waiting broker has fetched a new topic (Apache with / without its linger)",
       ...withBothLingers("A new topic reaches a waiting broker"),
+    ],
+    [
+      "The same for the last of 30 waiting brokers, with 100,000 partitions",
+      ...withBothLingers(FAN_OUT),
+    ],
+    [
+      "Time to register a broker, in Kafka's protocol",
+      ...withBothLingers("A broker registers, in Kafka's protocol"),
+    ],
+    [
+      "Time until a waiting broker has fetched a new topic, in Kafka's protocol",
+      ...withBothLingers("A new topic reaches a waiting broker, in Kafka's protocol"),
+    ],
+    [
+      "The same for the last of 30 waiting brokers, with 100,000 partitions",
+      ...withBothLingers(`${FAN_OUT}, in Kafka's protocol`),
     ],
     [
       "Longest wait of any producer after a broker crash",

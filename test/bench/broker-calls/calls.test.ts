@@ -10,14 +10,14 @@ import { WITHOUT_LINGER } from "../../harness/sample.ts";
 import { mediansOf } from "../case/broker-calls.ts";
 import { propertiesOf } from "../side/apache-side.ts";
 import { Arrivals, type Caller } from "./calls.ts";
+import { Fleet } from "./fleet.ts";
 import { follow } from "./kafka-calls.ts";
-import { FETCH, REGISTRATION } from "./results.ts";
 
 test.each([
   { responseMs: 3, arrivalMs: 7 },
   { responseMs: 7, arrivalMs: 3 },
 ])(
-  "with %j, a topic is timed until it arrives, and a registration until its response",
+  "with %j, a topic is timed until the last broker has it, and a registration until its response",
   async ({ responseMs, arrivalMs }) => {
     let nowMs = 0;
     const clock = vi.spyOn(performance, "now").mockImplementation(() => nowMs);
@@ -25,13 +25,14 @@ test.each([
     const pass = async (durationMs: number): Promise<void> => {
       for (const endMs = nowMs + durationMs; nowMs < endMs; nowMs++) await nextTurn();
     };
-    const arrivals = new Arrivals();
+    const waiting: Arrivals[] = [];
     const caller: Caller = {
       register: () => pass(5),
       unregister: () => pass(20),
       async createTopic(name) {
         const response = Promise.withResolvers<void>();
-        const arrive = () => arrivals.add(name);
+        waiting[0]!.add(name);
+        const arrive = () => waiting[1]!.add(name);
         const [first, second] =
           arrivalMs < responseMs ? [arrive, response.resolve] : [response.resolve, arrive];
         void pass(Math.min(responseMs, arrivalMs))
@@ -45,11 +46,31 @@ test.each([
     };
     const controllers = {
       connect: async () => caller,
-      untilFetched: (name: string) => arrivals.until(name),
+      join: async () => {},
+      follow: async (_: number, arrivals: Arrivals) => void waiting.push(arrivals),
     };
-    expect(await mediansOf(controllers, 3, 0)).toEqual({ [REGISTRATION]: 5, [FETCH]: arrivalMs });
+    const fleet = new Fleet(controllers);
+    await fleet.growTo({ brokers: 3, waiting: 2, partitions: 0 });
+    const medians = await mediansOf(controllers, fleet, 3, 0);
+    expect(medians).toEqual({ registrationMs: 5, fetchMs: arrivalMs });
   },
 );
+
+test("a cluster grows to its size, and a new topic has one replica on each waiting broker", async () => {
+  const [joined, following, replicas]: number[][] = [[], [], []];
+  const createTopic: Caller["createTopic"] = async (_, all) => void replicas!.push(...all.flat());
+  const fleet = new Fleet({
+    connect: async () => ({ createTopic, close() {} }) as Caller,
+    join: async (id) => void joined!.push(id),
+    follow: async (id) => void following!.push(id),
+  });
+  await fleet.growTo({ brokers: 3, waiting: 1, partitions: 0 });
+  expect([fleet.replicas, following]).toEqual([[[101, 102, 103]], [101]]);
+  await fleet.growTo({ brokers: 100, waiting: 30, partitions: 2000 });
+  expect([joined!.length, following!.length, replicas!.length]).toEqual([100, 30, 6000]);
+  expect([...new Set(replicas)]).toEqual(joined);
+  expect(fleet.replicas.flat()).toEqual(following);
+});
 
 test("a topic from Apache arrives only when the high watermark has passed its batch", async () => {
   const data = { name: "orders", topicId: METADATA_TOPIC_ID };
@@ -76,9 +97,8 @@ test("a topic from Apache arrives only when the high watermark has passed its ba
   };
   const arrivals = new Arrivals();
   void arrivals.until("orders").then(() => events.push("arrival"));
-  await expect(follow({ call: call as KafkaClient["call"] }, 1, arrivals)).rejects.toThrow(
-    "closed",
-  );
+  const client = { call: call as KafkaClient["call"] };
+  await expect(follow(client, { brokerId: 101, epoch: 1 }, arrivals)).rejects.toThrow("closed");
   expect(events).toEqual(["high watermark 6", "high watermark 7", "high watermark 8", "arrival"]);
 });
 

@@ -1,30 +1,33 @@
 /** The calls that the case `broker-calls` makes, in either protocol. */
 
-export const BROKER_IDS = [101, 102, 103];
-/** The broker that waits for changes. It has a replica of every topic. */
-export const WAITING_ID = 101;
+export const FIRST_BROKER_ID = 101;
 /** The brokers send a single heartbeat and must stay unfenced. */
 export const LONG_SESSIONS = { "broker.session.timeout.ms": "3600000" };
+
+/** The brokers of each partition of a topic. */
+export type Replicas = readonly number[][];
 
 /** A connection to the active controller. Each method makes one request, and throws on failure. */
 export interface Caller {
   register(brokerId: number): Promise<void>;
   unregister(brokerId: number): Promise<void>;
-  createTopic(name: string): Promise<void>;
+  createTopic(name: string, replicas: Replicas): Promise<void>;
   deleteTopic(name: string): Promise<void>;
   close(): void;
 }
 
 export interface Controllers {
   connect(): Promise<Caller>;
-  /** Resolves when the waiting broker knows that the topic is committed. Call it beforehand. */
-  untilFetched(topicName: string): Promise<void>;
+  /** Registers a broker and unfences it. */
+  join(brokerId: number): Promise<void>;
+  /** Fetches as that broker until the controllers stop, and reports each committed topic. */
+  follow(brokerId: number, arrivals: Arrivals): Promise<void>;
 }
 
-/** Starts three controllers with their brokers, and stops them when `use` has finished. */
+/** Starts three controllers, and stops them when `use` has finished. */
 export type WithControllers = (use: (controllers: Controllers) => Promise<void>) => Promise<void>;
 
-/** The topics that are expected at the waiting broker. */
+/** The topics that are expected at one waiting broker. */
 export class Arrivals {
   readonly #expected = new Map<string, PromiseWithResolvers<void>>();
   #failure: Error | null = null;

@@ -13,11 +13,11 @@ import { Quorate } from "../../harness/quorate.ts";
 import { APACHE_RELEASE } from "../side/apache-side.ts";
 import { withNpmStart } from "../start/npm-start.ts";
 import {
-  Arrivals,
-  BROKER_IDS,
+  type Arrivals,
   type Caller,
+  FIRST_BROKER_ID,
   LONG_SESSIONS,
-  WAITING_ID,
+  type Replicas,
   type WithControllers,
 } from "./calls.ts";
 
@@ -31,7 +31,7 @@ export const withSelfHosted: WithControllers = async (use) => {
   try {
     const { baseUrl } = quorate.controller(await quorate.activeId());
     const clusterUrl = new URL(`/kafka/v3/clusters/${quorate.clusterId}`, baseUrl);
-    await withBrokers({ clusterUrl }, use);
+    await withGateway({ clusterUrl }, use);
   } finally {
     await quorate.close();
   }
@@ -40,33 +40,26 @@ export const withSelfHosted: WithControllers = async (use) => {
 /** `npm start` runs the Worker as it is deployed, without the counters that tests add. */
 export const withWorker: WithControllers = (use) =>
   withNpmStart({ checkout: join(import.meta.dirname, "../../..") }, (started) =>
-    withBrokers(started, use),
+    withGateway(started, use),
   );
 
-async function withBrokers(gateway: Gateway, use: Parameters<WithControllers>[0]): Promise<void> {
-  const waiting = new HttpCaller(gateway);
-  const arrivals = new Arrivals();
+async function withGateway(gateway: Gateway, use: Parameters<WithControllers>[0]): Promise<void> {
+  const joining = new HttpCaller(gateway);
+  const callers = [joining];
   const closed = new AbortController();
-  const watch = new Watch(async ({ position = "", waitMs }) => {
-    const query = `broker=${WAITING_ID}&position=${position}&wait_ms=${waitMs}`;
-    return { value: JSON.parse(await waiting.send("GET", `/updates?${query}`)) };
-  });
-  const follow = async (): Promise<void> => {
-    while (!closed.signal.aborted) {
-      for (const event of (await watch.next(closed.signal)).flatMap(({ events }) => events))
-        if (event.type === "TOPIC") arrivals.add(event.topic_name);
-    }
-  };
   try {
-    for (const id of BROKER_IDS) await waiting.join(id);
-    follow().catch((error) => arrivals.fail(error));
     await use({
       connect: () => new HttpCaller(gateway).open(),
-      untilFetched: (name) => arrivals.until(name),
+      join: (brokerId) => joining.join(brokerId),
+      follow(brokerId, arrivals) {
+        const caller = new HttpCaller(gateway);
+        callers.push(caller);
+        return caller.follow(brokerId, arrivals, closed.signal);
+      },
     });
   } finally {
     closed.abort();
-    waiting.close();
+    for (const caller of callers) caller.close();
   }
 }
 
@@ -81,7 +74,7 @@ class HttpCaller implements Caller {
   }
 
   async open(): Promise<this> {
-    await this.send("GET", `/brokers/${WAITING_ID}`);
+    await this.send("GET", `/brokers/${FIRST_BROKER_ID}`);
     return this;
   }
 
@@ -89,6 +82,17 @@ class HttpCaller implements Caller {
     const { broker_epoch } = JSON.parse(await this.#register(brokerId));
     const heartbeat = { broker_epoch, current_metadata_offset: Number.MAX_SAFE_INTEGER };
     await this.send("POST", `/brokers/${brokerId}/heartbeats`, heartbeat);
+  }
+
+  async follow(brokerId: number, arrivals: Arrivals, signal: AbortSignal): Promise<void> {
+    const watch = new Watch(async ({ position = "", waitMs }) => {
+      const query = `broker=${brokerId}&position=${position}&wait_ms=${waitMs}`;
+      return { value: JSON.parse(await this.send("GET", `/updates?${query}`)) };
+    });
+    while (!signal.aborted) {
+      for (const event of (await watch.next(signal)).flatMap(({ events }) => events))
+        if (event.type === "TOPIC") arrivals.add(event.topic_name);
+    }
   }
 
   async register(brokerId: number): Promise<void> {
@@ -110,8 +114,8 @@ class HttpCaller implements Caller {
     await this.send("POST", `/brokers/${brokerId}:unregister`);
   }
 
-  async createTopic(name: string): Promise<void> {
-    const topic = { topic_name: name, replicas_assignments: { 0: BROKER_IDS } };
+  async createTopic(name: string, replicas: Replicas): Promise<void> {
+    const topic = { topic_name: name, replicas_assignments: { ...replicas } };
     await this.send("POST", "/topics", topic);
   }
 

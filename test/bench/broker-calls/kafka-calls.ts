@@ -1,4 +1,4 @@
-/** The calls of a broker to Apache's controllers, in Kafka's protocol. */
+/** The calls of a broker in Kafka's protocol, to Apache's controllers or to Quorate's. */
 
 import { BROKER_FEATURES } from "../../../host/local/demo/broker-features.ts";
 import type { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
@@ -9,16 +9,15 @@ import { decodeRecord } from "../../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { randomKafkaId } from "../../harness/kafka/kafka-id.ts";
 import { Cluster } from "../../harness/side/cluster.ts";
-import { leaderOf } from "../../harness/side/kafka-side.ts";
-import { type ApacheName, SMALL_HEAP_MB, startApache } from "../side/apache-side.ts";
+import { type KafkaSide, leaderOf } from "../../harness/side/kafka-side.ts";
+import { startQuorate } from "../../harness/side/quorate-side.ts";
 import {
-  Arrivals,
-  BROKER_IDS,
-  type Caller,
-  LONG_SESSIONS,
-  WAITING_ID,
-  type WithControllers,
-} from "./calls.ts";
+  APACHE_RELEASE,
+  type ApacheName,
+  SMALL_HEAP_MB,
+  startApache,
+} from "../side/apache-side.ts";
+import { type Arrivals, type Caller, LONG_SESSIONS, type WithControllers } from "./calls.ts";
 
 /** With this version, the leader answers a waiting fetch as soon as its high watermark moves. */
 const FETCH_VERSION = 18;
@@ -28,22 +27,29 @@ const MAX_BYTES = 8 * 1024 * 1024;
 const TIMEOUT_MS = 60_000;
 
 export function withApache(name: ApacheName): WithControllers {
-  return async (use) => {
-    const side = await startApache(name, SMALL_HEAP_MB, LONG_SESSIONS);
-    const cluster = await Cluster.on(side, BROKER_IDS);
-    try {
-      await Promise.all(BROKER_IDS.map((id) => cluster.broker(id).stop()));
-      const arrivals = new Arrivals();
-      const { epoch } = await leaderOf(side);
-      follow(await cluster.connect(), epoch, arrivals).catch((error) => arrivals.fail(error));
-      await use({
-        connect: async () => callerOf(await cluster.connect(), side.clusterId),
-        untilFetched: (topicName) => arrivals.until(topicName),
-      });
-    } finally {
-      await cluster.close();
-    }
-  };
+  return async (use) => withSide(await startApache(name, SMALL_HEAP_MB, LONG_SESSIONS), use);
+}
+
+export const withKafkaListener: WithControllers = async (use) => {
+  // The simulated brokers have no listeners, so a closed connection must not count as a crash.
+  const properties = { ...LONG_SESSIONS, "quorate.broker.disconnect.grace.ms": "0" };
+  await withSide(await startQuorate({ release: APACHE_RELEASE, properties }), use);
+};
+
+async function withSide(side: KafkaSide, use: Parameters<WithControllers>[0]): Promise<void> {
+  const cluster = await Cluster.on(side, []);
+  try {
+    await use({
+      connect: async () => callerOf(await cluster.connect(), side.clusterId),
+      join: async (brokerId) => (await cluster.addBroker(brokerId)).stop(),
+      async follow(brokerId, arrivals) {
+        const { epoch } = await leaderOf(side);
+        await follow(await cluster.connect(), { brokerId, epoch }, arrivals);
+      },
+    });
+  } finally {
+    await cluster.close();
+  }
 }
 
 function requireSuccess<R extends { readonly errorCode: number }>(response: R | undefined): R {
@@ -68,8 +74,11 @@ function callerOf(client: KafkaClient, clusterId: string): Caller {
     async unregister(brokerId) {
       requireSuccess(await client.call("unregisterBroker", { brokerId }));
     },
-    async createTopic(name) {
-      const assignments = [{ partitionIndex: 0, brokerIds: BROKER_IDS }];
+    async createTopic(name, replicas) {
+      const assignments = replicas.map((brokerIds, partitionIndex) => ({
+        partitionIndex,
+        brokerIds,
+      }));
       const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments }];
       const response = await client.call("createTopics", { topics, timeoutMs: TIMEOUT_MS });
       requireSuccess(response.topics[0]);
@@ -88,20 +97,23 @@ function callerOf(client: KafkaClient, clusterId: string): Caller {
  */
 export async function follow(
   client: Pick<KafkaClient, "call">,
-  currentLeaderEpoch: number,
+  { brokerId, epoch: currentLeaderEpoch }: { readonly brokerId: number; readonly epoch: number },
   arrivals: Arrivals,
 ) {
   const position = { fetchOffset: 0n, lastFetchedEpoch: 0, highWatermark: -1n };
   const uncommitted = new Map<string, number>();
-  for (;;) {
+  for (let isFirst = true; ; isFirst = false) {
     const partitions = [{ ...position, currentLeaderEpoch, partitionMaxBytes: MAX_BYTES }];
     const request = {
-      replicaState: { replicaId: WAITING_ID },
+      replicaState: { replicaId: brokerId },
       maxWaitMs: FETCH_WAIT_MS,
       topics: [{ topicId: METADATA_TOPIC_ID, partitions }],
     };
     const { responses } = requireSuccess(await client.call("fetch", request, FETCH_VERSION));
-    const { records, highWatermark, snapshotId } = requireSuccess(responses[0]?.partitions[0]);
+    const partition = responses[0]?.partitions[0];
+    // Quorate's first response to a new broker only tells it the leader's address.
+    if (isFirst && partition?.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) continue;
+    const { records, highWatermark, snapshotId } = requireSuccess(partition);
     if (snapshotId.epoch >= 0) throw new Error("The broker's offset is in a snapshot");
     for (const batch of readBatches(records ?? new Uint8Array())) {
       for (const { value } of batch.control ? [] : readRecords(batch)) {

@@ -1,13 +1,16 @@
 /**
  * The two calls that a broker depends on: its registration, and the fetch of a change. Quorate gets
- * them through its HTTP API, self-hosted and as a Worker under Miniflare. Apache gets them in
- * Kafka's protocol, with its default linger of 25 ms and with none.
+ * them through its HTTP API, self-hosted and as a Worker under Miniflare, and self-hosted also in
+ * Kafka's protocol. Apache gets them in Kafka's protocol, with its default linger of 25 ms and with
+ * none.
  *
  * - A registration is timed from its request to its response. It has a new broker ID, one listener
  *   and one log directory.
  * - A change creates a topic with one partition on three brokers. It is timed from its request
  *   until one of those brokers, whose fetch is already waiting, has decoded the topic and knows
  *   that it is committed. That broker uses `GET updates`, or Fetch.
+ * - Then the cluster grows to 100 brokers and 100,000 partitions, and 30 brokers wait. A change now
+ *   creates a topic with one replica on each of them, and is timed until the last one has it.
  * - One client makes one request at a time, on an open connection to the active controller or its
  *   gateway. It removes the broker and the topic again, so that the cluster does not grow.
  * - One system runs at a time, with three controllers that flush to the same disk. All use loopback
@@ -20,26 +23,81 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { median, type SideName, UNDER_MINIFLARE, WITHOUT_LINGER } from "../../harness/sample.ts";
 import type { Caller, Controllers, WithControllers } from "../broker-calls/calls.ts";
+import { type ClusterSize, Fleet } from "../broker-calls/fleet.ts";
 import { withSelfHosted, withWorker } from "../broker-calls/http-calls.ts";
-import { withApache } from "../broker-calls/kafka-calls.ts";
-import { FETCH, REGISTRATION } from "../broker-calls/results.ts";
+import { withApache, withKafkaListener } from "../broker-calls/kafka-calls.ts";
+import {
+  BROKER_CALLS_TABLE,
+  FAN_OUT,
+  FETCH,
+  inKafkaProtocol,
+  REGISTRATION,
+} from "../broker-calls/results.ts";
 import { short } from "../table.ts";
 import type { Case, Measuring, RowSpec } from "./case.ts";
 
-/** `peer` is the name of the system in the option `--against`. */
-const SYSTEMS: readonly { side: SideName; peer?: string; start: WithControllers }[] = [
-  { side: "quorate", start: withSelfHosted },
-  { side: UNDER_MINIFLARE, start: withWorker },
-  { side: "apache", peer: "apache", start: withApache("apache") },
-  { side: WITHOUT_LINGER, peer: "apache-without-linger", start: withApache(WITHOUT_LINGER) },
+interface System {
+  readonly side: SideName;
+  /** Its name in the option `--against`. */
+  readonly peer?: string;
+  readonly start: WithControllers;
+  /** The rows in which its figure for a metric appears. */
+  rowsOf(metric: string): readonly string[];
+}
+
+const overHttp = (metric: string) => [metric];
+const inBoth = (metric: string) => [metric, inKafkaProtocol(metric)];
+
+const SYSTEMS: readonly System[] = [
+  { side: "quorate", start: withSelfHosted, rowsOf: overHttp },
+  { side: "quorate", start: withKafkaListener, rowsOf: (metric) => [inKafkaProtocol(metric)] },
+  { side: UNDER_MINIFLARE, start: withWorker, rowsOf: overHttp },
+  { side: "apache", peer: "apache", start: withApache("apache"), rowsOf: inBoth },
+  {
+    side: WITHOUT_LINGER,
+    peer: "apache-without-linger",
+    start: withApache(WITHOUT_LINGER),
+    rowsOf: inBoth,
+  },
 ];
 
-/**
- * The numbers of registrations, and of topics. A JVM compiles a method after a number of calls, so
- * a warm-up of a fixed time would help the slower side less.
- */
-const FULL = { warmUp: 4000, round: 100 };
-const SMOKE = { warmUp: 32, round: 10 };
+interface Medians {
+  readonly registrationMs: number;
+  readonly fetchMs: number;
+}
+
+/** The measurements at one size of the cluster. */
+interface Stage {
+  readonly size: ClusterSize;
+  /**
+   * The numbers of registrations, and of topics, in the warm-up and in a round. A JVM compiles a
+   * method after a number of calls, so a warm-up of a fixed time would help the slower side less.
+   */
+  readonly warmUp: number;
+  readonly count: number;
+  readonly metrics: readonly (readonly [metric: string, call: keyof Medians])[];
+}
+
+const SMALL: Stage = {
+  size: { brokers: 3, waiting: 1, partitions: 0 },
+  warmUp: 4000,
+  count: 100,
+  metrics: [
+    [REGISTRATION, "registrationMs"],
+    [FETCH, "fetchMs"],
+  ],
+};
+const LARGE: Stage = {
+  size: { brokers: 100, waiting: 30, partitions: 100_000 },
+  warmUp: 800,
+  count: 100,
+  metrics: [[FAN_OUT, "fetchMs"]],
+};
+const FULL: readonly Stage[] = [SMALL, LARGE];
+const SMOKE: readonly Stage[] = [
+  { ...SMALL, warmUp: 32, count: 10 },
+  { ...LARGE, size: { brokers: 30, waiting: 30, partitions: 2000 }, warmUp: 16, count: 10 },
+];
 const WARM_UP_CLIENTS = 16;
 /** Lets the followers catch up, and the broker send its next fetch. */
 const PAUSE_MS = 20;
@@ -52,21 +110,22 @@ export const brokerCalls: Case = {
   title: "registration and fetch, over HTTP and in Kafka's protocol",
   isOnRequest: true,
   rows: () =>
-    [REGISTRATION, FETCH].flatMap((metric) =>
-      ([UNDER_MINIFLARE, "apache", WITHOUT_LINGER] as const).map(
-        (against): RowSpec => ({ metric, against, better: "less", goal: null }),
-      ),
+    BROKER_CALLS_TABLE.rows.flatMap(({ label: metric, without }) =>
+      ([UNDER_MINIFLARE, "apache", WITHOUT_LINGER] as const)
+        .filter((against) => against !== without)
+        .map((against): RowSpec => ({ metric, against, better: "less", goal: null })),
     ),
   async alone(measuring) {
     // A system takes longer to warm up than to measure, so each one serves all rounds.
     if (measuring.round > 0) return;
     const { against, recorder } = measuring;
-    for (const { side, peer, start } of SYSTEMS) {
+    for (const system of SYSTEMS) {
+      const { side, peer, start } = system;
       if (peer !== undefined && !against.includes(peer)) continue;
       const what = `broker-calls, ${side}`;
       await recorder.attempt(what, () =>
         start((controllers) =>
-          recorder.attempt(what, () => measure(controllers, side, measuring), TIMEOUT_MS),
+          recorder.attempt(what, () => measure(controllers, system, measuring), TIMEOUT_MS),
         ),
       );
     }
@@ -75,25 +134,37 @@ export const brokerCalls: Case = {
 
 async function measure(
   controllers: Controllers,
-  side: SideName,
+  { side, rowsOf }: System,
   { samples, recorder, plan }: Measuring,
 ): Promise<void> {
-  const counts = plan.smoke ? SMOKE : FULL;
-  recorder.progress(`${side} warms up`);
-  const warmUp = () => mediansOf(controllers, counts.warmUp / WARM_UP_CLIENTS, 0);
-  await Promise.all(Array.from({ length: WARM_UP_CLIENTS }, warmUp));
-  for (let round = -1; round < plan.rounds; round++) {
-    const medians = await mediansOf(controllers, counts.round, PAUSE_MS);
-    for (const [metric, value] of Object.entries(medians)) {
-      const stage = round < 0 ? "warm-up" : `round ${round + 1}`;
-      recorder.progress(`${side}, ${stage}, ${metric}: ${short(value)}`);
-      if (round >= 0) samples.add({ case: "broker-calls", metric, side, round, value, unit: "ms" });
+  const fleet = new Fleet(controllers);
+  for (const { size, warmUp, count, metrics } of plan.smoke ? SMOKE : FULL) {
+    recorder.progress(`${side} warms up with ${size.brokers} brokers`);
+    await fleet.growTo(size);
+    const client = () => mediansOf(controllers, fleet, warmUp / WARM_UP_CLIENTS, 0);
+    await Promise.all(Array.from({ length: WARM_UP_CLIENTS }, client));
+    for (let round = -1; round < plan.rounds; round++) {
+      const medians = await mediansOf(controllers, fleet, count, PAUSE_MS);
+      for (const [name, call] of metrics) {
+        const value = medians[call];
+        const stage = round < 0 ? "warm-up" : `round ${round + 1}`;
+        for (const metric of rowsOf(name)) {
+          recorder.progress(`${side}, ${stage}, ${metric}: ${short(value)}`);
+          if (round >= 0)
+            samples.add({ case: "broker-calls", metric, side, round, value, unit: "ms" });
+        }
+      }
     }
   }
 }
 
 /** Registers `count` brokers, and creates as many topics, on a new connection. */
-export async function mediansOf(controllers: Controllers, count: number, pauseMs: number) {
+export async function mediansOf(
+  controllers: Controllers,
+  fleet: Fleet,
+  count: number,
+  pauseMs: number,
+): Promise<Medians> {
   const caller = await controllers.connect();
   const registrationsMs: number[] = [];
   const fetchesMs: number[] = [];
@@ -102,12 +173,12 @@ export async function mediansOf(controllers: Controllers, count: number, pauseMs
       await sleep(pauseMs);
       registrationsMs.push(await msToRegister(caller));
       await sleep(pauseMs);
-      fetchesMs.push(await msUntilFetched(caller, controllers));
+      fetchesMs.push(await msUntilFetched(caller, fleet));
     }
   } finally {
     caller.close();
   }
-  return { [REGISTRATION]: median(registrationsMs), [FETCH]: median(fetchesMs) };
+  return { registrationMs: median(registrationsMs), fetchMs: median(fetchesMs) };
 }
 
 async function msToRegister(caller: Caller): Promise<number> {
@@ -119,11 +190,12 @@ async function msToRegister(caller: Caller): Promise<number> {
   return elapsedMs;
 }
 
-async function msUntilFetched(caller: Caller, controllers: Controllers): Promise<number> {
+async function msUntilFetched(caller: Caller, fleet: Fleet): Promise<number> {
   const name = `topic-${++lastSerial}`;
-  const fetched = controllers.untilFetched(name).then(() => performance.now());
+  const { replicas } = fleet;
+  const fetched = fleet.untilFetched(name).then(() => performance.now());
   const startMs = performance.now();
-  const [endMs] = await Promise.all([fetched, caller.createTopic(name)]);
+  const [endMs] = await Promise.all([fetched, caller.createTopic(name, replicas)]);
   await caller.deleteTopic(name);
   return endMs - startMs;
 }

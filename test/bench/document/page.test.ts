@@ -9,6 +9,7 @@ import { withMeasuredResults } from "../../../tools/reference/measured-results.t
 import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import type { Sample, SideName } from "../../harness/sample.ts";
 import { FAULT_NAMES, faultMetric, WAIT_NAMES } from "../applications/results.ts";
+import { FAN_OUT, FETCH, inKafkaProtocol, REGISTRATION } from "../broker-calls/results.ts";
 import { networkMetric } from "../network/results.ts";
 import type { PageTable } from "../page-table.ts";
 import { markerOf, ORIGIN, type RunFile, resultsOf, withResults } from "./page.ts";
@@ -83,14 +84,13 @@ test("the performance page has a marker for every table", () => {
   expect(NAMES.filter((name) => !PAGE.includes(`\n\n${markerOf(name)}\n\n`))).toEqual([]);
 });
 
-test("the README gets eight rows with the medians of the right systems", () => {
+test("the README gets twelve rows with the medians of the right systems", () => {
   const sides = ["quorate", "quorate, miniflare", "quorate, bridges", "apache", "apache, linger 0"];
   const runs = RUNS.map((run) => ({
     ...run,
-    samples: run.samples.map((one) => ({
-      ...one,
-      value: one.value + 10 * sides.indexOf(one.side),
-    })),
+    samples: run.samples
+      .filter(({ metric, side }) => side !== "quorate, miniflare" || !metric.includes("protocol"))
+      .map((one) => ({ ...one, value: one.value + 10 * sides.indexOf(one.side) })),
   }));
   const readme = withMeasuredResults(README, withResults(PAGE, resultsOf(runs)));
   const rows = readme.split("\n\n").find((text) => text.startsWith("| Measurement |"));
@@ -102,6 +102,10 @@ test("the README gets eight rows with the medians of the right systems", () => {
   ).toEqual([
     "| 600 ms | 610 ms | 630 ms / 640 ms |",
     "| 600 ms | 610 ms | 630 ms / 640 ms |",
+    "| 600 ms | 610 ms | 630 ms / 640 ms |",
+    "| 600 ms | – | 630 ms / 640 ms |",
+    "| 600 ms | – | 630 ms / 640 ms |",
+    "| 600 ms | – | 630 ms / 640 ms |",
     "| 0.60 s | 0.62 s | 0.63 s |",
     "| 0.60 s / 0.60 s | 0.61 s / 0.61 s | – |",
     "| 600 | 620 | 630 |",
@@ -115,6 +119,10 @@ test("each figure of the README comes from the row that its label describes", ()
   const figures: Record<string, number> = {
     "A broker registers": 11,
     "A new topic reaches a waiting broker": 12,
+    [FAN_OUT]: 21,
+    [inKafkaProtocol(REGISTRATION)]: 22,
+    [inKafkaProtocol(FETCH)]: 23,
+    [inKafkaProtocol(FAN_OUT)]: 24,
     [faultMetric("crash", "producer, ms")]: 13_000,
     "An HTTP broker crashes, and its supervisor reports it": 14_000,
     "An HTTP broker crashes, without a supervisor": 15_000,
@@ -137,6 +145,10 @@ test("each figure of the README comes from the row that its label describes", ()
   ).toEqual([
     "Time to register a broker (Apache with / without its linger): 11 ms",
     "Time until a waiting broker has fetched a new topic (Apache with / without its linger): 12 ms",
+    "The same for the last of 30 waiting brokers, with 100,000 partitions: 21 ms",
+    "Time to register a broker, in Kafka's protocol: 22 ms",
+    "Time until a waiting broker has fetched a new topic, in Kafka's protocol: 23 ms",
+    "The same for the last of 30 waiting brokers, with 100,000 partitions: 24 ms",
     "Longest wait of any producer after a broker crash: 13 s",
     "Longest wait of a writer after an HTTP broker crashes, with / without a supervisor: 14 s / 15 s",
     "Topics created per second by one Admin client, through a broker: 16",

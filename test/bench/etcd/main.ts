@@ -1,7 +1,8 @@
 /**
  * `npm run bench -- etcd`: the HTTP API against that of etcd, each with three members and at its
  * leader. It measures linearizable reads, and the time from the request for a change until the last
- * watcher has it.
+ * watcher has it. Quorate's watchers use long polls in one row and a stream in another. etcd has
+ * only its stream.
  */
 
 import type { Readable } from "node:stream";
@@ -11,7 +12,15 @@ import { median } from "../../harness/sample.ts";
 import { HttpLoad } from "../http/load.ts";
 import { startServers } from "../http/quorate-servers.ts";
 import { startEtcd } from "../side/etcd-side.ts";
-import { etcdTarget, quorateTarget, send, type Target } from "./targets.ts";
+import {
+  etcdTarget,
+  quorateTarget,
+  send,
+  type Target,
+  WATCH_ROUTES,
+  type WatchRoute,
+} from "./targets.ts";
+import { untilContains } from "./watchers.ts";
 
 const { values } = parseArgs({
   options: {
@@ -26,8 +35,6 @@ const ROUND_MS = Number(values["round-ms"]);
 /** The watchers have time to ask for the next change. */
 const CHANGE_INTERVAL_MS = 300;
 const PAUSE_PER_WATCHER_MS = 1;
-/** Longer than the text that stands for a change. */
-const TAIL_CHARACTERS = 64;
 
 const load = new HttpLoad();
 /** Nine digits, so that its text in base64 has no padding. */
@@ -38,24 +45,10 @@ async function readsPerSecond({ port, reads }: Target, connections: number): Pro
   return (await load.run(job)).requestsPerSecond;
 }
 
-function untilContains(watch: Readable, text: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    let tail = "";
-    const onData = (chunk: string): void => {
-      tail = tail.slice(-TAIL_CHARACTERS) + chunk;
-      if (!tail.includes(text)) return;
-      watch.off("data", onData).off("close", onClose);
-      resolve();
-    };
-    const onClose = (): void => reject(new Error("A watch has ended"));
-    watch.on("data", onData).once("close", onClose);
-  });
-}
-
-async function watchDelayMs(target: Target, count: number): Promise<number> {
+async function watchDelayMs(target: Target, route: WatchRoute, count: number): Promise<number> {
   const watches: Readable[] = [];
   try {
-    while (watches.length < count) watches.push(await target.watch());
+    while (watches.length < count) watches.push(await target.watch(route));
     const delaysMs: number[] = [];
     while (delaysMs.length < Number(values.changes)) {
       await sleep(CHANGE_INTERVAL_MS + count * PAUSE_PER_WATCHER_MS);
@@ -75,9 +68,11 @@ async function watchDelayMs(target: Target, count: number): Promise<number> {
 const rows: (readonly [string, (target: Target) => Promise<number>])[] = [
   ["reads/s, 1 connection", (target) => readsPerSecond(target, 1)],
   ["reads/s, 32 connections", (target) => readsPerSecond(target, 32)],
-  ...values.watchers.map(
-    (count) =>
-      [`ms until ${count} watching`, (one: Target) => watchDelayMs(one, Number(count))] as const,
+  ...WATCH_ROUTES.flatMap((route) =>
+    values.watchers.map((count) => {
+      const measure = (target: Target) => watchDelayMs(target, route, Number(count));
+      return [`ms until ${count} watching, GET ${route}`, measure] as const;
+    }),
   ),
 ];
 

@@ -4,7 +4,7 @@ import type { Readable } from "node:stream";
 import type { HttpJob } from "../http/job.ts";
 import { type Servers, topicName } from "../http/quorate-servers.ts";
 import { pathsOf } from "../http-reads.ts";
-import { watchEtcd, watchQuorate } from "./watchers.ts";
+import { pollQuorate, streamQuorate, watchEtcd } from "./watchers.ts";
 
 interface Call {
   readonly method: string;
@@ -12,10 +12,14 @@ interface Call {
   readonly body?: string;
 }
 
+/** The routes with which a client of Quorate can watch. */
+export const WATCH_ROUTES = ["updates", "watch"] as const;
+export type WatchRoute = (typeof WATCH_ROUTES)[number];
+
 export interface Target {
   readonly port: number;
   readonly reads: Pick<HttpJob, "paths" | "bodies">;
-  watch(): Promise<Readable>;
+  watch(route: WatchRoute): Promise<Readable>;
   /** The request that sets a value, and the text by which a watcher recognizes it. */
   change(value: string): Call & { readonly text: string };
 }
@@ -36,7 +40,10 @@ export async function quorateTarget(servers: Servers): Promise<Target> {
   return {
     port,
     reads: { paths: pathsOf("topic, committed", servers) },
-    watch: () => watchQuorate(port, `${cluster}/updates?topics=${topicName(0)}`),
+    watch(route) {
+      const open = route === "updates" ? pollQuorate : streamQuorate;
+      return open(port, `${cluster}/${route}?topics=${topicName(0)}`);
+    },
     change: (value) => ({ method: "PUT", path, body: JSON.stringify({ value }), text: value }),
   };
 }

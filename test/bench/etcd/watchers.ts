@@ -7,6 +7,24 @@ import { text } from "node:stream/consumers";
 import { Watch } from "../../../client/calls/watch.ts";
 import { LOOPBACK } from "../../../host/ports.ts";
 
+/** Longer than the text that stands for a change. */
+const TAIL_CHARACTERS = 64;
+
+/** Resolves when a watcher has received the text. */
+export function untilContains(watch: Readable, text: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    let tail = "";
+    const onData = (chunk: string): void => {
+      tail = tail.slice(-TAIL_CHARACTERS) + chunk;
+      if (!tail.includes(text)) return;
+      watch.off("data", onData).off("close", onClose);
+      resolve();
+    };
+    const onClose = (): void => reject(new Error("A watch has ended"));
+    watch.on("data", onData).once("close", onClose);
+  });
+}
+
 async function responseTo(options: RequestOptions, body?: string): Promise<IncomingMessage> {
   const sent = request({ host: LOOPBACK, ...options }).end(body);
   const [response] = (await once(sent, "response")) as [IncomingMessage];
@@ -18,7 +36,7 @@ async function responseTo(options: RequestOptions, body?: string): Promise<Incom
  * The reads of a `MetadataCache`, without `fetch`, which would take CPU time from the servers.
  * `updatesPath` ends with a query. Resolves after the image.
  */
-export async function watchQuorate(port: number, updatesPath: string): Promise<Readable> {
+export async function pollQuorate(port: number, updatesPath: string): Promise<Readable> {
   const agent = new Agent({ keepAlive: true });
   const output = new PassThrough({ encoding: "utf8" })
     .resume()
@@ -35,6 +53,13 @@ export async function watchQuorate(port: number, updatesPath: string): Promise<R
   };
   follow().catch((error) => output.destroy(error));
   return output;
+}
+
+/** Opens a stream of Server-Sent Events. Resolves after the image. */
+export async function streamQuorate(port: number, path: string): Promise<Readable> {
+  const response = await responseTo({ port, path, agent: false });
+  await untilContains(response.setEncoding("latin1"), '"type":"COMMIT"');
+  return response;
 }
 
 /** Resolves when etcd has confirmed the watch. */
