@@ -32,7 +32,10 @@ export interface BatchSteps {
   settle(nowMs: number): void;
   /** After all events, if one of them was a `tick`: does the work that is due. `settle` follows. */
   onDeadline(nowMs: number): void;
-  /** After the last `settle`, when the new batches have left for the followers. */
+  /**
+   * After the last `settle`, and always before the next `beginBatch`. It runs in the next
+   * transaction if a leader first sends its new batches to the followers.
+   */
   endBatch(nowMs: number): void;
   /** The time at which a `tick` is needed, in ms; Infinity for never. */
   nextDeadlineMs(): number;

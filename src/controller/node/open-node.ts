@@ -42,6 +42,19 @@ export class OpenNode implements NodeState {
     for (const part of this.#order) part.onDeadline?.(nowMs);
   }
 
+  /**
+   * Whether the log has unwritten batches, and this transaction can be committed without them. A
+   * crash would then lose them, so nothing else in the storage may depend on them. Snapshots and
+   * cleaning stay below the high watermark, but a crowded state also writes uncommitted rows.
+   */
+  get canPostponeWrite(): boolean {
+    const { log, state } = this.stores;
+    const { isLeader, highWatermark } = this.parts.replica;
+    if (!isLeader || log.storedEndOffset === log.endOffset) return false;
+    const neededEndOffset = Math.max(highWatermark, state.replayFrom ?? log.endOffset);
+    return neededEndOffset <= log.storedEndOffset;
+  }
+
   endBatch(nowMs: number): void {
     // Write the log first, because the storage tasks measure its stored size.
     this.stores.log.flush();

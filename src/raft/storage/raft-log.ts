@@ -75,7 +75,7 @@ export interface RaftLog {
   readonly applyFailure?: ApplyFailure | null;
   /** Appends one batch. */
   append(batch: Batch): void;
-  /** Passes the appended batches to the storage. Must be called before the transaction ends. */
+  /** Passes the appended batches to the storage. Until then, a crash loses them. */
   flush(): void;
   /**
    * Whole batches, beginning with the one that contains `fromOffset`, all with lastOffset <

@@ -1,6 +1,6 @@
 /**
  * Stores the Raft log in SQLite, with several batches per row. Writing a row costs as much as
- * writing a few kilobytes, so new batches are normally buffered until the end of the transaction.
+ * writing a few kilobytes, so new batches are normally buffered until `flush`.
  * Every read from the tables is verified, and throws DamageError if the data is damaged.
  */
 
@@ -23,7 +23,7 @@ import {
 
 /** Received buffers up to this size are kept in memory without a copy. */
 const MAX_KEPT_BYTES = 65_536;
-/** Buffered batches are written before the end of the transaction when they exceed this size. */
+/** Buffered batches are written without waiting for `flush` when they exceed this size. */
 const MAX_UNWRITTEN_BYTES = 1_000_000;
 /** Reading a row costs about as much as verifying this many bytes. */
 const ROW_COST_BYTES = 1000;
@@ -49,7 +49,7 @@ export class SqlLog implements StoredLog {
   readonly #table: BatchTable;
   readonly #index: LogIndex;
   readonly #tail = new LogTail();
-  /** Batches that were appended in this transaction and are not written yet. */
+  /** Batches that are appended but not written yet. */
   #unwritten: Batch[] = [];
   #unwrittenBytes = 0;
   #endOffset = 0;

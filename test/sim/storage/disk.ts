@@ -128,6 +128,11 @@ export class Disk {
     return this.#unwritten.length > 0;
   }
 
+  /** The offset of the first batch or row that no transaction has written; Infinity for none. */
+  get unwrittenOffset(): number {
+    return this.#unwritten[0]?.offset ?? Number.POSITIVE_INFINITY;
+  }
+
   /** Checks that the instance may access the storage now. */
   touch(instance: number): void {
     if (instance !== this.owner)
@@ -157,7 +162,7 @@ export class Disk {
     const transaction = this.#open;
     this.#open = null;
     if (transaction === null || transaction.undo.length === 0) return false;
-    transaction.endOffset = this.#unwritten[0]?.offset ?? this.log.endOffset;
+    transaction.endOffset = Math.min(this.unwrittenOffset, this.log.endOffset);
     this.#pending.push(transaction);
     return true;
   }

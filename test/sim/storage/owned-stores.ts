@@ -246,9 +246,12 @@ class OwnedState implements VersionedStore {
     this.#touch = touch;
   }
 
-  /** A controller may have crashed before it had applied its whole log. */
+  /**
+   * Rows are written together with their batch. A controller may also have crashed before it had
+   * applied its whole log.
+   */
   get replayFrom(): number {
-    return this.#disk.state.lastOffset + 1;
+    return Math.min(this.#disk.state.lastOffset + 1, this.#disk.unwrittenOffset);
   }
 
   get(key: RowKey, atOffset: number): Row | null {

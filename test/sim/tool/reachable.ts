@@ -273,6 +273,7 @@ export function unreachedStates(counts: Readonly<Counts>): UnreachedState[] {
     ),
     ...WRITE_BEHIND_EVENTS,
     ...WORK_EVENTS,
+    ...["crash", "peer-request", "bytes", "api"].map((what) => `between sent and stored: ${what}`),
     ...Object.values(FEATURE_EVENTS).flat(),
     ...Object.entries(ANSWERS).flatMap(([api, codes]) => codes.map((code) => `${api}: ${code}`)),
   ];
