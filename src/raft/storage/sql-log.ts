@@ -1,7 +1,7 @@
 /**
  * Stores the Raft log in SQLite, with several batches per row. Writing a row costs as much as
- * writing a few kilobytes, so new batches are normally buffered until `flush`.
- * Every read from the tables is verified, and throws DamageError if the data is damaged.
+ * writing a few kilobytes, so new batches are normally buffered until `flush`. Every read from the
+ * tables is verified, and throws DamageError if the data is damaged.
  */
 
 import { assert } from "../../base/assert.ts";
