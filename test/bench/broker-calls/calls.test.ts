@@ -98,7 +98,9 @@ test("a topic from Apache arrives only when the high watermark has passed its ba
   const arrivals = new Arrivals();
   void arrivals.until("orders").then(() => events.push("arrival"));
   const client = { call: call as KafkaClient["call"] };
-  await expect(follow(client, { brokerId: 101, epoch: 1 }, arrivals)).rejects.toThrow("closed");
+  await expect(
+    follow(client, { brokerId: 101, leaderEpoch: 1, highWatermark: 6n }, arrivals),
+  ).rejects.toThrow("closed");
   expect(events).toEqual(["high watermark 6", "high watermark 7", "high watermark 8", "arrival"]);
 });
 

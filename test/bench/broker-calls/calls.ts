@@ -20,7 +20,10 @@ export interface Controllers {
   connect(): Promise<Caller>;
   /** Registers a broker and unfences it. */
   join(brokerId: number): Promise<void>;
-  /** Fetches as that broker until the controllers stop, and reports each committed topic. */
+  /**
+   * Begins to fetch as that broker. Every topic that is created after this has resolved is reported
+   * to `arrivals`, and so is a failure.
+   */
   follow(brokerId: number, arrivals: Arrivals): Promise<void>;
 }
 

@@ -26,13 +26,6 @@ export class Fleet {
   async growTo({ brokers, waiting, partitions }: ClusterSize): Promise<void> {
     const controllers = this.#controllers;
     while (this.#brokers < brokers) await controllers.join(FIRST_BROKER_ID + this.#brokers++);
-    // Brokers begin to fetch before the log grows, because they cannot load a snapshot.
-    while (this.#waiting.length < waiting) {
-      const arrivals = new Arrivals();
-      const brokerId = FIRST_BROKER_ID + this.#waiting.length;
-      controllers.follow(brokerId, arrivals).catch((error) => arrivals.fail(error));
-      this.#waiting.push(arrivals);
-    }
     const caller = await controllers.connect();
     try {
       const replicas = spread(PARTITIONS_PER_TOPIC, brokers);
@@ -40,6 +33,11 @@ export class Fleet {
         await caller.createTopic(`fill-${this.#partitions}`, replicas);
     } finally {
       caller.close();
+    }
+    while (this.#waiting.length < waiting) {
+      const arrivals = new Arrivals();
+      await controllers.follow(FIRST_BROKER_ID + this.#waiting.length, arrivals);
+      this.#waiting.push(arrivals);
     }
   }
 

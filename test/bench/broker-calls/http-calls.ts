@@ -89,10 +89,14 @@ class HttpCaller implements Caller {
       const query = `broker=${brokerId}&position=${position}&wait_ms=${waitMs}`;
       return { value: JSON.parse(await this.send("GET", `/updates?${query}`)) };
     });
-    while (!signal.aborted) {
-      for (const event of (await watch.next(signal)).flatMap(({ events }) => events))
-        if (event.type === "TOPIC") arrivals.add(event.topic_name);
-    }
+    while (!watch.isWaiting) await watch.next(signal);
+    const report = async (): Promise<void> => {
+      while (!signal.aborted) {
+        for (const event of (await watch.next(signal)).flatMap(({ events }) => events))
+          if (event.type === "TOPIC") arrivals.add(event.topic_name);
+      }
+    };
+    report().catch((error) => arrivals.fail(error));
   }
 
   async register(brokerId: number): Promise<void> {

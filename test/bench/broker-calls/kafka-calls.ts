@@ -9,7 +9,7 @@ import { decodeRecord } from "../../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { randomKafkaId } from "../../harness/kafka/kafka-id.ts";
 import { Cluster } from "../../harness/side/cluster.ts";
-import { type KafkaSide, leaderOf } from "../../harness/side/kafka-side.ts";
+import { describeQuorum, type KafkaSide } from "../../harness/side/kafka-side.ts";
 import { startQuorate } from "../../harness/side/quorate-side.ts";
 import {
   APACHE_RELEASE,
@@ -43,8 +43,11 @@ async function withSide(side: KafkaSide, use: Parameters<WithControllers>[0]): P
       connect: async () => callerOf(await cluster.connect(), side.clusterId),
       join: async (brokerId) => (await cluster.addBroker(brokerId)).stop(),
       async follow(brokerId, arrivals) {
-        const { epoch } = await leaderOf(side);
-        await follow(await cluster.connect(), { brokerId, epoch }, arrivals);
+        // The broker begins at the end of the log, because from 0 it could be sent a snapshot.
+        const client = await cluster.connect();
+        const { leaderEpoch, highWatermark } = requireSuccess(await describeQuorum(client));
+        const start = { brokerId, leaderEpoch, highWatermark };
+        follow(client, start, arrivals).catch((error) => arrivals.fail(error));
       },
     });
   } finally {
@@ -91,18 +94,30 @@ function callerOf(client: KafkaClient, clusterId: string): Caller {
   };
 }
 
+/** A broker that has the committed log, whose last record is from the leader's epoch. */
+interface FetchStart {
+  readonly brokerId: number;
+  readonly leaderEpoch: number;
+  readonly highWatermark: bigint;
+}
+
 /**
  * Fetches the log until the connection closes. Apache also sends records that are not committed
  * yet, and a broker may only apply those when a later response has a high watermark beyond them.
  */
 export async function follow(
   client: Pick<KafkaClient, "call">,
-  { brokerId, epoch: currentLeaderEpoch }: { readonly brokerId: number; readonly epoch: number },
+  start: FetchStart,
   arrivals: Arrivals,
 ) {
-  const position = { fetchOffset: 0n, lastFetchedEpoch: 0, highWatermark: -1n };
+  const { brokerId, leaderEpoch: currentLeaderEpoch, highWatermark: fetchOffset } = start;
+  const position = {
+    fetchOffset,
+    lastFetchedEpoch: currentLeaderEpoch,
+    highWatermark: fetchOffset,
+  };
   const uncommitted = new Map<string, number>();
-  for (let isFirst = true; ; isFirst = false) {
+  for (;;) {
     const partitions = [{ ...position, currentLeaderEpoch, partitionMaxBytes: MAX_BYTES }];
     const request = {
       replicaState: { replicaId: brokerId },
@@ -110,10 +125,7 @@ export async function follow(
       topics: [{ topicId: METADATA_TOPIC_ID, partitions }],
     };
     const { responses } = requireSuccess(await client.call("fetch", request, FETCH_VERSION));
-    const partition = responses[0]?.partitions[0];
-    // Quorate's first response to a new broker only tells it the leader's address.
-    if (isFirst && partition?.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) continue;
-    const { records, highWatermark, snapshotId } = requireSuccess(partition);
+    const { records, highWatermark, snapshotId } = requireSuccess(responses[0]?.partitions[0]);
     if (snapshotId.epoch >= 0) throw new Error("The broker's offset is in a snapshot");
     for (const batch of readBatches(records ?? new Uint8Array())) {
       for (const { value } of batch.control ? [] : readRecords(batch)) {
