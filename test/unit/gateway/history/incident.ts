@@ -30,6 +30,8 @@ export async function incident(
   const gateway = await LiveGateway.secured(151, { metadataVersion: 33, properties });
   const { client } = liveClient(gateway);
   const [, broker_epoch = 0] = await gateway.join(101, 102);
+  // Otherwise the last registration could land among the changes that the tests expect.
+  while ((await client.controllers.list().all()).length < 3) gateway.cluster.run(10);
   const replicas_assignments = { 0: [101, 102], 1: [102, 101] };
   const created = await offsetOf(
     client.topics.create({ topic_name: "orders", replicas_assignments }),
