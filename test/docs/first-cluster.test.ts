@@ -14,7 +14,8 @@ test("after the requests of the README, a stock broker passes messages before an
   const { cwd, output, client } = await startDev(["--property=broker.session.timeout.ms=60000"]);
   const shell = await shellIn(cwd);
   await shell.run("export QUORATE_URL=http://127.0.0.1:1 QUORATE_TOKEN=of-another-cluster");
-  const printedRequest = /^ {2}(\. .*)$/m.exec(output())![1]!;
+  const [, printedCommand = "", printedRequest = ""] = /^ {2}(\. .*)\n {2}(.*)$/m.exec(output())!;
+  expect(await shell.run(printedCommand)).toContain("No brokers registered.");
   expect(JSON.parse(await shell.run(printedRequest))).toMatchObject({ data: [] });
   expect(await shell.run("env")).not.toMatch(/^QUORATE_(URL|TOKEN)=/m);
   expect(await shell.run("quorate doctor --skip clocks")).toMatch(/^\d+ ok, \d+ skipped$/m);

@@ -116,6 +116,15 @@ test("every page and section that a message or a file for operators names exists
   expect(broken).toEqual([]);
 });
 
+test("no page and no message runs the command through npx, which could download another package", () => {
+  const patterns = [
+    "{src,client,workers,host,cli,console}/**/*.{ts,tsx}",
+    "{examples,ops}/**/*.md",
+  ];
+  const files = [...DOCUMENTS, ...globSync(patterns, { cwd: ROOT })];
+  expect(files.filter((file) => /npx (-\S* )*quorate\b/.test(textOf(file)))).toEqual([]);
+});
+
 test("no page for operators links to the internals", () => {
   const pages = DOCUMENTS.filter((page) => page.startsWith("docs/operating/"));
   expect(pages.filter((page) => textOf(page).includes("../internals/"))).toEqual([]);
