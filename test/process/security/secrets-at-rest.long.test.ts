@@ -33,7 +33,7 @@ test.each([[[]], [["--processes"]]])(
     );
     mkdirSync(data, { mode: 0o755 });
     writeFileSync(join(data, "bootstrap-token"), BOOTSTRAP);
-    const start = await runUntil(args, "/caller", {
+    const start = await runUntil(args, "Press Ctrl-C", {
       env: { DELEGATION_TOKEN_SECRET_KEY: DELEGATION },
     });
     const tokenFile = join(data, "admin.token");
