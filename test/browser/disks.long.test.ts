@@ -54,7 +54,7 @@ test("the pages name missing, failed and emptied replicas, also after a restore"
   await page.setViewportSize(PHONE);
   await expectAccessible(page, "disks-phone");
   await show(page, "/topics/orders/0");
-  await expect.poll(text).toContain("Start broker 12, and run");
+  await expect.poll(text).toContain("The partition gets a leader when broker 12 returns.");
   expect(await text()).not.toContain("kafka-leader-election");
 
   const folder = makeTestFolder("disks");
