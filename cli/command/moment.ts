@@ -8,7 +8,9 @@ import { type Moment, parseMoment } from "../../client/sentences/moment.ts";
 // biome-ignore lint/performance/noBarrelFile: the commands get everything about moments from here.
 export { MOMENT_FORMS, type Moment } from "../../client/sentences/moment.ts";
 
-/** Parses a command's argument. A time without a zone is local time, as in the log of `npm start`. */
+/**
+ * Parses a command's argument. A time without a zone is local time, as in the log of `npm start`.
+ */
 export function momentOf(text: string): Moment {
   try {
     return parseMoment(text, { nowMs: Date.now() });

@@ -81,8 +81,8 @@ export function logDirOf(
 }
 
 /**
- * Reads the output of `kafka-log-dirs.sh --describe`, with or without lines of text around its JSON.
- * Throws if it is unreadable or invalid.
+ * Reads the output of `kafka-log-dirs.sh --describe`, with or without lines of text around its
+ * JSON. Throws if it is unreadable or invalid.
  */
 export function readSizeFile(path: string): LogDirs {
   const invalid = (problem: string): Error =>

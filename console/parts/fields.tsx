@@ -45,7 +45,9 @@ interface SelectProps {
   resets?: Readonly<Record<string, undefined>>;
 }
 
-/** A menu for the URL parameter `name`. It also shows a value from a link that it does not offer. */
+/**
+ * A menu for the URL parameter `name`. It also shows a value from a link that it does not offer.
+ */
 export function Select({ name, label, options, resets }: SelectProps) {
   const value = param(name) ?? "";
   const isOffered = options.some(([option]) => option === value);

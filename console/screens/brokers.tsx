@@ -36,7 +36,9 @@ function addressText({ host, port }: KafkaBroker): string {
   return host === null ? "none" : `${host}:${port}`;
 }
 
-/** A number must be a whole ID, rack or port. Otherwise 12 would match every broker at 127.0.0.1. */
+/**
+ * A number must be a whole ID, rack or port. Otherwise 12 would match every broker at 127.0.0.1.
+ */
 function matches(broker: KafkaBroker, search: string): boolean {
   const { broker_id: id, rack, port } = broker;
   const number = brokerIdOf(search);

@@ -130,7 +130,9 @@ export function TopicsScreen() {
   );
 }
 
-/** Explains an empty list. Only the counts tell whether there are topics that the user cannot see. */
+/**
+ * Explains an empty list. Only the counts tell whether there are topics that the user cannot see.
+ */
 function NoTopics({ health }: { health: Query<Health> }) {
   return (
     <Loaded query={health}>

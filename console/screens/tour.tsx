@@ -33,7 +33,9 @@ interface Step {
   readonly result: ComponentChildren;
 }
 
-/** Loads what the events do not tell. The metadata shows some steps even after the log is cleaned. */
+/**
+ * Loads what the events do not tell. The metadata shows some steps even after the log is cleaned.
+ */
 async function loadState(read: Read) {
   const [counts, notes, topics] = await Promise.all([
     quickCounts(read),

@@ -3,7 +3,15 @@
 // `workers/gateway/registry`.
 
 import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
-import type { KeptValues } from "./kept-values.ts";
+
+export interface KeptValue {
+  /** Null after the operator has removed the property, so that an older note cannot revive it. */
+  readonly value: string | null;
+  /** When it was first seen. It is 0 for a value from the source of a restore. */
+  readonly namedMs: number;
+}
+
+export type KeptValues = Readonly<Record<string, KeptValue>>;
 
 /** The key of a `ClusterScope` in `env`. It is a symbol, because any name could be a user's. */
 export const SCOPE = Symbol("cluster");

@@ -10,17 +10,9 @@ import {
   valuesToKeep,
 } from "../../src/controller/config/kept-properties.ts";
 import { changedProperties } from "../../src/controller/config/properties/changed-properties.ts";
+import type { KeptValues } from "./cluster-record.ts";
 import type { Env } from "./env.ts";
 import { parseVariable } from "./variables.ts";
-
-export interface KeptValue {
-  /** Null after the operator has removed the property, so that an older note cannot revive it. */
-  readonly value: string | null;
-  /** When it was first seen. It is `RESTORED_MS` for a value from the source of a restore. */
-  readonly namedMs: number;
-}
-
-export type KeptValues = Readonly<Record<string, KeptValue>>;
 
 /** The part of a `ClusterRecord` that decides its properties. */
 interface WithProperties {
@@ -76,7 +68,9 @@ export function keepNewer<R extends WithProperties>(record: R, ...others: KeptVa
   return withKept(record, kept);
 }
 
-/** Fills the gaps with the values of a restore's source, in place of those of an earlier attempt. */
+/**
+ * Fills the gaps with the values of a restore's source, in place of those of an earlier attempt.
+ */
 export function keepRestored<R extends WithProperties>(record: R, source: PropertyValues): R {
   const restored = Object.entries(valuesToKeep(source)).map(([name, value]) => [
     name,
@@ -119,9 +113,9 @@ export function notesOf(
 }
 
 /**
- * Also copies the kept values into `properties`, which is all that release 40df7dbd reads. A rollback
- * to that release then removes no protection either. Defaults are not copied, because there they
- * would override a protection that its deployment names.
+ * Also copies the kept values into `properties`, which is all that release 40df7dbd reads. A
+ * rollback to that release then removes no protection either. Defaults are not copied, because
+ * there they would override a protection that its deployment names.
  */
 function withKept<R extends WithProperties>(
   record: R,

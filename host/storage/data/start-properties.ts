@@ -1,5 +1,5 @@
-// The properties of `quorate start`. A data folder keeps the values of `KEPT_PROPERTIES`, and a start
-// refuses settings that would lock out the brokers or the administrator.
+// The properties of `quorate start`. A data folder keeps the values of `KEPT_PROPERTIES`, and a
+// start refuses settings that would lock out the brokers or the administrator.
 
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -30,7 +30,9 @@ const FILE = "protection";
 const RESTRICT_ANONYMOUS = "--restrict-anonymous";
 /** Unlike a deployment, `quorate start` requires no tokens by default, so it keeps that too. */
 const NAMES = [...KEPT_PROPERTIES, AUTHENTICATION_REQUIRED];
-/** The file has no line for these settings, because release 40df7dbd would read it as the opposite. */
+/**
+ * The file has no line for these settings, because release 40df7dbd would read it as the opposite.
+ */
 const OFF = [`${AUTHORIZER}=`, `${AUTHENTICATION_REQUIRED}=false`];
 
 interface PropertyOptions {

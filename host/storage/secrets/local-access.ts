@@ -13,7 +13,9 @@ import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED } from "../../../workers/gatewa
 import { writeDurableFile, writePrivateFile } from "./private-files.ts";
 import { newSecret } from "./secret-sources.ts";
 
-/** The variable with which `quorate start --processes` makes its controllers share a local token. */
+/**
+ * The variable with which `quorate start --processes` makes its controllers share a local token.
+ */
 export const LOCAL_TOKEN_FOLDER = "QUORATE_LOCAL_TOKEN_FOLDER";
 
 const FILE = "bootstrap-token";

@@ -1,4 +1,6 @@
-/** With an authorizer, `quorate start` serves HTTP only to clients that can read its local token. */
+/**
+ * With an authorizer, `quorate start` serves HTTP only to clients that can read its local token.
+ */
 
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";

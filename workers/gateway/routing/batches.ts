@@ -15,7 +15,9 @@ interface EntryResult<P extends Place> {
   readonly errorMessage: string | null;
 }
 
-/** For the API reference. It follows a sentence such as "Each topic succeeds or fails on its own." */
+/**
+ * For the API reference. It follows a sentence such as "Each topic succeeds or fails on its own."
+ */
 export const IF_ALL_FAIL =
   "If all fail, the request fails with the first error, and its body lists them in failures.";
 

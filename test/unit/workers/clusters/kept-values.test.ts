@@ -4,10 +4,10 @@ import { expect, test } from "vitest";
 import { propertiesOf } from "../../../../host/restore/source-properties.ts";
 import type { MetadataCopy } from "../../../../host/restore/sources/metadata-copy.ts";
 import { keptWarnings, withKeptValues } from "../../../../src/controller/config/kept-properties.ts";
+import type { KeptValues } from "../../../../workers/bindings/cluster-record.ts";
 import {
   changeProperties,
   effectiveProperties,
-  type KeptValues,
   keepNamed,
   keepNewer,
   keepRestored,
