@@ -19,7 +19,12 @@ if (!isClone && !exists("../dist/main.js"))
     "This copy of Quorate has not been built. An install from a git URL must be allowed to run its `prepare` script. Install it again without --ignore-scripts, or install the tarball from `npm pack`.",
   );
 if (isClone && !exists("../node_modules/esbuild"))
-  fail("The dependencies of this clone are missing. Run `npm ci`, without --omit=dev.");
+  fail(
+    // npm passes --global on to the install that should fetch the dependencies of a git URL.
+    process.env.npm_config_global === "true"
+      ? "npm cannot build Quorate during a global install. Run `npm ci && npm pack` in a clone, and install that tarball with --global."
+      : "The dependencies of this clone are missing. Run `npm ci`, without --omit=dev.",
+  );
 if (isClone && !process.features.typescript)
   fail(`A clone needs Node 22.18 or newer; this is Node ${process.versions.node}.`);
 if (util.parseEnv === undefined)

@@ -16,6 +16,17 @@ test.each(["start", "test", "pack"])("npm %s without dependencies asks for npm c
   });
 });
 
+test("a global install from a git URL names the install that works", () => {
+  const cwd = testFolder();
+  for (const name of ["cli/main.ts", "cli/requirements.js", "package.json"])
+    cpSync(join(ROOT, name), join(cwd, name));
+  const options = { cwd, env: { npm_config_global: "true" }, encoding: "utf8" } as const;
+  expect(spawnSync(process.execPath, ["cli/requirements.js"], options)).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/^npm cannot build Quorate during a global install\. .*\n$/),
+  });
+});
+
 test("a Node that does not run TypeScript names the version that a clone needs", () => {
   const args = ["--no-experimental-strip-types", join(ROOT, "cli/bin.js"), "start"];
   expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
