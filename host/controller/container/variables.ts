@@ -1,10 +1,10 @@
 // Builds a controller's properties from a container's environment variables and mounted files,
 // following the conventions of the `apache/kafka` image.
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { parseProperties } from "../../../src/state/java/java-properties.ts";
-import { readKafkaProperties } from "../../storage/text-files.ts";
+import { readKafkaProperties, readTextFile } from "../../storage/text-files.ts";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -73,6 +73,6 @@ function resolveSecretFiles(properties: Map<string, string>, folder: string): vo
     // Brokers and controllers often share variables, but not the mount.
     if (!file || properties.has(property) || !existsSync(path)) continue;
     const isStore = property.endsWith(".location");
-    properties.set(property, isStore ? path : readFileSync(path, "utf8").replace(/\n+$/, ""));
+    properties.set(property, isStore ? path : readTextFile(path).replace(/[\r\n]+$/, ""));
   }
 }

@@ -2,7 +2,7 @@
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { readConfigFile } from "../../../cli/deploy/wrangler-config.ts";
 import { readAssignmentFile } from "../../../cli/operations/assignment-file.ts";
@@ -39,10 +39,16 @@ const provided = (path: string) =>
     () => true,
   ).get("password");
 
+const credentials = (path: string) => {
+  const variables = { KAFKA_SSL_KEY_CREDENTIALS: relative("/etc/kafka/secrets", path) };
+  return containerProperties(variables).get("ssl.key.password");
+};
+
 describe.each<[string, (path: string) => unknown, string, unknown]>([
   ["a secret", readSecretFile, "café\n", "café"],
   ["a file of variables", bootstrapTokenIn, "BOOTSTRAP_TOKEN=café\n", "café"],
   ["a config provider's file", provided, "key=café\n", "café"],
+  ["a container's password", credentials, "café\r\n", "café"],
   ["Wrangler's configuration", (path) => readConfigFile(path).name, 'name = "café"\n', "café"],
   ["a file of sizes", (path) => [...readSizeFile(path).keys()], SIZES, [11]],
   [
