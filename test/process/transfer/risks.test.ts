@@ -14,6 +14,7 @@ import { encode } from "../../../src/protocol/codec.ts";
 import { withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { API_VERSIONS_REQUEST } from "../../../workers/machine/dial.ts";
+import { freeTriple } from "../../support/free-triple.ts";
 import { uuid } from "../../unit/state/cluster-state.ts";
 import { record } from "../../unit/state/records.ts";
 import { CLUSTER_ID, type DirectoryOptions, END, kafkaDirectory } from "./kafka-files.ts";
@@ -157,8 +158,9 @@ test("a copy that is only compared still counts for the epoch, authentication an
 test("an old controller that listens is a risk, unless it is in a minority that was read", async () => {
   const port = await listen();
   const ids = [1, 2, 3, 4];
-  const registrations = ids.map((controllerId) => {
-    const endPoints = endPointsAt(CLOSED, controllerId === 1 ? port : CLOSED);
+  const free = await freeTriple(ids.length);
+  const registrations = ids.map((controllerId, index) => {
+    const endPoints = endPointsAt(free + index, controllerId === 1 ? port : free + index);
     return record("registerController", { controllerId, endPoints });
   });
   const copies = [copyOf(1, withVoters(ids, ...registrations))];
@@ -169,6 +171,22 @@ test("an old controller that listens is a risk, unless it is in a minority that 
   expect(await riskWith({ recovery: recoveryWith(2) })).toEqual(risk);
   expect(await riskWith({ recovery: recoveryWith(1, 2) })).toBeUndefined();
   expect(await riskWith({ recovery: recoveryWith(1, 2, 3) })).toEqual(risk);
+});
+
+test("static voters that advertise the same loopback address may be running elsewhere", async () => {
+  const free = await freeTriple();
+  const riskWith = async (ports: readonly number[], options = {}) => {
+    const registrations = ports.map((port, index) =>
+      record("registerController", { controllerId: index + 1, endPoints: endPointsAt(port) }),
+    );
+    const copy = copyOf(1, withVoters([1, 2, 3], ...registrations));
+    return (await select([copy], options)).messages["source-running"];
+  };
+  const risk = (ids: string) => expect.stringMatching(`^Cannot check whether controllers ${ids} `);
+  expect(await riskWith([free, free, free])).toEqual(risk("1, 2, 3"));
+  expect(await riskWith([free, free, free], { recovery: recoveryWith(1) })).toEqual(risk("2, 3"));
+  expect(await riskWith([free, free + 1, free + 1])).toEqual(risk("2, 3"));
+  expect(await riskWith([free, free + 1, free + 2])).toBeUndefined();
 });
 
 /** The end of the log in `importFromReadReplica`, after three registrations and one change. */
