@@ -91,12 +91,16 @@ export class PeerEndpoints {
 
   /**
    * Switches between a static leader's listed and announced address, unless the one in use has
-   * worked in this epoch. The choice outlasts the epoch, which can end before the next attempt.
+   * worked in this epoch. The choice outlasts the epoch, which can end before the next attempt. A
+   * leader on another machine has not moved to localhost, where we would only call ourselves.
    */
-  onStaticLeaderLost(id: number, epoch: number): void {
+  onStaticLeaderLost(voter: Voter, epoch: number): void {
+    const { id } = voter;
     if (this.#fetchedEpoch === epoch || this.#moved.delete(id) || this.#leader?.id !== id) return;
     const announced = endpointOn(this.#listenerName, this.#leader);
-    if (announced !== undefined) this.#moved.set(id, announced);
+    const listed = endpointOn(this.#listenerName, voter);
+    if (announced && !(listed && advertisesLoopback(listed, announced)))
+      this.#moved.set(id, announced);
   }
 
   /**

@@ -78,15 +78,23 @@ test("voters that advertise localhost keep their leader, and replace it with one
   }
 });
 
-test("a follower returns to the listed address after it has tried the advertised one in vain", () => {
-  const cluster = staticQuorum(3, LOCALHOST);
+test.each([
+  ["outside", true],
+  ["localhost", false],
+])("a follower whose calls fail recovers, and tries the advertised %s: %s", (host, isTried) => {
+  const cluster = staticQuorum(3, { advertised: (id) => `${host}:${unusablePort(id)}` });
   cluster.run(3000);
   const [id] = followers(cluster);
-  cluster.route = (from) => (from === id ? "fail" : "pass");
+  const called = new Set<number>();
+  cluster.route = (from, to) => {
+    called.add(to);
+    return from === id ? "fail" : "pass";
+  };
   cluster.start(id);
   cluster.run(10_000);
   cluster.route = () => "pass";
   expectStable(cluster);
+  expect([...called].some((to) => !cluster.ids.includes(to))).toBe(isTried);
 });
 
 test("a follower tells brokers the announced address, although it uses the listed one", () => {
