@@ -59,6 +59,10 @@ test.each([
     `config.providers.dir.param.allowed.paths=${folder.slice(0, -1)}`,
     variable("dir", folder, "partitions"),
   ],
+  [
+    `config.providers.file.param.allowed.paths=${folder}/other`,
+    variable("file", `${folder}/secrets`, "key"),
+  ],
 ])("a variable without a value is refused (%#)", (parameter, value) => {
   expect(() => fileWith(`${parameter}\ndelegation.token.secret.key=${value}`)).toThrow(
     `Invalid delegation.token.secret.key: the config provider has no value for ${value}.`,

@@ -36,6 +36,7 @@ function staticQuorum(controllers: number, { advertised, listed }: Addresses) {
 }
 
 const LOCALHOST = { advertised: (id: number) => `localhost:${unusablePort(id)}` };
+const OUTSIDE = { advertised: (id: number) => `outside:${unusablePort(id)}` };
 /** Voter 2 has moved, and controller.quorum.voters is outdated. */
 const MOVED = {
   listed: (id: number) => `old${id}:${id === 2 ? unusablePort(id) : BASE_PORT + id}`,
@@ -51,8 +52,8 @@ function expectStable(cluster: Cluster, ids: readonly number[] = cluster.ids) {
   ).toEqual(ids.map(() => [epoch, log.endOffset]));
 }
 
-function upgrade(cluster: Cluster) {
-  cluster.run(5000);
+function upgrade(cluster: Cluster, afterMs = 5000) {
+  cluster.run(afterMs);
   const featureUpdates = [{ feature: "kraft.version", maxVersionLevel: 1, upgradeType: 1 }];
   expect(
     cluster.connect(cluster.leader()).call("updateFeatures", { featureUpdates }),
@@ -64,8 +65,11 @@ function voterHosts(cluster: Cluster) {
   return voters.map(({ endpoints }) => endpoints.map(({ host }) => host).join());
 }
 
-test("voters that advertise localhost keep their leader, and replace it with one election", () => {
-  const cluster = staticQuorum(3, LOCALHOST);
+test.each([
+  ["localhost", LOCALHOST],
+  ["another host", OUTSIDE],
+])("voters that advertise %s keep their leader, and replace it with one election", (_, wrong) => {
+  const cluster = staticQuorum(3, wrong);
   expectStable(cluster);
   for (let round = 0; round < 6; round++) {
     const leaderId = cluster.leader();
@@ -95,6 +99,19 @@ test.each([
   cluster.route = () => "pass";
   expectStable(cluster);
   expect([...called].some((to) => !cluster.ids.includes(to))).toBe(isTried);
+});
+
+test("a follower keeps an address that has worked in this epoch when its calls fail", () => {
+  const cluster = staticQuorum(3, OUTSIDE);
+  cluster.run(3000);
+  const [id] = followers(cluster);
+  const called = new Set<number>();
+  cluster.route = (from, to) => {
+    called.add(to);
+    return from === id ? "fail" : "pass";
+  };
+  cluster.run(10_000);
+  expect([...called].filter((to) => !cluster.ids.includes(to))).toEqual([]);
 });
 
 test("a follower tells brokers the announced address, although it uses the listed one", () => {
@@ -130,6 +147,22 @@ test("the upgrade of kraft.version stores no address that the voters cannot use"
   const cluster = staticQuorum(3, LOCALHOST);
   upgrade(cluster);
   expectStable(cluster);
+  expect(voterHosts(cluster)).toEqual(["c1", "c2", "c3"]);
+});
+
+test("the upgrade ignores a follower that is trying the leader's wrong address", () => {
+  const cluster = staticQuorum(3, OUTSIDE);
+  cluster.run(5000);
+  const leaderId = cluster.leader();
+  const [id] = followers(cluster);
+  cluster.route = (from) => (from === id ? "lose" : "pass");
+  cluster.start(id);
+  const { replica } = cluster.parts(id);
+  const isTrying = () =>
+    replica.role === "follower" && replica.endpointOf(leaderId)?.host === "outside";
+  for (let step = 0; step < 300 && !isTrying(); step++) cluster.run(100);
+  expect(isTrying()).toBe(true);
+  upgrade(cluster, 0);
   expect(voterHosts(cluster)).toEqual(["c1", "c2", "c3"]);
 });
 
