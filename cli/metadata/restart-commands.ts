@@ -15,7 +15,7 @@ import type { KafkaStopCheck, QuorateClient } from "../../client/quorate-client.
 import { brokerList, capitalized, counted } from "../../client/sentences/words.ts";
 import { explain } from "../../host/output/explain.ts";
 import { ASSUMED_MIN_ISR_NOTE } from "../../src/state/brokers/leader-min-isr.ts";
-import { integerOf } from "../command/arguments.ts";
+import { brokerIdOf, integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { CommandError, ExitStatus, requestErrorOf, usageError } from "../command/exit-status.ts";
 import { changeOutput, listOutput, note, type Output } from "../command/output.ts";
@@ -65,7 +65,7 @@ export function addRestartCommands(broker: Command): void {
     .argument(
       "[id...]",
       "node ids of the brokers that would stop together",
-      (text, ids: number[] = []) => [...ids, integerOf(text)],
+      (text, ids: number[] = []) => [...ids, brokerIdOf(text)],
     )
     .option("--rack <name>", "check all brokers of this rack")
     .option(...unavoidable)
@@ -78,7 +78,7 @@ export function addRestartCommands(broker: Command): void {
     "enable",
     "prepare a restart: check that the broker can stop, reserve it, and move partition leaders off it",
   )
-    .argument("<id>", "node id of the broker", integerOf)
+    .argument("<id>", "node id of the broker", brokerIdOf)
     .option(
       "--holder <name>",
       "a unique name for your reservation, so that a retry recognizes it (default: random)",
@@ -93,7 +93,7 @@ export function addRestartCommands(broker: Command): void {
     "disable",
     "finish a restart: once the broker is in sync, release it and move partition leaders back",
   )
-    .argument("<id>", "node id of the broker", integerOf)
+    .argument("<id>", "node id of the broker", brokerIdOf)
     .option("--holder <name>", "only end the maintenance if it was enabled with this --holder")
     .option("--force", "end the maintenance even if the broker is not in sync")
     .option("--wait", "wait until the maintenance has ended")

@@ -12,7 +12,7 @@ import { operationTitle, rateText, sizeText } from "../../client/sentences/opera
 import { counted, duration, noneVisible } from "../../client/sentences/words.ts";
 import { explain, UNKNOWN_TOPIC } from "../../host/output/explain.ts";
 import { RISKS } from "../../src/state/planning/plan.ts";
-import { integerOf, partitionOf, TOPIC_OR_PARTITION } from "../command/arguments.ts";
+import { brokerIdOf, integerOf, partitionOf, TOPIC_OR_PARTITION } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
 import { requestErrorOf, usageError } from "../command/exit-status.ts";
@@ -113,7 +113,7 @@ export function addReassignmentCommands(program: Command): void {
     .requiredOption(
       "--replicas <id,...>",
       "the complete new list of replicas; the first is the preferred leader",
-      (text, before: number[] = []) => [...before, ...text.split(",").map(integerOf)],
+      (text, before: number[] = []) => [...before, ...text.split(",").map(brokerIdOf)],
     )
     .addOption(yesOption())
     .action(run(startReassignment));

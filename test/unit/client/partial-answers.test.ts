@@ -125,6 +125,17 @@ test.each([
   await expect(program.parseAsync(words, { from: "user" })).rejects.toThrow(reason);
 });
 
+test.each([
+  "broker ok-to-stop Broker13",
+  "broker maintenance enable Broker13",
+  "broker maintenance disable Broker13",
+  "config list --broker Broker13",
+  "reassignment start orders/0 --replicas Broker11,Broker12,Broker13",
+])("%s accepts a broker's name for its ID", async (line) => {
+  const [status] = await live.command(line);
+  expect(status).toBe(0);
+});
+
 test("diff says that it is filtered, runs backwards, or leaves out what has changed", async () => {
   const before = await newestOffset();
   await live.client.accessTokens.create({ principal: "User:bob" });
