@@ -135,3 +135,15 @@ test("quorate election prints each partition's result if no election succeeds", 
     "orders  0          the preferred replica is not active, or not in the ISR",
   ]);
 });
+
+test("quorate election says so if it prints only some of the failed elections", async () => {
+  await cluster.createTopic("w".repeat(249), 1, ...Array.from({ length: 800 }, () => [11, 12]));
+  await cluster.stop(11);
+  const [status, _heading, ...rows] = await cluster.command("election preferred");
+  expect([status, ...cluster.notes]).toEqual([
+    2,
+    expect.stringContaining(
+      `All 801 entries were refused, and the first ${rows.length} are listed.`,
+    ),
+  ]);
+});

@@ -45,6 +45,7 @@ test("a change is counted at once, and an earlier offset keeps its own counts", 
 
 test("clients that count at the same time, or give up early, do not spoil the total", async () => {
   expect(await counted("?allow_partial=true")).toEqual([null, null, 1000]);
-  await Promise.all([1, 2, 3].map(() => live.gateway.get("/counts")));
+  const responses = await Promise.all([1, 2, 3].map(() => live.gateway.get("/counts")));
+  expect(responses.map(({ body }) => body.at_min_isr_partitions)).toEqual(Array(3).fill(WIDE + 2));
   expect(await counted()).toEqual([WIDE + 2, 0, 0]);
 });
