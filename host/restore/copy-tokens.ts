@@ -9,6 +9,12 @@ import type { Risk } from "./checks.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import type { RiskName } from "./risk-names.ts";
 
+/**
+ * A source in another deployment has no address that we could probe. A restore counts as its
+ * replacement only if it was also compared with all its brokers.
+ */
+const COPY_RISKS: readonly RiskName[] = ["source-running", "unverified"];
+
 export interface CopyOptions {
   /** False only for `quorate restore` without `--keep-tokens`. Brokers need their tokens. */
   readonly keepTokens?: boolean;
@@ -26,7 +32,8 @@ export async function removeTokensOfCopy(
   const count = view.accessTokenCount();
   if (keepTokens || count === 0) return [];
   const names = [...accept, ...risks.map(({ name }) => name)];
-  if (!names.includes("source-running") && !(await runsBeside?.(clusterId))) return [];
+  const mayRun = names.some((name) => COPY_RISKS.includes(name));
+  if (!mayRun && !(await runsBeside?.(clusterId))) return [];
   const records = [...withoutPauses(view.accessTokens())].map(
     ({ tokenId }) => removeAccessTokenRecord(tokenId) as MetadataRecord,
   );

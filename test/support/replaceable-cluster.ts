@@ -35,6 +35,7 @@ export async function replaceableCluster(properties: Readonly<Record<string, str
     async restore(file: string, command: "restore" | "recover" = "restore"): Promise<string> {
       await purge();
       const args = [MAIN, command, file, "--url", url, "--accept", "unverified", "--execute"];
+      if (command === "restore") args.push("--keep-tokens");
       const env = { ...process.env, BOOTSTRAP_TOKEN: ownerToken };
       // In the clone, the command would find the .dev.vars of an earlier `npm start`.
       const cwd = testFolder();
