@@ -6,6 +6,7 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { freePortRange } from "../../../host/ports.ts";
@@ -17,6 +18,8 @@ export type FolderKind = (typeof FOLDER_KINDS)[number];
 
 /** A cluster keeps its Kafka ports, so these lie below the range of `freePortRange`. */
 const KAFKA_PORTS = { "quorate-start": 9593, "metadata-directory": 9596, "npm-start": 9597 };
+/** A run holds this port while it uses those, so that runs on one machine take turns. */
+const TURN_PORT = 9592;
 const START_MS = 90_000;
 const BOOTSTRAP_TOKEN = "the-bootstrap-token-of-a-sample-folder";
 const PROPERTIES = {
@@ -47,6 +50,7 @@ export async function runOnFolder(run: SampleRun) {
   const args = COMMANDS[kind]({ properties: PROPERTIES, ...run }, httpPort);
   const offline = { WRANGLER_SEND_METRICS: "false", CLOUDFLARE_CF_FETCH_ENABLED: "false" };
   const env = { ...process.env, ...offline };
+  const turn = await waitUntil(`port ${TURN_PORT} is free`, START_MS, takeTurn);
   const child = spawn(process.execPath, [program, ...args], { cwd, env });
   const exited = once(child, "exit");
   let output = "";
@@ -54,13 +58,17 @@ export async function runOnFolder(run: SampleRun) {
   const stop = async (): Promise<void> => {
     child.kill();
     await exited;
+    turn.close();
   };
   await waitUntil("the cluster is ready", START_MS, async () => {
     if (child.exitCode !== null) return true;
     if (kind !== "metadata-directory") return output.includes("Press Ctrl-C");
     return (await fetch(`${url}/readyz`).catch(() => null))?.ok === true;
   }).catch(stop);
-  if (child.exitCode !== null || child.killed) throw new Error(`Cannot start: ${output}`);
+  if (child.exitCode !== null || child.killed) {
+    await stop();
+    throw new Error(`Cannot start: ${output}`);
+  }
   const tokenFiles = ["admin.token", "local-token", "quorate/local-token"];
   const tokenFile = tokenFiles.map((name) => join(cwd, "data", name)).find(existsSync);
   const token = tokenFile === undefined ? "" : readFileSync(tokenFile, "utf8").trim();
@@ -69,6 +77,14 @@ export async function runOnFolder(run: SampleRun) {
     owner: kind === "npm-start" ? new QuorateClient({ url, token: BOOTSTRAP_TOKEN }) : null,
     stop,
   };
+}
+
+function takeTurn(): Promise<Server | null> {
+  const server = createServer().listen(TURN_PORT, "127.0.0.1").unref();
+  return once(server, "listening").then(
+    () => server,
+    () => null,
+  );
 }
 
 type Running = Awaited<ReturnType<typeof runOnFolder>>;
