@@ -1,8 +1,13 @@
 /** `quorate start` keeps its protections until someone names another value. */
 
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { type StartOptions, start } from "../../../host/local/start.ts";
+import { keptInFolder } from "../../../host/storage/data/start-properties.ts";
+import { waitUntil } from "../../harness/kafka/deadline.ts";
 import { quorate, runUntil, startArguments, testFolder } from "../../support/command.ts";
 import { PROTECTIONS, protectionsOf } from "../../support/kept-cluster.ts";
 import { execute } from "../transfer/kafka-files.ts";
@@ -51,4 +56,23 @@ test("a value that the controllers reject is not kept", async () => {
   const rejected = { "quorate.http.authentication.required": "true" };
   await expect(run({ properties: rejected })).rejects.toThrow("has no access token");
   expect(await run()).toEqual([properties]);
+});
+
+test("a start that is killed loses no value with which the controllers have run", async () => {
+  const { options, run, args } = await newFolder();
+  await run({ properties: { "delete.topic.enable": "false" } });
+  // This is what a crash in the middle of the write leaves behind.
+  writeFileSync(join(options.data, "protection.new"), "delete.topic.enable=tr");
+  const property = "--property=default.replication.factor=3";
+  const child = spawn(process.execPath, [...args, property], { stdio: "ignore" });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const exited = once(child, "exit");
+  const responds = () => fetch(`${options.url}/livez`).catch(() => null);
+  await waitUntil("the first response", 60_000, responds, 5);
+  child.kill("SIGKILL");
+  await exited;
+  expect(keptInFolder(options.data)).toEqual({
+    "delete.topic.enable": "false",
+    "default.replication.factor": "3",
+  });
 });

@@ -2,6 +2,7 @@
 
 import { expect, onTestFinished, test } from "vitest";
 import { allowRoles } from "../../../cli/access/acl.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { startQuorum } from "../../../host/local/testing.ts";
 import { WITH_AUTHORIZER } from "../../unit/gateway/live-gateway.ts";
 
@@ -32,4 +33,30 @@ test("a role needs no confirmation where resources without ACLs are closed anywa
   const client = await clientWith(false);
   await allowRoles(client, "User:bob", { monitor: true });
   expect(await client.acls.search({}).all()).toHaveLength(1);
+});
+
+test("a caller who may not see the property is asked too", async () => {
+  const { url, client, stop } = await startQuorum({
+    properties: {
+      ...WITH_AUTHORIZER,
+      "super.users": "User:admin;User:ANONYMOUS",
+      "allow.everyone.if.no.acl.found": "true",
+      "quorate.http.authentication.required": "true",
+    },
+  });
+  onTestFinished(stop);
+  await client.acls.create({
+    resource_type: "CLUSTER",
+    resource_name: "kafka-cluster",
+    pattern_type: "LITERAL",
+    principal: "User:alice",
+    host: "*",
+    operation: "ALTER",
+    permission: "ALLOW",
+  });
+  const { value } = await client.accessTokens.create({ principal: "User:alice" });
+  const alice = new QuorateClient({ url, token: value.access_token });
+  await expect(allowRoles(alice, "User:bob", { readOnly: true })).rejects.toThrow(
+    "would lose access to: all topics, all groups. Add --yes",
+  );
 });

@@ -1,7 +1,9 @@
 /** What a controller's Durable Object does with the records that the registry sends it. */
 
 import { expect, test } from "vitest";
-import type { ClusterRecord } from "../../../../workers/bindings/cluster-record.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
+import { configuredProperties } from "../../../../workers/bindings/cluster-properties.ts";
+import { type ClusterRecord, RECORD_KEY } from "../../../../workers/bindings/cluster-record.ts";
 import { objectEnv, storeRecord } from "../../../../workers/controller/object-record.ts";
 import { ObjectState } from "../object-state.ts";
 import { registered } from "./records.ts";
@@ -52,4 +54,17 @@ test("the purge of another cluster with the same name removes nothing", async ()
   const { calls, send } = await runningController();
   await expect(send({ key: "other", state: "purged" })).rejects.toThrow("another cluster");
   expect(calls).toEqual([]);
+});
+
+test("an authorizer of release 40df7dbd survives an update that omits it, until one names another value", () => {
+  const { ctx, values } = new ObjectState(`${RECORD.key}/controller-1`);
+  values.set(RECORD_KEY, RECORD).set("had-authorizer", true);
+  const startWith = (CONTROLLER_PROPERTIES: Record<string, string>) =>
+    configuredProperties(objectEnv(ctx, { CONTROLLER_PROPERTIES })!);
+  expect(startWith({})).toMatchObject({
+    "authorizer.class.name": STANDARD_AUTHORIZER,
+    "super.users": "User:admin",
+  });
+  startWith({ "authorizer.class.name": "" });
+  expect(startWith({})).toMatchObject({ "authorizer.class.name": "" });
 });
