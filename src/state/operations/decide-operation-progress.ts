@@ -79,12 +79,12 @@ export function* decideOperationProgress(
   const mayStartMoves = next.state === "running" && selection !== null;
   const startedIndexes = mayStartMoves ? yield* startingMoves(draft, selection, timeMs) : [];
   const { records: throttleRecords, ...throttles } = yield* decideThrottles(view, next);
-  const minIsrRecords = yield* decideHeldMinIsr(view, operation.moves, next.moves);
-  const records = [...throttleRecords, ...minIsrRecords, ...draft.changes.values()];
-
   const needsNoMoreMoves = mayStartMoves ? selection.isGoalReached : next.state === "cancelling";
   const hasCleanedUp = next.moves.length === 0 && throttles.throttledTopics.length === 0;
-  if (needsNoMoreMoves && hasCleanedUp) records.push(...endOperation(draft, timeMs));
+  const isEnding = needsNoMoreMoves && hasCleanedUp;
+  const minIsrRecords = yield* decideHeldMinIsr(view, operation, isEnding ? null : next.moves);
+  const records = [...throttleRecords, ...minIsrRecords, ...draft.changes.values()];
+  if (isEnding) records.push(...endOperation(draft, timeMs));
 
   const record = operationRecord({ ...next, ...throttles });
   const isUnchanged = isSameList(encodeRecord(record), encodeRecord(operationRecord(operation)));

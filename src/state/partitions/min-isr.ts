@@ -46,6 +46,9 @@ export function canHoldMinIsr(view: MetadataView, topicId: Uuid): boolean {
     if (at.topicId !== topicId) break;
     if (!isPause(at)) return false;
   }
+  // A replicated partition could otherwise acknowledge messages that only one broker has.
+  for (const { partition } of view.partitions(topicId))
+    if (partition.replicas.length - partition.addingReplicas.length > 1) return false;
   return true;
 }
 

@@ -28,7 +28,7 @@ test("quorate log notes an unknown topic on the standard error", async () => {
   expect(await run("log --topic typo")).toEqual([
     0,
     "",
-    "The topic typo does not exist now. See `quorate topic list`.",
+    "The topic typo does not exist now. See `quorate topic list`.\nNothing in the log matches the filter.",
   ]);
 });
 

@@ -60,6 +60,28 @@ test("the move of a replicated partition keeps the value", () => {
   expect([moving.status.moves.length, minIsr(moving)]).toEqual([1, 2]);
 });
 
+test("the value is not lowered for a topic that also has a replicated partition", () => {
+  const moving = newCluster([[11], [12]]);
+  moving.assign([[11], [12, 13]]);
+  moving.catchUp();
+  expect(moving.start(DRAIN)).toContain("`--accept outage`");
+  expect(moving.start(DRAIN, { accept: ["outage"] })).toBeNull();
+  expect([moving.status.moves.length, minIsr(moving)]).toEqual([1, 2]);
+});
+
+test("a topic that gets more replicas stays writable after a pause between its moves", () => {
+  const moving = newCluster(times(2, [11]));
+  const goal = { kind: "replication-factor", topic: "orders", replicationFactor: 2 } as const;
+  moving.start(goal, { maxMovesPerBroker: 1 });
+  moving.change({ what: "pause" });
+  moving.catchUp();
+  expect([moving.status.finishedMoves, moving.status.moves.length]).toEqual([1, 0]);
+  moving.change({ what: "resume" });
+  expect([moving.status.moves.length, minIsr(moving)]).toEqual([1, 1]);
+  moving.catchUp();
+  expect([moving.status.state, ownValue(moving)]).toEqual(["completed", undefined]);
+});
+
 test("the value is not lowered while a partition of the topic has an ELR", () => {
   const moving = newCluster([[13], [11]]);
   moving.beat(13, { wantFence: true });
