@@ -101,7 +101,8 @@ function SignIn() {
       {isLocalCluster && (
         <p>
           Under <code>npm start</code>, open the link that it has printed after “Console”. That link
-          signs you in. You can also paste it below.
+          signs you in, and you can also paste it below. If that line names a token file, paste the
+          token from the file instead.
         </p>
       )}
       <form onSubmit={submitting((field) => submitToken(field("token")))}>

@@ -6,6 +6,7 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { LIMITS_PAGE } from "../../client/http/quorate-error.ts";
+import type { KafkaLogBatch } from "../../client/quorate-client.ts";
 import { faultSeverity, faultText } from "../../client/sentences/faults.ts";
 import { copyText } from "../../client/sentences/read-replica.ts";
 import { withholdSentences } from "../../client/sentences/withheld-votes.ts";
@@ -14,7 +15,7 @@ import { Heading, Table, Verdict } from "../parts/layout.tsx";
 import { Prose } from "../parts/prose.tsx";
 import { State, Time } from "../parts/text.tsx";
 import { atOffset, here, href, navigate } from "../state/location.ts";
-import { historyStart, nearestBatch, shownBatch } from "../state/moment.ts";
+import { historyStart, nearestBatch, olderStates, shownBatch } from "../state/moment.ts";
 import { useQuery } from "../state/query.ts";
 import { accountLimit, newestOffset } from "../state/session.ts";
 import { faults, follower, lastAvailableMs, members, outage } from "../state/voters.ts";
@@ -172,9 +173,6 @@ export function MomentGuard({ children }: { children: ComponentChildren }) {
   const batch = (!isLoading && value) || null;
   const isOutside =
     at !== undefined && batch !== null && (at < batch.oldest_offset || at > batch.newest_offset);
-  // A time that is too old leads to the start of the history, so say that this is what is shown.
-  const startMs =
-    batch !== null && at === historyStart(batch) ? batch.history_start_timestamp_ms : null;
   useLayoutEffect(() => {
     if (isLoading) return;
     shownBatch.value = batch?.last_offset === at ? batch : null;
@@ -195,7 +193,7 @@ export function MomentGuard({ children }: { children: ComponentChildren }) {
   }
   return (
     <>
-      {at !== undefined && <PastNotice at={at} isLoading={isLoading} startMs={startMs} />}
+      {at !== undefined && <PastNotice at={at} isLoading={isLoading} kept={batch} />}
       {children}
     </>
   );
@@ -204,13 +202,16 @@ export function MomentGuard({ children }: { children: ComponentChildren }) {
 function PastNotice({
   at,
   isLoading,
-  startMs,
+  kept,
 }: {
   at: number;
   isLoading: boolean;
-  startMs: number | null;
+  kept: KafkaLogBatch | null;
 }) {
   const batch = shownBatch.value;
+  // A time that is too old leads to the start of the history, so say that this is what is shown.
+  const startMs =
+    kept !== null && at === historyStart(kept) ? kept.history_start_timestamp_ms : null;
   return (
     <p class="past-notice" aria-busy={isLoading}>
       <span>
@@ -225,6 +226,7 @@ function PastNotice({
         ) : (
           <>
             . The kept history begins here, at <Time ms={startMs} isFull />.
+            {kept && olderStates(kept)}
           </>
         )}
       </span>

@@ -9,6 +9,7 @@ import { duration, grouped } from "../../client/sentences/words.ts";
 import { Refusal, Select, submitting } from "../parts/fields.tsx";
 import { Mark, State, Time } from "../parts/text.tsx";
 import { nowMs } from "../state/activity.ts";
+import { clusterTimeMs } from "../state/clock.ts";
 import { atOffset, here, integerParam, path } from "../state/location.ts";
 import { loadAllMarks } from "../state/marks.ts";
 import {
@@ -147,7 +148,7 @@ function Position() {
         <span class="then">
           offset {at}
           <br />
-          {batch && `${duration(nowMs.value - batch.timestamp_ms)} ago`}
+          {batch && `${duration(clusterTimeMs(nowMs.value) - batch.timestamp_ms)} ago`}
         </span>
       </div>
     );

@@ -26,7 +26,7 @@ export const PARTITION_STATES = [
     state: "under_replicated",
     title: "Under-replicated",
     tone: "warning",
-    none: "No partition is under-replicated",
+    none: "No partition with a leader is under-replicated",
   },
   {
     state: "non_preferred_leader",

@@ -32,6 +32,10 @@ function heartbeatText({ heartbeat_age_ms: ageMs }: KafkaBroker): string {
   return ageMs === null ? "no session" : ageText(ageMs);
 }
 
+function listenerTexts({ listeners }: KafkaBroker): string[] {
+  return listeners.map(({ name, host, port }) => `${name}://${host}:${port}`);
+}
+
 function addressText({ host, port }: KafkaBroker): string {
   return host === null ? "none" : `${host}:${port}`;
 }
@@ -46,6 +50,7 @@ function matches(broker: KafkaBroker, search: string): boolean {
   const cells = [
     rack === null ? "none" : `rack ${rack}`,
     addressText(broker),
+    ...listenerTexts(broker),
     brokerStateWithDisks(broker),
   ];
   return cells.some((cell) => contains(cell, search));
@@ -142,9 +147,7 @@ export function BrokerScreen({ id }: { id: number }) {
               "Disk problems": disks ? <Prose text={disks} /> : false,
               Rack: broker.rack ?? "none",
               "Broker epoch": broker.broker_epoch,
-              Listeners: broker.listeners
-                .map(({ name, host, port }) => `${name}://${host}:${port}`)
-                .join(", "),
+              Listeners: listenerTexts(broker).join(", "),
             }}
           />
         )}

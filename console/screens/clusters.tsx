@@ -7,6 +7,7 @@ import { Search } from "../parts/fields.tsx";
 import { type Column, Empty, Heading, More, Table } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Time } from "../parts/text.tsx";
+import { clusterTimeMs } from "../state/clock.ts";
 import { contains } from "../state/input.ts";
 import { LIST_PATH, param } from "../state/location.ts";
 import { rowLimit, useQuery } from "../state/query.ts";
@@ -26,7 +27,7 @@ export function ClustersScreen() {
     [],
     async ({ signal }) => ({
       clusters: await api().registry.list({ signal }).all(),
-      loadedMs: Date.now(),
+      loadedMs: clusterTimeMs(),
     }),
     {
       reloadOn: "never",

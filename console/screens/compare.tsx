@@ -16,6 +16,7 @@ import { Loaded } from "../parts/loaded.tsx";
 import { SnapshotTable, useSnapshots } from "../parts/snapshots.tsx";
 import { Time } from "../parts/text.tsx";
 import { whenActive } from "../state/activity.ts";
+import { clusterTimeMs } from "../state/clock.ts";
 import { contains } from "../state/input.ts";
 import { atOffset, here, href, integerParam, logHref, navigate, param } from "../state/location.ts";
 import {
@@ -24,6 +25,7 @@ import {
   historyStart,
   momentOf,
   nearestBatch,
+  olderStates,
   zoneName,
 } from "../state/moment.ts";
 import { type Read, useQuery } from "../state/query.ts";
@@ -67,11 +69,11 @@ async function findEnd(text: string): Promise<KafkaLogBatch> {
     (moment.offset ?? Number.NaN) < historyStart(batch) ||
     (moment.timestampMs ?? startMs) < startMs;
   if (!isOld) return readable(batch);
-  throw new RangeError(
+  const problem =
     moment.offset === undefined
       ? `"${text}" is before the kept history, which begins at ${dateTime(startMs)} ${zoneName()}.`
-      : `Offset ${moment.offset} is before the kept history, which begins at ${historyStart(batch)}.`,
-  );
+      : `Offset ${moment.offset} is before the kept history, which begins at ${historyStart(batch)}.`;
+  throw new RangeError(problem + olderStates(batch));
 }
 
 /**
@@ -88,7 +90,7 @@ async function compare(
   const earlier = start === undefined ? undefined : momentOf(start);
   const last = findEnd(end);
   const hourBefore = async (): Promise<KafkaLogBatch> => {
-    const endMs = end === "now" ? Date.now() : (await last).timestamp_ms;
+    const endMs = end === "now" ? clusterTimeMs() : (await last).timestamp_ms;
     return (await api().log.batch({ timestampMs: endMs - HOUR_MS })).value;
   };
   const first = (earlier === undefined ? hourBefore() : findMoment(earlier)).then(readable);
@@ -311,7 +313,7 @@ function Range({ from, to }: Pick<Comparison, "from" | "to">) {
               The kept history begins at <Time ms={startMs} isFull />, at
             </>
           )}{" "}
-          offset {from.at_offset}, so the comparison starts there.
+          offset {from.at_offset}, so the comparison starts there.{olderStates(from)}
         </p>
       )}
       {[integerParam("from"), integerParam("to")].some((offset = -1) =>
@@ -339,6 +341,9 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
   const shown =
     text === "" ? changes : changes.filter((change) => contains(describeChange(change).name, text));
   const isFiltered = text !== "" || param("type") !== undefined;
+  const omitsPartitions =
+    param("type") === undefined &&
+    changes.some(({ before, after }) => (before ?? after)?.type === "TOPIC" && !(before && after));
   const isComplete = progress === "complete";
   const lastOffset = Math.max(from.at_offset, to.at_offset);
   return (
@@ -367,6 +372,12 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
             ) : (
               " Select a type or a shorter range."
             ))}
+        </p>
+      )}
+      {text !== "" && omitsPartitions && (
+        <p class="note">
+          The partitions of added or removed topics are not searched.{" "}
+          <a href={here({ type: "PARTITION" })}>Search all partitions</a>
         </p>
       )}
       {shown.length === 0 && isComplete && (

@@ -160,15 +160,13 @@ function PageEnd({
   logStartOffset,
   isEmpty,
 }: Pick<EventPage, "olderOffset" | "logStartOffset"> & { isEmpty: boolean }) {
+  const isFiltered = Object.values(readFilter().filter).some((value) => value !== undefined);
+  const none = isFiltered ? "No record matches" : "There is no record to show";
   return (
     <>
       {isEmpty && (
         <Empty
-          title={
-            olderOffset === null
-              ? "No record matches."
-              : `No record matches back to offset ${olderOffset}.`
-          }
+          title={olderOffset === null ? `${none}.` : `${none} back to offset ${olderOffset}.`}
         />
       )}
       {olderOffset === null ? (

@@ -18,6 +18,7 @@ import { PARTITION_STATES } from "../parts/partition-table.tsx";
 import { Prose } from "../parts/prose.tsx";
 import { Mark, PartitionLink, Time } from "../parts/text.tsx";
 import { whenActive } from "../state/activity.ts";
+import { clusterTimeMs } from "../state/clock.ts";
 import { quickCounts, withTotals } from "../state/counts.ts";
 import { atOffset, href } from "../state/location.ts";
 import { useEvents } from "../state/log-window.ts";
@@ -169,7 +170,7 @@ function Overview({ failedReads, ...cluster }: Cluster & { failedReads: readonly
     failedReads: [...quorum.failedReads, ...failedReads],
     // The log records neither faults nor backups.
     faults: quorum.live === null ? [] : faults.value,
-    backupAgeMs: quorum.live && backupAgeOf(members.value, Date.now()),
+    backupAgeMs: quorum.live && backupAgeOf(members.value, clusterTimeMs()),
     quorum: quorum.live,
     brokers,
     counts,

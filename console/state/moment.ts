@@ -7,6 +7,7 @@ import { computed, signal } from "@preact/signals";
 import type { KafkaLogBatch } from "../../client/quorate-client.ts";
 import { type Moment, parseMoment } from "../../client/sentences/moment.ts";
 import { nowMs } from "./activity.ts";
+import { clusterTimeMs } from "./clock.ts";
 import { atOffset, here, isLocalTime, navigate, param } from "./location.ts";
 import { api, newestOffset } from "./session.ts";
 
@@ -21,7 +22,7 @@ export const travelProblem = signal<string | null>(null);
  * batch rather than today, so that a link always looks the same.
  */
 export const shownDay = computed(() =>
-  dateTime(shownBatch.value?.timestamp_ms ?? nowMs.value).slice(0, 10),
+  dateTime(shownBatch.value?.timestamp_ms ?? clusterTimeMs(nowMs.value)).slice(0, 10),
 );
 
 export function zoneName(): string {
@@ -37,7 +38,7 @@ export function dateTime(timestampMs: number): string {
 /** Reads what the user has typed, in the zone and on the day that the page shows. */
 export function momentOf(text: string): Moment {
   return parseMoment(text, {
-    nowMs: Date.now(),
+    nowMs: clusterTimeMs(),
     zone: isLocalTime.value ? undefined : "UTC",
     dayMs: shownBatch.value?.timestamp_ms,
     // This includes the events that are displayed with the time that was typed.
@@ -76,6 +77,12 @@ export function historyStart(kept: {
   readonly log_start_offset: number;
 }): number {
   return Math.max(kept.oldest_offset, kept.log_start_offset - 1);
+}
+
+/** A sentence to follow the start of the history. It is empty unless older states can be read. */
+export function olderStates(batch: KafkaLogBatch): string {
+  if (batch.oldest_offset === historyStart(batch)) return "";
+  return ` Older states, back to offset ${batch.oldest_offset}, are kept without their times and records.`;
 }
 
 let lastMove = Promise.resolve();

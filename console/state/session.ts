@@ -10,6 +10,7 @@ import { errorOf, messageOf } from "../../client/http/quorate-error.ts";
 import { isAccountLimit, isClusterLost, isDenial, verdictOf } from "../../client/http/verdict.ts";
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { whenActive } from "./activity.ts";
+import { noteClock } from "./clock.ts";
 import { baseUrl, isList } from "./location.ts";
 import { stored } from "./preferences.ts";
 import { forgetAddress, keepAddress, returnToAddress } from "./return-address.ts";
@@ -141,6 +142,7 @@ async function monitoredFetch(url: string, init: RequestInit): Promise<Response>
   const sent = token;
   // Bypass the cache, because Chromium makes identical requests from several tabs take turns.
   const response = await fetch(url, { ...init, cache: "no-store" });
+  noteClock(response);
   const isRefused = response.status === 401 && isDenial(await errorOf(response.clone(), false));
   if (isRefused && sent === token && phase.peek() !== "sign-in") {
     const problem = isList

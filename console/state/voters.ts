@@ -10,6 +10,7 @@ import {
   type NamedFault,
 } from "../../client/sentences/faults.ts";
 import { isIdle, nowMs, whenActive } from "./activity.ts";
+import { clusterTimeMs } from "./clock.ts";
 import { atOffset, path } from "./location.ts";
 import { isLogFollowed } from "./log-end.ts";
 import { isQuorumDown } from "./query.ts";
@@ -80,7 +81,7 @@ async function poll(signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
     polledMs.value = Date.now();
     isQuorumDown.value = outage.value !== null;
-    if (outage.value === null) lastAvailableMs.value = Date.now();
+    if (outage.value === null) lastAvailableMs.value = clusterTimeMs();
     await sleep(path.value === "/" || isQuorumDown.value ? FAST_POLL_MS : SLOW_POLL_MS, signal);
   }
 }

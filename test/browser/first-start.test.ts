@@ -53,6 +53,7 @@ test("the link signs in, commands find the cluster and keep its token private, a
   await page.close();
   const withoutLink = await browser.open(`http://localhost:${first.httpPort}`);
   await withoutLink.getByText("Under npm start, open the link that it has printed").waitFor();
+  expect(await withoutLink.textContent("main")).toContain("If that line names a token file");
   await withoutLink.close();
 
   expect(quorate(["topic", "create", "kept"], { cwd })).toMatchObject({ status: 0 });

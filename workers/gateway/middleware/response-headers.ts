@@ -13,6 +13,8 @@ export const responseHeaders: Middleware = async (context, next) => {
   const { headers } = context.res;
   const { id, asOf, isReplayed, stalenessMs } = context.get("request");
   headers.set("X-Request-Id", id);
+  // The console reads the cluster's time from this header, which workerd does not add by itself.
+  headers.set("Date", new Date().toUTCString());
   setSecurityHeaders(headers);
   if (isReplayed) headers.set("Idempotency-Replayed", "true");
   if (stalenessMs !== null) headers.set("Quorate-Staleness-Ms", String(stalenessMs));

@@ -135,6 +135,7 @@ const IN_EVERY_ANSWER = new Set([
   "content-length",
   "content-security-policy",
   "content-type",
+  "date",
   "quorate-epoch",
   "quorate-offset",
   "referrer-policy",
