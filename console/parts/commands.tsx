@@ -5,7 +5,6 @@ import { clusterPath, topicParameter } from "../../client/http/cluster-path.ts";
 import {
   atOffset,
   baseUrl,
-  deploymentUrl,
   hasRegistry,
   isList,
   isLocal,
@@ -30,17 +29,13 @@ function hasToken(isForDeployment: boolean): boolean {
   return needsToken() || (isForDeployment && hasRegistry);
 }
 
-/**
- * Builds a curl command for a path on this gateway. With `isForDeployment`, it sends the bootstrap
- * token, and its URL does not name this cluster.
- */
+/** Builds a curl command. With `isForDeployment`, it sends the bootstrap token. */
 export function curlAt(
   method: string,
-  path: string,
+  url: string,
   body?: unknown,
   isForDeployment = false,
 ): string {
-  const url = (isForDeployment ? deploymentUrl : baseUrl) + path;
   return [
     `curl ${method === "GET" ? "" : `-X ${method} `}${quoted(url)}`,
     hasToken(isForDeployment) &&
@@ -53,7 +48,8 @@ export function curlAt(
 
 /** Builds a curl command for a path relative to the cluster, such as "/topics". */
 export function curl(method: string, path: string, body?: unknown): string {
-  return curlAt(method, clusterPath(clusterId.value ?? "").slice("/kafka".length) + path, body);
+  const cluster = clusterPath(clusterId.value ?? "").slice("/kafka".length);
+  return curlAt(method, baseUrl + cluster + path, body);
 }
 
 /** A topic's path in the API, relative to the cluster. */

@@ -28,7 +28,11 @@ interface Media {
   readonly example?: unknown;
 }
 
-type Permission = { readonly operation: string; readonly resourceType: string } | "token" | null;
+type Permission =
+  | { readonly operation: string; readonly resourceType: string }
+  | "token"
+  | "bootstrap-token"
+  | null;
 
 export interface Operation {
   readonly method: string;

@@ -7,7 +7,7 @@ import { Refusal, Search } from "../parts/fields.tsx";
 import { Empty, Heading, Section } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Prose } from "../parts/prose.tsx";
-import { here, param, ROOT_PATH } from "../state/location.ts";
+import { baseUrl, deploymentUrl, here, param, ROOT_PATH } from "../state/location.ts";
 import { type Read, useQuery } from "../state/query.ts";
 import { api, clusterId, newestOffset, phase } from "../state/session.ts";
 import {
@@ -125,6 +125,7 @@ function Operations({ reference }: { reference: Reference }) {
 
 function permissionText(permission: Operation["x-required-right"]): string {
   if (permission === null) return "none, the operation is public";
+  if (permission === "bootstrap-token") return "the bootstrap token";
   return permission === "token"
     ? "any valid access token"
     : `${permission.operation} on the ${permission.resourceType.toLowerCase()}`;
@@ -149,8 +150,9 @@ function Details({ operation }: { operation: Operation }) {
     reloadOn: "never",
     isAlwaysLive: true,
   });
-  const isForDeployment =
-    operation.tags.includes("Registry") || operation.operationId === "createCluster";
+  const isForDeployment = operation["x-required-right"] === "bootstrap-token";
+  // A restore needs the bootstrap token too, but fills the cluster that its URL names.
+  const url = isForDeployment && !operation.path.includes("/restores/") ? deploymentUrl : baseUrl;
   const example = exampleOf(operation, {
     ...(controller.value !== undefined && { controller_id: controller.value }),
     cluster_id: clusterId.value === null ? undefined : clusterParameter(clusterId.value),
@@ -168,10 +170,7 @@ function Details({ operation }: { operation: Operation }) {
           <Prose text={description} />
         </p>
       )}
-      <p class="muted">
-        Permission:{" "}
-        {isForDeployment ? "the bootstrap token" : permissions.map(permissionText).join(" and ")}.
-      </p>
+      <p class="muted">Permission: {permissions.map(permissionText).join(" and ")}.</p>
       <Setup isCurl isForDeployment={isForDeployment} />
       <Command
         label={
@@ -179,7 +178,7 @@ function Details({ operation }: { operation: Operation }) {
             ? `Replace ${example.placeholders.join(" and ")}, and run`
             : "Run"
         }
-        text={curlAt(method, example.path, example.body, isForDeployment)}
+        text={curlAt(method, url + example.path, example.body, isForDeployment)}
       />
       {operation["x-codeSamples"]?.map(({ source }) => (
         <p key={source} class="command-label">

@@ -44,6 +44,8 @@ test("the commands of the sign-in page and the API screen work, and the printed 
   expect(await run(await commandsIn(page), cwd, `${BOOTSTRAP_TOKEN}\n`)).toContain(
     '"name":"default"',
   );
+  await show(page, "/docs?operation=getRestore");
+  await page.getByText("Permission: the bootstrap token.").waitFor();
   await show(page, "/docs?operation=revokeAccessToken");
   await page.getByText("Replace TOKEN_ID, and run").waitFor();
 });

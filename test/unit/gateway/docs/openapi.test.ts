@@ -72,6 +72,14 @@ test("the OpenAPI document has the ranges of query parameters and the required f
   });
 });
 
+test("the OpenAPI document says which operations need the bootstrap token", async () => {
+  const { paths } = await document();
+  expect([
+    paths["/kafka/v3/clusters"].post["x-required-right"],
+    paths["/kafka/v3/restores/{restore_id}"].get["x-required-right"],
+  ]).toEqual(["bootstrap-token", "bootstrap-token"]);
+});
+
 test("generated clients send a bearer token to the cluster whose document they have read", async () => {
   const { servers, paths } = await document();
   const cluster = "https://example.com/quorate/clusters/staging/";
