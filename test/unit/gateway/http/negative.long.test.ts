@@ -72,7 +72,9 @@ async function send(
   expect(logEnd(), what).toBe(before);
   if (init.method === "HEAD") return;
   const error = (await response.json()) as { error_code: number; message: string };
-  expect(Object.keys(error), what).toEqual(["error_code", "message"]);
+  // Only a valid batch gets as far as having its entries refused.
+  const keys = Object.keys(error).filter((key) => mustFail || key !== "failures");
+  expect(keys, what).toEqual(["error_code", "message"]);
   expect(Number.isInteger(error.error_code), what).toBe(true);
   expect(error.message.length, what).toBeGreaterThan(10);
   if (mustFail && names !== undefined && response.status === 400) {
