@@ -2,6 +2,7 @@
 
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { clusterUrl } from "../../client/http/cluster-path.ts";
+import { parseBrokerId } from "../../client/sentences/words.ts";
 import {
   DELEGATION_SECRET_PROPERTY,
   isSecretProperty,
@@ -68,8 +69,8 @@ export function integerOf(text: string): number {
 
 /** Accepts `12`, and `broker 12` as commands print it. */
 export function brokerIdOf(text: string): number {
-  const [, digits] = /^\s*(?:broker\s*)?(\d{1,10})\s*$/i.exec(text) ?? [];
-  if (digits !== undefined) return Number(digits);
+  const id = parseBrokerId(text);
+  if (id !== undefined) return id;
   throw new InvalidArgumentError("Expected the ID of one broker, such as 12.");
 }
 

@@ -3,7 +3,7 @@
 import { InvalidArgumentError } from "commander";
 import { messageOf } from "../../client/http/quorate-error.ts";
 import type { KafkaLogBatch, QuorateClient } from "../../client/quorate-client.ts";
-import { type Moment, parseMoment } from "../../client/sentences/moment.ts";
+import { type Moment, olderStatesText, parseMoment } from "../../client/sentences/moment.ts";
 
 // biome-ignore lint/performance/noBarrelFile: the commands get everything about moments from here.
 export { MOMENT_FORMS, type Moment } from "../../client/sentences/moment.ts";
@@ -46,7 +46,8 @@ export async function resolveMoment(
   }
   const { history_start_timestamp_ms: startMs } = batch;
   const isTooOld = startMs !== null && (moment.timestampMs ?? startMs) < startMs;
-  const notes = isTooOld ? [historyStartNote(offset, startMs)] : [];
+  const older = oldest < offset ? olderStatesText(oldest) : undefined;
+  const notes = isTooOld ? [historyStartNote(offset, startMs, older)] : [];
   if (isInBatch)
     return { offset, notes, text: `offset ${offset} (${timeText(batch.timestamp_ms)})` };
   return {
@@ -96,8 +97,12 @@ function timestampMsAt(batch: KafkaLogBatch, offset: number): number | null {
   return offset === batch.log_start_offset - 1 ? batch.log_start_timestamp_ms : null;
 }
 
-function historyStartNote(offset: number, timestampMs: number): string {
-  return `The history begins at ${timeText(timestampMs)} (offset ${offset}). Older changes are not retained.`;
+function historyStartNote(
+  offset: number,
+  timestampMs: number,
+  older = "Older changes are not retained.",
+): string {
+  return `The history begins at ${timeText(timestampMs)} (offset ${offset}). ${older}`;
 }
 
 export function timeText(timestampMs: number): string {

@@ -9,7 +9,7 @@ import type {
   QuorateClient,
 } from "../../client/quorate-client.ts";
 import { isUnrecorded, requestReason } from "../../client/sentences/causes.ts";
-import { changeLine } from "../../client/sentences/changes.ts";
+import { changeLine, NOT_COMPARED } from "../../client/sentences/changes.ts";
 import { unregisteredSentences } from "../../client/sentences/disks.ts";
 import {
   explainChoice,
@@ -34,7 +34,6 @@ export interface WhyOptions {
 const OLDER_CHANGES = "There are older changes. Use --limit to show more.";
 const BACKWARDS =
   "The first moment is later than the second, so this diff runs backwards: what was created is shown as removed.";
-const NOT_COMPARED = "A diff leaves out access tokens, policies, and changes that were undone.";
 const NO_CAUSES = "Apache Kafka records no causes, so each reason is inferred from the changes.";
 
 /** The state of a partition, the reason for its leader, and its changes, newest first. */

@@ -6,6 +6,10 @@
 import type { MetadataChange, MetadataItem } from "../generated/types.ts";
 import { aclTarget, brokerState, configText, idList, idSet } from "./words.ts";
 
+/** Explains why a diff can be empty although the log has changes in its range. */
+export const NOT_COMPARED =
+  "A diff leaves out access tokens, policies, and changes that were undone.";
+
 export interface FieldChange {
   readonly name: string;
   /** Null if the item does not exist on that side. */

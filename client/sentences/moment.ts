@@ -60,6 +60,11 @@ export function parseMoment(input: string, context: MomentContext): Moment {
   return { timestampMs: Math.max(timestampMs, 0) };
 }
 
+/** For a history whose states reach further back than the log, in which times are looked up. */
+export function olderStatesText(oldestOffset: number): string {
+  return `Older states, back to offset ${oldestOffset}, are kept without their times and records.`;
+}
+
 function timestampOf(text: string, context: MomentContext): number {
   const { nowMs, dayMs = nowMs, localZone = LOCAL, roundsUp = false } = context;
   const [match, date, hour = "0", minute = "00", second = "00", fraction, namedZone] =

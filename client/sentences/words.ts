@@ -85,6 +85,12 @@ export function brokerList(ids: readonly number[]): string {
   return `${ids.length === 1 ? "broker" : "brokers"} ${idList(ids)}`;
 }
 
+/** The ID in "12" or "Broker 12"; undefined for any other text. */
+export function parseBrokerId(text: string): number | undefined {
+  const [, id] = /^\s*(?:broker\s*)?(\d{1,10})\s*$/i.exec(text) ?? [];
+  return id === undefined ? undefined : Number(id);
+}
+
 /** Splits a text after each full stop. */
 export function sentencesOf(text: string): string[] {
   return text.split(/(?<=\.) /);

@@ -2,7 +2,7 @@
 
 import type { KafkaBroker } from "../../client/quorate-client.ts";
 import { brokerDiskSentences, brokerStateWithDisks } from "../../client/sentences/disks.ts";
-import { counted, grouped, noneVisible } from "../../client/sentences/words.ts";
+import { counted, grouped, noneVisible, parseBrokerId } from "../../client/sentences/words.ts";
 import { ageText, BrokerState, NoBrokers } from "../parts/broker-state.tsx";
 import { Commands, curl, curlRead, kafkaTool, quorate } from "../parts/commands.tsx";
 import { Search } from "../parts/fields.tsx";
@@ -14,7 +14,7 @@ import { PartitionTable } from "../parts/partition-table.tsx";
 import { Prose } from "../parts/prose.tsx";
 import { ReplicaChart } from "../parts/replica-chart.tsx";
 import { BrokerLink } from "../parts/text.tsx";
-import { brokerIdOf, contains } from "../state/input.ts";
+import { contains } from "../state/input.ts";
 import { atOffset, href, param } from "../state/location.ts";
 import { type Read, rowLimit, useQuery, useRows } from "../state/query.ts";
 import { api } from "../state/session.ts";
@@ -45,7 +45,7 @@ function addressText({ host, port }: KafkaBroker): string {
  */
 function matches(broker: KafkaBroker, search: string): boolean {
   const { broker_id: id, rack, port } = broker;
-  const number = brokerIdOf(search);
+  const number = parseBrokerId(search);
   if (number !== undefined) return number === id || search === rack || search === String(port);
   const cells = [
     rack === null ? "none" : `rack ${rack}`,

@@ -7,7 +7,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { sleep } from "../../client/http/backoff.ts";
 import { verdictOf } from "../../client/http/verdict.ts";
 import type { KafkaLogBatch, MetadataChange, MetadataItem } from "../../client/quorate-client.ts";
-import { describeChange } from "../../client/sentences/changes.ts";
+import { describeChange, NOT_COMPARED } from "../../client/sentences/changes.ts";
 import { counted, grouped } from "../../client/sentences/words.ts";
 import { Command, Commands, curl, quorate, Setup } from "../parts/commands.tsx";
 import { Refusal, Search, Select, submitting } from "../parts/fields.tsx";
@@ -382,6 +382,7 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
       )}
       {shown.length === 0 && isComplete && (
         <Empty title={isFiltered ? "No difference matches the filter." : "Nothing differs."}>
+          {total > 0 && <p>{NOT_COMPARED}</p>}
           {from.at_offset > historyStart(from) && (
             <p>
               <a href={here({ from: from.base_offset - 1 })}>Start one batch earlier</a>

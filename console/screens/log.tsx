@@ -1,12 +1,13 @@
 /** The metadata log, newest first: as sentences or as records. */
 
 import type { LogFilter } from "../../client/quorate-client.ts";
+import { parseBrokerId } from "../../client/sentences/words.ts";
 import { Commands, curl, quorate, quoted } from "../parts/commands.tsx";
 import { EventList, isEventInUse, RecordList } from "../parts/event-list.tsx";
 import { Refusal, Search, Select } from "../parts/fields.tsx";
 import { Empty, Heading, Tabs } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
-import { brokerIdOf, topicNameOf, topicNameProblem } from "../state/input.ts";
+import { topicNameOf, topicNameProblem } from "../state/input.ts";
 import { here, href, integerParam, navigate, param } from "../state/location.ts";
 import { type EventPage, endOffsetOf, useEvents } from "../state/log-window.ts";
 import { zoneName } from "../state/moment.ts";
@@ -38,7 +39,7 @@ interface ViewProps {
 function readFilter(): { filter: LogFilter; problem: string | null } {
   const topic = topicNameOf(param("topic") ?? "");
   const brokerText = param("broker")?.trim() ?? "";
-  const broker = brokerIdOf(brokerText);
+  const broker = parseBrokerId(brokerText);
   // We need not validate these, because the gateway refuses unknown types.
   const types = param("type")?.split(",") as LogFilter["types"];
   const problem =

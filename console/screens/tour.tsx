@@ -266,8 +266,11 @@ function Steps({ state }: { state: TourState }) {
   return (
     <Loaded query={{ ...query, isLoading: query.isLoading || snapshots.isLoading }}>
       {({ events }) => {
+        // The page still has the events that were cleaned after it had read them.
+        const logStart = snapshots.value?.log_start_offset ?? 0;
+        const inLog = events.filter(({ firstOffset }) => firstOffset >= logStart);
         const steps = remembered(
-          [...stepsOf(events, state), ...snapshotSteps(snapshots.value)],
+          [...stepsOf(inLog, state), ...snapshotSteps(snapshots.value)],
           kept,
         );
         const next = steps.find(({ result }) => !result);

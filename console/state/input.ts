@@ -1,11 +1,5 @@
 /** Reads what users type into filters and searches, including names as we print them. */
 
-/** The ID in "12" or "Broker 12"; undefined for any other text. */
-export function brokerIdOf(text: string): number | undefined {
-  const [, id] = /^\s*(?:broker\s*)?(\d{1,10})\s*$/i.exec(text) ?? [];
-  return id === undefined ? undefined : Number(id);
-}
-
 /** The name in "orders" or "topic orders". */
 export function topicNameOf(text: string): string {
   return text.trim().replace(/^topic\s+/i, "");

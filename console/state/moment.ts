@@ -5,7 +5,7 @@
 
 import { computed, signal } from "@preact/signals";
 import type { KafkaLogBatch } from "../../client/quorate-client.ts";
-import { type Moment, parseMoment } from "../../client/sentences/moment.ts";
+import { type Moment, olderStatesText, parseMoment } from "../../client/sentences/moment.ts";
 import { nowMs } from "./activity.ts";
 import { clusterTimeMs } from "./clock.ts";
 import { atOffset, here, isLocalTime, navigate, param } from "./location.ts";
@@ -81,8 +81,8 @@ export function historyStart(kept: {
 
 /** A sentence to follow the start of the history. It is empty unless older states can be read. */
 export function olderStates(batch: KafkaLogBatch): string {
-  if (batch.oldest_offset === historyStart(batch)) return "";
-  return ` Older states, back to offset ${batch.oldest_offset}, are kept without their times and records.`;
+  const { oldest_offset: oldest } = batch;
+  return oldest === historyStart(batch) ? "" : ` ${olderStatesText(oldest)}`;
 }
 
 let lastMove = Promise.resolve();

@@ -240,5 +240,5 @@ test("a comparison whose start is no longer retained begins again", async () => 
   const refused = page.waitForResponse((response) => response.status() === 400);
   await show(page, "/compare");
   await refused;
-  expect(await texts(page, ".problem, .empty")).toEqual(["Nothing differs."]);
+  expect(await texts(page, ".problem, .empty strong")).toEqual(["Nothing differs."]);
 });

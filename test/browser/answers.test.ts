@@ -145,7 +145,7 @@ test("the filter for elections keeps their reasons", async () => {
   await quorum.client.quorum.transferLeadership(next);
   const page = await browser.open(`${quorum.url}/log`);
   await page.getByLabel("Record types").selectOption("Controller elections");
-  await eventRow(page, FENCED).waitFor({ state: "detached" });
+  await page.getByText("topic - was created").waitFor({ state: "detached" });
   await expect
     .poll(async () => (await texts(page, ".sentence"))[0])
     .toMatch(

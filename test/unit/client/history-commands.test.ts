@@ -141,14 +141,16 @@ test("the commands say where the history begins if they were asked for more", as
     await Promise.all([undefined, older, covered, {}].map((from) => logStartNotes(client, from))),
   ).toEqual([[noteAt(healthy + 1)], [noteAt(healthy + 1)], [], []]);
 
+  const { oldest_offset: oldest } = (await client.log.batch()).value;
+  const stateNote = `The history begins at ${timeText(startMs)} (offset ${healthy}). Older states, back to offset ${oldest}, are kept without their times and records.`;
   const stderr = vi.spyOn(console, "error").mockImplementation(() => undefined);
   onTestFinished(() => stderr.mockRestore());
   for (const from of [older, covered]) await textOf(diffLines(client, from, {}, { json: true }));
-  expect(stderr.mock.calls).toEqual([[noteAt(healthy)]]);
+  expect(stderr.mock.calls).toEqual([[stateNote]]);
 
   const why = await explainPartition(client, "orders", 0, { at: older, limit: 10 });
-  expect(why.notes).toEqual([noteAt(healthy)]);
-  expect((await readPastStatus(client, older)).notes).toEqual([noteAt(healthy)]);
+  expect(why.notes).toEqual([stateNote]);
+  expect((await readPastStatus(client, older)).notes).toEqual([stateNote]);
 });
 
 test("pruned states shorten the history of a diff, even if the log is complete", async () => {
