@@ -20,6 +20,8 @@ async function startDrill(startHost: (workstation: Workstation) => Promise<Drill
   const workstation = await newWorkstation();
   const { shell } = workstation;
   const host = await startHost(workstation);
+  // One of the two brokers must be able to accept messages and commits alone.
+  await shell.run("quorate config set min.insync.replicas=1 --broker-defaults");
   const brokers = await startBrokers(workstation, ["4.3.1", "4.3.1"], host.access);
   const session = await ClientSession.start({
     brokers: brokers.map((one) => one.bootstrap).join(),

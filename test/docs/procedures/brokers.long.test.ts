@@ -116,6 +116,8 @@ test(
 
     const election = open("An unclean election has happened");
     await client.topicConfigs.set("orders", "unclean.leader.election.enable", "true");
+    // With a minimum of 2, broker 12 would stay eligible, and its election would be clean.
+    await client.topicConfigs.set("orders", "min.insync.replicas", "1");
     second.suspend();
     await page.poll("broker describe", 12).toMatch(/^State +fenced/m);
     await first.stop();
