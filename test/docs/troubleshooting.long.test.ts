@@ -48,6 +48,8 @@ test("the guides repair a wrong cluster ID, a frozen broker, a lost disk and a l
   await see(joined);
 
   await client.topics.create({ topic_name: "orders", replicas_assignments: { 0: [12, 11] } });
+  // In the guides, broker 12 writes alone. Otherwise broker 11 would stay eligible to lead.
+  await client.topicConfigs.set("orders", "min.insync.replicas", "1");
   const session = await ClientSession.start({ brokers: survivor.bootstrap });
   onTestFinished(() => session.close());
   await session.produce("orders", { prefix: "before", count: 10 });
