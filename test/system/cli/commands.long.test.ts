@@ -130,7 +130,8 @@ test("topics and configs are created, changed and deleted", async () => {
     ["--client-metrics m", "interval.ms", "2000"],
   ]) {
     await json(`config set ${name}=${value} ${resource}`);
-    expect(await json(`config list ${resource}`)).toMatchObject([{ name, value }]);
+    const initial = resource === "--broker-defaults" ? [{ name: "min.insync.replicas" }] : [];
+    expect(await json(`config list ${resource}`)).toMatchObject([{ name, value }, ...initial]);
   }
   const secret = "listener.name.ssl.ssl.key.password";
   expect(await run(`config set ${secret}=hunter2 --broker 11`)).toMatchObject({
