@@ -82,7 +82,7 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     cause:
       "Controllers from before and from after a recovery or a restore are running, and they are separate quorums.",
     remedy:
-      "Run `quorate status` on both sides, and stop one side. Format new directories for its controllers, and run `quorate voter add` or `quorate voter replace`: see docs/operating/recovery-self-hosted.md#two-quorums.",
+      "Run `quorate status` on both sides, and stop one side. Format new directories for its controllers, and run `quorate voter add` or `quorate voter replace`: see docs/operating/recovery.md#two-quorums.",
   },
   "broker-ahead": {
     cause: "Brokers have newer metadata than the quorum, so they get no further changes.",

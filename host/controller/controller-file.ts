@@ -150,7 +150,7 @@ export function readDocument({
   const meta = readFormattedDirectories(directories, node).get(metadataDirectory);
   if (meta === undefined) {
     throw new Error(
-      `No readable ${META_PROPERTIES} found in ${metadataDirectory}. Check that its disk is mounted. For a new controller, run \`quorate format\`. If the disk is lost, see docs/operating/recovery-self-hosted.md#replace-a-lost-controller.`,
+      `No readable ${META_PROPERTIES} found in ${metadataDirectory}. Check that its disk is mounted. For a new controller, run \`quorate format\`. If the disk is lost, see docs/operating/voters.md#replace-a-lost-controller.`,
     );
   }
   return readFormatDocument(metadataDirectory, meta);

@@ -65,7 +65,7 @@ export function controllerTarget(source: Source, file: ControllerFile): Target {
         `Wrote controller ${self.id} with epoch ${epoch}.`,
         await startSentence(file),
         ...(aside === null ? [] : [`The former data is in ${aside}.`]),
-        "The quorum survives no failure until you add voters: see docs/operating/recovery-self-hosted.md#add-a-voter.",
+        "The quorum survives no failure until you add voters: see docs/operating/voters.md#add-a-voter.",
       ];
       return { message: sentences.join(" "), accessToken };
     },

@@ -59,5 +59,5 @@ export class Recoveries implements VoterConditions {
  */
 export function lostMajorityMessage(data: string, controllerIds: readonly number[]): string {
   const cause = `The storage of ${controllerIds.map((id) => `controller ${id}`).join(" and ")} is lost or damaged, and no majority is left to recover from.`;
-  return `${cause} The remaining files are kept. Continue from the best copy: quorate recover --data ${data}. See docs/operating/recovery-self-hosted.md#recover-the-cluster.`;
+  return `${cause} The remaining files are kept. Continue from the best copy: quorate recover --data ${data}. See docs/operating/recovery.md.`;
 }

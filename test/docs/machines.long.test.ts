@@ -1,5 +1,5 @@
 /**
- * The commands of docs/operating/machines.md, and the voter changes of recovery-self-hosted.md,
+ * The commands of docs/operating/machines.md, and the voter changes of voters.md,
  * with the installed package. The machines are folders and loopback addresses.
  */
 
@@ -33,7 +33,7 @@ test("every command of the guide for three machines works", async () => {
 test("the self-hosted steps add, remove, replace and move a voter", async () => {
   const { shell, runThrough, runSection } = await newWorkstation();
   await runThrough("Format and start");
-  const examples = examplesOf("docs/operating/recovery-self-hosted.md").filter(
+  const examples = examplesOf("docs/operating/voters.md").filter(
     ({ section }) => section === "Change the voters",
   );
   expect(examples).toHaveLength(4);

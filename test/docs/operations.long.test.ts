@@ -51,7 +51,7 @@ async function newMachine() {
   await packTarball(root);
   await shell.run(`cd ${root}`);
   const steps = new Set([
-    ...["machines", "recovery-self-hosted"]
+    ...["machines", "recovery"]
       .flatMap((page) => stepsOf(`docs/operating/${page}.md`, replacements))
       .filter(({ section }) => section.endsWith("on one machine")),
     ...stepsOf("docs/operating/backup.md").filter(({ section }) => section === "Back up to a file"),

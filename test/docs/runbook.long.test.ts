@@ -1,6 +1,6 @@
 /**
- * Breaks a quorum in several ways, and runs the commands of docs/operating/recovery-self-hosted.md
- * to repair it.
+ * Breaks a quorum in several ways, and runs the commands of docs/operating/recovery.md and
+ * voters.md to repair it.
  */
 
 import { expect, test } from "vitest";
@@ -8,7 +8,7 @@ import { NEWEST_VERSION } from "../harness/kafka/releases.ts";
 import { COLLECTION, stepsOf } from "./guide-shell.ts";
 import { brokerAccess, newWorkstation, startBrokers } from "./workstation.ts";
 
-const PAGE = "docs/operating/recovery-self-hosted.md";
+const PAGES = ["docs/operating/recovery.md", "docs/operating/voters.md"];
 const METADATA = "/var/lib/quorate/metadata";
 const STOP = "systemctl stop quorate-controller";
 const START = "systemctl start quorate-controller";
@@ -17,10 +17,12 @@ test("each self-hosted procedure repairs the failure that it describes", async (
   const workstation = await newWorkstation();
   await workstation.runThrough("Format and start");
   const { shell } = workstation;
-  const remaining = new Set(stepsOf(PAGE).map(({ section }) => section));
+  const remaining = new Map(
+    PAGES.flatMap((page) => stepsOf(page).map(({ section }) => [section, page])),
+  );
   const repair = async (section: string, ...failure: string[]): Promise<void> => {
     for (const command of failure) await shell.run(command);
-    await workstation.runSection(PAGE, section);
+    await workstation.runSection(remaining.get(section)!, section);
     remaining.delete(section);
   };
   const loseDisk = (n: number) =>
@@ -62,10 +64,14 @@ test("each self-hosted procedure repairs the failure that it describes", async (
   await broker?.kill();
   await repair("All addresses have changed");
   await repair("Move a controller to another machine");
-  // operations.long.test.ts, container.long.test.ts and machines.long.test.ts run these sections.
-  expect([...remaining]).toEqual([
+  // Other tests run these sections, on the hosts that they describe.
+  expect([...remaining.keys()].filter((section) => !/^\d/.test(section))).toEqual([
     "Recover a service on one machine",
     "Recover containers or pods",
+    "Recover under npm start",
+    "Replace a controller",
+    "Grow from one controller to three",
+    "Add, move or remove a controller",
     "Change the voters",
   ]);
 }, 1_800_000);

@@ -47,7 +47,6 @@ function healthOf(status: ControllerStatus): Health {
   if (role === "recovering") return health(false, "waits for the other voters");
   if (leaderId < 0) return health(false, "knows no leader");
   if (!isCaughtUp) return health(false, `has not caught up. Its log ends at ${logEndOffset}`);
-  if (!isVoter)
-    return health(false, "is not a voter. See docs/operating/recovery-self-hosted.md#add-a-voter");
+  if (!isVoter) return health(false, "is not a voter. See docs/operating/voters.md#add-a-voter");
   return health(true, role === "leader" ? "leads" : `follows controller ${leaderId}`);
 }

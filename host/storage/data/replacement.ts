@@ -105,7 +105,7 @@ export function markFormerVoter(folder: string): void {
 /** Why the controllers of a folder must not start; null if they may. */
 export function formerVoterProblem(folder: string): string | null {
   if (!existsSync(join(folder, FORMER_VOTER))) return null;
-  return `${folder} belongs to a quorum that a recovery or a restore has replaced, and cannot start again. It can be a source of \`quorate recover\`: see docs/operating/recovery-self-hosted.md#recover-the-cluster.`;
+  return `${folder} belongs to a quorum that a recovery or a restore has replaced, and cannot start again. It can be a source of \`quorate recover\`: see docs/operating/recovery.md.`;
 }
 
 /**

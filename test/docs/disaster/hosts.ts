@@ -30,7 +30,7 @@ export async function onMachines(workstation: Workstation): Promise<DrillHost> {
         `each 'on $n "systemctl stop quorate-controller && rm -r /var/lib/quorate/metadata"'`,
       );
     },
-    recover: () => runSection("docs/operating/recovery-self-hosted.md", "All controllers are lost"),
+    recover: () => runSection("docs/operating/recovery.md", "All controllers are lost"),
   };
 }
 

@@ -30,7 +30,7 @@ test(
   "a stopped majority is found and started, and the quorum then moves to another certificate authority",
   async () => {
     const { shell, systemctl, urlOf, poll } = await startMachines();
-    const page = procedureOf(shell, "recovery-self-hosted", "Start a majority");
+    const page = procedureOf(shell, "troubleshooting", "Start a majority");
     await systemctl("stop", 3000, 3001);
     await poll(`${page.code("quorate status")} ${page.code("--url")} ${urlOf(3002)}`).toMatch(
       new RegExp(`^3000 .*${page.code("no response")}.*\n3001 .*no response`, "m"),
@@ -71,7 +71,7 @@ test.each([
     const { shell, systemctl, runSection, urlOf, poll } = await startMachines();
     const makeChange = (side: string, id: number) =>
       poll(`quorate acl allow User:${side} --monitor --url ${urlOf(id)}`).toContain("DESCRIBE");
-    await runSection("docs/operating/recovery-self-hosted.md", "Set up the shell");
+    await runSection("docs/operating/recovery.md", "Set up the shell");
     // Stopping the other side stands in for a broken network.
     await systemctl("stop", 3000, 3001, 3002);
     await shell.run(`on 3000 "quorate recover --config $CONFIG --accept unverified --execute"`);
@@ -82,7 +82,7 @@ test.each([
 
     const alert = procedureOf(shell, "troubleshooting", "Two controllers are active");
     await alert.poll("quorate doctor").toContain("quorum-conflict");
-    const page = procedureOf(shell, "recovery-self-hosted", "Two quorums");
+    const page = procedureOf(shell, "recovery", "Two quorums");
     await page.poll("status --url", urlOf(3000)).toContain("belongs to the former quorum");
     await page.poll("status --url", urlOf(3001)).toMatch(/lacks the committed offsets \d+ to \d+/);
     expect(await page.run("quorate log", urlOf(3000))).toContain("User:new");
@@ -102,7 +102,7 @@ test.each([
 
 test.each([
   ["migration", "Protect the HTTP API", ""],
-  ["recovery-self-hosted", "Create a new administrator token", `${REQUIRED}=false`],
+  ["troubleshooting", "Create a new administrator token", `${REQUIRED}=false`],
 ])(
   "the steps of %s.md create a token in a quorum that refuses everyone",
   async (name, heading, line) => {

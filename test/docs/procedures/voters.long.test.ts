@@ -1,4 +1,4 @@
-/** The voter changes of recovery-self-hosted.md that need other settings than machines.md. */
+/** The voter changes of voters.md that need other settings than machines.md. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
@@ -25,7 +25,7 @@ test("a static quorum is upgraded, and a new controller joins by itself, is remo
   await addKafkaScripts(shell);
   await shell.run(`export QUORATE_URL=${baseUrl}`);
   const open = (heading: string) =>
-    procedureOf(shell, "recovery-self-hosted", heading, { "c1.example.com:9093": address });
+    procedureOf(shell, "voters", heading, { "c1.example.com:9093": address });
   const poll = (command: string) => expect.poll(() => shell.run(command), PATIENCE);
 
   const upgrade = open("Upgrade a static quorum");

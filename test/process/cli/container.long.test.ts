@@ -156,7 +156,7 @@ test.each([
     const exec = ["env", ...Object.entries(first.variables).map((pair) => pair.join("="))].join(
       " ",
     );
-    const steps = stepsOf("docs/operating/recovery-self-hosted.md", {
+    const steps = stepsOf("docs/operating/recovery.md", {
       "docker exec -i controller-3000": exec,
       "kubectl -n kafka exec -i quorate-3000 --": exec,
       "/tmp": folder,

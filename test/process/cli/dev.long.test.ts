@@ -106,7 +106,7 @@ test("the steps of the guide recover a backup after the loss of the data folder"
   rmSync(join(cwd, ".wrangler/state"), { recursive: true });
 
   const empty = await startDev([`--kafka-port=${lost.kafkaPort}`], cwd);
-  for (const step of stepsOf("docs/getting-started/faq.md", { 8787: empty.httpPort }))
+  for (const step of stepsOf("docs/operating/recovery.md", { 8787: empty.httpPort }))
     if (step.section === "Recover under npm start") await shell.check(step);
   await empty.stop();
   const { client } = await startDev([], cwd);

@@ -153,7 +153,7 @@ test.for([
 test.each([
   [
     "static",
-    "If you have just added voters to controller.quorum.voters, nothing is lost: restore the earlier list, and follow docs/operating/recovery-self-hosted.md#change-the-voters. Otherwise stop",
+    "If you have just added voters to controller.quorum.voters, nothing is lost: restore the earlier list, and follow docs/operating/voters.md#add-a-voter. Otherwise stop",
   ],
   ["initial", "Stop"],
 ] as const)("two empty controllers among %s voters get advice that fits", (source, advice) => {

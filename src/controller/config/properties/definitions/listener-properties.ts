@@ -29,7 +29,7 @@ export const NODE_PROPERTIES = {
   },
   "advertised.listeners": {
     byDefault: null,
-    doc: "The addresses at which brokers and other controllers reach this controller, if they differ from `listeners`. An empty host means the fully qualified name of the machine, and port 0 the port of the listener. If the first listener is on all interfaces, its default is the address in `controller.quorum.voters`. A voter of a dynamic quorum [moves](../operating/recovery-self-hosted.md#change-an-address) to its advertised address; a static one announces it while it leads.",
+    doc: "The addresses at which brokers and other controllers reach this controller, if they differ from `listeners`. An empty host means the fully qualified name of the machine, and port 0 the port of the listener. If the first listener is on all interfaces, its default is the address in `controller.quorum.voters`. A voter of a dynamic quorum [moves](../operating/voters.md#change-an-address) to its advertised address; a static one announces it while it leads.",
   },
   "listener.security.protocol.map": {
     byDefault: null,
@@ -49,7 +49,7 @@ export const NODE_PROPERTIES = {
   },
   "controller.quorum.bootstrap.servers": {
     byDefault: null,
-    doc: "The addresses at which this controller finds a dynamic quorum, as `<host>:<port>`, separated by commas. [One name can stand for all controllers](../operating/recovery-self-hosted.md#one-name-for-all-controllers).",
+    doc: "The addresses at which this controller finds a dynamic quorum, as `<host>:<port>`, separated by commas. [One name can stand for all controllers](../operating/voters.md#one-name-for-all-controllers).",
   },
   "controller.quorum.voters": {
     byDefault: null,
@@ -57,7 +57,7 @@ export const NODE_PROPERTIES = {
   },
   "controller.quorum.auto.join.enable": {
     byDefault: false,
-    doc: "Whether a controller [makes itself a voter](../operating/recovery-self-hosted.md#join-automatically).",
+    doc: "Whether a controller [makes itself a voter](../operating/voters.md#join-automatically).",
   },
   "quorate.voter.principals": {
     byDefault: null,
