@@ -123,10 +123,10 @@ test("an export has no steps for Quorate's controllers, and advises revoking the
   );
 });
 
-test.each(["operating/recovery.md", "reference/broker-protocol.md"])(
-  "%s has the steps of the plan",
-  (page) => {
-    const steps = RESTORED_ISR_STEPS.join("\n");
-    expect(readFileSync(join(ROOT, "docs", page), "utf8")).toContain(steps);
-  },
-);
+test("the page about recovery has the steps of the plan, and the broker protocol links to them", () => {
+  const textOf = (page: string) => readFileSync(join(ROOT, "docs", page), "utf8");
+  expect(textOf("operating/recovery.md")).toContain(RESTORED_ISR_STEPS.join("\n"));
+  expect(textOf("reference/broker-protocol.md")).toContain(
+    "recovery.md#brokers-that-were-not-compared",
+  );
+});
