@@ -14,6 +14,8 @@ import { OFFLINE } from "../support/dev-project.ts";
 export interface Step {
   /** The heading above the command. */
   readonly section: string;
+  /** The heading of the third level above it, if the section has one there. */
+  readonly subsection?: string | undefined;
   readonly command: string;
   /** An HTTP status with an optional part of the JSON body, or any other part of the output. */
   readonly expected: string | undefined;
@@ -44,23 +46,28 @@ export function textOf(document: string, replacements?: Parameters<typeof replac
   return replacements === undefined ? original : replaced(original, replacements);
 }
 
+type Headings = Pick<Step, "section" | "subsection">;
+
+function headingsAbove(text: string, index: number): Headings {
+  const part = text.slice(0, index).split(/^## /m).at(-1) ?? "";
+  return {
+    section: part.slice(0, part.indexOf("\n")),
+    subsection: part.match(/(?<=^### ).*/gm)?.at(-1),
+  };
+}
+
 /** A command continues on indented lines and on `fi`. */
 export function stepsOf(
   document: string,
   replacements?: Readonly<Record<string, string | number>>,
 ): Step[] {
-  return textOf(document, replacements)
-    .split(/^## /m)
-    .flatMap((part) => {
-      const section = part.slice(0, part.indexOf("\n"));
-      const blocks = [...part.matchAll(/^```sh\n(.*?)\n```$/gms)];
-      return blocks
-        .flatMap(([, block = ""]) => block.split(/\n(?! |# |fi$)/m))
-        .map((lines) => {
-          const [command = "", expected, ...further] = lines.split("\n# ");
-          return { section, command, expected, further };
-        });
-    });
+  const text = textOf(document, replacements);
+  return [...text.matchAll(/^```sh\n(.*?)\n```$/gms)].flatMap(({ 1: block = "", index }) =>
+    block.split(/\n(?! |# |fi$)/m).map((lines) => {
+      const [command = "", expected, ...further] = lines.split("\n# ");
+      return { ...headingsAbove(text, index), command, expected, further };
+    }),
+  );
 }
 
 /**
@@ -70,20 +77,18 @@ export function stepsOf(
 export function examplesOf(
   document: string,
   replacements?: Readonly<Record<string, string | number>>,
-): (Example & Pick<Step, "section">)[] {
+): (Example & Headings)[] {
   const text = textOf(document, replacements);
   const blocks = text.matchAll(/^```sh\n(.*?)\n```$(?:\n\n```(?:text|json)\n(.*?)\n```$)?/gms);
-  return [...blocks].map(({ 1: command = "", 2: output = "", index }) => {
-    const headings = text.slice(0, index).match(/(?<=^## ).*/gm);
-    return { section: headings?.at(-1) ?? "", command, output };
-  });
+  return [...blocks].map(({ 1: command = "", 2: output = "", index }) => ({
+    ...headingsAbove(text, index),
+    command,
+    output,
+  }));
 }
 
 /** Every kind of recovery collects its sources with the commands of this section. */
-export const COLLECTION = [
-  "docs/operating/recovery.md",
-  "3. Collect the brokers' metadata",
-] as const;
+export const COLLECTION = ["docs/operating/recovery.md", "3. Collect the sources"] as const;
 
 /** Commands that only read, so that they can be retried until a change has taken effect. */
 const READS = /^(cat|quorate (status|broker list|topic describe))\b[^\n]*$/;

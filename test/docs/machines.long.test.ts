@@ -34,7 +34,7 @@ test("the self-hosted steps add, remove, replace and move a voter", async () => 
   const { shell, runThrough, runSection } = await newWorkstation();
   await runThrough("Format and start");
   const examples = examplesOf("docs/operating/voters.md").filter(
-    ({ section }) => section === "Change the voters",
+    ({ section }) => section === "Change self-hosted voters",
   );
   expect(examples).toHaveLength(4);
   const [start, add, remove, replace] = examples;

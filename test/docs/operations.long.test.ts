@@ -1,6 +1,6 @@
 /**
- * The commands of docs/operating/machines.md and backup.md for a service on one machine, with
- * nginx and a stock broker.
+ * The commands of docs/operating/machines.md, backup.md and recovery.md for a service on one
+ * machine, with nginx and a stock broker.
  */
 
 import { once } from "node:events";
@@ -11,8 +11,9 @@ import WebSocket from "ws";
 import { testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 import { packTarball } from "../support/tarball.ts";
-import { COLLECTION, GuideShell, replaced, stepsOf } from "./guide-shell.ts";
+import { GuideShell, replaced, stepsOf } from "./guide-shell.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
+import { recoverySteps } from "./recovery-steps.ts";
 
 const FOLDERS = [
   "usr/local/bin",
@@ -51,11 +52,10 @@ async function newMachine() {
   await packTarball(root);
   await shell.run(`cd ${root}`);
   const steps = new Set([
-    ...["machines", "recovery"]
-      .flatMap((page) => stepsOf(`docs/operating/${page}.md`, replacements))
-      .filter(({ section }) => section.endsWith("on one machine")),
+    ...stepsOf("docs/operating/machines.md", replacements).filter(({ section }) =>
+      section.endsWith("on one machine"),
+    ),
     ...stepsOf("docs/operating/backup.md").filter(({ section }) => section === "Back up to a file"),
-    ...stepsOf(COLLECTION[0], replacements).filter(({ section }) => section === COLLECTION[1]),
   ]);
   const adaptInstalledFiles = (): void => {
     for (const name of ["quorate.service", "nginx.conf"]) {
@@ -72,7 +72,11 @@ async function newMachine() {
       if (step.command.includes("npm install")) adaptInstalledFiles();
     }
   };
-  return { root, shell, steps, tlsPort, run };
+  const recover = async (): Promise<void> => {
+    for (const step of recoverySteps("service", [3, 4, 5, 6, 7], { replacements }))
+      await shell.check(step);
+  };
+  return { root, shell, steps, tlsPort, run, recover };
 }
 
 /** Links, the event stream and a connection of a bridge, through nginx. */
@@ -101,7 +105,7 @@ async function checkProxy(
 
 test("every command for a service on one machine works, and the messages and a topic that the backup lacks survive all of them", async () => {
   const machine = await newMachine();
-  const { root, shell, steps, run } = machine;
+  const { root, shell, steps, run, recover } = machine;
   await run("Run a service on one machine");
   await expect.poll(() => shell.run("journalctl"), SOON).toContain("Press Ctrl-C");
   const { broker, session, clusterId } = await startPrintedBroker(
@@ -115,8 +119,7 @@ test("every command for a service on one machine works, and the messages and a t
   await session.createTopic("after-the-backup", { partitions: 1, replicationFactor: 1 });
   await expect.poll(() => session.listTopics()).toContain("after-the-backup");
   await shell.run(`BROKERS=localhost; rm -r ${root}/var/lib/quorate/single/storage`);
-  await run(COLLECTION[1]);
-  await run("Recover a service on one machine");
+  await recover();
   expect(await shell.run("quorate topic list")).toContain("after-the-backup");
   await run("Move a service on one machine");
   await run("Repair a service on one machine");

@@ -11,6 +11,7 @@ import { type Broker, createBroker, internalTopics } from "../harness/kafka/brok
 import { ROOT, testFolder } from "../support/command.ts";
 import { packTarball } from "../support/tarball.ts";
 import { GuideShell, replaced, type Step, stepsOf } from "./guide-shell.ts";
+import { type RecoveryCase, type RecoveryOptions, recoverySteps } from "./recovery-steps.ts";
 
 const GUIDE = "docs/operating/machines.md";
 
@@ -66,6 +67,12 @@ export async function newWorkstation() {
     expect(steps, name).not.toEqual([]);
     await check(steps);
   };
+  /** Runs some of the numbered steps of a recovery. */
+  const runRecovery = (
+    name: RecoveryCase,
+    numbers: readonly number[],
+    outputs: RecoveryOptions["outputs"] = {},
+  ): Promise<void> => check(recoverySteps(name, numbers, { replacements, outputs }));
   /** The commands of a document that are not run yet. */
   const open = (document: string) => {
     const steps = stepsOf(document, replacements);
@@ -76,7 +83,7 @@ export async function newWorkstation() {
     };
     return { steps, runThrough };
   };
-  return { root, kafkaPort, shell, open, runSection, ...open(GUIDE) };
+  return { root, kafkaPort, shell, open, check, runSection, runRecovery, ...open(GUIDE) };
 }
 
 /** How brokers reach their controllers. */

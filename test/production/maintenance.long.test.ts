@@ -19,10 +19,14 @@ test("the documented commands replace and move controllers, update and roll back
   const acls = await shell.run("quorate acl allow User:bob --monitor");
 
   const examples = [
-    ...examplesOf("docs/operating/voters.md").slice(0, 5),
+    ...examplesOf("docs/operating/voters.md").filter(
+      ({ section, subsection }) =>
+        /^(Replace a lost controller|Change the voters on Cloudflare)$/.test(section) &&
+        subsection !== "On your own machines",
+    ),
     ...examplesOf("docs/operating/updating.md"),
   ];
-  expect(examples).toHaveLength(9);
+  expect(examples).toHaveLength(8);
   // test/docs/routine-tasks.test.ts grows a cluster of one controller.
   const others = examples.filter(({ command }) => !command.includes("voter add 3001"));
   for (const { command, output } of others) {

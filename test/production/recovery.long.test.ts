@@ -11,11 +11,13 @@ import { QuorateClient } from "../../client/quorate-client.ts";
 import { GuideShell, stepsOf } from "../docs/guide-shell.ts";
 import { startPrintedBroker } from "../docs/printed-broker.ts";
 import { procedureOf } from "../docs/procedures/procedure.ts";
+import { recoverySteps } from "../docs/recovery-steps.ts";
 import { MAIN, runUntil, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 import { platformOf } from "./hosted-cluster.ts";
 
 const PATIENT = { timeout: 180_000, interval: 1000 };
+const EXECUTED = { 6: "Formatted all controllers" };
 const TOPIC = { partitions: 1, replicationFactor: 1 };
 
 /** A deployment with the clusters `default` and `second`, and the operator's shell. */
@@ -73,11 +75,10 @@ test("a cluster that has lost its majority is recovered without losing a message
   for (const id of lostIds) await platform.abortObject(id);
   await expect.poll(() => shell.run("quorate status; echo $?"), PATIENT).toMatch(/\n3$/);
 
-  const steps = stepsOf("docs/operating/recovery.md", {
-    "<path>": "path",
-    "/var/lib/kafka": broker.dataFolder,
-    "/etc/default": cwd,
-  }).filter(({ section }) => /^\d/.test(section));
+  const steps = recoverySteps("cloudflare", [1, 2, 3, 4, 5, 6, 7, 8, 9], {
+    replacements: { "<path>": "path", "/var/lib/kafka": broker.dataFolder, "/etc/default": cwd },
+    outputs: EXECUTED,
+  });
   /** Runs the page up to the command that matches, and returns that command without running it. */
   const runUpTo = async (pattern: RegExp) => {
     while (!pattern.test(steps[0]!.command)) await shell.check(steps.shift()!);
@@ -86,7 +87,7 @@ test("a cluster that has lost its majority is recovered without losing a message
   const firstOfCollection = await runUpTo(/^SOURCES=/);
   await bridge.stop();
   await shell.run(firstOfCollection);
-  const plan = await shell.run(await runUpTo(/^recover$/));
+  const plan = await shell.run(await runUpTo(/^recover \$OPTIONS$/));
   expect(plan).toMatch(/^Verdict: ready. The checks found no risk.\n/);
   expect(plan).toContain("1 of 3 voters were read. No broker has such a change.");
   const status = await runUpTo(/^quorate status$/);
@@ -114,9 +115,11 @@ test("a cluster keeps its name in a new deployment, and after a purge that rescu
   const { platform, cwd, shell, startBridge } = await deployTwoClusters(context);
   let bridge = await startBridge();
   const { broker, session } = await startPrintedBroker(bridge.output(), cwd);
-  const steps = stepsOf("docs/operating/recovery.md", { "/var/lib/kafka": broker.dataFolder });
-  const runStep = async (number: number) => {
-    for (const step of steps) if (step.section.startsWith(`${number}. `)) await shell.check(step);
+  const options = { replacements: { "/var/lib/kafka": broker.dataFolder }, outputs: EXECUTED };
+  // This test chooses the survivors, and starts the bridge itself.
+  const runSteps = async (...numbers: number[]) => {
+    for (const step of recoverySteps("cloudflare", numbers, options))
+      if (!/^(SURVIVORS=|for broker)/.test(step.command)) await shell.check(step);
   };
   const fillTopic = async (topic: string) => {
     await expect.poll(() => shell.run("quorate status"), PATIENT).toMatch(/^11 +active /m);
@@ -129,27 +132,27 @@ test("a cluster keeps its name in a new deployment, and after a purge that rescu
 
   const { url } = await platformOf(context, { bootstrapToken: platform.bootstrapToken });
   await bridge.stop();
-  await runStep(3);
-  await shell.run(steps.find(({ command }) => command.startsWith("SURVIVORS="))!.command);
-  await shell.run(steps.find(({ command }) => command.startsWith("recover()"))!.command);
+  await runSteps(3);
+  const preparation = recoverySteps("cloudflare", [4]);
+  await shell.run(preparation.find(({ command }) => command.startsWith("SURVIVORS="))!.command);
   await shell.run(`QUORATE_URL=${url}`);
-  await runStep(4);
+  await runSteps(4);
   expect(await shell.run("recover")).toContain("1 of 3 voters were read.");
-  await runStep(6);
+  await runSteps(6, 7);
   bridge = await startBridge({ QUORATE_URL: url });
   await fillTopic("moved");
   await shell.run("quorate backup metadata.backup");
   await fillTopic("newer");
 
   const page = procedureOf(shell, "recovery", "Keep the cluster's name");
-  const recoverInPlace = async (brokers: string, options: string) => {
+  const recoverInPlace = async (brokers: string, accepted: string) => {
     await bridge.stop();
     await shell.run(`BROKERS=${brokers} SURVIVORS=`);
-    await runStep(3);
+    await runSteps(3);
     await page.confirm("--purge");
-    await runStep(4);
-    await shell.run(`ACCEPT="${options}"`);
-    await runStep(6);
+    await runSteps(4);
+    await shell.run(`OPTIONS="${accepted}"`);
+    await runSteps(6, 7);
     bridge = await startBridge({ QUORATE_URL: url });
   };
   const rescue = procedureOf(shell, "recovery", "Brokers with newer metadata");

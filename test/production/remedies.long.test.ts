@@ -72,7 +72,7 @@ test("a controller that cannot be reached for its replacement gets a successor w
   await setConditions({ lostIds: [3] });
   await restartObjects();
   await expect.poll(() => shell.run("quorate voter list"), PATIENCE).toMatch(/^3 .* no\b/m);
-  const page = procedureOf(shell, "voters", "Replace a controller");
+  const page = procedureOf(shell, "voters", "On Cloudflare");
   await expect(shell.run("quorate voter replace 3 --yes")).rejects.toThrow(
     page.code("could not be deleted"),
   );

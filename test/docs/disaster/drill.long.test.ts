@@ -139,7 +139,7 @@ describe.each([
       expect(plan.match(/^Unknown .*/gm)).toEqual(round === 1 ? ["Unknown topic: newer."] : null);
       replaceFolders(plan, brokers);
       await collect();
-      await shell.run(`ACCEPT='--accept unverified${round === 1 ? ",data-loss" : ""}'`);
+      await shell.run(`OPTIONS='--accept unverified${round === 1 ? ",data-loss" : ""}'`);
       await host.recover();
       await start(session, ...brokers);
       await expectClientsContinue(session, `recovered${round}`);

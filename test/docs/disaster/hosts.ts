@@ -8,10 +8,8 @@ import { LOOPBACK } from "../../../host/ports.ts";
 import { deploy } from "../../harness/deployment/deployment.ts";
 import { BridgeProcess } from "../../harness/stock/bridge-process.ts";
 import { freeTriple } from "../../support/free-triple.ts";
-import { stepsOf } from "../guide-shell.ts";
+import { recoverySteps } from "../recovery-steps.ts";
 import { type BrokerAccess, brokerAccess, type Workstation } from "../workstation.ts";
-
-const CLOUDFLARE_PAGE = "docs/operating/recovery.md";
 
 export interface DrillHost {
   readonly access: BrokerAccess;
@@ -21,7 +19,7 @@ export interface DrillHost {
 }
 
 export async function onMachines(workstation: Workstation): Promise<DrillHost> {
-  const { shell, runThrough, runSection } = workstation;
+  const { shell, runThrough, runRecovery } = workstation;
   await runThrough("Format and start");
   return {
     access: await brokerAccess(workstation),
@@ -30,16 +28,12 @@ export async function onMachines(workstation: Workstation): Promise<DrillHost> {
         `each 'on $n "systemctl stop quorate-controller && rm -r /var/lib/quorate/metadata"'`,
       );
     },
-    recover: () => runSection("docs/operating/recovery.md", "All controllers are lost"),
+    recover: () => runRecovery("noneLeft", [4, 5, 6, 7], { 5: "0 of 3 voters were read." }),
   };
 }
 
 /** The brokers are on one machine, so they share its bridge. */
-export async function underMiniflare({
-  shell,
-  runThrough,
-  runSection,
-}: Workstation): Promise<DrillHost> {
+export async function underMiniflare({ shell, runThrough }: Workstation): Promise<DrillHost> {
   await runThrough("Install");
   const running: (() => Promise<void>)[] = [];
   const loseControllers = async (): Promise<void> => {
@@ -76,9 +70,11 @@ export async function underMiniflare({
       const { url } = await newDeployment();
       // The variant that keeps the name in a new deployment. No old controller has survived.
       await shell.run("NEW=default");
-      const steps = stepsOf(CLOUDFLARE_PAGE);
-      await shell.check(steps.find(({ command }) => command.startsWith("recover()"))!);
-      await runSection(CLOUDFLARE_PAGE, "6. Execute the plan");
+      const outputs = { 6: "Formatted all controllers" };
+      // The recovery creates the cluster itself, and the test starts the bridge.
+      for (const step of recoverySteps("cloudflare", [4, 6, 7], { outputs }))
+        if (!/^(quorate cluster create|SURVIVORS=|for broker)/.test(step.command))
+          await shell.check(step);
       await startBridge(url);
     },
   };

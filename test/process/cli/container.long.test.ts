@@ -9,7 +9,9 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { containerHealth } from "../../../host/controller/container/health.ts";
 import { freePorts } from "../../../host/ports.ts";
-import { COLLECTION, shellIn, stepsOf } from "../../docs/guide-shell.ts";
+import { COLLECTION, shellIn } from "../../docs/guide-shell.ts";
+import { procedureOf } from "../../docs/procedures/procedure.ts";
+import { recoverySteps } from "../../docs/recovery-steps.ts";
 import { HostedController } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 
@@ -152,23 +154,22 @@ test.each([
         .toMatchObject({ isAlive: true, isReady: false });
 
     // There is no broker with which to compare the backup.
-    await shell.run("ACCEPT='--accept unverified'");
+    await shell.run("OPTIONS='--accept unverified'");
     const exec = ["env", ...Object.entries(first.variables).map((pair) => pair.join("="))].join(
       " ",
     );
-    const steps = stepsOf("docs/operating/recovery.md", {
+    const replacements = {
       "docker exec -i controller-3000": exec,
       "kubectl -n kafka exec -i quorate-3000 --": exec,
       "/tmp": folder,
       3001: 2,
       3002: 3,
-    }).filter(({ section }) => section === "Recover containers or pods");
-    const functions = { docker: steps.splice(0, 2), kubectl: steps.splice(0, 2) }[tool]!;
-    expect(functions[0]!.command).toContain(tool);
-    const collection = stepsOf(COLLECTION[0]).filter(
-      ({ section, command }) => section === COLLECTION[1] && !command.startsWith("on_broker()"),
-    );
-    for (const step of [...functions, ...collection, ...steps]) await shell.check(step);
+    };
+    const [_overSsh, ...collection] = recoverySteps("containers", [3]);
+    await procedureOf(shell, "recovery", COLLECTION[1]).run(`on_broker() { ${tool}`);
+    const [docker, kubectl, ...steps] = recoverySteps("containers", [4, 5, 6, 7], { replacements });
+    for (const step of [...collection, { docker, kubectl }[tool]!, ...steps])
+      await shell.check(step);
     await expectReady(all);
     const tokens = await client.accessTokens.list().all();
     expect(tokens.map(({ principal }) => principal)).toContain("User:kept");

@@ -6,7 +6,8 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { shellIn, stepsOf } from "../../docs/guide-shell.ts";
+import { shellIn } from "../../docs/guide-shell.ts";
+import { recoverySteps } from "../../docs/recovery-steps.ts";
 import { Namespace } from "../../harness/network/namespace.ts";
 import { MAIN, quorate, testFolder } from "../../support/command.ts";
 import { OFFLINE, project, startDev } from "../../support/dev-project.ts";
@@ -101,13 +102,15 @@ test("the steps of the guide recover a backup after the loss of the data folder"
   const shell = await shellIn(cwd);
   await shell.run("quorate policy set kept --all-topics --partitions 3..");
   await shell.run("quorate acl allow User:bob --read-only");
-  await shell.run("SOURCES=sources; mkdir $SOURCES; quorate backup $SOURCES/metadata.backup");
+  await shell.run("quorate backup metadata.backup");
   await lost.stop();
   rmSync(join(cwd, ".wrangler/state"), { recursive: true });
 
   const empty = await startDev([`--kafka-port=${lost.kafkaPort}`], cwd);
-  for (const step of stepsOf("docs/operating/recovery.md", { 8787: empty.httpPort }))
-    if (step.section === "Recover under npm start") await shell.check(step);
+  // The other commands of step 2 are for Cloudflare.
+  await shell.check(recoverySteps("npmStart", [2]).at(-1)!);
+  const options = { replacements: { 8787: empty.httpPort }, outputs: { 5: "This was a dry run." } };
+  for (const step of recoverySteps("npmStart", [3, 4, 5, 6, 7], options)) await shell.check(step);
   await empty.stop();
   const { client } = await startDev([], cwd);
   expect(await client.policies.list().all()).toMatchObject([{ policy_name: "kept" }]);
