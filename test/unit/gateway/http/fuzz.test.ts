@@ -91,7 +91,7 @@ test("random requests never get a 5xx response, and every error has its body", a
       const response = await fuzzed.raw(target, init);
       expect(response.status, `${method} ${target} ${body}`).toBeLessThan(500);
       if (response.status < 400) return;
-      const { failures: _ofBatch, ...error } = (await response.json()) as Record<string, unknown>;
+      const error = (await response.json()) as Record<string, unknown>;
       expect(Object.keys(error)).toEqual(["error_code", "message"]);
       expect(Number.isInteger(error.error_code)).toBe(true);
       expect(typeof error.message).toBe("string");
