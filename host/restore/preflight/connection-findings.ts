@@ -105,7 +105,7 @@ async function voterFindings(
     if (error instanceof PeerFailure || tlsFailure(error as Error) === null)
       return [note(`${voter} could not be checked: ${reason}.`)];
     return [
-      blocker(`${voter} fails the handshake: ${reason}. See "Messages" in docs/operating/tls.md.`),
+      blocker(`${voter} fails the handshake: ${reason}. See docs/operating/tls.md#troubleshooting.`),
     ];
   }
 }
