@@ -99,6 +99,7 @@ function observedStub(env: Env, controllerId: number): ControllerStub {
     reads: (requests) => stub.reads(requests).catch(onError),
     fetch: (request) => stub.fetch(request).catch(onError),
     resign: () => stub.resign(),
+    untilReset: () => stub.untilReset().catch(onError),
   };
 }
 

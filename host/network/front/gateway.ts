@@ -9,7 +9,7 @@ import type { Pbkdf2 } from "../../../workers/gateway/auth/password-hash.ts";
 import { createFetchHandler } from "../../../workers/gateway/entry/serve.ts";
 import { consoleOf } from "../../../workers/gateway/entry/serve-console.ts";
 import { linkedGateway } from "../../../workers/machine/controller-link.ts";
-import { CallSocket } from "./call-socket.ts";
+import { CallSockets } from "./call-socket.ts";
 import type { Gateway } from "./http-front.ts";
 
 export interface GatewaySettings {
@@ -30,7 +30,8 @@ const pbkdf2: Pbkdf2 = async (password, { salt, iterations, hash, sizeBytes }) =
 
 export async function openGateway(settings: GatewaySettings): Promise<Gateway> {
   const { controllerId, isReadReplica, socketPath, properties } = settings;
-  const options = { ...linkedGateway(controllerId, new CallSocket(socketPath)), pbkdf2 };
+  const sockets = new CallSockets(socketPath, controllerId);
+  const options = { ...linkedGateway(controllerId, sockets), pbkdf2 };
   const serve = createFetchHandler(consoleOf(await consoleFiles()), options);
   const env = {
     [HOST_VARIABLE]: isReadReplica ? "replica-gateway" : "gateway",

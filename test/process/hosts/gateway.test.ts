@@ -1,7 +1,7 @@
 /** The gateway of a machine, without the process of its controller. */
 
 import { expect, onTestFinished, test, vi } from "vitest";
-import { CallSocket } from "../../../host/network/front/call-socket.ts";
+import { CallSockets } from "../../../host/network/front/call-socket.ts";
 import { startHttpFront } from "../../../host/network/front/http-front.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
 import { HOST_VARIABLE } from "../../../workers/bindings/host.ts";
@@ -12,7 +12,7 @@ test("requests get 503 while workerd does not run", async () => {
   // The front replaces these, and other test files share this thread.
   vi.stubGlobal("Request", Request).stubGlobal("Response", Response);
   onTestFinished(() => void vi.unstubAllGlobals());
-  const serve = createFetchHandler(() => null, linkedGateway(1, new CallSocket("/missing")));
+  const serve = createFetchHandler(() => null, linkedGateway(1, new CallSockets("/missing", 1)));
   const env = { [HOST_VARIABLE]: "gateway" } as unknown as Env;
   const front = await startHttpFront({
     listener: "HTTP",

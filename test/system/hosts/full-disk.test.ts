@@ -31,3 +31,13 @@ test("the gateway of a controller names its full disk, and the controller return
     .toContain('quorate_controller_faults_total{controller_id="2",fault="disk-full"} 1');
   expect(events).toEqual(["disk-full", "fault-cleared"]);
 });
+
+test("a failed commit is named at once, although the gateway's calls need no RPC", async () => {
+  const { disk, firstFault, faults, second } = await startQuorum();
+  const beside = new QuorateClient({ url: second.baseUrl });
+  // The first call makes the gateway open its socket to the object.
+  for (let i = 0; i < 3; i++) await beside.quorum.listMembers().first();
+  expect(() => writeFileSync(join(disk.path, "filler"), new Uint8Array(DISK_BYTES))).toThrow();
+  await faults();
+  expect(await firstFault).toBe("disk-full");
+});

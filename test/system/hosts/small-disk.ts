@@ -42,8 +42,10 @@ export async function startQuorum() {
   const second = quorum.controllers[1]!;
   symlinkSync(disk.path, join(processFolder(second.directory), STORAGE_FOLDER));
   const events: string[] = [];
+  const firstFault = Promise.withResolvers<string>();
   second.onLine = (line) => {
     const { event = "", fault } = parseEvent(line) ?? { fault: undefined };
+    if (/^(disk-|restart-loop)/.test(event)) firstFault.resolve(event);
     // Only a call reveals why a commit has failed, so `restart-loop` can come first.
     if (String(fault ?? event).startsWith("disk-")) events.push(event);
   };
@@ -57,5 +59,5 @@ export async function startQuorum() {
     await client.accessTokens.create({ principal: "User:writer" });
     return faultsOfMembers((await client.quorum.listMembers().first()).value);
   };
-  return { disk, events, client, faults, second: controllers[1]! };
+  return { disk, events, firstFault: firstFault.promise, client, faults, second: controllers[1]! };
 }
