@@ -10,6 +10,7 @@ import {
   type BrokerSessionOptions,
   QuorateClient,
 } from "../../../client/quorate-client.ts";
+import { heartbeatOverdueMs } from "../../../src/controller/call-data/heartbeat-timing.ts";
 import { failure, json, silent } from "./fake-gateway.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
@@ -106,6 +107,21 @@ test("a session whose reads stall sends plain heartbeats, and reports its stale 
   expect(cluster.requests.filter((kind) => kind === "heartbeat")).toHaveLength(4);
   expect(cluster.errors).toMatchObject([{ reason: "stale" }]);
 });
+
+test.each([1000, 2000])(
+  "with an interval of %i ms, a heartbeat is overdue at the same time as in the gateway",
+  async (intervalMs) => {
+    const { cluster } = await running(intervalMs);
+    const timesMs: number[] = [];
+    const vanish = (signal: AbortSignal) => {
+      timesMs.push(performance.now());
+      return silent(signal);
+    };
+    cluster.faults = { heartbeat: vanish, "heartbeat with read": vanish };
+    await vi.advanceTimersByTimeAsync(4 * intervalMs);
+    expect(timesMs[1]! - timesMs[0]!).toBe(heartbeatOverdueMs(intervalMs));
+  },
+);
 
 test.each([200, 401, 403])(
   "a running session reports a proxy's empty response with the status %i, and continues",

@@ -11,6 +11,7 @@ import { inMetadataTopic } from "../../../../src/raft/metadata-partition.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 
 const [CHANGE, SECOND_CHANGE, STATUS, PEER] = [1_000_000, 1_000_001, 1_000_002, 1_000_003];
+const WATCH = 1_000_004;
 
 function change(callId: number): NodeEvent {
   const config = { name: "log.retention.ms", configOperation: 0, value: String(callId) };
@@ -111,6 +112,24 @@ test("a leader that is replaced in the batch that sends its records writes them 
   const announcement = peerRequest("beginQuorumEpoch", { voterId: leader, topics });
   expect(transact(change(CHANGE), { kind: "tick" }, announcement).stored).toBe(1);
   expect(cluster.parts(leader).replica.role).toBe("follower");
+});
+
+test("records that are committed in the batch that sends them are written at once", () => {
+  const { transact, fetchFrom } = quorum();
+  expect(transact(change(CHANGE), { kind: "tick" }, fetchFrom(1))).toEqual({
+    stored: 1,
+    answered: [CHANGE],
+  });
+});
+
+test("a waiting broker gets a committed change before the client that has made it", () => {
+  const { endOffset, transact, fetchFrom } = quorum();
+  const filter = { brokerId: null, topics: null };
+  const position = String(endOffset - 1);
+  const request = { kind: "watch", sender: null, position, filter, maxWaitMs: 10_000 } as const;
+  expect(transact({ kind: "api", callId: WATCH, request }).answered).toEqual([]);
+  transact(change(CHANGE));
+  expect(transact(fetchFrom(1)).answered).toEqual([WATCH, CHANGE]);
 });
 
 test("records are written at once if the state has already written their rows", () => {

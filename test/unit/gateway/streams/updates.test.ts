@@ -208,6 +208,16 @@ test("a heartbeat waits for a change, but only briefly during a shutdown", async
   expect([await tenthsOf({}), await tenthsOf(stop), await tenthsOf(stop)]).toEqual([20, 0, 2]);
 });
 
+test("a heartbeat waits for at most a quarter of the session, whatever it asks for", async () => {
+  const short = { ...properties, "broker.session.timeout.ms": "3000" };
+  gateway = LiveGateway.formatted(43, { properties: short });
+  epochs = await gateway.join(101);
+  const { position } = await read();
+  const startMs = gateway.cluster.nowMs;
+  await heartbeat({ position, wait_ms: 5000 });
+  expect(Math.floor((gateway.cluster.nowMs - startMs) / 50) * 50).toBe(750);
+});
+
 test("a heartbeat with a position from a lost history is refused, and still counts", async () => {
   const { body } = await heartbeat({ position: "9999" }, { want_fence: true });
   expect([body.error_code, (await gateway.get("/brokers/101")).body.is_fenced]).toEqual([
