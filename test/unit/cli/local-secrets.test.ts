@@ -2,6 +2,7 @@
 
 import { mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { requireBootstrapToken } from "../../../cli/deploy/cluster-commands.ts";
 import {
   deploymentTokenFor,
   ensureBootstrapToken,
@@ -54,6 +55,14 @@ test("the local bootstrap token is not sent to a deployment, even if that has no
   enterProject({ ".env": TOKEN });
   const urls = ["https://quorate.example", "http://localhost.example", "http://localhost:8787"];
   expect(urls.map(deploymentTokenFor)).toEqual([undefined, undefined, "token"]);
+});
+
+test.each([
+  ["http://localhost:8787", "deployment.env", ".dev.vars"],
+  ["https://quorate.example", ".dev.vars", "deployment.env"],
+])("without a token for %s, the error names the file that counts", (url, other, file) => {
+  enterProject({ [other]: TOKEN });
+  expect(() => requireBootstrapToken(url)).toThrow(`in the folder whose ${file} contains it.`);
 });
 
 test("a new token is added to the file that .env.local links to", () => {
