@@ -140,6 +140,21 @@ describe("allowed losses", () => {
     expect(counted).toEqual([]);
   });
 
+  test("a late request may add a replica to the ISR that has since lost its unreported disk", () => {
+    const [at, key] = [{ ...AT, partitionId: 1 }, `${TOPIC_A}-1`];
+    const directories = [directoryOf(1), UNKNOWN_DIRS[1]];
+    commit(record("partition", { ...at, replicas: [1, 2], isr: [1], leader: 1, directories }));
+    const leaderLog = disks.get(1)!.open(key, directoryOf(1));
+    leaderLog.append(0);
+    disks.get(2)!.open(key, directoryOf(2)).copyFrom(leaderLog, 1);
+    invariant.onBrokerDisksLeaving(2);
+    disks.get(2)!.replace();
+    change({ ...at, isr: [1, 2] });
+    invariant.onMessagesAcknowledged(key, leaderLog.messages);
+    change({ ...at, leader: 2, isr: [2] });
+    expect(counted).toEqual(["messages lost: unreported-directory"]);
+  });
+
   const unclean = {
     resourceType: 2,
     resourceName: "orders",

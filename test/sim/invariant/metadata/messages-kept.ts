@@ -188,6 +188,8 @@ export class MessagesKept implements Invariant {
   #noteJoins({ key, before, after }: LoggedChange): void {
     for (const id of after.isr) {
       if (before.leader < 0 || before.isr.includes(id)) continue;
+      // The leader has asked for this before the broker lost the replica.
+      if (!this.#disksOf(id).logs.has(key)) continue;
       const own = new Set(this.#messagesOf(id, key));
       const isLacking = (message: Message) =>
         !own.has(message) && this.#allowanceOf(key, message) === undefined;
