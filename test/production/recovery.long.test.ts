@@ -119,7 +119,7 @@ test("a cluster keeps its name in a new deployment, and after a purge that rescu
   // This test chooses the survivors, and starts the bridge itself.
   const runSteps = async (...numbers: number[]) => {
     for (const step of recoverySteps("cloudflare", numbers, options))
-      if (!/^(SURVIVORS=|for broker)/.test(step.command)) await shell.check(step);
+      if (!/^SURVIVORS=|start quorate-bridge/.test(step.command)) await shell.check(step);
   };
   const fillTopic = async (topic: string) => {
     await expect.poll(() => shell.run("quorate status"), PATIENT).toMatch(/^11 +active /m);
