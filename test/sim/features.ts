@@ -67,7 +67,7 @@ export function drawPlan(seed: number, names: readonly FeatureName[] = featuresO
   return features.reduce((plan, { add }) => add(plan), base);
 }
 
-/** The default interval of self-hosted controllers. */
+/** The interval that Apache has by default. */
 function withNoOpRecords(plan: Plan): Plan {
   return { ...plan, properties: { ...plan.properties, "metadata.max.idle.interval.ms": "500" } };
 }
