@@ -72,11 +72,14 @@ export class PeerCalls {
     if (this.#world.shouldInject("duplicate")) this.#send(call, bytes);
   }
 
-  /** Where the voters change, a call reaches the address that it names; 0 for none. */
+  /**
+   * Where the voters change, a call reaches the address that it names; 0 for none. So does a call
+   * without a voter's ID, by which a controller checks that it still has its address.
+   */
   #receiverOf({ voterId, endpoint }: PeerCallEffect): number {
     const { plan, document } = this.#world;
     if (endpoint?.host === WRONG_HOST) return 0;
-    if (plan.voterChanges === undefined) return voterId;
+    if (plan.voterChanges === undefined && voterId >= 0) return voterId;
     return document.controllers.find(({ host }) => host === endpoint?.host)?.id ?? 0;
   }
 
