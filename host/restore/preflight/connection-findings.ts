@@ -105,7 +105,9 @@ async function voterFindings(
     if (error instanceof PeerFailure || tlsFailure(error as Error) === null)
       return [note(`${voter} could not be checked: ${reason}.`)];
     return [
-      blocker(`${voter} fails the handshake: ${reason}. See docs/operating/tls.md#troubleshooting.`),
+      blocker(
+        `${voter} fails the handshake: ${reason}. See docs/operating/tls.md#troubleshooting.`,
+      ),
     ];
   }
 }

@@ -1,4 +1,4 @@
-/** The controller's end of a self-hosted gateway's WebSocket, with stand-ins for workerd's classes. */
+/** The controller's end of a self-hosted gateway's WebSocket, without workerd. */
 
 import { registerHooks } from "node:module";
 import { setImmediate } from "node:timers/promises";
