@@ -142,7 +142,7 @@ describe("allowed losses", () => {
 
   test("a late request may add a replica to the ISR that has since lost its unreported disk", () => {
     const [at, key] = [{ ...AT, partitionId: 1 }, `${TOPIC_A}-1`];
-    const directories = [directoryOf(1), UNKNOWN_DIRS[1]];
+    const directories = [directoryOf(1), UNKNOWN_DIRS[1]!];
     commit(record("partition", { ...at, replicas: [1, 2], isr: [1], leader: 1, directories }));
     const leaderLog = disks.get(1)!.open(key, directoryOf(1));
     leaderLog.append(0);
