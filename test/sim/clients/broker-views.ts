@@ -17,6 +17,17 @@ export function newestView({ brokers }: World): MetadataView {
 export function canLead(view: MetadataView, partition: PartitionState, brokerId: number): boolean {
   const broker = view.broker(brokerId);
   if (broker === null || broker.fenced || broker.inControlledShutdown) return false;
+  return hasDirectory(view, partition, brokerId);
+}
+
+/** False if the broker's replica is in a directory that it has lost. */
+export function hasDirectory(
+  view: MetadataView,
+  partition: PartitionState,
+  brokerId: number,
+): boolean {
   const directory = partition.directories[partition.replicas.indexOf(brokerId)] ?? "";
-  return UNKNOWN_DIRS.includes(directory) || broker.logDirs.includes(directory);
+  return (
+    UNKNOWN_DIRS.includes(directory) || view.broker(brokerId)?.logDirs.includes(directory) === true
+  );
 }

@@ -30,10 +30,17 @@ export function epochOfLeader({ leader }: World): number | undefined {
   return leader?.disk.election?.leaderEpoch;
 }
 
-export function pass({ scheduler }: World, forMs: number): void {
+/** If the time ends while a leader with a skewed clock hands over, waits for its successor. */
+export function pass(world: World, forMs: number): void {
+  const { scheduler } = world;
   let isOver = false;
+  let handoverEndMs = 0;
   scheduler.after(forMs, () => {
     isOver = true;
   });
-  while (!isOver) scheduler.step();
+  while (!isOver || (world.leader === null && scheduler.nowMs < handoverEndMs)) {
+    const isSkewed = world.leader?.instance?.node.parts?.faults.has("clock-skewed") === true;
+    scheduler.step();
+    if (isSkewed && world.leader === null) handoverEndMs = scheduler.nowMs + EARLY_MS;
+  }
 }

@@ -3,7 +3,7 @@
 import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { PartitionAt } from "../../../src/state/model/metadata-view.ts";
 import { type Broker, PORTS } from "../clients/broker.ts";
-import { canLead } from "../clients/broker-views.ts";
+import { canLead, hasDirectory } from "../clients/broker-views.ts";
 import { SERIAL_CONFIG } from "../invariant/clients/topics-as-requested.ts";
 import type { World } from "../world/world.ts";
 import {
@@ -87,8 +87,9 @@ export function crashLastInSync(world: World, broker: Broker, failsOver = false)
   const { id } = broker;
   broker.duties.shrinkIsrs();
   pass(world, EARLY_MS);
+  // A replica in a failed directory could not lead even if the broker were alive.
   const alone = partitionsOf(world, broker).filter(
-    ({ partition }) => `${partition.isr}` === `${id}`,
+    ({ partition }) => `${partition.isr}` === `${id}` && hasDirectory(viewOf(world), partition, id),
   );
   const current = (): PartitionAt[] =>
     alone.map((at) => ({
