@@ -206,26 +206,18 @@ function crashBesideRestarted(world: World, broker: Broker): void {
 }
 
 function crashTwo(world: World, first: Broker): void {
-  const epoch = epochOfLeader(world);
   first.crash(false);
   pass(world, EARLY_MS);
-  // Only the controller that has fenced the first broker remembers that.
-  const isExcused = (): boolean => epochOfLeader(world) !== epoch;
-  crashWithoutFencing(world, otherThan(world, first), "right after another one", isExcused);
+  crashWithoutFencing(world, otherThan(world, first), "right after another one");
   first.start();
   pass(world, SESSION_END_MS);
 }
 
-function crashWithoutFencing(
-  world: World,
-  broker: Broker,
-  when: string,
-  isExcused = (): boolean => false,
-): void {
+function crashWithoutFencing(world: World, broker: Broker, when: string): void {
   const isRemoved = monitorRemoval(world, broker);
   broker.crash(false);
   pass(world, EARLY_MS);
-  if (isRemoved() && !isExcused())
+  if (isRemoved())
     world.stop("one-failure-at-a-time", `broker ${broker.id} is removed early ${when}`);
   broker.start();
   pass(world, SESSION_END_MS);

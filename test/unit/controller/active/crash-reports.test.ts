@@ -123,8 +123,8 @@ test.each([false, true])(
     brokers.sendHeartbeat(101);
     brokers.pass(100);
     expect(brokers.partition("pair").leader).toBe(101);
-    // The next leader does not know about the first mistake.
-    expect(brokers.report(101)).toBe(hasFailover ? "fenced" : "flapping");
+    // The next leader does not know that the first fencing was a mistake, only that it is recent.
+    expect(brokers.report(101)).toBe(hasFailover ? "waiting" : "flapping");
   },
 );
 

@@ -263,6 +263,27 @@ describe("closed connections", () => {
     expect(brokers.verdicts).toEqual([first, "102 several-brokers"]);
   });
 
+  test.each([
+    [1000, 1000, "several-brokers"],
+    [1000, 9000, "connections-closed"],
+    [6000, 1000, "connections-closed"],
+  ])(
+    "with a failover %i ms after an early fencing, a crash %i ms later ends in %s",
+    (beforeMs, afterMs, verdict) => {
+      const brokers = new MonitoredBrokers();
+      brokers.crash(101);
+      brokers.pass(beforeMs);
+      // This batch shows the next leader how much time has passed.
+      brokers.createTopic("later", [[103]]);
+      brokers.restartController();
+      for (const id of [102, 103]) brokers.connect(id);
+      brokers.pass(afterMs);
+      brokers.crash(102);
+      brokers.pass(SUSPECTED_MS);
+      expect(brokers.verdicts).toEqual(["101 connections-closed", `102 ${verdict}`]);
+    },
+  );
+
   test("a broker that crashes after another one was lost with the active controller is fenced last, as in Kafka", () => {
     const brokers = new MonitoredBrokers();
     brokers.createTopic("pair", [[101, 102]]);
