@@ -57,17 +57,34 @@ test("a clock that is ahead of the gateway's has a positive offset", async () =>
   expect([min_ms, max_ms].map((ms) => Math.round(ms / 10_000))).toEqual([6, 6]);
 });
 
-/** The lines of `quorate doctor` about the history and the properties. */
-async function propertyLines(gateway: LiveGateway, options: { token?: string } = {}) {
+/** Adds to each probe what the host of a controller would. */
+function addMeasurements(gateway: LiveGateway, configurationWarnings: string[] = []): void {
   const probe = {
     isolateId: "",
     location: null,
     roundTrips: [],
     flushMs: 0,
     networkWarnings: null,
+    configurationWarnings,
+    receivedMs: 0,
+    repliedMs: 0,
   };
-  gateway.intercept = (call, request) =>
-    "probe" in request ? { ...call(), probe: { ...probe, receivedMs: 0, repliedMs: 0 } } : call();
+  gateway.intercept = (call, request) => ("probe" in request ? { ...call(), probe } : call());
+}
+
+test("a controller's warning about its properties reaches the report", async () => {
+  const gateway = LiveGateway.formatted();
+  const configurationWarnings = ["The cluster keeps allow.everyone.if.no.acl.found=true."];
+  addMeasurements(gateway, configurationWarnings);
+  const { diagnostics } = reportOf(await collect(gateway));
+  expect(diagnostics?.voters.map((voter) => voter.probe?.configuration_warnings)).toEqual(
+    Array(3).fill(configurationWarnings),
+  );
+});
+
+/** The lines of `quorate doctor` about the history and the properties. */
+async function propertyLines(gateway: LiveGateway, options: { token?: string } = {}) {
+  addMeasurements(gateway);
   const lines = reportLines(reportOf(await collect(gateway, options)));
   return lines.filter((line) => /^\w+ +(history|properties) /.test(line));
 }

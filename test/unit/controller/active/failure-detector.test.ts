@@ -284,6 +284,46 @@ describe("closed connections", () => {
     },
   );
 
+  test("after a failover, a fencing at the end of a session does not delay an early one", () => {
+    const brokers = new MonitoredBrokers();
+    brokers.running.delete(101);
+    brokers.pass(11_000);
+    brokers.restartController();
+    for (const id of [102, 103]) brokers.connect(id);
+    brokers.pass(1000);
+    brokers.crash(102);
+    brokers.pass(SUSPECTED_MS);
+    expect(brokers.verdicts).toEqual(["101 session-expired", "102 connections-closed"]);
+  });
+
+  test("a new active controller finds an early fencing behind the record of another fenced broker", () => {
+    const brokers = new MonitoredBrokers();
+    brokers.crash(101);
+    brokers.pass(1000);
+    expect(brokers.register(104)).toBe(ErrorCode.NONE);
+    brokers.restartController();
+    for (const id of [102, 103]) brokers.connect(id);
+    brokers.pass(1000);
+    brokers.crash(102);
+    brokers.pass(SUSPECTED_MS);
+    expect(brokers.verdicts).toEqual(["101 connections-closed", "102 several-brokers"]);
+  });
+
+  test("an early fencing that is dated after the end of the log delays the next one for only a session", () => {
+    const brokers = new MonitoredBrokers();
+    brokers.crash(101);
+    brokers.pass(1000);
+    brokers.cluster.setClock(1, -3_600_000);
+    brokers.restartController();
+    brokers.createTopic("earlier", [[103]]);
+    brokers.restartController();
+    for (const id of [102, 103]) brokers.connect(id);
+    brokers.pass(9000);
+    brokers.crash(102);
+    brokers.pass(SUSPECTED_MS);
+    expect(brokers.verdicts).toEqual(["101 connections-closed", "102 connections-closed"]);
+  });
+
   test("a broker that crashes after another one was lost with the active controller is fenced last, as in Kafka", () => {
     const brokers = new MonitoredBrokers();
     brokers.createTopic("pair", [[101, 102]]);

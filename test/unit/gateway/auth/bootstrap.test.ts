@@ -262,3 +262,12 @@ test("token ids never begin with a dash", async () => {
     expect(first.tokenId).toBe(token.tokenId);
   }
 });
+
+// A cluster stores only the hash, so a later build must derive the same token to show it again.
+test("every build derives the same first access token", async () => {
+  const { token, first } = await firstAccessToken(BOOTSTRAP_TOKEN, "uzkcwBgESdeZN5xUMcTqQw");
+  expect([token, first.secretHash]).toEqual([
+    { tokenId: "9swE2q8AttvC", secret: "YpB8lLwffzS2MeL8rlHDzHj_xHss1aV8sWcqhKWhP0M" },
+    "3d0885584b6927ccb4ae836c5701035c7a64224b2cf532e8d1e1299250edbf26",
+  ]);
+});
