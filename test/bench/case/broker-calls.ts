@@ -80,7 +80,7 @@ interface Stage {
 
 const SMALL: Stage = {
   size: { brokers: 3, waiting: 1, partitions: 0 },
-  warmUp: 4000,
+  warmUp: 9600,
   count: 100,
   metrics: [
     [REGISTRATION, "registrationMs"],
