@@ -78,13 +78,14 @@ test("no operation stops the producers of a topic with one replica, and it moves
 
   await run("config reset min.insync.replicas --topic logs");
   await run(`rebalance --topics logs --to 13 ${EXECUTE} --rate 1KiB`);
-  await expect
-    .poll(async () => (await replicasOf("logs")).flat().sort(), POLL)
-    .toEqual([11, 11, 13]);
-  expect((await send()).failures).toBe(0);
+  const brokerIds = async () => (await replicasOf("logs")).flat().sort();
+  await expect.poll(brokerIds, POLL).toEqual([11, 11, 13]);
+  // The leader applies the new replica a moment before the lower min ISR, so this producer retries.
+  expect((await session.produce("logs", { count: 20, prefix: "b" })).failures).toBe(0);
+  expect(await brokerIds()).toEqual([11, 11, 13]);
   await run("reassignment rate unlimited");
   await run("reassignment list --wait");
-  expect((await replicasOf("logs")).flat().sort()).toEqual([11, 13]);
+  expect(await brokerIds()).toEqual([11, 13]);
   const { value: minIsr } = await client.topicConfigs.get("logs", "min.insync.replicas");
   expect(minIsr).toMatchObject({ value: "2", source: "DYNAMIC_DEFAULT_BROKER_CONFIG" });
   await expectAllMessages("logs", BULK.count + 40);
