@@ -47,3 +47,16 @@ export class DamageError extends Error implements Damage {
     this.lostOffsets = lostOffsets;
   }
 }
+
+/**
+ * Runs `read`, and returns a DamageError instead of throwing it. Nothing is rolled back, so `read`
+ * must leave the stores consistent at every step, as opening them does.
+ */
+export function verified<T>(read: () => T): T | DamageError {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof DamageError) return error;
+    throw error;
+  }
+}

@@ -5,7 +5,7 @@
  * events until that work is done.
  */
 
-import { type Damage, DamageError, type StoragePart } from "../../base/damage-error.ts";
+import { type Damage, DamageError, type StoragePart, verified } from "../../base/damage-error.ts";
 import { spaceOf } from "../../base/sql.ts";
 import { type Voter, VoterSet } from "../../raft/membership/voter-set.ts";
 import { endOf } from "../../raft/storage/raft-log.ts";
@@ -198,17 +198,4 @@ export class NodeStorage {
 function storedVoters(database: Database): readonly Voter[] {
   const { log, snapshots } = database.stores();
   return new VoterSet([], log, new Snapshots(snapshots)).voters;
-}
-
-/**
- * Runs `read`, and returns a DamageError instead of throwing it. No rollback is needed, because
- * opening the stores leaves them consistent at every step.
- */
-function verified<T>(read: () => T): T | DamageError {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof DamageError) return error;
-    throw error;
-  }
 }

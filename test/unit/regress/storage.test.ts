@@ -12,6 +12,7 @@ import { readBatch } from "../../../src/protocol/record-batch.ts";
 import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";
 import { Cluster } from "../../harness/controller/cluster.ts";
+import { damageRow } from "../../support/damage-row.ts";
 import { storeState } from "../../support/store-state.ts";
 import { creation, joinBroker, registration } from "../controller/kafka/requests.ts";
 import { dataBatch } from "../raft/lone-replica.ts";
@@ -183,34 +184,26 @@ test("KAFKA-13884: a follower stores fetched records before its next fetch", () 
   expect(cluster.status(follower)).toMatchObject({ role: "follower", logEndOffset });
 });
 
-/** Changes one byte of the last record in the row at `baseOffset`. A second call restores it. */
-function damage(sql: Sql, baseOffset: number): void {
-  const [row] = sql.all("SELECT bytes FROM raft_batch WHERE base_offset = ?", baseOffset);
-  const bytes = Uint8Array.from(row!.bytes as Uint8Array);
-  bytes[bytes.length - 2]! ^= 1;
-  sql.exec("UPDATE raft_batch SET bytes = ? WHERE base_offset = ?", bytes, baseOffset);
-}
-
 test("KAFKA-14104: a controller does not start with a damaged control record", () => {
   const sole = new SoleController();
   sole.register(101);
   const { logEndOffset } = sole.status();
-  damage(sole.disk.sql, logEndOffset - 1);
+  damageRow(sole.disk.sql, logEndOffset - 1);
   // The record is not in the stored state yet, so the start has to apply it.
   expect(sole.startDamaged()).toContain(`row at offset ${logEndOffset - 1} has a damaged batch`);
-  damage(sole.disk.sql, logEndOffset - 1);
+  damageRow(sole.disk.sql, logEndOffset - 1);
   sole.start();
   expect(sole.status()).toMatchObject({ role: "leader", epoch: 2 });
   expect(sole.brokers()).toEqual([101]);
   storeState(sole.disk.sql);
-  damage(sole.disk.sql, logEndOffset - 1);
+  damageRow(sole.disk.sql, logEndOffset - 1);
   sole.start();
   expect(sole.status()).toMatchObject({ role: "leader", epoch: 3 });
   const range = { fromOffset: 0, maxRecords: 1000, maxWaitMs: 0 };
   expect(() => sole.api({ kind: "log", sender: null, form: "records", ...range })).toThrow(
     "has a damaged batch",
   );
-  damage(sole.disk.sql, 0);
+  damageRow(sole.disk.sql, 0);
   expect(sole.startDamaged()).toContain("row at offset 0 has a damaged batch");
 });
 
@@ -220,7 +213,7 @@ test("KAFKA-14104: a leader does not send damaged batches to other replicas", ()
   for (const offset of [0, 1, 2]) before.append(readBatch(dataBatch(offset, 1))!);
   before.flush();
   // All three batches are in one row.
-  damage(sql, 0);
+  damageRow(sql, 0);
   const log = new SqlLog(sql);
   expect(() => log.read(1, 1000, 3)).toThrow(
     "Damaged log: the row at offset 0 has a damaged batch",

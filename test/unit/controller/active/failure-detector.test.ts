@@ -6,6 +6,8 @@ import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import { ownFormat } from "../../../harness/controller/cluster-options.ts";
+import { damageRow } from "../../../support/damage-row.ts";
+import { storeState } from "../../../support/store-state.ts";
 import { BROKER_IDS, MonitoredBrokers, TRIMMED_LOG } from "./monitored-brokers.ts";
 
 const DUPLICATE = ErrorCode.DUPLICATE_BROKER_REGISTRATION;
@@ -322,6 +324,25 @@ describe("closed connections", () => {
     brokers.crash(102);
     brokers.pass(SUSPECTED_MS);
     expect(brokers.verdicts).toEqual(["101 connections-closed", "102 connections-closed"]);
+  });
+
+  test("a new leader that cannot read how a broker was fenced assumes a recent early fencing", () => {
+    const brokers = new MonitoredBrokers();
+    const sql = brokers.cluster.database(1);
+    brokers.running.delete(101);
+    brokers.pass(11_000);
+    const [fencing] = sql.all("SELECT max(base_offset) AS offset FROM raft_batch");
+    brokers.createTopic("later", [[103]]);
+    storeState(sql);
+    damageRow(sql, Number(fencing!.offset));
+    brokers.restartController();
+    for (const id of [102, 103]) brokers.connect(id);
+    brokers.pass(1000);
+    brokers.crash(102);
+    brokers.pass(1000);
+    expect(brokers.verdicts).toEqual(["101 session-expired"]);
+    // A repair would have restarted the controller, which also delays a fencing.
+    expect(brokers.cluster.logged.map(({ event }) => event)).not.toContain("log-damaged");
   });
 
   test("a broker that crashes after another one was lost with the active controller is fenced last, as in Kafka", () => {
