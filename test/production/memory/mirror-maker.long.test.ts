@@ -78,16 +78,22 @@ test(
       expect(await syncConfigs("1000")).toEqual({ NONE: MIRRORED.topics });
       expect(await syncAcls(1)).toEqual({ NONE: MIRRORED.acls - 1 });
 
+      const client = isolate.clientOf(quorum.http?.token);
+      /** For the configs and for the ACLs, whether the last sync has taken effect. */
+      const effects = async () => [
+        (await client.topicConfigs.get(last, "retention.ms")).value.value === "2000",
+        (await client.acls.search({ resource_name: TOPICS[0] }).all()).length === 3,
+      ];
+      expect(await effects()).toEqual([false, false]);
+
       const syncs = [() => syncConfigs("2000"), () => syncAcls(0)];
       const attempts = await Promise.all(syncs.map((sync) => sync()));
-      // There may be room for only one of them. The other one must pass on its next attempt.
-      const failed = attempts.findIndex((counts) => !("NONE" in counts));
-      if (failed >= 0) attempts[failed] = await syncs[failed]!();
+      // There may be room for only one of them. If the other one has displaced its connection, it
+      // is still running, and leaves no room for a retry until it has finished.
+      await expect.poll(effects, { timeout: 120_000 }).toContain(true);
+      for (const [index, sync] of syncs.entries())
+        if (!("NONE" in attempts[index]!)) attempts[index] = await sync();
       expect(attempts).toEqual([{ NONE: MIRRORED.topics }, { NONE: MIRRORED.acls }]);
-
-      const client = isolate.clientOf(quorum.http?.token);
-      expect((await client.topicConfigs.get(last, "retention.ms")).value.value).toBe("2000");
-      const first = await client.acls.search({ resource_name: TOPICS[0] }).all();
-      expect(first).toHaveLength(3);
+      expect(await effects()).toEqual([true, true]);
     }),
 );
