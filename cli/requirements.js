@@ -1,8 +1,8 @@
-// Exits with advice unless this Node can run the command or the build. This file is plain
+// Exits with advice unless this installation can run the command or the build. This file is plain
 // JavaScript, so that an old Node loads it.
 
+import "./node-version.js";
 import { existsSync } from "node:fs";
-import util from "node:util";
 
 const exists = (path) => existsSync(new URL(path, import.meta.url));
 
@@ -25,7 +25,3 @@ if (isClone && !exists("../node_modules/esbuild"))
       ? "npm cannot build Quorate during a global install. Run `npm ci && npm pack` in a clone, and install that tarball with --global."
       : "The dependencies of this clone are missing. Run `npm ci`, without --omit=dev.",
   );
-if (isClone && !process.features.typescript)
-  fail(`A clone needs Node 22.18 or newer; this is Node ${process.versions.node}.`);
-if (util.parseEnv === undefined)
-  fail(`Quorate needs Node 20.12 or newer; this is Node ${process.versions.node}.`);

@@ -30,6 +30,10 @@ jobs:
         with:
           node-version: 26
           cache: npm
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: actions/cache@v4
         if: matrix.part != 'check'
         with:
@@ -38,22 +42,18 @@ jobs:
       - run: .ci/run ${{ matrix.part }}
 
   test:
-    name: test (${{ matrix.os }}, Node ${{ matrix.node }})
+    name: test (${{ matrix.os }})
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, macos-15]
-        node: ["22", "24", "26"]
-        exclude:
-          - os: macos-15
-            node: "24"
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci --no-audit --no-fund
       - run: npm test
@@ -61,6 +61,5 @@ jobs:
       # The test of a full disk needs user namespaces, which Ubuntu restricts.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
         if: runner.os == 'Linux'
-      # The layer includes the tests of TLS, whose behaviour depends on the version of Node.
       - run: npm test -- system
         if: runner.os == 'Linux'

@@ -47,6 +47,10 @@ jobs:
         with:
           node-version: 26
           cache: npm
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: actions/cache@v4
         with:
           path: .kafka/libs-*

@@ -2,6 +2,7 @@
 
 // `quorate bridge` as a program of its own, which `npm run build` bundles into one file.
 
+import "../node-version.js";
 import { Command } from "commander";
 import { withConventions } from "../command/command-tree.ts";
 import { exitWithError } from "../command/exit-status.ts";

@@ -2,7 +2,6 @@
 // only a development dependency and self-hosted controllers do not need it.
 
 import { accessSync } from "node:fs";
-import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import type { DeploymentVars } from "../../workers/bindings/placement.ts";
 import { requireValidConfig } from "./config-mistakes.ts";
@@ -11,24 +10,11 @@ import { readConfigFile } from "./wrangler-config.ts";
 const NEEDS_WRANGLER =
   "This command needs Wrangler, and a wrangler.toml in the current folder. Run it in a project like examples/cloudflare, or in the top folder of a clone of Quorate. Run a project with wrangler.json or wrangler.jsonc with `npx wrangler dev`.";
 
-/**
- * The path of Wrangler's script. Throws if it is not installed or cannot run, or if the current
- * folder has no wrangler.toml.
- */
+/** The path of Wrangler's script. Throws without Wrangler, or without a wrangler.toml here. */
 export function wranglerPath(): string {
-  const { path, engines } = findWrangler();
-  // We bypass Wrangler's launcher, which normally checks this. Wrangler crashes on an older Node.
-  const oldest = /[\d.]+/.exec(engines.node)?.[0] ?? "";
-  const { node } = process.versions;
-  if (node.localeCompare(oldest, "en", { numeric: true }) >= 0) return path;
-  throw new Error(`Wrangler needs Node ${oldest} or newer; this is Node ${node}.`);
-}
-
-function findWrangler(): { readonly path: string; readonly engines: { readonly node: string } } {
   try {
     accessSync("wrangler.toml");
-    const { engines } = createRequire(import.meta.url)("wrangler/package.json");
-    return { path: fileURLToPath(import.meta.resolve("wrangler")), engines };
+    return fileURLToPath(import.meta.resolve("wrangler"));
   } catch {
     throw new Error(NEEDS_WRANGLER);
   }

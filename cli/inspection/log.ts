@@ -121,7 +121,7 @@ function isAnonymous({ topicAction, principal }: LogEvent): boolean {
 }
 
 async function* committed(client: QuorateClient, { from, ...rest }: LogRange): Parts {
-  for (let offset = from; ; ) {
+  for (let offset = from; ;) {
     const { value } = await client.log.read({ offset, ...rest });
     yield value.data;
     if (value.next_offset >= value.high_watermark) break;

@@ -37,7 +37,7 @@ export async function* statusScreens(
       },
     );
   let last: { readonly screen: Status; readonly readMs: number } | null = null;
-  for (let shown = ""; ; ) {
+  for (let shown = ""; ;) {
     const reading = readStatus(client)
       .then(async (status) =>
         mayReadLog && status.health !== "unavailable"

@@ -234,7 +234,7 @@ async function repeatUntil(
   stage: () => Promise<Attempt>,
   { isFirst }: { readonly isFirst: boolean },
 ): Promise<Attempt> {
-  for (let printed = ""; ; ) {
+  for (let printed = ""; ;) {
     const startedMs = performance.now();
     const attempt = await stage().catch((error) => {
       const cause = requestErrorOf(error);

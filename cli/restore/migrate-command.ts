@@ -4,7 +4,6 @@ import { type Command, Option } from "commander";
 import { readControllerFile } from "../../host/controller/controller-file.ts";
 import type { RevertOptions } from "../../host/restore/adopt/revert.ts";
 import type { CheckOptions } from "../../host/restore/migrate/migration-check.ts";
-import { requireNodeSqlite } from "../../host/storage/databases/node-version.ts";
 import { addValue } from "../command/arguments.ts";
 import { withClusterOptions } from "../command/cluster-options.ts";
 import { report, show } from "../command/output.ts";
@@ -25,7 +24,6 @@ export function addRevertCommand(migrate: Command): void {
     )
     .option("--execute", "make the change")
     .action(async (path: string, options: RevertOptions & { readonly override?: string[] }) => {
-      requireNodeSqlite();
       const { revertDirectory } = await import("../../host/restore/adopt/revert.ts");
       const file = readControllerFile(path, options.override);
       await revertDirectory(file, options, report);
@@ -53,7 +51,6 @@ export function addMigrateCommand(program: Command): void {
       controllersOf,
     )
     .action(async (files: string[], options: CheckOptions) => {
-      requireNodeSqlite();
       const { checkMigration } = await import("../../host/restore/migrate/migration-check.ts");
       const { lines, isBlocked } = await checkMigration(files, options);
       show({ value: { is_blocked: isBlocked, report: lines }, lines });

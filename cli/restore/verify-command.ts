@@ -10,7 +10,6 @@ import {
   resultLines,
   resultValue,
 } from "../../host/restore/verify/result.ts";
-import { requireNodeSqlite } from "../../host/storage/databases/node-version.ts";
 import { addClientCommand, clientOf, type GatewayOptions } from "../command/client-command.ts";
 import { usageError } from "../command/exit-status.ts";
 import { note, show } from "../command/output.ts";
@@ -47,7 +46,6 @@ export function addVerifyCommand(program: Command): void {
       };
       const onProgress = progressPrinter();
       if (data === undefined) return print(await verifyQuorum(clientOf(options), onProgress));
-      requireNodeSqlite();
       const { verifyFolder } = await import("../../host/restore/verify/verify-folder.ts");
       print(await verifyFolder(data, onProgress));
     });
@@ -85,7 +83,6 @@ export async function verifyQuorum(
 }
 
 async function testBackup(path: string): Promise<void> {
-  requireNodeSqlite();
   const { verifyBackup } = await import("../../host/restore/verify/verify-backup.ts");
   const { isRestorable, lines } = verifyBackup(path);
   show({ value: { path, is_restorable: isRestorable, report: lines }, lines });

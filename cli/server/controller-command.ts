@@ -28,10 +28,7 @@ export function addControllerCommand(program: Command): void {
     .description("run one controller of a quorum, as kafka-server-start.sh does")
     .argument("<file>", "properties file of the controller")
     .option("--override <name=value>", "override a property from the file; repeatable", addValue)
-    .option(
-      "--adopt",
-      "convert and use the directory of a stopped Apache Kafka controller (needs Node 22.13)",
-    )
+    .option("--adopt", "convert and use the directory of a stopped Apache Kafka controller")
     .addOption(logOption())
     .action(runController);
 }

@@ -38,12 +38,6 @@ const CREATION: Step = {
     "The test needs such a deployment: for `quorate start` and self-hosted controllers, run `quorate doctor`.",
 };
 
-const SOCKET: Step = {
-  name: "send heartbeats over WebSocket",
-  run: (trial) => trial.requireSocket(),
-  advice: `${ALLOW_WEBSOCKETS} ${UPDATE}`,
-};
-
 const CHECKS: readonly Step[] = [
   {
     name: "find it over new connections",
@@ -60,8 +54,11 @@ const CHECKS: readonly Step[] = [
     run: (trial) => trial.startBridgedBroker(),
     advice: ALLOW_WEBSOCKETS,
   },
-  // Node 20 has no WebSocket.
-  ...("WebSocket" in globalThis ? [SOCKET] : []),
+  {
+    name: "send heartbeats over WebSocket",
+    run: (trial) => trial.requireSocket(),
+    advice: `${ALLOW_WEBSOCKETS} ${UPDATE}`,
+  },
   { name: "create topics", run: (trial) => trial.createTopics(), advice: READ_LOG },
   {
     name: "make a conditional change",

@@ -187,7 +187,7 @@ export class Trial {
   }
 
   async keepBrokers(): Promise<void> {
-    for (const endMs = performance.now() + KEEP_MS; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + KEEP_MS; performance.now() < endMs;) {
       await wait(4 * POLL_MS);
       for (const id of [HTTP_BROKER_ID, BRIDGED_BROKER_ID]) await this.#requireUnfenced(id);
     }
@@ -261,7 +261,7 @@ export class Trial {
   }
 
   async #until(problem: string, isReached: () => Promise<boolean>): Promise<void> {
-    for (const endMs = performance.now() + TIMEOUT_MS; !(await isReached()); ) {
+    for (const endMs = performance.now() + TIMEOUT_MS; !(await isReached());) {
       if (performance.now() > endMs)
         throw new Error(`${problem} after ${TIMEOUT_MS / 1000} s. ${this.#brokerProblem}`);
       await wait(POLL_MS);

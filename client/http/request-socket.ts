@@ -39,7 +39,7 @@ const PREFIX_BYTES = 4;
 export function dialOf(customFetch: Fetch | undefined, custom?: NewWebSocket): Dial | null {
   if (custom !== undefined) return dialWith(custom);
   if ("WebSocketPair" in globalThis) return dialInWorker(customFetch ?? fetch);
-  return customFetch === undefined && "WebSocket" in globalThis ? dialWith(runtimeWebSocket) : null;
+  return customFetch === undefined ? dialWith(runtimeWebSocket) : null;
 }
 
 /** In Workers, only `fetch` can open a WebSocket with headers. */

@@ -52,8 +52,7 @@ export interface OpenResponse {
 }
 
 type Outcome<T> =
-  | { readonly value: T }
-  | { readonly error: QuorateError; readonly canRetry: boolean };
+  { readonly value: T } | { readonly error: QuorateError; readonly canRetry: boolean };
 
 interface Request {
   readonly endpoint: Endpoint;

@@ -76,7 +76,7 @@ function exchange(port: number, frame: Uint8Array): Promise<Uint8Array> {
       socket.write(Buffer.concat([prefix, frame]));
     });
     socket.setTimeout(TIMEOUT_MS, () => socket.destroy());
-    socket.on("data", (bytes) => {
+    socket.on("data", (bytes: Buffer) => {
       const [response] = splitter.push(bytes);
       if (response === undefined) return;
       resolve(response);

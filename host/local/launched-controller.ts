@@ -45,7 +45,7 @@ export class LaunchedController {
    */
   async restart(): Promise<void> {
     const { name, program, file, env, onLine, onExit } = this.#options;
-    const args = ["--disable-warning=ExperimentalWarning", program, "controller", file];
+    const args = [program, "controller", file];
     // Use a separate process group, or Ctrl-C would reach the child before our orderly shutdown.
     const child = spawn(process.execPath, args, { env, detached: true });
     if (child.pid === undefined) throw (await once(child, "error"))[0];

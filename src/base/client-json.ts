@@ -34,7 +34,7 @@ export function parseClientJson(json: string): unknown {
  */
 function markedValues(json: string): number[] {
   const starts: number[] = [];
-  for (let quote = json.indexOf('"'); quote !== -1; ) {
+  for (let quote = json.indexOf('"'); quote !== -1;) {
     const end = closingQuote(json, quote) + 1;
     BEFORE_COLON.lastIndex = end;
     NEEDS_MARK.lastIndex = quote;

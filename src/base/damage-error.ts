@@ -11,14 +11,7 @@
  * - "committed-records": this log has committed records that the leader lacks.
  */
 export type StoragePart =
-  | "state"
-  | "log"
-  | "snapshot"
-  | "election"
-  | "format"
-  | "database"
-  | "copy"
-  | "committed-records";
+  "state" | "log" | "snapshot" | "election" | "format" | "database" | "copy" | "committed-records";
 
 export interface Damage {
   readonly part: StoragePart;

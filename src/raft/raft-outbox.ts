@@ -9,12 +9,7 @@ import type { Confirmations } from "./progress/leader-progress.ts";
 
 /** The requests that replicas respond to. */
 export type RaftApi =
-  | "vote"
-  | "beginQuorumEpoch"
-  | "endQuorumEpoch"
-  | "fetch"
-  | "fetchSnapshot"
-  | "describeQuorum";
+  "vote" | "beginQuorumEpoch" | "endQuorumEpoch" | "fetch" | "fetchSnapshot" | "describeQuorum";
 
 /** The Kafka requests that replicas send to each other. */
 export type PeerApi = "vote" | "beginQuorumEpoch" | "endQuorumEpoch" | "fetch" | "fetchSnapshot";

@@ -12,7 +12,7 @@ const MAIN = join(import.meta.dirname, "main.ts");
 
 /** Returns its output. Rejects if it fails. */
 export async function bench(args: string, signal: AbortSignal): Promise<string> {
-  const command = ["--disable-warning=ExperimentalWarning", MAIN, ...args.split(" ")];
+  const command = [MAIN, ...args.split(" ")];
   return (await promisify(execFile)(process.execPath, command, { signal })).stdout;
 }
 

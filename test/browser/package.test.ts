@@ -1,22 +1,13 @@
-/** The npm package, installed into an empty folder and run with the machine's own Node. */
+/** The npm package, installed into an empty folder. */
 
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import {
-  cpSync,
-  existsSync,
-  globSync,
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { globSync, lstatSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { makeTestFolder } from "../harness/kafka/test-folder.ts";
-import { ROOT } from "../support/command.ts";
+import { ON_NODE_25, ROOT } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 import { USER_ENV as env, packTarball } from "../support/tarball.ts";
 import { checkedBrowser } from "./checks.ts";
@@ -149,42 +140,17 @@ test("a typed program with quorate/testing ends by itself after stop, and leaves
   expect(readdirSync(temporary)).toEqual([]);
 });
 
-test("quorate dev names the Node that Wrangler needs", async () => {
-  const project = join(folder.path, "with-wrangler");
-  cpSync(join(installed, "quorate"), join(project, "node_modules/quorate"), { recursive: true });
-  symlinkSync(join(installed, "workerd"), join(project, "node_modules/workerd"));
-  mkdirSync(join(project, "node_modules/wrangler"));
-  const files = {
-    "wrangler.toml": "",
-    "node_modules/wrangler/index.js": "",
-    "node_modules/wrangler/package.json": '{"engines":{"node":">=100.1.0"}}',
-  };
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(project, name), text);
-  const args = ["node_modules/quorate/cli/bin.js", "dev"];
-  await expect(promisify(execFile)("node", args, { cwd: project, env })).rejects.toMatchObject({
-    code: 1,
-    stderr: expect.stringMatching(
-      /^Wrangler needs Node 100\.1\.0 or newer; this is Node [\d.]+\.\n$/,
-    ),
-  });
-});
-
-test.each([
-  "restore file --data new --execute",
-  "migrate import folder --data new --execute",
-  "migrate export folder --output new --execute",
-])("without node:sqlite, quorate %s names the Node that it needs", async (command) => {
-  const version = (await run("node", ["-p", "process.versions.node"])).stdout.trim();
-  const variables =
-    Number.parseInt(version, 10) < 22 ? {} : { NODE_OPTIONS: "--no-experimental-sqlite" };
-  await expect(
-    run(join(installed, ".bin/quorate"), command.split(" "), variables),
-  ).rejects.toMatchObject({
-    code: 1,
-    stderr: `This command needs Node 22.13 or newer, for node:sqlite; this is Node ${version}. Nothing was changed.\n`,
-  });
-  expect(existsSync(join(cwd, "new"))).toBe(false);
-});
+test.each(["cli/bin.js", "dist/quorate-bridge.cjs"])(
+  "on an older Node, %s names the version that it needs",
+  async (program) => {
+    const args = [...ON_NODE_25, join(installed, "quorate", program), "--help"];
+    await expect(run("node", args)).rejects.toMatchObject({
+      code: 1,
+      stdout: "",
+      stderr: "Quorate needs Node 26 or newer; this is Node 25.9.0.\n",
+    });
+  },
+);
 
 test.each([
   ["dev", "This command needs Wrangler, and a wrangler.toml"],

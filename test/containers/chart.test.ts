@@ -108,7 +108,7 @@ async function expectAllWrites(): Promise<void> {
   const written = writes();
   expect(written.filter(({ error }) => error !== null)).toEqual([]);
   const stored = new Set<string>();
-  for (let next: string | null = "/client-quotas"; next !== null; ) {
+  for (let next: string | null = "/client-quotas"; next !== null;) {
     const { data, metadata } = await get(next);
     for (const { entity } of data) stored.add(entity.user);
     next = metadata.next;

@@ -1,7 +1,7 @@
 # Replaces SSH, root and systemd. Each machine is a folder below $MACHINES, named after its address. All of them share the
 # package that the workstation has installed. Services and `runuser` get the system's Node.
 
-SYSTEM_PATH=$MACHINES/usr/local/bin:/usr/bin:/bin
+SYSTEM_PATH=$MACHINES/usr/local/bin:$(dirname "$(command -v node)"):/usr/bin:/bin
 
 on_machine() { sed -E "s#/(etc|var|root)/#$MACHINE&#g"; }
 
@@ -23,8 +23,7 @@ useradd() { :; }
 
 chown() { :; }
 
-# `quorate recover` needs node:sqlite.
-runuser() { if [ "$5" = recover ]; then "${@:4}"; else PATH=$SYSTEM_PATH "${@:4}"; fi; }
+runuser() { PATH=$SYSTEM_PATH "${@:4}"; }
 
 journalctl() { cat "$MACHINE/journal"; }
 

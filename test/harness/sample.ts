@@ -17,12 +17,7 @@ export type KafkaSideName = "quorate" | "apache" | typeof WITHOUT_LINGER;
 
 /** The measured side; "floor" is the machine itself, "bare" the minimal Worker. */
 export type SideName =
-  | KafkaSideName
-  | typeof WITH_BRIDGES
-  | typeof UNDER_MINIFLARE
-  | "etcd"
-  | "floor"
-  | "bare";
+  KafkaSideName | typeof WITH_BRIDGES | typeof UNDER_MINIFLARE | "etcd" | "floor" | "bare";
 
 export interface Sample {
   readonly case: string;

@@ -51,7 +51,7 @@ async function replicaCounts({ image, brokers }: StockCluster): Promise<number[]
 
 async function readLog({ client }: StockCluster): Promise<UntypedLogRecord[]> {
   const records: UntypedLogRecord[] = [];
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const { value } = await client.log.read({ offset, maxRecords: 1000 });
     if (value.data.length === 0) return records;
     records.push(...value.data);

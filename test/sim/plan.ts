@@ -330,7 +330,7 @@ function drawFaults(prng: Prng, controllers: number, brokers: number): Scheduled
   const bag = kinds.flatMap((kind) => Array<FaultKind>(WEIGHTS[kind] ?? 2).fill(kind));
   const meanGapMs = pick(prng, [150, 400, 400, 1000, 3000]);
   const faults: ScheduledFault[] = [];
-  for (let atMs = 1500; ; ) {
+  for (let atMs = 1500; ;) {
     atMs += 10 + prng.below(2 * meanGapMs);
     if (atMs > LONGEST_FAULTY_MS) return faults;
     faults.push({ atMs, ...drawFault(prng, pick(prng, bag), controllers, brokers) });

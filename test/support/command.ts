@@ -87,3 +87,9 @@ export async function startArguments(...options: readonly string[]) {
   ];
   return { args, data, httpPort, kafkaPort, controllerIds, url: `http://127.0.0.1:${httpPort}` };
 }
+
+/** Options that make Node report an unsupported version. */
+export const ON_NODE_25 = [
+  "--import",
+  'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "25.9.0" })',
+];

@@ -8,7 +8,7 @@ import type { Quorate } from "../harness/quorate.ts";
 export async function exportLog(quorate: Quorate, folder: string): Promise<string> {
   const { baseUrl } = await quorate.active();
   const parts: Uint8Array[] = [];
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const path = `/kafka/v3/clusters/${quorate.clusterId}/log/raw?offset=${offset}`;
     const response = await fetch(`${baseUrl}${path}`);
     if (!response.ok) throw new Error(`GET ${path}: ${response.status} ${await response.text()}`);

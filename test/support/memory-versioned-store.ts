@@ -123,5 +123,5 @@ function newestAt(versions: readonly Version[], atOffset: number): Version | nul
 /** Deletes all versions that no read from `oldestOffset` on needs. */
 export function pruneAll(store: VersionedStore, oldestOffset: number): void {
   store.setOldestOffset(oldestOffset);
-  for (let start: RowKey | null = ""; start !== null; ) start = store.prune(start);
+  for (let start: RowKey | null = ""; start !== null;) start = store.prune(start);
 }

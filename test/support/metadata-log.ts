@@ -14,7 +14,7 @@ export interface LogRecord {
 /** All committed records from `offset` on. */
 export async function readMetadataLog(quorate: Quorate, offset = 0): Promise<LogRecord[]> {
   const records: LogRecord[] = [];
-  for (let next = offset; ; ) {
+  for (let next = offset; ;) {
     const page = await quorate.get<{ data: LogRecord[]; next_offset: number }>(
       `/log?offset=${next}&max_records=1000`,
     );

@@ -9,7 +9,7 @@ import { ROOT } from "./command.ts";
 const run = promisify(execFile);
 
 /**
- * The environment of a user's shell: without the Node of this clone, and without the variables of
+ * The environment of a user's shell: without the programs of this clone, and without the variables of
  * `npm run`.
  */
 export const USER_ENV: NodeJS.ProcessEnv = {

@@ -111,7 +111,7 @@ export class DialedConnection {
     const reader = this.#socket.readable.getReader({ mode: "byob" });
     this.#onDialed(await readStreamHeader<DialResult>(reader));
     const splitter = new FrameSplitter(MAX_RESPONSE_BYTES);
-    for (let buffer = firstBuffer(); !this.#isClosed; ) {
+    for (let buffer = firstBuffer(); !this.#isClosed;) {
       const { value, done } = await reader.read(buffer);
       if (done || value === undefined) throw new Error("the peer closed the connection");
       this.silentTicks = 0;

@@ -35,7 +35,7 @@ export class KafkaClient {
   private constructor(socket: Socket) {
     this.#socket = socket;
     socket.setNoDelay(true);
-    socket.on("data", (bytes) => {
+    socket.on("data", (bytes: Buffer) => {
       for (const frame of this.#splitter.push(bytes)) this.#waiting.shift()?.resolve(frame);
     });
     this.closed = new Promise((resolve) => {

@@ -52,7 +52,7 @@ async function authenticate(socket: Socket, login: SaslLogin): Promise<number> {
   }
   const exchange = saslClient(login, { nonce: randomUUID(), pbkdf2: pbkdf2Sync });
   let lifetimeMs = 0n;
-  for (let step = exchange.next(); step.done !== true; ) {
+  for (let step = exchange.next(); step.done !== true;) {
     const response = await call(socket, "saslAuthenticate", SASL_VERSION, {
       authBytes: step.value,
     });

@@ -4,7 +4,7 @@
 // packages for proxies do. Node 26 resets a socket that has unread bytes when a request gets it,
 // and a fast server's half of the handshake counts. Node's own tunnel completes it first.
 
-import { Agent, type AgentOptions, type RequestOptions } from "node:https";
+import { Agent, type RequestOptions } from "node:https";
 import { setDefaultAutoSelectFamilyAttemptTimeout } from "node:net";
 import type { Duplex } from "node:stream";
 import { SLOW_LINK } from "../slow-link.ts";
@@ -12,10 +12,9 @@ import { SLOW_LINK } from "../slow-link.ts";
 export class TunnelAgent extends Agent {
   readonly #signal: AbortSignal | null | undefined;
 
-  /** `signal` ends the wait for the tunnel. Throws if this Node would ignore the proxy. */
+  /** `signal` ends the wait for the tunnel. */
   constructor(proxy: URL, signal: AbortSignal | null | undefined) {
-    requireProxySupport(process.versions.node);
-    super({ proxyEnv: { HTTPS_PROXY: proxy.href } } as AgentOptions);
+    super({ proxyEnv: { HTTPS_PROXY: proxy.href } });
     this.#signal = signal;
     // Node takes no options for its connection to the proxy.
     setDefaultAutoSelectFamilyAttemptTimeout(SLOW_LINK.autoSelectFamilyAttemptTimeout);
@@ -38,11 +37,4 @@ export class TunnelAgent extends Agent {
     const toProxy = super.createConnection(options, finish);
     return toProxy;
   }
-}
-
-/** Throws for a version of Node that would ignore `proxyEnv`, and connect directly. */
-function requireProxySupport(version: string): void {
-  const [major = 0, minor = 0] = version.split(".").map(Number);
-  if (major > 24 || (major === 24 && minor >= 5) || (major === 22 && minor >= 21)) return;
-  throw new Error(`HTTPS_PROXY needs Node 22.21, or 24.5 or newer; this is Node ${version}`);
 }

@@ -63,7 +63,7 @@ export function children(parent: Element | undefined): Element[] {
 
 function elementsOf(bytes: Buffer): Element[] {
   const elements: Element[] = [];
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     const tag = bytes[offset] as number;
     const first = bytes[offset + 1] ?? 0x80;
     const lengthBytes = first < 0x80 ? 0 : first & 0x7f;

@@ -33,11 +33,6 @@ const NO_CERTIFICATE = "UNABLE_TO_GET_ISSUER_CERT";
 /**
  * Returns a TLS client's principal, or null if there is no certificate or no mapping. Throws with
  * the reason if the client must be refused. As in Java, even an optional certificate must be valid.
- *
- * We read only verified certificates, because both of Node's methods for this have a bug:
- * - In Node 22, `getPeerCertificate` crashes the process if an extended key usage has an OID of
- *   over 586 bytes. To get this far, such a certificate would need a trusted signature.
- * - In Node 22 and 24, `getPeerX509Certificate` leaks the client's issuers on every connection.
  */
 export function clientPrincipal(
   socket: TLSSocket,
@@ -73,10 +68,6 @@ export function clientHandshake(tcp: Duplex, settings: ClientSettings): TLSSocke
     checkServerIdentity,
     ...(isIP(host) === 0 && { servername: host }),
   });
-  // Before `checkServerIdentity`, Node calls this public method with `detailed` set, which also
-  // parses any unverified issuers that the server sent. They can crash Node 22 (see
-  // `clientPrincipal`), so force `detailed` to false.
-  Object.assign(socket, { getPeerCertificate: socket.getPeerCertificate.bind(socket, false) });
   // After the handshake, Node reports an invalid record but keeps the connection open.
   return socket.on("error", (error) => socket.destroy(error));
 }

@@ -8,12 +8,10 @@ import type { StoreSource } from "./store-source.ts";
 
 /** What a check has found. */
 export type StoreChange =
-  | { readonly kind: "reloaded" }
-  | { readonly kind: "failed"; readonly reason: string };
+  { readonly kind: "reloaded" } | { readonly kind: "failed"; readonly reason: string };
 
 type Attempt<T> =
-  | { readonly kind: "ok"; readonly value: T }
-  | { readonly kind: "failed"; readonly reason: string };
+  { readonly kind: "ok"; readonly value: T } | { readonly kind: "failed"; readonly reason: string };
 
 export class ReloadingStore {
   readonly source: StoreSource;

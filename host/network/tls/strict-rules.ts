@@ -94,7 +94,7 @@ function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): bool
 function trustedPath({ chain, trusted }: PresentedChain): Certificates {
   const candidates = [...trusted.filter((one) => !hasExpired(one)), ...trusted, ...chain];
   const path: X509Certificate[] = [];
-  for (let next = chain[0]; next !== undefined; ) {
+  for (let next = chain[0]; next !== undefined;) {
     const last: X509Certificate = next;
     path.push(last);
     if (isSignedBy(last, last)) break;

@@ -116,7 +116,7 @@ async function describeQuorum(socket: Socket): Promise<DescribedQuorum> {
 async function copyLog(session: Session, folder: string): Promise<void> {
   let start = EMPTY;
   let end = EMPTY;
-  for (let committed = 0; committed <= 0 || end.endOffset < committed; ) {
+  for (let committed = 0; committed <= 0 || end.endOffset < committed;) {
     const { partition } = await fetchAt(session, end);
     const { errorCode, snapshotId, records, highWatermark } = partition;
     if (errorCode !== ErrorCode.NONE) throw new Error(errorName(errorCode));

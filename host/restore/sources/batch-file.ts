@@ -29,7 +29,7 @@ export function* fileChunks(
 ): Generator<{ readonly position: number; readonly bytes: Buffer }> {
   const file = openSync(path, "r");
   try {
-    for (let position = start; ; ) {
+    for (let position = start; ;) {
       const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
       const length = readSync(file, buffer, 0, CHUNK_BYTES, position);
       if (length === 0) return;

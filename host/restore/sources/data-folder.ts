@@ -124,7 +124,7 @@ function copyOf(sql: Sql, path: string, id: number | null): MetadataCopy | null 
 }
 
 function* batchesFrom(log: RaftLog, startOffset: number): Generator<Batch> {
-  for (let offset = startOffset; offset < log.endOffset; ) {
+  for (let offset = startOffset; offset < log.endOffset;) {
     const batches = [...readBatches(log.read(offset, READ_BYTES, log.endOffset))];
     yield* batches;
     offset = (batches.at(-1)?.lastOffset ?? log.endOffset) + 1;

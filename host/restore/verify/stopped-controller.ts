@@ -116,7 +116,7 @@ export class StoppedController {
       for (;;) {
         this.#onProgress(activity);
         await handleSignals();
-        for (const endMs = performance.now() + SLICE_MS; performance.now() < endMs; ) {
+        for (const endMs = performance.now() + SLICE_MS; performance.now() < endMs;) {
           const { done, value } = steps.next();
           if (done === true) return value;
         }

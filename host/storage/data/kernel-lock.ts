@@ -1,15 +1,13 @@
 // Locks a directory exclusively. The kernel releases the lock when its process exits, and it works
-// across containers. Node has no API for file locks, so we use two workarounds, and take both locks
-// where we can:
-// - Kafka's fcntl lock on `.lock`, through SQLite. It needs Node 22.13, and keeps Apache Kafka out.
-// - flock(2) on the directory, which on Linux needs the `flock` program. A child can inherit this
-//   lock, and deleting files does not break it.
+// across containers. Node has no API for file locks, so we use two workarounds:
+// - Kafka's fcntl lock on `.lock`, through SQLite. It keeps Apache Kafka out.
+// - flock(2) on the directory, if we can: on Linux it needs the `flock` program. A child can inherit
+//   this lock, and deleting files does not break it.
 
 import { spawnSync } from "node:child_process";
 import { closeSync, constants, existsSync, openSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { DatabaseSync } from "node:sqlite";
-import { loadNodeSqlite } from "../databases/node-version.ts";
+import { DatabaseSync } from "node:sqlite";
 import { withPrivateUmask } from "../secrets/private-files.ts";
 
 /**
@@ -44,7 +42,7 @@ export function tryLock(directory: string): DirectoryLock | null {
   const flock = tryFlock(directory);
   if (flock === "taken") return null;
   let descriptor = flock === "unavailable" ? undefined : flock;
-  let file: DatabaseSync | NoLock = "unavailable";
+  let file: DatabaseSync | "taken" | undefined;
   const release = (): void => {
     if (typeof file === "object" && lockedFiles.delete(file)) file.close();
     if (descriptor !== undefined) closeSync(descriptor);
@@ -55,11 +53,6 @@ export function tryLock(directory: string): DirectoryLock | null {
   } catch (error) {
     release();
     throw error;
-  }
-  if (file === "unavailable" && flock === "unavailable") {
-    throw new Error(
-      `Cannot lock ${directory}. Use Node 22.13 or newer, or install flock from util-linux.`,
-    );
   }
   if (typeof file === "object") lockedFiles.add(file);
   // The previous owner may have renamed the directory before it released the lock.
@@ -85,14 +78,13 @@ export function isLocked(directory: string): boolean {
 
 /**
  * Whether another process has a SQLite database in WAL mode open. False if the database cannot be
- * read, or before Node 22.13.
+ * read.
  */
 export function isDatabaseOpen(path: string): boolean {
-  const sqlite = loadNodeSqlite();
-  if (sqlite === undefined || !existsSync(path)) return false;
+  if (!existsSync(path)) return false;
   let database: DatabaseSync | undefined;
   try {
-    database = new sqlite.DatabaseSync(path);
+    database = new DatabaseSync(path);
     database.exec("PRAGMA locking_mode = EXCLUSIVE; PRAGMA schema_version");
     return false;
   } catch (error) {
@@ -111,12 +103,10 @@ function isBusy(error: unknown): boolean {
  * Takes the fcntl lock by opening the file as a database, which holds the lock until it is closed.
  * SQLite locks only a byte range, but that conflicts with Kafka's lock on the whole file.
  */
-function tryFcntlLock(path: string, { readOnly }: { readOnly: boolean }): DatabaseSync | NoLock {
-  const sqlite = loadNodeSqlite();
-  if (sqlite === undefined) return "unavailable";
+function tryFcntlLock(path: string, { readOnly }: { readOnly: boolean }): DatabaseSync | "taken" {
   let database: DatabaseSync | undefined;
   try {
-    database = withPrivateUmask(() => new sqlite.DatabaseSync(path, { readOnly }));
+    database = withPrivateUmask(() => new DatabaseSync(path, { readOnly }));
     // Without a commit the file stays empty, so the lock needs no space on the disk.
     database.exec(
       readOnly ? "PRAGMA schema_version" : "PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE",

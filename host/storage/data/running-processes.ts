@@ -76,7 +76,7 @@ export function runningProcesses(): RunningProcess[] {
  * Linux, an argument that contains spaces is split.
  */
 export function* ancestorArguments(): Generator<string[]> {
-  for (let pid = process.ppid; pid > 0; ) {
+  for (let pid = process.ppid; pid > 0;) {
     if (isLinux) {
       yield readProcFile(pid, "cmdline").split("\0");
       pid = Number(/^PPid:\s*(\d+)/m.exec(readProcFile(pid, "status"))?.[1]);

@@ -1,25 +1,17 @@
 // The core's SQL interface on node:sqlite, for repairs and tests: the same dialect and limits as in
 // a Durable Object. The caller opens the transactions.
 
-import type { DatabaseSync, StatementSync } from "node:sqlite";
+import { DatabaseSync, type StatementSync } from "node:sqlite";
 import type { DatabaseSpace, Row, Sql, SqlValue } from "../../../src/base/sql.ts";
 import { checkSqlLimits } from "../../../workers/controller/platform/sql-limits.ts";
-import { loadNodeSqlite } from "./node-version.ts";
 
 const MAX_STATEMENTS = 500;
 const BUSY_TIMEOUT_MS = 5000;
 const SCHEMA_CHANGE = /^\s*(ALTER|DROP) TABLE/;
 
-/** Loads node:sqlite only now, so that a controller also starts on a Node without it. */
-function open(path: string, options: { readOnly?: boolean } = {}): DatabaseSync {
-  const sqlite = loadNodeSqlite();
-  if (sqlite === undefined) throw new Error("Opening a database needs Node 22.13 or newer.");
-  return new sqlite.DatabaseSync(path, options);
-}
-
 /** Makes a consistent copy of a database, even while another process is using it. */
 export function copyOpenDatabase(from: string, to: string): void {
-  const database = open(from, { readOnly: true });
+  const database = new DatabaseSync(from, { readOnly: true });
   try {
     database.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
     database.prepare("VACUUM INTO ?").run(to);
@@ -34,7 +26,7 @@ export class NodeSql implements Sql {
   readonly #statements = new Map<string, StatementSync>();
 
   constructor(path = ":memory:") {
-    this.#database = open(path);
+    this.#database = new DatabaseSync(path);
   }
 
   exec(statement: string, ...params: SqlValue[]): void {

@@ -9,7 +9,7 @@
 
 import { closeSync, existsSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
 import { endianness } from "node:os";
-import { loadNodeSqlite } from "./node-version.ts";
+import { DatabaseSync } from "node:sqlite";
 
 const HEADER_BYTES = 32;
 const FRAME_HEADER_BYTES = 24;
@@ -89,13 +89,11 @@ export function hasEveryCommit(databasePath: string): boolean {
 
 /**
  * Moves an intact log into its database. A flipped bit then affects one page instead of all later
- * commits. Does nothing before Node 22.13. Throws the errors of SQLite, after which the log is
- * still valid.
+ * commits. Throws the errors of SQLite, after which the log is still valid.
  */
 export function mergeWriteAheadLog(databasePath: string): void {
-  const sqlite = loadNodeSqlite();
-  if (sqlite === undefined || !existsSync(`${databasePath}-wal`)) return;
-  const database = new sqlite.DatabaseSync(databasePath);
+  if (!existsSync(`${databasePath}-wal`)) return;
+  const database = new DatabaseSync(databasePath);
   try {
     database.exec("PRAGMA checkpoint_fullfsync = ON; PRAGMA wal_checkpoint(TRUNCATE)");
   } finally {

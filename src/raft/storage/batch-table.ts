@@ -104,7 +104,7 @@ export class BatchTable {
     if (offset >= endOffset) return;
     const first = this.at(offset);
     yield first;
-    for (let next = first.lastOffset + 1; next < endOffset; ) {
+    for (let next = first.lastOffset + 1; next < endOffset;) {
       const page = this.#page(next, Math.min(wantedBytes, PAGE_BYTES));
       if (page.length === 0) throw missing(next);
       for (const columns of page) {

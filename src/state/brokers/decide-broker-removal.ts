@@ -64,7 +64,7 @@ export function* removingFromPartitions(
 ): Removing<NewRecord[]> {
   const steps = removingBroker(currentView, brokerId, removal);
   let changes: LeaderChanges | undefined;
-  for (let before = first; ; ) {
+  for (let before = first; ;) {
     const { done, value } = steps.next();
     if (done !== true && value.length === 0) {
       yield value;

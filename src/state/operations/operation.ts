@@ -15,8 +15,7 @@ export interface Assignment {
 }
 
 export type OperationGoal =
-  | Goal
-  | { readonly kind: "assignments"; readonly partitions: readonly Assignment[] };
+  Goal | { readonly kind: "assignments"; readonly partitions: readonly Assignment[] };
 
 /** The remedy where Quorate can plan an operation, but cannot execute it. */
 export const APACHE_ADVICE = `Save the plan with ${OPTIONS.savePlan}, and execute it with kafka-reassign-partitions.sh.`;

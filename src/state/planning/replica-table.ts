@@ -70,7 +70,7 @@ export class ReplicaTable {
 
   identify(partition: number): { topicId: Uuid; partitionIndex: number } {
     let topic = 0;
-    for (let last = this.#topicEnds.length - 1; topic < last; ) {
+    for (let last = this.#topicEnds.length - 1; topic < last;) {
       const middle = (topic + last) >> 1;
       if (this.#topicEnds.get(middle) <= partition) topic = middle + 1;
       else last = middle;

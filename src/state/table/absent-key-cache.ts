@@ -45,7 +45,7 @@ export class AbsentKeyCache {
    * add gaps inside the part that it has just received.
    */
   *outside({ start, end }: KeyRange): Iterable<KeyRange> {
-    for (let from = start; from < end; ) {
+    for (let from = start; from < end;) {
       const beyond = this.firstBeyond(from);
       const nextGap = this.#starts[this.#startsUpTo(from)] ?? end;
       const to = beyond > from ? beyond : nextGap < end ? nextGap : end;

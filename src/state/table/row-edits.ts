@@ -167,7 +167,7 @@ export class RowEdits {
   /** At most `limit` keys of stored rows without edits, in order. */
   #storedIn(range: KeyRange, limit: number): RowKey[] {
     const keys: RowKey[] = [];
-    for (let rest = range; keys.length < limit; ) {
+    for (let rest = range; keys.length < limit;) {
       const wanted = Math.min(KEYS_PER_SLICE, limit - keys.length);
       const rows = this.#store.scan(rest, this.offset, wanted);
       for (const { key } of rows) if (!this.#edits.has(key)) keys.push(key);

@@ -13,7 +13,7 @@ export function* rowsIn(
   atOffset: number,
   rowsPerSlice = ROWS_PER_SLICE,
 ): Iterable<Row> {
-  for (let rest = range; ; ) {
+  for (let rest = range; ;) {
     const rows = store.scan(rest, atOffset, rowsPerSlice);
     yield* rows;
     const last = rows.at(-1);
@@ -37,7 +37,7 @@ export function firstRowIn(
  * whole index could take seconds without a result. A caller can pause between two windows.
  */
 export function* windowsOf(store: VersionedStore, range: KeyRange): Iterable<KeyRange> {
-  for (let { start } = range; start < range.end; ) {
+  for (let { start } = range; start < range.end;) {
     const end = store.windowEnd?.({ start, end: range.end }) ?? range.end;
     yield { start, end };
     start = end;

@@ -65,7 +65,7 @@ async function withGateway(gateway: Gateway, use: Parameters<WithControllers>[0]
 
 class HttpCaller implements Caller {
   readonly #gateway: Gateway;
-  readonly #agent = new Agent({ keepAlive: true, noDelay: true });
+  readonly #agent = new Agent({ keepAlive: true });
   /** From the last response. */
   #offset: number | null = null;
 

@@ -50,7 +50,7 @@ export async function startEtcdSystem(machines: Machines): Promise<System> {
 }
 
 async function settledLeader(ports: readonly number[]): Promise<number> {
-  for (const endMs = performance.now() + SETTLE_TIMEOUT_MS; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + SETTLE_TIMEOUT_MS; performance.now() < endMs;) {
     const statuses = await Promise.all(ports.map((clientPort) => statusOf({ clientPort })));
     const [first] = statuses;
     const isLevel = statuses.every(

@@ -118,7 +118,7 @@ export function listenerPort({ bootstrap }: Pick<Quorum, "bootstrap">, member: n
  */
 export async function settle(quorum: Quorum): Promise<{ leader: number; epoch: number }> {
   let goal: bigint | undefined;
-  for (const endMs = performance.now() + SETTLE_TIMEOUT_MS; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + SETTLE_TIMEOUT_MS; performance.now() < endMs;) {
     const { member, epoch } = await leaderOf(quorum, SETTLE_TIMEOUT_MS);
     const client = await KafkaClient.open(member.port);
     const state = await withTimeout(ASK_TIMEOUT_MS, describeQuorum(client), undefined);

@@ -90,7 +90,7 @@ async function member(
   const epochNow = () => (typeof ownEpoch === "function" ? ownEpoch() : ownEpoch);
   const server = createServer((socket) => {
     const splitter = new FrameSplitter(1024);
-    socket.on("data", (bytes) => {
+    socket.on("data", (bytes: Buffer) => {
       for (const frame of splitter.push(bytes)) {
         const response = describeQuorum(frame, id, epochNow());
         setTimeout(() => socket.writable && socket.write(response), delayMs);

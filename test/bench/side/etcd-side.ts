@@ -124,7 +124,7 @@ async function end(member: EtcdMember): Promise<void> {
 }
 
 async function leaderOf(members: readonly EtcdMember[]): Promise<EtcdMember> {
-  for (const deadlineMs = performance.now() + READY_TIMEOUT_MS; performance.now() < deadlineMs; ) {
+  for (const deadlineMs = performance.now() + READY_TIMEOUT_MS; performance.now() < deadlineMs;) {
     for (const member of members.filter(isRunning)) {
       const status = await statusOf(member);
       if (status?.leader !== undefined && status.leader === status.header.member_id) return member;

@@ -172,7 +172,7 @@ export class LargeCluster {
     run();
     const cost = this.#cost;
     const { endOffset } = this.parts.log;
-    for (let offset = Math.max(startOffset, this.parts.log.startOffset); offset < endOffset; ) {
+    for (let offset = Math.max(startOffset, this.parts.log.startOffset); offset < endOffset;) {
       for (const batch of readBatches(this.parts.log.read(offset, 1, endOffset))) {
         offset = batch.lastOffset + 1;
         cost.batches.push(

@@ -31,7 +31,7 @@ export interface ProgramResult {
 
 // Only C1 and one garbage collection thread: these JVMs run for seconds and share two cores.
 const QUICK_START = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"];
-const MIN_JAVA = 17;
+const MIN_JAVA = 25;
 
 const alive = new Set<ChildProcess>();
 let areHandlersSet = false;

@@ -143,7 +143,7 @@ async function fetchInto(libs: string, version: string): Promise<void> {
   if (!(await hasMaven())) {
     throw new Error(
       `Cannot fetch Apache Kafka ${version}: the program "mvn" was not found. ` +
-        `Install Maven 3.8 or newer, or set KAFKA_HOME to an unpacked Kafka ${version} distribution.`,
+        `Install Maven 3.10 or newer, or set KAFKA_HOME to an unpacked Kafka ${version} distribution.`,
     );
   }
   const work = mkdtempSync(join(cacheFolder(), `fetching-${version}-`));

@@ -8,7 +8,7 @@ import { reportText } from "./report.ts";
 import { runDifferential } from "./run.ts";
 import type { Level } from "./start.ts";
 
-const USAGE = `node --disable-warning=ExperimentalWarning test/kafka/differential/main.ts [options]
+const USAGE = `node test/kafka/differential/main.ts [options]
 
   --seed N            seed of the random requests (1)
   --requests M        number of requests (500)

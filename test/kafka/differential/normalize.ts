@@ -11,12 +11,7 @@ import { TOKEN_SECRET } from "./properties.ts";
 import type { Symbols } from "./symbols.ts";
 
 export type Json =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly Json[]
-  | { readonly [key: string]: Json };
+  null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
 export interface NormalRecord {
   readonly type: RecordName;

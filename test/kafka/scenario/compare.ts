@@ -108,7 +108,7 @@ function commonLines(a: readonly string[], b: readonly string[]): string[] {
     }
   }
   const common: string[] = [];
-  for (let i = 0, j = 0; i < a.length && j < b.length; ) {
+  for (let i = 0, j = 0; i < a.length && j < b.length;) {
     if (a[i] === b[j]) {
       common.push(a[i] as string);
       i++;

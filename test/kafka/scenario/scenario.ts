@@ -45,10 +45,7 @@ export type Script = keyof typeof TOOLS;
 
 /** The servers that a tool connects to. */
 export type ToolTarget =
-  | BrokerId
-  | "controllers"
-  | "files"
-  | { readonly broker: BrokerId; readonly user: string };
+  BrokerId | "controllers" | "files" | { readonly broker: BrokerId; readonly user: string };
 
 export interface RunOptions {
   /** Standard input of the tool. */

@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { ROOT, testFolder } from "../../support/command.ts";
+import { ON_NODE_25, ROOT, testFolder } from "../../support/command.ts";
 
 test.each(["start", "test", "pack"])("npm %s without dependencies asks for npm ci", (command) => {
   const cwd = testFolder();
@@ -18,7 +18,7 @@ test.each(["start", "test", "pack"])("npm %s without dependencies asks for npm c
 
 test("a global install from a git URL names the install that works", () => {
   const cwd = testFolder();
-  for (const name of ["cli/main.ts", "cli/requirements.js", "package.json"])
+  for (const name of ["cli/main.ts", "cli/requirements.js", "cli/node-version.js", "package.json"])
     cpSync(join(ROOT, name), join(cwd, name));
   const options = { cwd, env: { npm_config_global: "true" }, encoding: "utf8" } as const;
   expect(spawnSync(process.execPath, ["cli/requirements.js"], options)).toMatchObject({
@@ -27,17 +27,17 @@ test("a global install from a git URL names the install that works", () => {
   });
 });
 
-test("a Node that does not run TypeScript names the version that a clone needs", () => {
-  const args = ["--no-experimental-strip-types", join(ROOT, "cli/bin.js"), "start"];
+test("on an older Node, a clone names the version that it needs", () => {
+  const args = [...ON_NODE_25, join(ROOT, "cli/bin.js"), "start"];
   expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
     status: 1,
-    stderr: `A clone needs Node 22.18 or newer; this is Node ${process.versions.node}.\n`,
+    stderr: "Quorate needs Node 26 or newer; this is Node 25.9.0.\n",
   });
 });
 
 test("a package that was installed without its build says so", () => {
   const cwd = testFolder();
-  for (const name of ["cli/bin.js", "cli/requirements.js", "package.json"])
+  for (const name of ["cli/bin.js", "cli/requirements.js", "cli/node-version.js", "package.json"])
     cpSync(join(ROOT, name), join(cwd, name));
   expect(spawnSync(process.execPath, ["cli/bin.js"], { cwd, encoding: "utf8" })).toMatchObject({
     status: 1,

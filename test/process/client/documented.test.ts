@@ -94,7 +94,7 @@ test("the examples of docs/reference/client.md and of the doc comments compile w
 
 test("the examples of docs/reference/client.md print the output that the page shows", async () => {
   expect(EXAMPLES.length).toBeGreaterThan(5);
-  const { stdout } = await run(process.execPath, ["--disable-warning=ExperimentalWarning", file]);
+  const { stdout } = await run(process.execPath, [file]);
   const documented = EXAMPLES.flatMap((code) => code.match(/(?<=^\/\/ ).*$/gm) ?? []);
   const [leader, ...lines] = stdout.trim().split("\n");
   expect(leader).toMatch(/^controller \d+ leads in epoch \d+$/);

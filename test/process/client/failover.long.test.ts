@@ -75,7 +75,7 @@ test("log feeds deliver every record once during a failover, also through the ki
 test("quorate status prints the state of the quorum, or one line when the gateway is unreachable", async () => {
   const run = promisify(execFile);
   const { baseUrl } = quorate.controller(await quorate.activeId());
-  const command = ["--disable-warning=ExperimentalWarning", MAIN, "status", "--url"];
+  const command = [MAIN, "status", "--url"];
   // The status is not 0 while the restarted controller is unhealthy.
   const { stdout } = await vi.waitFor(() => run(process.execPath, [...command, baseUrl]), 60_000);
   expect(stdout).toContain(`Cluster             ${quorate.clusterId}\n`);
@@ -106,7 +106,7 @@ test("the client and the command line continue at another address while a contro
   await feed.return();
   expect([before, after].map(({ value }) => value?.topic_name)).toEqual(["t-1", "t-2"]);
 
-  const command = ["--disable-warning=ExperimentalWarning", MAIN, "status"];
+  const command = [MAIN, "status"];
   const env = { ...process.env, QUORATE_URL: url };
   // 2 is the status of a quorum that works with a controller missing.
   await expect(promisify(execFile)(process.execPath, command, { env })).rejects.toMatchObject({

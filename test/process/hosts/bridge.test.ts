@@ -122,7 +122,7 @@ test("a controller answers empty messages with one text at a time", async () => 
   const messages = on(socket, "message");
   for (let round = 0; round < 2; round++) {
     for (const bytes of [Buffer.alloc(0), Buffer.alloc(0), frameOf("hello")]) socket.send(bytes);
-    const [text, isBinary] = (await messages.next()).value;
+    const [text, isBinary] = (await messages.next()).value!;
     expect(isBinary).toBe(false);
     expect((await messages.next()).value).toEqual([frameOf("hello"), true]);
     socket.send(String(text));

@@ -40,7 +40,7 @@ export class EchoClient {
       socket.once("close", resolve);
     });
     socket.on("error", () => undefined);
-    socket.on("data", (bytes) => this.#onData(bytes));
+    socket.on("data", (bytes: Buffer) => this.#onData(bytes));
     socket.once("close", () => this.#wake());
   }
 

@@ -26,7 +26,7 @@ async function download(
 ): Promise<Buffer> {
   const snapshotId = { endOffset: BigInt(snapshot.end_offset), epoch: snapshot.epoch };
   const parts: Uint8Array[] = [];
-  for (let position = 0n; position < snapshot.size_bytes; ) {
+  for (let position = 0n; position < snapshot.size_bytes;) {
     const partitions = [{ currentLeaderEpoch: snapshot.epoch, snapshotId, position }];
     const { topics } = await client.call("fetchSnapshot", {
       replicaId,

@@ -12,7 +12,7 @@ export const API_VERSIONS = Buffer.from("0000000d00120000000000010003616263", "h
 export function responseAt(port: number): Promise<Buffer | null> {
   return new Promise((resolve) => {
     const socket = connect(port, "127.0.0.1", () => socket.write(API_VERSIONS));
-    socket.once("data", (bytes) => {
+    socket.once("data", (bytes: Buffer) => {
       resolve(bytes);
       socket.destroy();
     });

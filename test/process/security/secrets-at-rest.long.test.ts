@@ -129,11 +129,9 @@ test("--token-file takes precedence over QUORATE_TOKEN, and an empty variable co
   expect(accessTokenOf(undefined)).toBeUndefined();
 });
 
-test("every package in the lock file, except the folders of this repository, has an integrity hash", () => {
+test("every package in the lock file, except Quorate itself, has an integrity hash", () => {
   const { packages } = JSON.parse(readFileSync(join(ROOT, "package-lock.json"), "utf8"));
   expect(Object.keys(packages).filter((name) => packages[name].integrity === undefined)).toEqual([
     "",
-    "node_modules/quorate-development-node",
-    "node_modules/quorate-fallback-node",
   ]);
 });

@@ -59,7 +59,7 @@ function drawDamage(seed: number, controllers: number, untilMs: number): Schedul
   const bag = [...DAMAGE_KINDS, "flip-bit", "flip-bit", "lose-rows"] as const;
   const meanGapMs = pick(prng, [200, 600, 2000]);
   const faults: ScheduledFault[] = [];
-  for (let atMs = 2000; ; ) {
+  for (let atMs = 2000; ;) {
     atMs += 10 + prng.below(2 * meanGapMs);
     if (atMs > untilMs) return faults;
     faults.push({ atMs, ...drawFault(prng, pick(prng, bag), controllers) });

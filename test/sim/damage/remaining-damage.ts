@@ -67,6 +67,6 @@ function readAll(disk: Disk, { formats, elections, log, snapshots, state }: Node
   state.scan(EVERYTHING, lastOffset, NO_LIMIT);
   state.scan(EVERYTHING, Math.min(state.oldestOffset, lastOffset), NO_LIMIT);
   // Rows that no read needs any more may still cause a repair.
-  for (let key: string | null = ""; key !== null; ) key = state.scrub?.(key) ?? null;
-  for (let offset: number | null = 0; offset !== null; ) offset = log.scrub(offset);
+  for (let key: string | null = ""; key !== null;) key = state.scrub?.(key) ?? null;
+  for (let offset: number | null = 0; offset !== null;) offset = log.scrub(offset);
 }

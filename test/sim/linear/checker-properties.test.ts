@@ -1,6 +1,6 @@
 /** The checker and brute force must agree on random histories of a register. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { isLinearizableByBruteForce } from "./brute-force.ts";
 import { checkLinearizable } from "./checker.ts";
@@ -21,10 +21,10 @@ const OPAQUE_REGISTER: Model<number, RegisterInput, RegisterOutput> = {
 };
 
 /** Compares the verdicts on each history and counts them. */
-function compareOn(
+async function compareOn(
   histories: fc.Arbitrary<RegisterOperation[]>,
   numRuns: number,
-): { linearizable: number; "not-linearizable": number } {
+): Promise<{ linearizable: number; "not-linearizable": number }> {
   const seen = { linearizable: 0, "not-linearizable": 0 };
   const property = fc.property(histories, (history) => {
     const isLinearizable = isLinearizableByBruteForce(REGISTER, history);
@@ -33,22 +33,25 @@ function compareOn(
     expect(checkLinearizable(OPAQUE_REGISTER, history).verdict).toBe(expected);
     seen[expected] += 1;
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
   return seen;
 }
 
-test("the simulated history of a register is linearizable", () => {
-  expect(compareOn(SIMULATED_HISTORY, 2000)).toEqual({ linearizable: 2000, "not-linearizable": 0 });
+test("the simulated history of a register is linearizable", async () => {
+  expect(await compareOn(SIMULATED_HISTORY, 2000)).toEqual({
+    linearizable: 2000,
+    "not-linearizable": 0,
+  });
 });
 
-test("a simulated history with one change gets the verdict of brute force", () => {
-  const seen = compareOn(DAMAGED_HISTORY, 5000);
+test("a simulated history with one change gets the verdict of brute force", async () => {
+  const seen = await compareOn(DAMAGED_HISTORY, 5000);
   expect(seen.linearizable).toBeGreaterThan(500);
   expect(seen["not-linearizable"]).toBeGreaterThan(500);
 });
 
-test("an arbitrary history of a register gets the verdict of brute force", () => {
-  const seen = compareOn(ARBITRARY_HISTORY, 5000);
+test("an arbitrary history of a register gets the verdict of brute force", async () => {
+  const seen = await compareOn(ARBITRARY_HISTORY, 5000);
   expect(seen.linearizable).toBeGreaterThan(500);
   expect(seen["not-linearizable"]).toBeGreaterThan(500);
 });

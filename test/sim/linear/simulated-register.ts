@@ -2,7 +2,7 @@
  * Short random histories of a register for property tests: simulated, corrupted and arbitrary ones.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   lost,
   REGISTER,

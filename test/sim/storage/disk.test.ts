@@ -1,6 +1,6 @@
 /** What a crash may leave on a disk, and which part of its log survives any crash. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeEach, describe, expect, test } from "vitest";
 import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
@@ -224,12 +224,12 @@ function commonEnd([first, ...others]: readonly Contents[]): number {
   return endOf(first?.batches.slice(0, firstOther < 0 ? undefined : firstOther) ?? []);
 }
 
-test("after any writes, syncs, failures and crashes the disk has the contents of the surviving transactions", () => {
+test("after any writes, syncs, failures and crashes the disk has the contents of the surviving transactions", async () => {
   const writes = fc.array(fc.nat(), { minLength: 1, maxLength: 5 });
   const steps = fc.array(fc.record({ draw: fc.nat(9), kept: fc.nat(5), writes }), {
     maxLength: 60,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (drawn) => {
       disk = new Disk();
       /**

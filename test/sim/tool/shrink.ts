@@ -100,7 +100,7 @@ async function shrinkFaults<P extends Plan | HttpPlan>(
     size >= 1;
     size = size === 1 ? 0 : Math.ceil(size / 2)
   ) {
-    for (let from = 0; from < now().faults.length; ) {
+    for (let from = 0; from < now().faults.length;) {
       const faults = now().faults.filter((_, i) => i < from || i >= from + size);
       if (!(await accepts({ ...now(), faults }))) from += size;
     }

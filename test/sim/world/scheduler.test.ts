@@ -1,6 +1,6 @@
 /** The scheduler must run all items in one total order. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { broken } from "../invariant/histories.ts";
 import { type Item, Scheduler } from "./scheduler.ts";
@@ -96,9 +96,9 @@ test("an empty scheduler has no next item", () => {
   expect(scheduler.nowMs).toBe(7);
 });
 
-test("any items, some of them cancelled, run sorted by time and order of scheduling", () => {
+test("any items, some of them cancelled, run sorted by time and order of scheduling", async () => {
   const requested = fc.array(fc.record({ atMs: fc.nat(20), isCancelled: fc.boolean() }));
-  fc.assert(
+  await fc.assert(
     fc.property(requested, (items) => {
       const scheduler = new Scheduler(0);
       const seen: number[] = [];

@@ -12,22 +12,24 @@ import { FaultyFront } from "../../process/network/faulty-front.ts";
 import { testFolder } from "../../support/command.ts";
 import { startTlsFront } from "./proxies.ts";
 
+/** Installs Deno in `folder`, and returns the command that runs a program with it. */
+function deno(folder: string) {
+  const name = `@deno/linux-${process.arch}-glibc`;
+  const install = ["install", "--prefix", folder, "--ignore-scripts", "--no-audit", "--silent"];
+  execFileSync("npm", [...install, `${name}@2.9.10`]);
+  return [join(folder, "node_modules", name, "deno"), "run", "-A"];
+}
+
 const RUNTIMES = [
-  { name: `node-linux-${process.arch}`, version: "26.15.1", file: "bin/node", args: [] },
-  {
-    name: `@deno/linux-${process.arch}-glibc`,
-    version: "2.9.6",
-    file: "deno",
-    args: ["run", "-A"],
-  },
+  { name: "Node", commandIn: () => [process.execPath] },
+  { name: "Deno", commandIn: deno },
 ];
 
 test.each(RUNTIMES)(
-  "on $name $version, a broker and a cache leave their silent connections",
+  "on $name, a broker and a cache leave their silent connections",
   async (runtime) => {
     const folder = testFolder();
-    const install = ["install", "--prefix", folder, "--ignore-scripts", "--no-audit", "--silent"];
-    execFileSync("npm", [...install, `${runtime.name}@${runtime.version}`]);
+    const [program, ...args] = runtime.commandIn(folder);
     const outfile = join(folder, "broker.mjs");
     const entryPoints = [join(import.meta.dirname, "run-broker.ts")];
     await build({ entryPoints, outfile, bundle: true, format: "esm", platform: "node" });
@@ -51,8 +53,7 @@ test.each(RUNTIMES)(
     const trust = { NODE_EXTRA_CA_CERTS: authority.path, DENO_CERT: authority.path };
     const access = { URL: path.url.replace("http", "https"), TOKEN: token, BROKER_ID: "101" };
     const env = { ...trust, ...access, DENO_DIR: folder, DENO_NO_UPDATE_CHECK: "1" };
-    const program = join(folder, "node_modules", runtime.name, runtime.file);
-    const child = spawn(program, [...runtime.args, outfile], {
+    const child = spawn(program!, [...args, outfile], {
       env,
       stdio: ["ignore", "pipe", "inherit"],
     });

@@ -27,10 +27,7 @@ const CLIENT = authority.clientOptions(authority.issue("client", { subject: "/O=
 const FOREIGN = { ...stranger.clientOptions(stranger.issue("foreign")), ...ANONYMOUS };
 const EXPIRED = authority.clientOptions(authority.issue("expired", { days: 0 }));
 const LONG = authority.clientOptions(authority.issue("long", { subject: "/O=a".repeat(350) }));
-/**
- * OpenSSL prints no OID of more than 586 bytes, and Node 22 crashes when it converts such a
- * certificate.
- */
+/** OpenSSL prints no OID of more than 586 bytes, which Node must survive. */
 const ODD_USAGE = { extensions: [`extendedKeyUsage=clientAuth,1.2${".1".repeat(600)}`] };
 const ODD_FOREIGN = { ...stranger.clientOptions(stranger.issue("odder", ODD_USAGE)), ...ANONYMOUS };
 const padded = (bytes: number) =>

@@ -1,10 +1,10 @@
 /** Small byte arrays share a buffer but never overlap. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { allocateBytes, copyOf, retainedCopyOf } from "../../../src/base/byte-slab.ts";
 
-test("allocateBytes returns zeroed arrays that do not overlap", () => {
+test("allocateBytes returns zeroed arrays that do not overlap", async () => {
   const sizes = fc.array(fc.oneof(fc.nat(40), fc.integer({ min: 900, max: 1200 })), {
     maxLength: 60,
   });
@@ -19,7 +19,7 @@ test("allocateBytes returns zeroed arrays that do not overlap", () => {
       expect(bytes.every((byte) => byte === i + 1)).toBe(true);
     }
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 test("allocateBytes shares a buffer between small arrays only", () => {

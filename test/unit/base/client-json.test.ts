@@ -1,14 +1,14 @@
 /** JSON of clients: its values, and its duplicate keys. */
 import "../../support/property-seed.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { duplicateJsonKey, parseClientJson } from "../../../src/base/client-json.ts";
 
 const TEXT = fc.string({ unit: fc.constantFrom(...'01#t"\\: \n') });
 
-test("any JSON has the value that JSON.parse gives it", () => {
+test("any JSON has the value that JSON.parse gives it", async () => {
   const value = fc.oneof(fc.jsonValue(), fc.dictionary(TEXT, fc.oneof(TEXT, fc.array(TEXT))));
-  fc.assert(
+  await fc.assert(
     fc.property(value, (given) => {
       const json = JSON.stringify(given, null, 1);
       expect(parseClientJson(json)).toStrictEqual(JSON.parse(json));
@@ -50,8 +50,8 @@ test.each([
   expect(duplicateJsonKey(json)).toBe(name);
 });
 
-test("duplicate JSON keys are found in any object, and only there", () => {
-  fc.assert(
+test("duplicate JSON keys are found in any object, and only there", async () => {
+  await fc.assert(
     fc.property(fc.dictionary(fc.string(), fc.jsonValue(), { minKeys: 1 }), (given) => {
       const json = JSON.stringify(given);
       expect(duplicateJsonKey(json)).toBe(null);

@@ -1,6 +1,6 @@
 /** Compares Kafka's primitive types and checksum with simple models and published values. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { AssertionError } from "../../../src/base/assert.ts";
 import { ByteReader } from "../../../src/base/byte-reader.ts";
@@ -26,12 +26,12 @@ function written(write: (writer: ByteWriter) => void): number[] {
 
 const reader = (bytes: readonly number[]) => new ByteReader(Uint8Array.from(bytes));
 
-test("varints have the specified bytes and length and decode to the same value", () => {
+test("varints have the specified bytes and length and decode to the same value", async () => {
   const near = fc.integer({ min: 0, max: 32 }).chain((bit) => {
     const power = 2 ** bit;
     return fc.constantFrom(power - 1, power, power + 1).map((n) => Math.min(n, 2 ** 32 - 1));
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(near, fc.integer({ min: 0, max: 2 ** 32 - 1 })), (n) => {
       const bytes = leb128(BigInt(n));
       expect(written((writer) => writer.uvarint(n))).toEqual(bytes);
@@ -47,9 +47,9 @@ test("varints have the specified bytes and length and decode to the same value",
   );
 });
 
-test("varlongs and int64 agree with BigInt over their whole range", () => {
+test("varlongs and int64 agree with BigInt over their whole range", async () => {
   const long = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(long, fc.constantFrom(0n, -1n, -(2n ** 63n), 2n ** 63n - 1n)), (n) => {
       const bytes = leb128(zigZag(n));
       expect(written((writer) => writer.varlong(n))).toEqual(bytes);
@@ -70,11 +70,11 @@ test("an int64 near a multiple of 2^32 decodes to the same value", () => {
   }
 });
 
-test("strings of any length and characters decode to the same value", () => {
+test("strings of any length and characters decode to the same value", async () => {
   const letter = fc.oneof(fc.constantFrom("a", "\0", "\x7f", "\x80", "ß", "€", "😀", "\ufeff"));
   const text = fc.array(letter, { maxLength: 100 }).map((letters) => letters.join(""));
   const ascii = fc.string({ unit: "binary-ascii", maxLength: 100 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(text, ascii), (given) => {
       const bytes = [...new TextEncoder().encode(given)];
       const behind = reader([...bytes, 0x41]);
@@ -93,8 +93,8 @@ test("invalid UTF-8 and strings longer than the input are malformed", () => {
   expect(() => reader([0x41]).utf8(-1)).toThrow(MalformedError);
 });
 
-test("a safe integer has the same bytes as the bigint, and an unsafe one is malformed", () => {
-  fc.assert(
+test("a safe integer has the same bytes as the bigint, and an unsafe one is malformed", async () => {
+  await fc.assert(
     fc.property(fc.maxSafeInteger(), (n) => {
       const bytes = written((writer) => writer.safeInt64(n));
       expect(bytes).toEqual(written((writer) => writer.int64(BigInt(n))));

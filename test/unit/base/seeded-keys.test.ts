@@ -1,6 +1,6 @@
 /** Maps and sets whose keys a client chooses. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { CompoundKeys, SeededMap, SeededSet } from "../../../src/base/seeded-keys.ts";
 
@@ -9,8 +9,8 @@ const KEY = fc.oneof(
   fc.constantFrom(null, -1, 0, 1, 65_536, "65536", "#n65536"),
 );
 
-test("a map and a set behave like the built-in ones, also in their order", () => {
-  fc.assert(
+test("a map and a set behave like the built-in ones, also in their order", async () => {
+  await fc.assert(
     fc.property(fc.array(KEY), KEY, KEY, (keys, removed, asked) => {
       const entries = keys.map((key, index) => [key, index] as const);
       const [seeded, plain] = [new SeededMap(entries), new Map(entries)];

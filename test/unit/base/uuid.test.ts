@@ -1,6 +1,6 @@
 /** The text and the bytes of Kafka's UUIDs. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { AssertionError } from "../../../src/base/assert.ts";
 import { Prng } from "../../../src/base/prng.ts";
@@ -21,9 +21,9 @@ function toBytes(uuid: string): number[] {
   return [...target.subarray(2, 18)];
 }
 
-test("a UUID converts between 16 bytes and 22 base64url characters", () => {
+test("a UUID converts between 16 bytes and 22 base64url characters", async () => {
   const sixteen = fc.uint8Array({ minLength: 16, maxLength: 16 });
-  fc.assert(
+  await fc.assert(
     fc.property(sixteen, (bytes) => {
       const uuid = uuidFromBytes(Uint8Array.from([9, ...bytes, 9]), 1);
       expect(uuid).toBe(Buffer.from(bytes).toString("base64url"));

@@ -59,7 +59,7 @@ async function start() {
   /** Sends a request on a new connection. Its handshake hangs until `accept` is called. */
   const begin = async (text: string, to = port) => {
     const socket = send(text, to);
-    const [request, stream, head] = (await upgrades.next()).value;
+    const [request, stream, head] = (await upgrades.next()).value!;
     stream.on("error", () => {});
     onTestFinished(() => void stream.destroy());
     const accept = () =>
@@ -83,7 +83,7 @@ async function start() {
   };
   /** The path and the first message of the next WebSocket. */
   const nextReport = async () => {
-    const [request, stream, head] = (await upgrades.next()).value;
+    const [request, stream, head] = (await upgrades.next()).value!;
     const text = await new Promise((resolve) =>
       server.handleUpgrade(request, stream, head, (remote) => remote.once("message", resolve)),
     );

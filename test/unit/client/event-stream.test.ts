@@ -1,5 +1,5 @@
 /** The parser for server-sent events. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { EventStreamParser, type ServerSentEvent } from "../../../client/calls/event-stream.ts";
 
@@ -38,10 +38,10 @@ test("the event stream parser ignores comments and unknown fields, and keeps the
 const line = fc.string({ unit: "grapheme" }).map((text) => text.replaceAll(/[\r\n]/g, ""));
 const event = fc.record({ id: fc.nat(), data: fc.array(line, { minLength: 1, maxLength: 3 }) });
 
-test("the event stream parser returns the same events however the bytes are split into chunks", () => {
+test("the event stream parser returns the same events however the bytes are split into chunks", async () => {
   const ends = fc.constantFrom("\n", "\r", "\r\n");
   const cuts = fc.array(fc.nat(), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 5 }), ends, cuts, (events, end, at) => {
       const text = events
         .map(({ id, data }) =>

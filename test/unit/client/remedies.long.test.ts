@@ -83,7 +83,7 @@ async function startWith(minIsr: number, ...replicas: number[][]) {
      * of the operation.
      */
     async catchUp(exceptIds: number[] = []) {
-      for (let isChanged = true; isChanged; ) {
+      for (let isChanged = true; isChanged;) {
         await cluster.runSeconds(2);
         isChanged = false;
         for (const one of await client.partitions.list("t").all()) {

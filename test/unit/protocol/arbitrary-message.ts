@@ -1,6 +1,6 @@
 /** Generates arbitrary decoded messages of any schema, and damages encoded ones. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Prng } from "../../../src/base/prng.ts";
 import { uuidFromBytes } from "../../../src/base/uuid.ts";
 import { defaultOf } from "../../../src/protocol/schema/field-default.ts";

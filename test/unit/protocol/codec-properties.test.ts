@@ -1,7 +1,7 @@
 /** Properties of every message, record and header in every version. */
 
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MalformedError } from "../../../src/base/malformed-error.ts";
 import { Prng } from "../../../src/base/prng.ts";
@@ -22,9 +22,9 @@ const VERSIONS_BY_NAME = EVERY_SCHEMA.map(
 const RUNS = { numRuns: 8, seed: 20261123 };
 
 describe("messages decode to the encoded value and encode to the same bytes again", () => {
-  test.each(VERSIONS_BY_NAME)("%s", (_, schema, versions) => {
+  test.each(VERSIONS_BY_NAME)("%s", async (_, schema, versions) => {
     for (const version of versions) {
-      fc.assert(
+      await fc.assert(
         fc.property(arbitraryMessage(schema, version), (value) => {
           const bytes = encode(schema, version, value as never);
           const read = decode(schema, version, bytes);
@@ -51,11 +51,14 @@ function outcome(schema: Schema, version: number, bytes: Uint8Array): "read" | "
   }
 }
 
-test("decoding damaged bytes throws nothing but MalformedError, for every message", () => {
+test("decoding damaged bytes throws nothing but MalformedError, for every message", async () => {
   const prng = Prng.fromNumber(4);
   const seen = { read: 0, refused: 0 };
   for (const { schema, version } of EVERY_VERSION) {
-    const samples = fc.sample(arbitraryMessage(schema, version), { numRuns: 4, seed: version });
+    const samples = await fc.sample(arbitraryMessage(schema, version), {
+      numRuns: 4,
+      seed: version,
+    });
     for (const sample of samples) {
       const bytes = encode(schema, version, sample as never);
       for (let i = 0; i < 10; i++) seen[outcome(schema, version, damaged(bytes, prng))] += 1;
@@ -66,9 +69,12 @@ test("decoding damaged bytes throws nothing but MalformedError, for every messag
   expect(seen.refused).toBeGreaterThan(1000);
 });
 
-test("truncated messages are malformed at every length", () => {
+test("truncated messages are malformed at every length", async () => {
   for (const { schema, version } of EVERY_VERSION) {
-    const [sample = {}] = fc.sample(arbitraryMessage(schema, version), { numRuns: 1, seed: 9 });
+    const [sample = {}] = await fc.sample(arbitraryMessage(schema, version), {
+      numRuns: 1,
+      seed: 9,
+    });
     const bytes = encode(schema, version, sample as never);
     const read = Array.from({ length: bytes.length }, (_, end) => end).filter(
       (end) => outcome(schema, version, bytes.subarray(0, end)) === "read",

@@ -1,6 +1,6 @@
 /** The frames of a stream do not depend on the boundaries of its chunks. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { attempt, MalformedError } from "../../../src/base/malformed-error.ts";
 import { FrameSplitter, FrameTooLargeError } from "../../../src/protocol/frame-splitter.ts";
@@ -18,13 +18,13 @@ function hex(frames: readonly Uint8Array[]): string[] {
   return frames.map((frame) => Buffer.from(frame).toString("hex"));
 }
 
-test("FrameSplitter returns the same frames for any chunks and buffers nothing at the end", () => {
+test("FrameSplitter returns the same frames for any chunks and buffers nothing at the end", async () => {
   const frame = fc.oneof(
     fc.uint8Array({ maxLength: 6 }),
     fc.uint8Array({ minLength: 500, maxLength: 1500 }),
   );
   const cuts = fc.array(fc.integer({ min: 0, max: 700 }), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(frame, { maxLength: 8 }), cuts, (frames, lengths) => {
       const bytes = stream(frames);
       const splitter = new FrameSplitter(2000);

@@ -1,6 +1,6 @@
 /** Late decoding accepts, refuses and returns what the ordinary decoder does. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { attempt, MalformedError } from "../../../src/base/malformed-error.ts";
 import { Prng } from "../../../src/base/prng.ts";
@@ -73,9 +73,10 @@ const MOSTLY_LATE: fc.Arbitrary<Request> = fc.record({
   ),
 });
 
-describe.each(VERSIONS)("in version %i", (version) => {
+describe.each(VERSIONS)("in version %i", async (version) => {
   const requests = fc.oneof(MOSTLY_LATE, arbitraryMessage(SCHEMA, version) as typeof MOSTLY_LATE);
-  const frames = fc.sample(requests, { numRuns: 200, seed: 1 }).map((one) => frameOf(one, version));
+  const samples = await fc.sample(requests, { numRuns: 200, seed: 1 });
+  const frames = samples.map((one) => frameOf(one, version));
 
   test("both decoders return the same for valid requests", () => {
     expect(new Set(frames.map(compare))).toEqual(new Set(["late", "at once"]));

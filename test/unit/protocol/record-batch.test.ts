@@ -1,6 +1,6 @@
 /** Encoding and decoding of record batches, and the detection of damaged ones. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { AssertionError } from "../../../src/base/assert.ts";
 import { crc32c } from "../../../src/base/crc32c.ts";
@@ -41,7 +41,7 @@ function readWhole(bytes: Uint8Array): { header: Omit<Batch, "bytes">; values: n
   return { header, values: readRecords(batch).map(({ value }) => [...value]) };
 }
 
-test("record batches decode to the encoded records", () => {
+test("record batches decode to the encoded records", async () => {
   const record = (control: boolean) =>
     fc.record({
       key: control ? fc.uint8Array({ maxLength: 70 }) : fc.constant(null),
@@ -56,7 +56,7 @@ test("record batches decode to the encoded records", () => {
       records: fc.array(record(control), { minLength: 1, maxLength: 70 }),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(batch, { maxLength: 3 }), (batches) => {
       const log = Buffer.concat(batches.map(encodeBatch));
       const read = [...readBatches(log)].map((one) => ({

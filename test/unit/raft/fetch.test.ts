@@ -1,7 +1,7 @@
 /** Fetch responses of leaders and of other replicas. */
 
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { APIS, type ResponseOf } from "../../../src/protocol/apis.ts";
@@ -350,9 +350,9 @@ test("a resigned leader responds NOT_LEADER_OR_FOLLOWER to voters at once", () =
   });
 });
 
-test("only invalid fields of a fetch result in INVALID_REQUEST, which stops a broker", () => {
+test("only invalid fields of a fetch result in INVALID_REQUEST, which stops a broker", async () => {
   const int32 = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(int32, fc.constant(1)),
       fc.oneof(fc.integer({ min: -3, max: 12 }), int32),

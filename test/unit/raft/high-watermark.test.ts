@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { majorityOf, reachedByMajority } from "../../../src/raft/progress/high-watermark.ts";
 
@@ -7,8 +7,8 @@ test("a majority is more than half of the voters", () => {
   expect(reachedByMajority([])).toBe(-1);
 });
 
-test("the high watermark is the largest offset that a majority has reached", () => {
-  fc.assert(
+test("the high watermark is the largest offset that a majority has reached", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: -1, max: 20 }), { minLength: 1, maxLength: 7 }),
       (ends) => {

@@ -1,6 +1,6 @@
 /** Compares the cached tail of a log with the whole log. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { concatBytes } from "../../../src/base/concat-bytes.ts";
 import { type Batch, readBatch } from "../../../src/protocol/record-batch.ts";
@@ -14,10 +14,10 @@ function batchAt(offset: number): Batch {
   return readBatch(dataBatch(offset, 1))!;
 }
 
-test("LogTail.read returns the same batches as the log, or null before its first batch", () => {
+test("LogTail.read returns the same batches as the log, or null before its first batch", async () => {
   const count = fc.integer({ min: 1, max: 20 });
   const read = fc.record({ from: count, maxBatches: count, end: count });
-  fc.assert(
+  await fc.assert(
     fc.property(count, count, read, (batches, kept, { from, maxBatches, end }) => {
       const tail = new LogTail(kept * BATCH_BYTES);
       const log = new MemoryLog();

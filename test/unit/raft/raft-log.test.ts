@@ -1,6 +1,6 @@
 /** Compares both logs with a simple list of batches. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { MAX_ROW_BYTES } from "../../../src/base/row-overflow.ts";
@@ -59,8 +59,8 @@ const step = fc.oneof(
 
 test.each(["memory", "sql"])(
   "the %s log returns the batches that were appended and not truncated",
-  (kind) => {
-    fc.assert(
+  async (kind) => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), fc.nat(400), (steps, maxBytes) => {
         const sql = new NodeSql();
         const model = new Model();

@@ -1,6 +1,6 @@
 /** Votes and pre-votes, and the stored election after a restart. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { readBatch } from "../../../src/protocol/record-batch.ts";
@@ -104,9 +104,9 @@ test("a vote request for another voter or directory id is refused, but its highe
   ).toBe(true);
 });
 
-test("invalid fields of a vote request never throw, and only a higher epoch changes the replica's epoch", () => {
+test("invalid fields of a vote request never throw, and only a higher epoch changes the replica's epoch", async () => {
   const int32 = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       int32,
       int32,

@@ -24,7 +24,7 @@ export function countedWork<T>(
 ): CountedWork<T> {
   const budget = new WorkBudget();
   const steps = run(new MetadataReader(new CountedStore(state.store, budget), state.endOffset - 1));
-  for (let longestStep = 0; ; ) {
+  for (let longestStep = 0; ;) {
     const { spent } = budget;
     budget.spend(WorkCost.STEP);
     const { done, value } = steps.next();

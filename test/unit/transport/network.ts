@@ -109,7 +109,7 @@ export class Server {
       for (const frame of stream.frames.splice(0)) socket.write(withLengthPrefix(frame));
       if (stream.closeReason !== null) socket.end();
     });
-    socket.on("data", (bytes) => {
+    socket.on("data", (bytes: Buffer) => {
       if (this.silent.has(socket)) return;
       this.apiKeys.push(bytes.readInt16BE(4));
       stream.send(new Uint8Array(bytes));

@@ -1,6 +1,6 @@
 /** The messages between a self-hosted gateway and the process of its controller. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { GatewayReply } from "../../../workers/bindings/controller-rpc.ts";
 import {
@@ -34,8 +34,8 @@ const { value: anyValue } = fc.letrec((tie) => ({
   ),
 }));
 
-test("a call arrives as it was sent, and the sender's copy stays unchanged", () => {
-  fc.assert(
+test("a call arrives as it was sent, and the sender's copy stays unchanged", async () => {
+  await fc.assert(
     fc.property(anyValue, (body) => {
       const [call, before] = [callWith(body), callWith(structuredClone(body))];
       expect(roundTrip(call)).toEqual(before);

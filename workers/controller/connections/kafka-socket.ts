@@ -66,7 +66,7 @@ export async function serveTcp(socket: Socket, handler: ConnectionHandler): Prom
   const connection = new TcpConnection(socket);
   const connectionId = handler.opened(connection, source);
   const readAll = async (): Promise<void> => {
-    for (let buffer = firstBuffer(); ; ) {
+    for (let buffer = firstBuffer(); ;) {
       const { value, done } = await reader.read(buffer);
       if (done || value === undefined) return;
       // Copied, because the buffer is reused and the node may keep the bytes.

@@ -69,7 +69,7 @@ export async function openCopy(
       ["snapshot", 0, snapshot?.sizeBytes ?? 0],
       ["log", snapshot?.endOffset ?? 0, end.endOffset],
     ] as const) {
-      for (let start = first; start < limit; ) {
+      for (let start = first; start < limit;) {
         const chunk = await readChunk(quorumClient, controllerId, { what, start });
         if (!isContinued(facts, chunk.facts) || chunk.next <= start)
           throw unavailable(`The log of controller ${controllerId} has changed. Read it again.`);

@@ -133,7 +133,7 @@ function pinnedPage(request: RequestState, page: Page): Page {
  * Repeats the read until the controller has computed all parts of the plan. Throws an HttpError.
  */
 async function readPlan(quorumClient: QuorumClient, read: ReadOf<"plan">) {
-  for (let waitedMs = 0; waitedMs < MAX_WAIT_MS; ) {
+  for (let waitedMs = 0; waitedMs < MAX_WAIT_MS;) {
     const result = await quorumClient.readAtLeader(read);
     if (result.progress === "done") return result;
     if (result.progress === "refused") throw kafkaError(result.error, result.message);

@@ -5,8 +5,7 @@ import { errorFacts, kafkaError, RefusedBatch } from "../http/kafka-error.ts";
 
 /** Identifies an entry to the client. */
 type Place =
-  | { readonly index: number }
-  | { readonly topic_name: string; readonly partition_id?: number };
+  { readonly index: number } | { readonly topic_name: string; readonly partition_id?: number };
 
 /** What the controller has answered for one entry. */
 interface EntryResult<P extends Place> {

@@ -49,7 +49,7 @@ export class ReadBatch<Read, Reply> {
   async send(send: SendReads<Read, Reply>): Promise<void> {
     const reads = this.#reads;
     try {
-      for (let answered = 0; answered < reads.length; ) {
+      for (let answered = 0; answered < reads.length;) {
         answered += await sendOnce(reads.slice(answered), send);
       }
     } catch (error) {

@@ -67,7 +67,7 @@ export class AuditLog extends EventLines<AuditLine> {
     const isChange = line.outcome === "changed" || line.mayHaveChanged === true;
     super.add(line, isChange);
     const { resources } = line.request;
-    for (let start = MAX_RESOURCES; isChange && start < resources.length; ) {
+    for (let start = MAX_RESOURCES; isChange && start < resources.length;) {
       const end = endOfLine(resources, start);
       super.add({ ...line, range: { start, end } }, true);
       start = end;

@@ -74,7 +74,7 @@ export class DecodedBatchCache {
    */
   readUntil(firstOffset: number, lastOffset: number): readonly DecodedBatch[] {
     const endOffset = (this.#log.batchAt(lastOffset)?.lastOffset ?? lastOffset) + 1;
-    for (let from = firstOffset; ; ) {
+    for (let from = firstOffset; ;) {
       const batches = this.#decode(from, endOffset);
       if (endOf(batches) === endOffset || from >= lastOffset) return batches;
       from = Math.max(endOf(batches), Math.ceil((from + lastOffset) / 2));

@@ -103,7 +103,7 @@ export class PlanCache {
 
   *#computePart(steps: Steps<Plan | Refusal>): Steps<Plan | Refusal | null> {
     const budget = this.#budget;
-    for (let units = 0; units < EVENTS_PER_PART * budget.units; ) {
+    for (let units = 0; units < EVENTS_PER_PART * budget.units;) {
       const { spent } = budget;
       const { done, value } = steps.next();
       if (done === true) return value;

@@ -11,9 +11,7 @@ import type { ConnectionClient } from "../authorization/callers.ts";
 export type MechanismServer = (bytes: Uint8Array, nowMs: number) => Steps<SaslOutcome>;
 
 export type SaslOutcome =
-  | { readonly kind: "challenge"; readonly bytes: Uint8Array }
-  | Success
-  | Failure;
+  { readonly kind: "challenge"; readonly bytes: Uint8Array } | Success | Failure;
 
 export interface Success extends Pick<ConnectionClient, "principal" | "proof" | "tokenId"> {
   readonly kind: "success";

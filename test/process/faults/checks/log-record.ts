@@ -24,7 +24,7 @@ export async function readLog(
   filter = "",
 ): Promise<LogRecord[]> {
   const records: LogRecord[] = [];
-  for (let offset = 0; offset <= lastOffset; ) {
+  for (let offset = 0; offset <= lastOffset;) {
     const query = `?offset=${offset}&max_records=${PAGE}${filter === "" ? "" : `&${filter}`}`;
     const page = await retry(() => quorate.get<LogPage>(`/log${query}`));
     if (page.next_offset <= offset) throw new Error(`the log has no more at ${offset}`);

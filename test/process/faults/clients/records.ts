@@ -99,7 +99,7 @@ export function recordListing(
 
 async function listTopics(quorate: Quorate): Promise<ListedTopic[]> {
   const listed: ListedTopic[] = [];
-  for (let query = "?page_size=1000"; ; ) {
+  for (let query = "?page_size=1000"; ;) {
     const page: Page = await quorate.get(`/topics${query}`);
     listed.push(...page.data);
     if (page.metadata.next === null) return listed;

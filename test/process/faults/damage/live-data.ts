@@ -86,7 +86,7 @@ export class LiveData {
     const end = localEnd + (left > 0 ? 4 : 0);
     const headEnd = Math.min(start + CELL_HEAD_BYTES, end);
     const spans = [span("cell head", page, start, headEnd), span("cell body", page, headEnd, end)];
-    for (let next = left > 0 ? page.bytes.readUInt32BE(localEnd) : 0; left > 0; ) {
+    for (let next = left > 0 ? page.bytes.readUInt32BE(localEnd) : 0; left > 0;) {
       const overflow = this.#page(next);
       const length = Math.min(left, PAGE_BYTES - 4);
       spans.push(span("cell body", overflow, 0, 4 + length));

@@ -31,7 +31,7 @@ export class CommittedAgreement implements Invariant {
       }
     }
     const endOffset = Math.min(highWatermark, this.#committedHistory.endOffset);
-    for (let offset = compared.endOffset; offset < endOffset; ) {
+    for (let offset = compared.endOffset; offset < endOffset;) {
       const committed = this.#committedHistory.entryAt(offset);
       const own = log.entryAt(offset);
       if (committed === null || !isSameEntry(own, committed)) {

@@ -34,7 +34,7 @@ export class LogMatching implements Invariant {
   /** An instance starts with the log of the previous one, released or not. */
   #compareAll(id: number, log: LogOfEntries): void {
     let epochBefore = 0;
-    for (let offset = 0; offset < log.endOffset; ) {
+    for (let offset = 0; offset < log.endOffset;) {
       const entry = log.entryAt(offset);
       if (entry === null) return;
       this.#learn(id, { ...entry, epochBefore });

@@ -55,7 +55,7 @@ class Brokers extends MonitoredBrokers {
   batches(): MetadataRecord[][] {
     const { log } = this.parts.metadata;
     const batches: MetadataRecord[][] = [];
-    for (let batch = log.batchAt(this.#startOffset); batch !== null; ) {
+    for (let batch = log.batchAt(this.#startOffset); batch !== null;) {
       const records = batch.control ? [] : readRecords(batch).map((one) => decodeRecord(one.value));
       batches.push(records.filter(({ type }) => type !== "noOp"));
       batch = log.batchAt(batch.lastOffset + 1);
@@ -66,7 +66,7 @@ class Brokers extends MonitoredBrokers {
   /** Runs until a removal has been interrupted ten times in a row. It has written nothing yet. */
   untilCollecting(): void {
     const { scheduler, log } = this.parts;
-    for (let interruptions = 0, nextMs = 0; interruptions < 10; ) {
+    for (let interruptions = 0, nextMs = 0; interruptions < 10;) {
       if (this.cluster.nowMs >= nextMs) {
         for (const id of this.running) this.sendHeartbeat(id);
         nextMs = this.cluster.nowMs + 500;

@@ -4,7 +4,7 @@
  * tests little.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid, type Uuid } from "../../../../src/base/uuid.ts";
@@ -77,7 +77,7 @@ export class HostileClient {
   /** The number of requests in flight on the open connection. */
   #inFlight = 0;
 
-  constructor({ seed, metadataVersion, authorizer }: HostileClientOptions) {
+  private constructor({ seed, metadataVersion, authorizer }: HostileClientOptions) {
     this.#prng = Prng.fromNumber(seed);
     const self = { id: 1, host: "127.0.0.1", port: 9093, directoryId: randomUuid(this.#prng) };
     this.#document = {
@@ -103,7 +103,12 @@ export class HostileClient {
     });
     this.#handle({ kind: "api", callId: 1, request: { kind: "format", document: this.#document } });
     while (this.#node.parts?.leadership.isActive !== true) this.#tick();
-    this.#prepare();
+  }
+
+  static async create(options: HostileClientOptions): Promise<HostileClient> {
+    const client = new HostileClient(options);
+    await client.#prepare();
+    return client;
   }
 
   view(): MetadataView {
@@ -148,12 +153,12 @@ export class HostileClient {
     if (this.#inFlight > 0) throw new Error(`${this.#inFlight} requests got no response`);
   }
 
-  #prepare(): void {
+  async #prepare(): Promise<void> {
     for (const api of SERVED_APIS) {
       const schema: Schema = APIS[api].request;
       for (let version = schema.minVersion; version <= schema.maxVersion; version++) {
         const seed = this.#prng.below(2 ** 31 - 1);
-        const bodies = fc.sample(arbitraryMessage(schema, version), { numRuns: 25, seed });
+        const bodies = await fc.sample(arbitraryMessage(schema, version), { numRuns: 25, seed });
         this.#bodies.set(`${api}-${version}`, bodies);
       }
     }

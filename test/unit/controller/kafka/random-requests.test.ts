@@ -1,6 +1,6 @@
 /** A controller responds to every decodable request, however implausible, and keeps running. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { SERVED_APIS } from "../../../../src/controller/requests/kafka/served-apis.ts";
@@ -42,14 +42,14 @@ function plausible(cluster: Cluster, body: object): object {
   return result;
 }
 
-test.each(SERVED_APIS)("arbitrary %s requests do not stop a controller", (api) => {
+test.each(SERVED_APIS)("arbitrary %s requests do not stop a controller", async (api) => {
   const cluster = new Cluster({ seed: 5 });
   cluster.format();
   const leader = cluster.leader();
   joinBroker(cluster, cluster.connect(leader));
   const schema: Schema = APIS[api].request;
   for (let version = schema.minVersion; version <= schema.maxVersion; version++) {
-    const bodies = fc.sample(arbitraryMessage(schema, version), {
+    const bodies = await fc.sample(arbitraryMessage(schema, version), {
       numRuns: REQUESTS_PER_VERSION,
       seed: SEED + version,
     });
@@ -95,8 +95,8 @@ test.each([
   { metadataVersion: 25, authorizer: true },
   { metadataVersion: 33, authorizer: false },
   { metadataVersion: 33, authorizer: true },
-])("a sequence of 1,000 arbitrary requests gets responses: %o", (options) => {
-  const client = new HostileClient({ seed: SEED + options.metadataVersion, ...options });
+])("a sequence of 1,000 arbitrary requests gets responses: %o", async (options) => {
+  const client = await HostileClient.create({ seed: SEED + options.metadataVersion, ...options });
   for (let i = 0; i < 1000; i++) client.step();
   client.finish();
   expect(client.answered + client.closed).toBeGreaterThanOrEqual(client.sent);

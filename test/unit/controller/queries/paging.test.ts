@@ -9,7 +9,7 @@ const LONG = "l".repeat(30_000);
 /** All pages of a list, each read from the position of the previous one. */
 function pagesOf(names: readonly string[], limit: number) {
   const pages: { readonly items: readonly string[]; readonly next: string | null }[] = [];
-  for (let after = ""; ; ) {
+  for (let after = ""; ;) {
     const remaining = names.filter((name) => name > after);
     const { items, next } = complete(takePage(remaining, { limit, positionOf: (name) => [name] }));
     pages.push({ items, next });

@@ -1,5 +1,5 @@
 /** Parsing of the Authorization header. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseToken, tokenText } from "../../../../src/controller/call-data/access-token-text.ts";
 import { bearerText, credentialsOf, secretHash } from "../../../../workers/gateway/auth/bearer.ts";
@@ -110,10 +110,10 @@ const base64url = fc.stringMatching(/^[A-Za-z0-9_-]+$/);
 /** Any text that is valid in a header. */
 const headerText = fc.stringMatching(/^[\x20-\x7e\x80-\xff]*$/);
 
-test("parsing a formatted access token returns its id and secret", () => {
+test("parsing a formatted access token returns its id and secret", async () => {
   const sized = (length: number) =>
     fc.array(fc.constantFrom(..."azAZ09_-"), { minLength: length, maxLength: length });
-  fc.assert(
+  await fc.assert(
     fc.property(sized(12), sized(43), (id, secret) => {
       const token = { tokenId: id.join(""), secret: secret.join("") };
       expect(parseToken(tokenText(token))).toEqual(token);
@@ -122,7 +122,7 @@ test("parsing a formatted access token returns its id and secret", () => {
 });
 
 test("any Authorization header is a valid token, absent or refused with 401", async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(base64url, fc.string()), (text) => {
       const isToken = /^kr_[A-Za-z0-9_-]{12}_[A-Za-z0-9_-]{43}$/.test(text);
       expect(parseToken(text) !== null).toBe(isToken);

@@ -72,7 +72,7 @@ test.each([[{ maxRecords: 97 }], [{ maxRecords: 2, topic: "orders" }]])(
   async (options) => {
     const { log } = live.client;
     const backwards = [];
-    for (let before = Number.MAX_SAFE_INTEGER; before > 0; ) {
+    for (let before = Number.MAX_SAFE_INTEGER; before > 0;) {
       const { value } = await log.read({ ...options, before });
       backwards.push(...value.data);
       before = value.next_offset;

@@ -1,5 +1,5 @@
 /** Random requests: no controller stops, and no response is a 5xx. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { LiveGateway } from "../live-gateway.ts";
 

@@ -68,7 +68,7 @@ test("ACLs are searched by matching patterns, in pages", async () => {
   const names = [...first.body.data, ...second.data].map((acl: typeof ACL) => acl.resource_name);
   expect(names.sort()).toEqual(["*", "ord", "orders"]);
   const all: string[] = [];
-  for (let next = `${url}/acls?page_size=1`; next !== null; ) {
+  for (let next = `${url}/acls?page_size=1`; next !== null;) {
     const page = (await (await gateway.raw(next)).json()) as typeof first.body;
     all.push(...page.data.map((acl: typeof ACL) => acl.resource_name));
     next = page.metadata.next;

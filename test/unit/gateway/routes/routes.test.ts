@@ -289,7 +289,7 @@ test("the decoded log has the same records as the raw log", async () => {
   expect(all.data[0]).toMatchObject({ offset: 0, epoch: 1, control: true, type: "LEADER_CHANGE" });
   expect(all.next_offset).toBe(all.high_watermark);
   const paged: unknown[] = [];
-  for (let offset = 0; offset < all.next_offset; ) {
+  for (let offset = 0; offset < all.next_offset;) {
     const { body } = await gateway.get(`/log?offset=${offset}&max_records=3`);
     expect(body.data.length).toBeLessThanOrEqual(3);
     paged.push(...body.data);

@@ -34,7 +34,7 @@ beforeEach(() => {
 
 async function itemsOfPages(path: string): Promise<unknown[]> {
   const items: unknown[] = [];
-  for (let url = `${gateway.clusterPath}${path}?page_size=100`; url !== null; ) {
+  for (let url = `${gateway.clusterPath}${path}?page_size=100`; url !== null;) {
     const page = await (await gateway.raw(url)).json<{ data: []; metadata: { next: string } }>();
     items.push(...page.data);
     url = page.metadata.next;

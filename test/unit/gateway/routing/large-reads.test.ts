@@ -111,9 +111,9 @@ test.each([
   "healthy brokers with the token $tokenId get a change while $laggards brokers catch up",
   async ({ laggards, callMs, tokenId, maxMs }) => {
     const { catchUp } = newFleet(callMs);
-    times(laggards, () => catchUp("valid", 0, 60));
+    void times(laggards, () => catchUp("valid", 0, 60));
     let informed = 0;
-    times(10, () => catchUp(tokenId, 60, 62).then(() => informed++));
+    void times(10, () => catchUp(tokenId, 60, 62).then(() => informed++));
     await vi.advanceTimersByTimeAsync(maxMs);
     expect(informed).toBe(10);
   },
@@ -121,7 +121,7 @@ test.each([
 
 test("a broker in the middle catches up while others keep reading behind it and ahead of it", async () => {
   const { catchUp } = newFleet(100);
-  times(60, (broker) => catchUp("valid", broker % 2 === 0 ? 0 : 2000, 3000));
+  void times(60, (broker) => catchUp("valid", broker % 2 === 0 ? 0 : 2000, 3000));
   const caughtUp = vi.fn();
   void catchUp("valid", 1000, 1005).then(caughtUp);
   await vi.advanceTimersByTimeAsync(15_000);
@@ -137,20 +137,20 @@ test.each([
   // Fill the ordinary memory for good. Four reads then fill the brokers' reserve for a moment.
   for (let i = 0; i < 100; i++) void read(`user-${i % 5}`, endless);
   await vi.advanceTimersByTimeAsync(0);
-  times(4, () => read("valid-busy", briefly, true));
+  void times(4, () => read("valid-busy", briefly, true));
   await vi.advanceTimersByTimeAsync(0);
   const offsets: number[] = [];
   const readChanges = (offset: number, clusterName: string) =>
     read(`valid-${offset}`, async () => offsets.push(offset), true, offset, clusterName);
   void readChanges(9000, "old");
-  times(2, () => readChanges(5, name));
+  void times(2, () => readChanges(5, name));
   await vi.advanceTimersByTimeAsync(100);
   expect(offsets).toEqual(order);
 });
 
 test("a broker reads although the stuck reads of another token fill the reserve and the queue", async () => {
   const read = newReader();
-  times(100, () => read("valid", endless, true, 0));
+  void times(100, () => read("valid", endless, true, 0));
   await vi.advanceTimersByTimeAsync(0);
   const status = read("valid-other", undefined, true, 1);
   await vi.advanceTimersByTimeAsync(5000);

@@ -3,7 +3,7 @@
  * of a pattern.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";
 import { complete, mapSteps } from "../../../../src/base/steps.ts";
@@ -141,7 +141,7 @@ test("all pages of the ACLs of one pattern together cost about one pass", () => 
   expect(total).toBeLessThan(1.1 * ONE_PASS);
 });
 
-test("DeleteAcls returns the ACLs that a comparison of each filter with each ACL finds", () => {
+test("DeleteAcls returns the ACLs that a comparison of each filter with each ACL finds", async () => {
   const name = fc.string({ unit: fc.constantFrom("a", "-", "*"), minLength: 1, maxLength: 3 });
   const principal = fc.constantFrom("User:a", "User:a-b", "User:*");
   const host = fc.constantFrom("*", "10.0.0.1", "10.0.0.0/8");
@@ -164,7 +164,7 @@ test("DeleteAcls returns the ACLs that a comparison of each filter with each ACL
     permissionType: fc.integer({ min: 1, max: 3 }),
   });
   const creations = fc.array(creation, { maxLength: 150, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(creations, fc.array(filter, { maxLength: 8 }), (created, filters) => {
       const view = stateWithAcls(created).view();
       const expected = filters.map((one) =>

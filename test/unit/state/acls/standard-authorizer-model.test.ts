@@ -3,7 +3,7 @@
  * decide the same.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   AclOperation,
@@ -83,10 +83,10 @@ describe("StandardAuthorizer compared with a model", () => {
     ["more prefixed", 400, 25],
   ])(
     "StandardAuthorizer decides like a model on %s ACLs than it reads at once",
-    (_many, maxLength, numRuns) => {
+    async (_many, maxLength, numRuns) => {
       const acls = fc.array(creation, { maxLength, size: "max" });
       const requests = fc.array(request, { minLength: 20, maxLength: 20 });
-      fc.assert(
+      await fc.assert(
         fc.property(acls, requests, settings, (creations, requested, set) => {
           const view = stateWithAcls(creations).view();
           const everyAcl = [...view.acls()];

@@ -193,7 +193,7 @@ describe("StandardAuthorizer deciding rule", () => {
       acl(),
     ];
     const orders: string[] = [];
-    for (let rest = acls; rest.length > 1; ) {
+    for (let rest = acls; rest.length > 1;) {
       const rule = decidingRule(stateWithAcls(rest).view(), NOBODY_ELSE, who, action);
       if (rule.kind !== "acl") throw new Error(rule.kind);
       const { id: _, patternType: resourcePatternType, ...entry } = rule.acl;

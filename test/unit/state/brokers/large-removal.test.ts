@@ -53,7 +53,7 @@ function remove(state: StateUnderTest, wish: object) {
     budget: new WorkBudget(),
   });
   const batches: string[] = [];
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     const { done = false, value } = steps.next();
     const records = "records" in value ? sessions.apply(value).records : value;
     if (records.length > 0) batches.push(summaryOf(records));
@@ -107,7 +107,7 @@ test("after an unclean shutdown, the broker leaves all ISRs and ELRs, which toge
     addTopic(state, { name: `t${i}`, topicId: topicIdOf(i) }, ...partitions);
   const steps = removingBroker(() => state.view(), 1, { kind: "unclean-shutdown" });
   const sizes: number[] = [];
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     const { done = false, value } = steps.next();
     if (value.length > 0) sizes.push(value.length);
     if (value.length > 0) state.apply(...value);

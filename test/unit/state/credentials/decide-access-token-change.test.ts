@@ -1,7 +1,7 @@
 /** The limit on access tokens, their count, and the removal of expired ones. */
 
 import "../../../support/property-seed.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import {
@@ -95,13 +95,13 @@ describe("the access token count", () => {
     expect(scanned(state, decide).scans).toBe(0);
   });
 
-  it("the access token count is exact after creations, rotations, removals and truncations", () => {
+  it("the access token count is exact after creations, rotations, removals and truncations", async () => {
     const anyChange = fc.record({
       index: fc.integer({ min: 0, max: 4 }),
       isRemoval: fc.boolean(),
       cut: fc.constantFrom(0, 0, 0, 1, 2),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyChange, { maxLength: 40 }), (changes) => {
         const state = clusterState([]);
         const history: { readonly endOffset: number; readonly there: ReadonlySet<number> }[] = [];

@@ -1,7 +1,7 @@
 /** Stored responses and their expiration, compared with a plain map at every offset. */
 
 import "../../../support/property-seed.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeEach, describe, expect, test } from "vitest";
 import {
   decodeRecord,
@@ -251,8 +251,8 @@ function shown(under: StateUnderTest) {
   };
 }
 
-test("stored responses equal those in a plain map after any changes and truncations", () => {
-  fc.assert(
+test("stored responses equal those in a plain map after any changes and truncations", async () => {
+  await fc.assert(
     fc.property(fc.array(anyBatch, { minLength: 1, maxLength: 20 }), (batches) => {
       const under = new StateUnderTest();
       /** By batch: the end of the log before it, and the model at that offset. */

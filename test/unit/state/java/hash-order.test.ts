@@ -3,7 +3,7 @@
  * java.util.HashSet.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { complete } from "../../../../src/base/steps.ts";
 import {
@@ -105,11 +105,11 @@ it("stringHashCode equals String.hashCode", () => {
   expect(timelineOrder(names, stringHashCode)).toEqual(["b", "orders", "payments", "a"]);
 });
 
-it("timelineOrder sorts any hash codes by their 64-bit products", () => {
+it("timelineOrder sorts any hash codes by their 64-bit products", async () => {
   const product = (code: number) => BigInt.asUintN(64, BigInt(code) * 0x9e3779b97f4a7c15n);
   // Products are closest when the difference of two codes is a Fibonacci number.
   const closest = [701_408_733, 1_134_903_170, 1_836_311_903, 2_971_215_073];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.integer()), (codes) => {
       const all = codes.flatMap((code) => [code, ...closest.map((step) => (code + step) | 0)]);
       const expected = all.toSorted((a, b) => Number(product(a) - product(b)));

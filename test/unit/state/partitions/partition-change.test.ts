@@ -3,7 +3,7 @@
  */
 
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Uuid } from "../../../../src/base/uuid.ts";
 import {
@@ -288,8 +288,8 @@ function merged(state: PartitionState, record: NewRecord): PartitionState {
 }
 
 describe("PartitionChangeRecord properties", () => {
-  it("any PartitionChangeRecord results in a valid partition", () => {
-    fc.assert(
+  it("any PartitionChangeRecord results in a valid partition", async () => {
+    await fc.assert(
       fc.property(anyCase, (each) => {
         const record = changeOf(each);
         if (record === null) return;
@@ -315,8 +315,8 @@ describe("PartitionChangeRecord properties", () => {
     );
   });
 
-  it("a PartitionChangeRecord has the same effect before and after encoding", () => {
-    fc.assert(
+  it("a PartitionChangeRecord has the same effect before and after encoding", async () => {
+    await fc.assert(
       fc.property(anyCase, (each) => {
         const record = changeOf(each);
         if (record === null) return;
@@ -327,8 +327,8 @@ describe("PartitionChangeRecord properties", () => {
     );
   });
 
-  it("a repeated partition change results in no record, except for an ELR that is no longer needed", () => {
-    fc.assert(
+  it("a repeated partition change results in no record, except for an ELR that is no longer needed", async () => {
+    await fc.assert(
       fc.property(anyCase, (each) => {
         const { addingReplicas, removingReplicas } = each.partition;
         fc.pre(addingReplicas.length + removingReplicas.length === 0);

@@ -1,6 +1,6 @@
 /** Properties of replica placements. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { Prng } from "../../../../src/base/prng.ts";
@@ -54,8 +54,8 @@ const brokersAndWish = fc
     ...request,
   }));
 
-it("replica placement uses distinct brokers that are not shutting down, with an unfenced leader", () => {
-  fc.assert(
+it("replica placement uses distinct brokers that are not shutting down, with an unfenced leader", async () => {
+  await fc.assert(
     fc.property(brokersAndWish, ({ brokers, ...request }) => {
       const usable = brokers.filter((broker) => broker.fenced || !broker.inControlledShutdown);
       const living = usable.filter((broker) => !broker.fenced).map(({ id }) => id);
@@ -73,8 +73,8 @@ it("replica placement uses distinct brokers that are not shutting down, with an 
   );
 });
 
-it("replica placement spreads the replicas of a partition evenly over racks", () => {
-  fc.assert(
+it("replica placement spreads the replicas of a partition evenly over racks", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 4 }),
       fc.integer({ min: 1, max: 3 }),
@@ -97,7 +97,7 @@ it("replica placement spreads the replicas of a partition evenly over racks", ()
   );
 });
 
-it("with equally sized racks, the numbers of partitions that brokers lead differ by at most one", () => {
+it("with equally sized racks, the numbers of partitions that brokers lead differ by at most one", async () => {
   const shapes = fc.record({
     racks: fc.integer({ min: 1, max: 6 }),
     perRack: fc.integer({ min: 1, max: 8 }),
@@ -106,7 +106,7 @@ it("with equally sized racks, the numbers of partitions that brokers lead differ
     seed: fc.nat(),
   });
   const nineInThreeRacks = { racks: 3, perRack: 3, partitions: 9, replicationFactor: 3, seed: 1 };
-  fc.assert(
+  await fc.assert(
     fc.property(shapes, ({ racks, perRack, ...request }) => {
       const brokers = Array.from({ length: racks * perRack }, (_, id) => ({
         id,

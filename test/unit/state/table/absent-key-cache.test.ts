@@ -1,13 +1,13 @@
 /** The cache of keys that a table does not have. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { AbsentKeyCache } from "../../../../src/state/table/absent-key-cache.ts";
 
 const KEYS_END = "\u007f";
 const key = fc.string({ unit: fc.constantFrom("a", "b"), minLength: 1, maxLength: 4 });
 
-test("AbsentKeyCache contains the keys of all gaps that were found, and never a key of the table", () => {
+test("AbsentKeyCache contains the keys of all gaps that were found, and never a key of the table", async () => {
   const property = fc.property(
     fc.uniqueArray(key),
     fc.array(key, { maxLength: 60 }),
@@ -32,10 +32,10 @@ test("AbsentKeyCache contains the keys of all gaps that were found, and never a 
       for (const one of requested) expect(absent.has(one)).toBe(false);
     },
   );
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
-test("AbsentKeyCache keeps the part of a gap behind the last written row", () => {
+test("AbsentKeyCache keeps the part of a gap behind the last written row", async () => {
   const names = fc.array(key, { maxLength: 8 });
   const property = fc.property(fc.array(fc.tuple(names, names), { maxLength: 8 }), (rounds) => {
     const table = new Set<string>();
@@ -61,7 +61,7 @@ test("AbsentKeyCache keeps the part of a gap behind the last written row", () =>
       for (const row of table) expect(absent.has(row)).toBe(false);
     }
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 test("AbsentKeyCache keeps one gap for sequential names, however often rows are written", () => {

@@ -1,6 +1,6 @@
 /** The counts of topics and partitions equal a full count after any batches and truncations. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   decodeRecord,
@@ -127,9 +127,9 @@ function recordsOf({ kind, topic, index, replicas, leader, movesReplicas }: Chan
 }
 
 describe("cluster counts", () => {
-  it("cluster counts equal a full count after any commits, truncations and restarts", () => {
+  it("cluster counts equal a full count after any commits, truncations and restarts", async () => {
     let compared = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyStep, { maxLength: 30 }), (steps) => {
         const log = new CountedLog();
         let known: Known = new Map();

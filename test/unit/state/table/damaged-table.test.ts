@@ -1,6 +1,6 @@
 /** After any damage, the state table returns the right result or throws DamageError. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { DamageError } from "../../../../src/base/damage-error.ts";
@@ -28,12 +28,12 @@ describe.each(TREES)("in the b-tree %s", (tree) => {
     (damage) => forAnySeed((seed) => void runTrial(folder.path, damage, seed, tree)),
   );
 
-  test("a flipped bit in the header of a page is found by a scrub, or causes no wrong result", () => {
-    forAnySeed((seed) => void runTrial(folder.path, "page header", seed, tree));
+  test("a flipped bit in the header of a page is found by a scrub, or causes no wrong result", async () => {
+    await forAnySeed((seed) => void runTrial(folder.path, "page header", seed, tree));
   });
 
-  test("missing rows are found by a scrub, and cause no wrong result after further writes", () => {
-    forAnySeed((seed) => runTrial(folder.path, "missing rows", seed, tree));
+  test("missing rows are found by a scrub, and cause no wrong result after further writes", async () => {
+    await forAnySeed((seed) => runTrial(folder.path, "missing rows", seed, tree));
   });
 });
 

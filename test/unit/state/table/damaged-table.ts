@@ -142,7 +142,7 @@ class Trial {
 
   scrub(): void {
     this.#succeeds(() => {
-      for (let start: string | null = ""; start !== null; ) start = this.#store.scrub(start);
+      for (let start: string | null = ""; start !== null;) start = this.#store.scrub(start);
     });
   }
 

@@ -1,6 +1,6 @@
 /** Scans skip long runs of deleted rows that an earlier scan has found. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { WorkBudget, WorkCost } from "../../../../src/base/work-budget.ts";
@@ -90,7 +90,7 @@ test("deleted rows count against the work budget in the scan that steps over the
   expect((units[0] ?? 0) - (units[1] ?? 0)).toBeCloseTo((KEYS - 3) * WorkCost.DELETED_ROW);
 });
 
-test("scans find the rows that are written into such runs, or return with a truncation", () => {
+test("scans find the rows that are written into such runs, or return with a truncation", async () => {
   const index = fc.nat({ max: KEYS });
   const step = fc.record({
     what: fc.constantFrom("put", "put", "delete", "write", "write", "scan", "scan", "truncate"),
@@ -99,7 +99,7 @@ test("scans find the rows that are written into such runs, or return with a trun
     limit: fc.integer({ min: 1, max: 6 }),
   });
   const steps = fc.array(step, { minLength: 20, maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (taken) => {
       const { table, store, write } = createStore();
       table.windowEnd = ({ start, end }) =>

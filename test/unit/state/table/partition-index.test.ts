@@ -3,7 +3,7 @@
  * any changes.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import type {
@@ -134,8 +134,8 @@ function recordsOf(step: Step, known: Known): NewRecord[] {
 }
 
 describe("partition indexes", () => {
-  it("partition indexes return what a scan finds, after any batches and truncations", () => {
-    fc.assert(
+  it("partition indexes return what a scan finds, after any batches and truncations", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.array(anyStep, { maxLength: 4 }), { maxLength: 12 }), (batches) => {
         const state = clusterState([]);
         let known: Known = new Map();

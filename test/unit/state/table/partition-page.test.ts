@@ -1,6 +1,6 @@
 /** The encoding of partition pages. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { type Uuid, uuidFromBytes, ZERO_UUID } from "../../../../src/base/uuid.ts";
 import { valueAt } from "../../../../src/state/table/rows/growing-rows.ts";
@@ -39,9 +39,9 @@ const topic = fc.record({
   partitionCount: epoch,
 });
 
-it("a partition page decodes to what was encoded, including the topic", () => {
+it("a partition page decodes to what was encoded, including the topic", async () => {
   const partitions = fc.array(fc.option(partition), { maxLength: PARTITIONS_PER_PAGE });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.record({ topic: fc.option(topic), partitions }), (page) => {
       const read = pageRow
         .decode(PageRow.EMPTY.withPage(ZERO_UUID, page, 0).bytes)
@@ -51,10 +51,10 @@ it("a partition page decodes to what was encoded, including the topic", () => {
   );
 });
 
-it("a page with appended changes has the partitions of each offset, and the newest ones after a merge", () => {
+it("a page with appended changes has the partitions of each offset, and the newest ones after a merge", async () => {
   const partitions = fc.array(partition, { minLength: 3, maxLength: 3 });
   const changes = fc.array(fc.tuple(fc.nat(2), partition));
-  fc.assert(
+  await fc.assert(
     fc.property(partitions, changes, fc.constantFrom(0, 1e12), (first, changed, start) => {
       let row = PageRow.EMPTY.withPage(ZERO_UUID, { topic: null, partitions: first }, start);
       const history = [first];
@@ -73,14 +73,14 @@ it("a page with appended changes has the partitions of each offset, and the newe
   );
 });
 
-it("comparing two versions of a page finds exactly the changed partitions, or gives up", () => {
+it("comparing two versions of a page finds exactly the changed partitions, or gives up", async () => {
   const pageOf = (partitions: PartitionPage["partitions"]) =>
     PageRow.EMPTY.withPage(ZERO_UUID, { topic: null, partitions }, 0);
   const partitions = fc.array(
     partition.filter(({ replicas }) => replicas.length > 0),
     { minLength: 3, maxLength: 3 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(partitions, fc.nat(2), (first, position) => {
       const row = pageOf(first);
       const compare = (other: PageRow) => row.page(ZERO_UUID)!.differences(other.page(ZERO_UUID)!);

@@ -1,6 +1,6 @@
 /** RowEdits reads like a map of all rows in which every change is applied at once. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { RowEdits } from "../../../../src/state/table/row-edits.ts";
 import type { RowFormat } from "../../../../src/state/table/rows/row-format.ts";
@@ -38,8 +38,8 @@ function keysIn(rows: ReadonlyMap<string, number>, { start, end }: KeyRange): st
   return [...rows.keys()].filter((each) => each >= start && each < end).sort();
 }
 
-test("RowEdits returns the latest value of every row and range, before and after flushing", () => {
-  fc.assert(
+test("RowEdits returns the latest value of every row and range, before and after flushing", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), (steps) => {
       const store = new MemoryVersionedStore();
       let offset = 0;

@@ -1,6 +1,6 @@
 /** Row keys are readable, ordered and unambiguous. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { escapeText, KeyRanges, RowKeys } from "../../../../src/state/table/rows/row-key.ts";
 
@@ -18,8 +18,8 @@ it("row keys are readable", () => {
   );
 });
 
-it("row keys escape any text to printable ASCII without a slash, without collisions", () => {
-  fc.assert(
+it("row keys escape any text to printable ASCII without a slash, without collisions", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: "binary" }), fc.string({ unit: "binary" }), (a, b) => {
       expect(escapeText(a)).toMatch(/^[a-zA-Z0-9._%-]*$/);
       expect(escapeText(a) === escapeText(b)).toBe(Buffer.from(a).equals(Buffer.from(b)));

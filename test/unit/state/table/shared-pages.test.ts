@@ -1,6 +1,6 @@
 /** Small topics share rows, and read the same as topics with rows of their own. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { Prng } from "../../../../src/base/prng.ts";
@@ -139,13 +139,13 @@ function contentOf(store: VersionedStore, offset: number, topicIds: readonly Uui
   return JSON.stringify([topics, ofBroker]);
 }
 
-test("shared pages read like pages with their own rows at every offset, after any writes and truncations", () => {
+test("shared pages read like pages with their own rows at every offset, after any writes and truncations", async () => {
   const anyBatch = fc.record({
     steps: fc.array(anyStep, { maxLength: 3 }),
     afterwards: fc.constantFrom("nothing", "nothing", "nothing", "write", "truncate"),
   });
   const ownIds = TOPICS.map(unshared);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyBatch, { maxLength: 12, size: "max" }), (batches) => {
       const shared = new WriteBehindStore(new SqlVersionedStore(new NodeSql()), NEVER_DUE);
       const own = new MemoryVersionedStore();

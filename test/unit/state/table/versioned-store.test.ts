@@ -1,6 +1,6 @@
 /** Both versioned stores, compared with a model that keeps every write in a list. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { indexRow } from "../../../../src/state/table/rows/small-rows.ts";
@@ -70,9 +70,9 @@ const STORES: readonly [string, () => VersionedStore][] = [
 ];
 
 describe.each(STORES)("VersionedStore in %s", (_name, open) => {
-  it("VersionedStore returns at every retained offset what a list of all writes contains", () => {
+  it("VersionedStore returns at every retained offset what a list of all writes contains", async () => {
     const read = fc.record({ start: key, end: key, limit: fc.integer({ min: 0, max: 8 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), read, (steps, { start, end, limit }) => {
         const store = open();
         const model = new ModelStore();

@@ -3,7 +3,7 @@
  * the log.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import type { SqlValue } from "../../../../src/base/sql.ts";
@@ -97,8 +97,8 @@ function listed(store: VersionedStore, offset: number, topicIds: readonly string
   return { key: LIST, value, grows };
 }
 
-test("WriteBehindStore returns the same rows as an unbuffered store at every offset, with any crashes", () => {
-  fc.assert(
+test("WriteBehindStore returns the same rows as an unbuffered store at every offset, with any crashes", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), limits, (steps, held) => {
       const sql = new NodeSql();
       const log: Log = [];

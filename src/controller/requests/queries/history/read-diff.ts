@@ -133,7 +133,7 @@ function* placesFrom(
   high: number,
 ): Iterable<Place | Pause> {
   let lastOffset = Math.min(high, start.offset + MAX_RECORDS - 1);
-  for (let { offset } = start; ; ) {
+  for (let { offset } = start; ;) {
     const busy = past.busyRange(offset);
     // Idle batches do not count towards the limit.
     lastOffset = Math.min(high, lastOffset + busy.startOffset - offset);
