@@ -1,11 +1,12 @@
 /** The chart and the examples repeat settings of the project, and release files have notices. */
 
+import { spawnSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { consoleJson } from "../../tools/build/console.ts";
 import { buildBridge } from "../../tools/build/package.ts";
-import { ROOT, testFolder } from "../support/command.ts";
+import { ON_NODE_25, ROOT, testFolder } from "../support/command.ts";
 
 const textOf = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 const { version, devDependencies, files } = JSON.parse(textOf("package.json"));
@@ -57,6 +58,17 @@ test("the standalone bridge contains our notices, and those of its libraries", a
   ]);
   expect(script).toMatch(/^\/\/ Copyright .* TJ Holowaychuk/m);
   expect(script).toMatch(/^\/\/ Copyright .* The Apache Software Foundation/m);
+});
+
+test("on an older Node, the standalone bridge names the version that it needs", async () => {
+  const path = join(testFolder(), "bridge.cjs");
+  await buildBridge(path);
+  const args = [...ON_NODE_25, path, "--help"];
+  expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
+    status: 1,
+    stdout: "",
+    stderr: "Quorate needs Node 26 or newer; this is Node 25.9.0.\n",
+  });
 });
 
 test("the console's script contains the notices of its libraries", async () => {

@@ -28,7 +28,7 @@ test("a global install from a git URL names the install that works", () => {
 });
 
 test("on an older Node, a clone names the version that it needs", () => {
-  const args = [...ON_NODE_25, join(ROOT, "cli/bin.js"), "start"];
+  const args = [...ON_NODE_25, join(ROOT, "cli/bin.js"), "--version"];
   expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
     status: 1,
     stderr: "Quorate needs Node 26 or newer; this is Node 25.9.0.\n",

@@ -1,6 +1,6 @@
 // The locks of directories.
 
-import { rmSync, writeFileSync } from "node:fs";
+import { readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -62,4 +62,18 @@ test("a replacement is refused while another one is written", () => {
   expect(() => decideReplacement(folder, [], second)).toThrow(
     "Another process is replacing the controllers",
   );
+});
+
+test("the lock file is private, so that another user cannot hold a lock on it", () => {
+  const folder = testFolder();
+  const umask = process.umask(0o022);
+  onTestFinished(() => void process.umask(umask));
+  tryLock(folder)!.release();
+  expect(statSync(join(folder, LOCK_FILE)).mode & 0o777).toBe(0o600);
+});
+
+test("a missing database is not open, and the check does not create it", () => {
+  const folder = testFolder();
+  expect(isDatabaseOpen(join(folder, "database"))).toBe(false);
+  expect(readdirSync(folder)).toEqual([]);
 });

@@ -1,7 +1,10 @@
 // NodeSql replaces the SQL interface of a Durable Object in tests, and must behave like it.
 
+import { copyFileSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
+import { copyOpenDatabase, NodeSql } from "../../../host/storage/databases/node-sql.ts";
+import { testFolder } from "../../support/command.ts";
 
 test("NodeSql returns values as they were bound", () => {
   const sql = new NodeSql();
@@ -53,4 +56,23 @@ test.each([
   sql.all("SELECT * FROM t");
   sql.exec(change);
   expect(sql.all("SELECT * FROM t")).toEqual([{ a: 1, b: 2 }]);
+});
+
+test("a copy has the commits in the log of a crashed owner, and leaves its files unchanged", () => {
+  const folder = testFolder();
+  const [live, crashed] = [join(folder, "live"), join(folder, "crashed")];
+  const owner = new NodeSql(live);
+  owner.exec("PRAGMA journal_mode = WAL; CREATE TABLE t (a); INSERT INTO t VALUES (1)");
+  const suffixes = ["", "-wal"];
+  for (const suffix of suffixes) copyFileSync(live + suffix, crashed + suffix);
+  owner.close();
+  const files = () => suffixes.map((suffix) => readFileSync(crashed + suffix, "hex"));
+  const before = files();
+
+  copyOpenDatabase(crashed, join(folder, "copy"));
+
+  expect(files()).toEqual(before);
+  const copy = new NodeSql(join(folder, "copy"));
+  expect(copy.all("SELECT * FROM t")).toEqual([{ a: 1 }]);
+  copy.close();
 });
