@@ -1,5 +1,6 @@
 // The `quorate` command.
 
+import "./node-version.js";
 import { exitWithError } from "./command/exit-status.ts";
 import { createProgram } from "./program.ts";
 

@@ -33,8 +33,8 @@ const NORMAL_CLOSURE = 1000;
 const PREFIX_BYTES = 4;
 
 /**
- * Chooses how to open WebSockets. Returns null if the runtime has none, or if they would bypass
- * `customFetch`, which may add a proxy or a certificate.
+ * Chooses how to open WebSockets. Returns null if they would bypass `customFetch`, which may add
+ * a proxy or a certificate.
  */
 export function dialOf(customFetch: Fetch | undefined, custom?: NewWebSocket): Dial | null {
   if (custom !== undefined) return dialWith(custom);

@@ -9,8 +9,8 @@ import { ROOT } from "./command.ts";
 const run = promisify(execFile);
 
 /**
- * The environment of a user's shell: without the programs of this clone, and without the variables of
- * `npm run`.
+ * The environment of a user's shell: without the programs of this clone, and without the variables
+ * of `npm run`.
  */
 export const USER_ENV: NodeJS.ProcessEnv = {
   ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("npm_"))),

@@ -1,8 +1,8 @@
 // Locks a directory exclusively. The kernel releases the lock when its process exits, and it works
 // across containers. Node has no API for file locks, so we use two workarounds:
 // - Kafka's fcntl lock on `.lock`, through SQLite. It keeps Apache Kafka out.
-// - flock(2) on the directory, if we can: on Linux it needs the `flock` program. A child can inherit
-//   this lock, and deleting files does not break it.
+// - flock(2) on the directory, if we can: on Linux it needs the `flock` program. A child can
+//   inherit this lock, and deleting files does not break it.
 
 import { spawnSync } from "node:child_process";
 import { closeSync, constants, existsSync, openSync, statSync } from "node:fs";

@@ -27,8 +27,9 @@ test("a global install from a git URL names the install that works", () => {
   });
 });
 
-test("on an older Node, a clone names the version that it needs", () => {
-  const args = [...ON_NODE_25, join(ROOT, "cli/bin.js"), "--version"];
+// wrangler.toml runs cli/main.ts.
+test.each(["cli/bin.js", "cli/main.ts"])("on an older Node, %s names the one it needs", (path) => {
+  const args = [...ON_NODE_25, join(ROOT, path), "--version"];
   expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
     status: 1,
     stderr: "Quorate needs Node 26 or newer; this is Node 25.9.0.\n",
