@@ -9,6 +9,8 @@ import { UNPRINTABLE_ERROR } from "./database-failures.ts";
 
 export const DISCONNECT_WARNING =
   "Warning: A promise was resolved or rejected from a different request context";
+/** The lines that follow an exception of workerd: the ids of its details, and addresses of code. */
+export const NATIVE_TRACE = /^(?:details: 0x|stack: )/;
 const SQLITE_ERROR = /^workerd\/.*: SQLITE_[A-Z_]+$/;
 /** Printed whenever a V8 flag is set, as in `process-config.ts`. It costs about 5 ms at startup. */
 const UNUSED_CACHE = /^workerd\/.* bootstrap compile cache failed its compatibility check/;
@@ -26,7 +28,7 @@ export class RepeatedWarnings {
     // Events come from another stream, and can arrive within a stack trace.
     if (line.startsWith("{")) return line.startsWith('{"event":"internal-error"');
     if (UNUSED_CACHE.test(line)) return true;
-    if (this.#isAfterError && line.startsWith("stack: ")) return true;
+    if (this.#isAfterError && NATIVE_TRACE.test(line)) return true;
     this.#isAfterError = SQLITE_ERROR.test(line) || UNPRINTABLE_ERROR.test(line);
     if (!line.startsWith("    at "))
       this.#isInWarning = this.#isAfterError || line.startsWith(DISCONNECT_WARNING);

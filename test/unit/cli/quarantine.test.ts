@@ -278,10 +278,12 @@ test.each([true, false])(
       '{"event":"internal-error","controllerId":3,"reason":"internal error; reference = a1"}';
     const messages = [
       `workerd/jsg/util.c++:415: error: e = failed: SQLite failed; dbErrorMessage(err, db) = ${CORRUPT}`,
+      "details: 0x0d3b1bbd08ecf715",
       "stack: workerd@28a3c60; sentryErrorContext = jsgInternalError; wdErrId = a1; sentryTag = SENTRY_DO",
     ];
     const lines = isEventFirst ? [event, ...messages] : [...messages, event];
     expect(lines.map((line) => guard.onLine(line))).toEqual([
+      null,
       null,
       null,
       "the database of controller 3 is damaged",

@@ -12,3 +12,14 @@ test("the warning about aborted reads is printed once, and other stack traces ea
   const printed = [...lines, ...lines].filter((line) => !warnings.isRepeated(line));
   expect(printed).toEqual([...lines, "{}", "Error: other", frame]);
 });
+
+test("the error of a database that cannot be opened is printed once, without its trace", () => {
+  const warnings = new RepeatedWarnings();
+  const error = "workerd/jsg/util.c++:330: error: e = file is not a database: SQLITE_NOTADB";
+  const lines = ["a1", "b2"].flatMap((reference) => [
+    error,
+    "details: 0x0d3b1bbd08ecf715",
+    `stack: workerd@53fb9f0; sentryErrorContext = jsgInternalError; wdErrId = ${reference}`,
+  ]);
+  expect(lines.filter((line) => !warnings.isRepeated(line))).toEqual([error]);
+});
