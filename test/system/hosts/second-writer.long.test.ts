@@ -2,8 +2,10 @@
 
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { isLocked } from "../../../host/storage/data/kernel-lock.ts";
+import { isLocked, LOCK_FILE } from "../../../host/storage/data/kernel-lock.ts";
 import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
 import { signalAll, workerdProcessesIn } from "../../harness/controller-process.ts";
 import { startControllers } from "../../harness/controllers.ts";
@@ -17,8 +19,8 @@ test("a controller in another container exits, with each of the two locks alone"
   onTestFinished(quorum.close);
   const [{ file, port, directory }] = quorum.controllers;
   const before = workerdProcessesIn(directory);
-  for (const variable of ["PATH=/missing", "NODE_OPTIONS=--no-experimental-sqlite"]) {
-    const command = ["env", variable, process.execPath, MAIN, "controller", file];
+  const expectRefusal = (...variables: string[]) => {
+    const command = ["env", ...variables, process.execPath, MAIN, "controller", file];
     const options = { encoding: "utf8", timeout: 60_000, killSignal: "SIGKILL" } as const;
     expect(spawnSync("unshare", [...OWN_CONTAINER, ...command], options)).toMatchObject({
       status: 1,
@@ -26,7 +28,11 @@ test("a controller in another container exits, with each of the two locks alone"
         `${directory} is in use by another process, possibly in another container.`,
       ),
     });
-  }
+  };
+  // Without the program `flock`, only the file is locked. Without the file, only flock remains.
+  expectRefusal("PATH=/missing");
+  rmSync(join(directory, LOCK_FILE));
+  expectRefusal();
   await setQuotaAt(port, "alice");
   expect(workerdProcessesIn(directory)).toEqual(before);
 });
