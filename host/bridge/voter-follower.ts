@@ -1,6 +1,7 @@
 // Keeps a bridge's ports in step with the voters. Cloudflare bills each request, so we do not poll.
 // Instead, `refresh` is called whenever a connection suggests that the voters may have changed.
 
+import { setTimeout as wait } from "node:timers/promises";
 import type { KafkaQuorum } from "../../client/generated/types.ts";
 import { Backoff } from "../../client/http/backoff.ts";
 import { QuorateError } from "../../client/http/quorate-error.ts";
@@ -21,9 +22,6 @@ interface VoterFollowerOptions {
 const PAUSES = { firstMs: 50, maxMs: 5000, hasJitter: false };
 /** How often a read that the pacer delays asks for its turn. */
 const TURN_POLL_MS = 500;
-
-/** A pause that does not keep the process alive. */
-const wait = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs).unref());
 
 export class VoterFollower {
   readonly #options: VoterFollowerOptions;
@@ -57,12 +55,12 @@ export class VoterFollower {
     const backoff = new Backoff(PAUSES);
     while (this.#isStale) {
       while (bridge.token.current() === null || !bridge.pacer.takeTurn("voters"))
-        await wait(TURN_POLL_MS);
+        await wait(TURN_POLL_MS, undefined, { ref: false });
       this.#isStale = false;
       const quorum = await this.#quorum(bridge);
       if (quorum) await this.#apply(bridge, quorum);
       else this.#isStale = true;
-      await wait(backoff.nextMs());
+      await wait(backoff.nextMs(), undefined, { ref: false });
       if (quorum && !this.#hasClosedPort) backoff.reset();
     }
     this.#isReading = false;

@@ -21,6 +21,7 @@ import { FakeGateway, failure } from "../client/fake-gateway.ts";
 beforeEach(() => {
   vi.useFakeTimers({
     toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance"],
+    fakeNodeBuiltins: true,
   });
 });
 afterEach(() => void vi.useRealTimers());

@@ -10,7 +10,10 @@ import { VoterFollower } from "../../../host/bridge/voter-follower.ts";
 import { FakeGateway, failure, json } from "./fake-gateway.ts";
 
 beforeEach(() => {
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  vi.useFakeTimers({
+    toFake: ["setTimeout", "clearTimeout", "performance"],
+    fakeNodeBuiltins: true,
+  });
   vi.spyOn(crypto, "getRandomValues").mockImplementation((zeros) => zeros);
 });
 afterEach(() => {
