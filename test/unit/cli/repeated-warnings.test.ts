@@ -23,3 +23,12 @@ test("the error of a database that cannot be opened is printed once, without its
   ]);
   expect(lines.filter((line) => !warnings.isRepeated(line))).toEqual([error]);
 });
+
+test("the trace of any other error is printed each time, even after a database's error", () => {
+  const warnings = new RepeatedWarnings();
+  const error = "workerd/jsg/util.c++:330: error: e = file is not a database: SQLITE_NOTADB";
+  const trace = ["details: 0x0d3b1bbd08ecf715", "stack: workerd@53fb9f0"];
+  const other = ["workerd/server/server.c++:1: error: Uncaught exception: out of memory", ...trace];
+  const lines = [...other, error, ...trace, ...other];
+  expect(lines.filter((line) => !warnings.isRepeated(line))).toEqual([...other, error, ...other]);
+});

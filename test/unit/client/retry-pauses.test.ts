@@ -133,6 +133,22 @@ test("a bridge that has found the voters after some failures returns to its shor
   expect(await pausesOf(gateway, 4)).toEqual([50, 100, 200, 400, 50]);
 });
 
+test("a voter lookup that is held back asks for its turn twice a second, and so keeps its place", async () => {
+  const quorum = { endpoints: [], bootstrap_endpoints: [] };
+  const gateway = new FakeGateway().give(json(quorum));
+  const follower = new VoterFollower({ url: "", print: ignore, clientOf: () => gateway.client() });
+  const startMs = performance.now();
+  const askedMs: number[] = [];
+  const pacer = new RequestPacer();
+  pacer.takeTurn = () => askedMs.push(performance.now() - startMs) === 4;
+  const bridge = { token: new BridgeToken({}), pacer, follow: async () => [] };
+  await follower.start(bridge as never, quorum as never);
+  follower.refresh();
+  await vi.advanceTimersByTimeAsync(120_000);
+  expect(askedMs).toEqual([0, 500, 1000, 1500]);
+  expect(gateway.seen.map(({ atMs }) => atMs - startMs)).toEqual([1500]);
+});
+
 test("a bridge stops holding back its requests to a controller two minutes after the last failure", () => {
   const pacer = new RequestPacer();
   pacer.onFailure(1);
