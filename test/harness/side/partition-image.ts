@@ -6,9 +6,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
-import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
+import { METADATA_TOPIC, METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { decodeRecord, type MetadataRecord } from "../../../src/protocol/metadata-record.ts";
-import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
+import { type Batch, readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { NO_LEADER, type PartitionAt } from "../../../src/state/model/metadata-view.ts";
 import { partitionAfter } from "../../../src/state/partitions/partition-after.ts";
 import { type KafkaSide, leaderOf } from "./kafka-side.ts";
@@ -18,21 +18,28 @@ const MAX_BYTES = 16 * 1024 * 1024;
 const RETRY_MS = 20;
 const FENCE = 1;
 const UNFENCE = -1;
-const MOVED: ReadonlySet<number> = new Set([
+/** After these errors, another fetch finds the current leader or its newest snapshot. */
+const OUTDATED: ReadonlySet<number> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.FENCED_LEADER_EPOCH,
   ErrorCode.UNKNOWN_LEADER_EPOCH,
+  ErrorCode.SNAPSHOT_NOT_FOUND,
 ]);
 
+interface History {
+  readonly fencings: number[];
+  readonly registrations: number[];
+  leaderChanges: number;
+}
+
+interface SnapshotId {
+  readonly endOffset: bigint;
+  readonly epoch: number;
+}
+
 export class PartitionImage {
-  /**
-   * The id of the broker of each fencing so far, including those that end a controlled shutdown.
-   */
-  readonly fencings: number[] = [];
-  /** The id of the broker of each registration so far. */
-  readonly registrations: number[] = [];
-  /** How often a partition has got another leader, or none. */
-  leaderChanges = 0;
+  readonly #history: History = { fencings: [], registrations: [], leaderChanges: 0 };
+  #hasSkippedRecords = false;
   readonly #side: KafkaSide;
   readonly #partitions = new Map<string, PartitionAt>();
   readonly #unfencedIds = new Set<number>();
@@ -42,6 +49,23 @@ export class PartitionImage {
 
   constructor(side: KafkaSide) {
     this.#side = side;
+  }
+
+  /**
+   * The id of the broker of each fencing so far, including those that end a controlled shutdown.
+   */
+  get fencings(): readonly number[] {
+    return this.#wholeHistory().fencings;
+  }
+
+  /** The id of the broker of each registration so far. */
+  get registrations(): readonly number[] {
+    return this.#wholeHistory().registrations;
+  }
+
+  /** How often a partition has got another leader, or none. */
+  get leaderChanges(): number {
+    return this.#wholeHistory().leaderChanges;
   }
 
   /** The end (exclusive) of the records that it has read. */
@@ -82,11 +106,17 @@ export class PartitionImage {
         while (await this.#fetch(client, epoch));
         return;
       } catch (error) {
-        if (!(error instanceof LeaderMoved)) throw error;
+        if (!(error instanceof OutdatedRequest)) throw error;
       } finally {
         client.close();
       }
     }
+  }
+
+  /** A test that expects no fencing must not pass because a snapshot has hidden one. */
+  #wholeHistory(): History {
+    if (this.#hasSkippedRecords) throw new Error("A snapshot has replaced a part of the history");
+    return this.#history;
   }
 
   /** Returns false at the high watermark. */
@@ -95,29 +125,52 @@ export class PartitionImage {
     const partitions = [{ ...position, currentLeaderEpoch, partitionMaxBytes: MAX_BYTES }];
     const topics = [{ topicId: METADATA_TOPIC_ID, partitions }];
     const answer = await client.call("fetch", { maxWaitMs: 0, topics }, FETCH_VERSION);
-    const partition = answer.responses[0]?.partitions[0];
-    const errorCode = partition?.errorCode ?? answer.errorCode;
-    if (MOVED.has(errorCode)) throw new LeaderMoved();
-    if (partition === undefined || errorCode !== 0) {
-      throw new Error(`Cannot read the metadata log: ${errorName(errorCode)}`);
-    }
+    const partition = requirePartition(answer.responses[0]?.partitions[0], answer.errorCode);
     if (partition.snapshotId.epoch >= 0) {
-      throw new Error(`Cannot read the metadata log: offset ${this.#nextOffset} is in a snapshot`);
+      await this.#loadSnapshot(client, currentLeaderEpoch, partition.snapshotId);
+      return true;
     }
     const highWatermark = Number(partition.highWatermark);
     for (const batch of readBatches(partition.records ?? new Uint8Array(0))) {
       if (batch.lastOffset < this.#nextOffset || batch.lastOffset >= highWatermark) continue;
-      if (!batch.control) {
-        for (const { value } of readRecords(batch)) this.#apply(decodeRecord(value));
-      }
+      this.#applyBatch(batch);
       this.#nextOffset = batch.lastOffset + 1;
       this.#lastEpoch = batch.leaderEpoch;
     }
     return this.#nextOffset < highWatermark;
   }
 
+  /** The controllers clean their logs on a timer, which can overtake even a prompt reader. */
+  async #loadSnapshot(
+    client: KafkaClient,
+    currentLeaderEpoch: number,
+    snapshotId: SnapshotId,
+  ): Promise<void> {
+    const parts: Uint8Array[] = [];
+    for (let position = 0n, size = 1n; position < size;) {
+      const partitions = [{ currentLeaderEpoch, snapshotId, position }];
+      const topics = [{ name: METADATA_TOPIC, partitions }];
+      const answer = await client.call("fetchSnapshot", { maxBytes: MAX_BYTES, topics });
+      const part = requirePartition(answer.topics[0]?.partitions[0], answer.errorCode);
+      parts.push(part.unalignedRecords);
+      position += BigInt(part.unalignedRecords.length);
+      size = part.size;
+    }
+    this.#hasSkippedRecords = true;
+    this.#partitions.clear();
+    this.#leaderless = 0;
+    for (const batch of readBatches(Buffer.concat(parts))) this.#applyBatch(batch);
+    this.#nextOffset = Number(snapshotId.endOffset);
+    this.#lastEpoch = snapshotId.epoch;
+  }
+
+  #applyBatch(batch: Batch): void {
+    if (batch.control) return;
+    for (const { value } of readRecords(batch)) this.#apply(decodeRecord(value));
+  }
+
   #apply(record: MetadataRecord): void {
-    if (record.type === "registerBroker") this.registrations.push(record.data.brokerId);
+    if (record.type === "registerBroker") this.#history.registrations.push(record.data.brokerId);
     if (record.type === "brokerRegistrationChange")
       this.#changeFencing(record.data.brokerId, record.data.fenced);
     if (record.type === "removeTopic") this.#removeTopic(record.data.topicId);
@@ -128,18 +181,24 @@ export class PartitionImage {
     if (before?.leader === NO_LEADER) this.#leaderless -= 1;
     const partition =
       record.type === "partition"
-        ? { ...record.data, elr: [], lastKnownElr: [] }
+        ? {
+            ...record.data,
+            elr: record.data.eligibleLeaderReplicas ?? [],
+            lastKnownElr: record.data.lastKnownElr ?? [],
+          }
         : before && partitionAfter(before, record.data);
     if (partition === undefined) throw new Error(`There is no partition ${key}`);
     if (partition.leader === NO_LEADER) this.#leaderless += 1;
-    if (before !== undefined && before.leader !== partition.leader) this.leaderChanges += 1;
+    if (before !== undefined && before.leader !== partition.leader)
+      this.#history.leaderChanges += 1;
     this.#partitions.set(key, { topicId, partitionIndex, partition });
   }
 
   /** A record that fences a fenced broker does not count. */
   #changeFencing(brokerId: number, change: number): void {
     if (change === UNFENCE) this.#unfencedIds.add(brokerId);
-    if (change === FENCE && this.#unfencedIds.delete(brokerId)) this.fencings.push(brokerId);
+    if (change === FENCE && this.#unfencedIds.delete(brokerId))
+      this.#history.fencings.push(brokerId);
   }
 
   #removeTopic(removedId: string): void {
@@ -151,6 +210,18 @@ export class PartitionImage {
   }
 }
 
-class LeaderMoved extends Error {
-  override readonly name = "LeaderMoved";
+function requirePartition<Partition extends { readonly errorCode: number }>(
+  partition: Partition | undefined,
+  topLevelErrorCode: number,
+): Partition {
+  const errorCode = partition?.errorCode ?? topLevelErrorCode;
+  if (OUTDATED.has(errorCode)) throw new OutdatedRequest();
+  if (partition === undefined || errorCode !== 0) {
+    throw new Error(`Cannot read the metadata log: ${errorName(errorCode)}`);
+  }
+  return partition;
+}
+
+class OutdatedRequest extends Error {
+  override readonly name = "OutdatedRequest";
 }
