@@ -36,7 +36,8 @@ export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
 
 /**
  * Creates a stub for the registry, whose calls reject after `REGISTRY_TIMEOUT_MS`. The very first
- * call creates the Durable Object, in the region of the deployment's first controller.
+ * call creates the Durable Object, in the first region that the deployment names, or else near that
+ * caller.
  */
 export function registryOf(env: Env): RegistryRpc {
   const stub = registryObject(env, "registry", 0);
@@ -50,21 +51,23 @@ export function registryOf(env: Env): RegistryRpc {
 }
 
 /**
- * Creates a stub for the registry's copy. The copy is placed in the second controller's region, so
- * that clusters can still be looked up while the registry's region is down.
+ * Creates a stub for the registry's copy. The copy is placed in `region`, or else in the second
+ * region that the deployment names, so that clusters can still be looked up while the registry's
+ * region is down.
  */
-export function registryCopyOf(env: Env): RegistryCopyRpc {
-  return registryObject(env, "registry-copy", 1);
+export function registryCopyOf(env: Env, region?: string): RegistryCopyRpc {
+  return registryObject(env, "registry-copy", 1, region);
 }
 
 function registryObject(
   env: Env,
   name: string,
   controllerIndex: number,
+  region?: string,
 ): RegistryRpc & RegistryCopyRpc {
   const deployment = env[SCOPE]?.deployment ?? env;
   if (deployment.REGISTRY === undefined) throw new Error("Cannot call the registry: no binding");
   const ids = controllerIds(deployment);
-  const options = stubOptions(deployment, ids[controllerIndex] ?? ids[0] ?? 0);
+  const options = stubOptions(deployment, ids[controllerIndex] ?? ids[0] ?? 0, region);
   return deployment.REGISTRY.getByName(name, options);
 }

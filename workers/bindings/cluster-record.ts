@@ -44,6 +44,8 @@ export interface ClusterRecord {
   readonly controllerIds: readonly number[];
   /** The location hint for each of `controllerIds`, or an empty list if there are no hints. */
   readonly regions: readonly string[];
+  /** The region nearest to the request that created the cluster. Absent if that is unknown. */
+  readonly origin?: string | undefined;
   readonly jurisdiction: (typeof JURISDICTIONS)[number] | null;
   /** The cluster's own properties, and copies of `kept`. `ownProperties` tells them apart. */
   readonly properties: Readonly<Record<string, string>>;
@@ -88,8 +90,14 @@ export interface ClusterUpdate {
 }
 
 export type RegistryChange =
-  /** Creates empty controllers, unless the cluster exists with these settings. */
-  | { readonly kind: "register"; readonly settings: ClusterSettings }
+  /**
+   * Creates empty controllers, unless the cluster exists with these settings. The origin is not a
+   * setting, so that the request can be retried from another place.
+   */
+  | ({ readonly kind: "register"; readonly settings: ClusterSettings } & Pick<
+      ClusterRecord,
+      "origin"
+    >)
   | { readonly kind: "update"; readonly settings: ClusterUpdate }
   /** `createdMs` protects a newer cluster with the same name from being deleted by mistake. */
   | { readonly kind: "delete"; readonly purges: boolean; readonly createdMs?: number | undefined }

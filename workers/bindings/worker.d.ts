@@ -26,7 +26,7 @@ export type QuorateEnv = {
   CONTROLLER_IDS?: string;
   /**
    * Cloudflare's location hints in the order of the controller ids, separated by commas. Default:
-   * "weur,eeur,enam", or no hint for a sole controller. An empty text turns the hints off.
+   * regions near the request that creates the cluster. An empty text turns the hints off.
    */
   CONTROLLER_LOCATIONS?: string;
   /** Kafka properties (`server.properties`) for all controllers, as an object or as JSON text. */

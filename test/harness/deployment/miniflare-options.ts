@@ -6,7 +6,8 @@ import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
 
 export const WORKER_OPTIONS = {
   modules: true as const,
-  cf: false,
+  // Requests come from Amsterdam. Miniflare would otherwise download the place of this machine.
+  cf: { colo: "AMS", continent: "EU", latitude: "52.37", longitude: "4.89" },
   ...COMPATIBILITY,
   durableObjects: {
     CONTROLLER: { className: "ControllerObject", useSQLite: true },

@@ -95,6 +95,14 @@ test.each([
   expect([...locations]).toEqual([]);
 });
 
+test.each(["--size 3", "--empty"])("with %s, the command prints the regions", async (options) => {
+  await deploy();
+  await create(options);
+  expect(vi.spyOn(console, "error")).toHaveBeenCalledWith(
+    "The controllers are in wnam, enam, sam. If your brokers are far from wnam, create a cluster with --regions instead.",
+  );
+});
+
 test("an existing cluster cannot be moved to a jurisdiction by creating it again", async () => {
   await deploy();
   await create("--empty");

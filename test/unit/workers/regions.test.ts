@@ -19,7 +19,23 @@ test.each([
 ] as const)(
   "with the locations %j and the jurisdiction %s, %i controllers go to %j",
   (locations, jurisdiction, size, expected) => {
-    expect(initialRegions(varsOf(locations), jurisdiction, size).join()).toBe(expected);
+    expect(initialRegions(varsOf(locations), { jurisdiction }, size).join()).toBe(expected);
+  },
+);
+
+test.each([
+  ["wnam", undefined, null, 3, "wnam,enam,weur"],
+  ["apac-ne", undefined, null, 5, "apac-ne,apac-se,oc,apac-ne,apac-se"],
+  ["oc", undefined, null, 1, "oc"],
+  ["wnam", undefined, "us", 3, "wnam,enam,wnam"],
+  ["wnam", undefined, "eu", 3, "weur,eeur,weur"],
+  ["wnam", "weur,eeur,enam", null, 3, "weur,eeur,enam"],
+  ["wnam", "weur,eeur,enam", "us", 3, "enam,wnam,enam"],
+  ["wnam", "", null, 3, ""],
+] as const)(
+  "created from %s with the locations %j and the jurisdiction %s, %i controllers go to %j",
+  (origin, locations, jurisdiction, size, expected) => {
+    expect(initialRegions(varsOf(locations), { jurisdiction, origin }, size).join()).toBe(expected);
   },
 );
 
@@ -34,6 +50,9 @@ test.each([
   ["weur,eeur,enam", "eu", "", "none,none,none", "eeur"],
   ["weur,eeur,enam", "eu", "weur", "weur,eeur", "weur"],
   ["", null, "", "none", undefined],
+  [undefined, null, "enam", "enam", "wnam"],
+  [undefined, null, "enam", "enam,wnam", "weur"],
+  [undefined, null, "", "none", "eeur"],
 ] as const)(
   "with %j, %s, %j and voters in %s, another voter goes to %s",
   (locations, jurisdiction, own, voters, expected) => {

@@ -29,6 +29,7 @@ import {
   changeCluster,
   clusterName,
   clusterUrl,
+  registration,
   registryRoutes,
   requireBootstrapToken,
   SETTINGS,
@@ -50,7 +51,7 @@ const creation = fields({
 
 /** Registers a cluster unless it exists, and directs the rest of the request to its controllers. */
 async function registerAndUse(context: GatewayContext, name: string, settings: ClusterSettings) {
-  const record = await changeCluster(context, name, { kind: "register", settings });
+  const record = await changeCluster(context, name, registration(context, settings));
   context.get("useCluster")(resolverOf(context.env as Env, context.get("waitUntil")).learn(record));
   return record;
 }
@@ -104,7 +105,8 @@ function creatingAnyCluster(single: Route): Route {
         Location: present(response.headers.get("Location"), "a cluster has a URL"),
       };
       const cluster = await response.json<object>();
-      const created = { ...cluster, name, url, bridge_command: `quorate bridge --url ${url}` };
+      const bridge_command = `quorate bridge --url ${url}`;
+      const created = { ...cluster, name, url, regions: record.regions, bridge_command };
       return context.json(created, 201, headers);
     },
   };
@@ -143,9 +145,10 @@ function finishingAnyRestore(single: Route): Route {
   return {
     ...single,
     async handle(call) {
-      const response = await single.handle(call);
-      await markFormatted(call.context, (call.context.env as Env)[SCOPE]?.record);
-      return response;
+      const restored = await (await single.handle(call)).json<object>();
+      const record = (call.context.env as Env)[SCOPE]?.record;
+      await markFormatted(call.context, record);
+      return call.context.json({ ...restored, regions: record?.regions });
     },
   };
 }

@@ -22,6 +22,7 @@ import { unauthenticated } from "../auth/bearer.ts";
 import { newestBackup } from "../backup/stored-backups.ts";
 import { bindingError, checkClass } from "../http/binding-error.ts";
 import { HttpError, notFound, unavailable } from "../http/kafka-error.ts";
+import { requestRegion } from "../http/request-region.ts";
 import { regionOf } from "../quorum/hosted-voters.ts";
 import { isStorageLost, LostStorageError } from "../quorum/lost-storage.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
@@ -75,7 +76,15 @@ export const SETTINGS = {
       v.check((ids) => ids.length > 0 && areDistinct(ids, (id) => id), "must be distinct ids"),
     ),
   ),
-  regions: v.optional(listOf(oneOf(HINTS), MAX_CONTROLLERS)),
+  regions: v.optional(
+    v.pipe(
+      listOf(oneOf(HINTS), MAX_CONTROLLERS),
+      v.description(
+        "A location hint for each controller. Default: the deployment's CONTROLLER_LOCATIONS, " +
+          "or else regions near the place from which this request comes.",
+      ),
+    ),
+  ),
   jurisdiction: v.optional(oneOf(JURISDICTIONS)),
   properties: v.optional(propertyValues),
   expires_in_seconds: v.optional(lifetime),
@@ -87,6 +96,11 @@ export function settingsOf(
   const { size, controller_ids: controllerIds, regions, jurisdiction, properties } = body;
   const expiresInMs = body.expires_in_seconds && 1000 * body.expires_in_seconds;
   return { size, controllerIds, regions, jurisdiction, properties, expiresInMs };
+}
+
+/** The change that registers a cluster near this request, unless regions are named. */
+export function registration(context: GatewayContext, settings: ClusterSettings): RegistryChange {
+  return { kind: "register", settings, origin: requestRegion(context.req.raw) };
 }
 
 export function canManage({ request, access }: QuorumClient): boolean {
@@ -293,7 +307,7 @@ const register = route({
     409: "The name is in use with other settings, or by a deleted cluster, or by one that has lost its storage.",
   },
   handle: ({ context, params, body }) =>
-    respond(context, params.cluster_name, { kind: "register", settings: settingsOf(body) }),
+    respond(context, params.cluster_name, registration(context, settingsOf(body))),
 });
 
 const update = route({

@@ -241,6 +241,15 @@ const ControllerFault = v.strictObject({
 });
 const withoutOffline = v.pipe(count, v.description("Offline partitions are not counted."));
 
+const initialRegions = v.optional(
+  v.pipe(
+    v.array(v.string()),
+    v.description(
+      "The region of each controller, or an empty list if they have none. Absent when self-hosted.",
+    ),
+  ),
+);
+
 export const CLUSTER_SCHEMAS = {
   KafkaCluster,
   KafkaClusterList: list("KafkaClusterList", KafkaCluster),
@@ -249,6 +258,7 @@ export const CLUSTER_SCHEMAS = {
       v.pipe(v.string(), v.description("The cluster's name. Absent when self-hosted.")),
     ),
     url: v.optional(v.pipe(v.string(), v.description("The base URL of the cluster's API."))),
+    regions: initialRegions,
     bridge_command: v.optional(v.string()),
     voters: v.array(
       v.strictObject({ controller_id: int, directory_id: v.string(), host: v.string(), port: int }),
@@ -290,6 +300,7 @@ export const CLUSTER_SCHEMAS = {
   RestoredCluster: v.strictObject({
     cluster_id: v.string(),
     epoch: v.pipe(int, v.description("The epoch of the records that follow the snapshot.")),
+    regions: initialRegions,
     access_token: v.pipe(
       v.nullable(v.string()),
       v.description(

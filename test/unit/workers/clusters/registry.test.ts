@@ -103,6 +103,16 @@ const ID_OF_A = "/clusters/a/v1/metadata/id";
 const LIST_OF_A = "/clusters/a/kafka/v3/clusters";
 const TOKEN = `kr_${"a".repeat(12)}_${"b".repeat(43)}`;
 
+test.each([
+  [{}, "apac-se"],
+  [{ CONTROLLER_LOCATIONS: "enam,wnam,weur" }, "wnam"],
+])("with %j, a creation from Oceania puts the registry's copy in %s", async (vars, region) => {
+  const { env, registry } = await deploy({}, vars);
+  const getByName = vi.spyOn(env.REGISTRY!, "getByName");
+  await registry.change("c", { kind: "register", settings: { regions: ["me"] }, origin: "oc" });
+  expect(getByName.mock.calls).toMatchObject([["registry-copy", { locationHint: region }]]);
+});
+
 test("empty controllers are lost once their own cluster has been formatted", async () => {
   const { registry, first, send } = await deploy();
   await registry.change("a", { kind: "mark-formatted", key: "of an earlier cluster" });
