@@ -29,10 +29,15 @@ export function ownProperties({ properties, kept = {} }: WithProperties): Proper
   return Object.fromEntries(Object.entries(properties).filter(isOwn));
 }
 
-/** The values that apply unless the deployment or the cluster names another. */
+/**
+ * The values that apply unless the deployment or the cluster names another. A stored record may
+ * have notes about other properties, which nobody could change or remove.
+ */
 export function keptProperties({ kept = {} }: WithProperties): PropertyValues {
   return Object.fromEntries(
-    Object.entries(kept).flatMap(([name, { value }]) => (value === null ? [] : [[name, value]])),
+    Object.entries(kept).flatMap(([name, { value }]) =>
+      value === null || !KEPT_PROPERTIES.includes(name) ? [] : [[name, value]],
+    ),
   );
 }
 

@@ -101,7 +101,9 @@ export function startProperties(
 /** Undefined if neither `quorate start` nor a restore has used the folder. */
 export function keptInFolder(data: string): PropertyValues | undefined {
   const path = join(data, FILE);
-  return existsSync(path) ? parseSettings(readFileSync(path, "utf8").split(/\r?\n/)) : undefined;
+  return existsSync(path)
+    ? parseSettings(readFileSync(path, "utf8").split(/\r?\n/), NAMES)
+    : undefined;
 }
 
 export function keepInFolder(data: string, properties: PropertyValues, isRestricted = false): void {

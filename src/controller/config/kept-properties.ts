@@ -16,7 +16,6 @@ export const KEPT_PROPERTIES: readonly string[] = [
   ALLOW_EVERYONE,
   "delete.topic.enable",
   "default.replication.factor",
-  "min.insync.replicas",
   "metadata.max.retention.ms",
   "metadata.max.retention.bytes",
   "quorate.history.records",
@@ -63,12 +62,15 @@ export function settingsOf(properties: PropertyValues): string[] {
   return Object.entries(properties).map(([name, value]) => `${name}=${value}`);
 }
 
-/** The reverse of `settingsOf`. Skips a text without `=`. */
-export function parseSettings(settings: readonly string[]): PropertyValues {
+/** The reverse of `settingsOf`. Skips a text without `=`, and a property that is not in `names`. */
+export function parseSettings(
+  settings: readonly string[],
+  names = KEPT_PROPERTIES,
+): PropertyValues {
   return Object.fromEntries(
     settings.flatMap((text) => {
       const [name = "", ...rest] = text.split("=");
-      return rest.length === 0 ? [] : [[name, rest.join("=")]];
+      return rest.length === 0 || !names.includes(name) ? [] : [[name, rest.join("=")]];
     }),
   );
 }

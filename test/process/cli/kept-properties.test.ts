@@ -2,7 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { type StartOptions, start } from "../../../host/local/start.ts";
@@ -75,4 +75,13 @@ test("a start that is killed loses no value with which the controllers have run"
     "delete.topic.enable": "false",
     "default.replication.factor": "3",
   });
+});
+
+test("a folder that has stored min.insync.replicas opens, and keeps only its other values", async () => {
+  const { options, run } = await newFolder();
+  const properties = { "delete.topic.enable": "false" };
+  await run({ properties });
+  appendFileSync(join(options.data, "protection"), "min.insync.replicas=3\n");
+  expect(keptInFolder(options.data)).toEqual(properties);
+  expect(await run()).toEqual([properties]);
 });

@@ -3,7 +3,11 @@
 import { expect, test } from "vitest";
 import { propertiesOf } from "../../../../host/restore/source-properties.ts";
 import type { MetadataCopy } from "../../../../host/restore/sources/metadata-copy.ts";
-import { keptWarnings, withKeptValues } from "../../../../src/controller/config/kept-properties.ts";
+import {
+  keptWarnings,
+  parseSettings,
+  withKeptValues,
+} from "../../../../src/controller/config/kept-properties.ts";
 import type { KeptValues } from "../../../../workers/bindings/cluster-record.ts";
 import {
   changeProperties,
@@ -80,4 +84,17 @@ test("a recovery takes the properties of the newest copy that has any", () => {
   ];
   expect(propertiesOf(stopped)).toEqual({ [NAME]: "3" });
   expect(propertiesOf([...stopped, copy(1, "5", { isRunning: true })])).toEqual({ [NAME]: "5" });
+});
+
+test("min.insync.replicas is not kept, even if a record or a backup has stored it", () => {
+  const minIsr = { "min.insync.replicas": "3" };
+  expect(keepNamed(EMPTY, { CONTROLLER_PROPERTIES: minIsr }, 1)).toBe(EMPTY);
+  const stored = {
+    properties: { ...minIsr, [NAME]: "2" },
+    kept: { "min.insync.replicas": { value: "3", namedMs: 1 }, [NAME]: { value: "2", namedMs: 1 } },
+  };
+  for (const record of [stored, keepNewer(stored, stored.kept)])
+    expect(effectiveProperties(record, {})).toEqual({ [NAME]: "2" });
+  expect(effectiveProperties(changeProperties(stored, minIsr, 2), {})).toEqual(stored.properties);
+  expect(parseSettings(["min.insync.replicas=3", `${NAME}=2`])).toEqual({ [NAME]: "2" });
 });
