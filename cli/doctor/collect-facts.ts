@@ -15,10 +15,13 @@ import {
 import { isAccountLimit, isTemporary, verdictOf } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { faultsOfMembers, faultsOfMetrics } from "../../client/sentences/faults.ts";
+import { readStalledPartitions } from "../../client/sentences/min-isr.ts";
 import { certificateExpiryMs } from "../../host/network/outbound/server-certificate.ts";
 import { explain } from "../../host/output/explain.ts";
 import { readBackupHeader } from "../../host/restore/sources/backup-file.ts";
 import { isBrokerPrincipal } from "../../src/controller/requests/authorization/broker-principal.ts";
+import { MIN_INSYNC_REPLICAS } from "../../src/state/features/cluster-min-isr.ts";
+import { METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
 import { INTERNAL_TOPICS } from "../../src/state/model/topic-name.ts";
 import { metricByController } from "../command/controllers.ts";
 import { listMembers } from "../inspection/status.ts";
@@ -29,6 +32,7 @@ import {
   type CertificateFacts,
   type Diagnostics,
   type Facts,
+  type InternalTopic,
   Missing,
   type PartitionFacts,
   type QuorumFacts,
@@ -142,8 +146,17 @@ async function readPartitions(client: QuorateClient): Promise<PartitionFacts> {
   const brokers = await client.brokers.list({ includeHeartbeatAge: true }).all();
   const levels = await client.features.list().all();
   const features = Object.fromEntries(levels.map((one) => [one.feature_name, one.finalized_level]));
-  const unprotectedTopics = await readUnprotectedTopics(client);
-  const facts = { counts, brokers, features, unprotectedTopics };
+  const facts = {
+    counts,
+    brokers,
+    features,
+    maxMetadataVersion: levels.find((one) => one.feature_name === METADATA_FEATURE)
+      ?.max_supported_level,
+    // The counts are worth reporting even if their cause cannot be read.
+    stalledPartitions: await readStalledPartitions(client, counts).catch(() => undefined),
+    minIsr: await unlessForbidden(readClusterMinIsr(client)),
+    internalTopics: await unlessForbidden(readInternalTopics(client)),
+  };
   // Counting replicas reads every partition, so skip it if all are in sync and there is only one
   // rack.
   const isComplete = counts.offline_partitions + counts.under_replicated_partitions === 0;
@@ -154,18 +167,46 @@ async function readPartitions(client: QuorateClient): Promise<PartitionFacts> {
   return { ...facts, rackViolations: read.rack_violations, replicaCounts: read.brokers };
 }
 
-async function readUnprotectedTopics(client: QuorateClient): Promise<string[] | undefined> {
-  const names: string[] = [];
+async function readClusterMinIsr(client: QuorateClient): Promise<number | null> {
+  const configs = await client.clusterConfigs.list().all();
+  const value = configs.find(({ name }) => name === MIN_INSYNC_REPLICAS)?.value;
+  return typeof value === "string" ? Number(value) : null;
+}
+
+async function readInternalTopics(client: QuorateClient): Promise<InternalTopic[]> {
+  const topics: InternalTopic[] = [];
   for (const name of INTERNAL_TOPICS) {
     try {
-      if (!(await client.topics.getProtection(name)).value.is_protected) names.push(name);
+      topics.push(await readInternalTopic(client, name));
     } catch (error) {
-      const status = verdictOf(error);
-      if (status === 403) return undefined;
-      if (status !== 404) throw error;
+      // Brokers create these topics when a client first needs them.
+      if (verdictOf(error) !== 404) throw error;
     }
   }
-  return names;
+  return topics;
+}
+
+async function readInternalTopic(client: QuorateClient, name: string): Promise<InternalTopic> {
+  const { value: protection } = await client.topics.getProtection(name);
+  const partitions = await client.partitions.list(name).all();
+  const factor = partitions.reduce(
+    (fewest, one) => Math.min(fewest, one.replica_ids.length - one.adding_replicas.length),
+    Infinity,
+  );
+  const ownMinIsr = await unlessForbidden(
+    client.topicConfigs
+      .get(name, MIN_INSYNC_REPLICAS)
+      .then(({ value }) => (value.source === "DYNAMIC_TOPIC_CONFIG" ? Number(value.value) : null)),
+  );
+  return { name, isProtected: protection.is_protected, factor, ownMinIsr };
+}
+
+/** The command needs only DESCRIBE on the cluster, so it leaves out what needs more. */
+function unlessForbidden<T>(read: Promise<T>): Promise<T | undefined> {
+  return read.catch((error: unknown) => {
+    if (verdictOf(error) !== 403) throw error;
+    return undefined;
+  });
 }
 
 async function readBrokerTokens(client: QuorateClient): Promise<BrokerToken[]> {

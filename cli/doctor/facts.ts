@@ -13,6 +13,7 @@ import type {
 import type { FailedRead } from "../../client/http/unavailable.ts";
 import type { NamedFault } from "../../client/sentences/faults.ts";
 import type { BrokerFacts, PartitionCounts } from "../../client/sentences/health.ts";
+import type { StalledPartition } from "../../client/sentences/min-isr.ts";
 
 export type Diagnostics = Omit<KafkaQuorumDiagnostics, "kind" | "metadata" | "cluster_id">;
 export type Probe = NonNullable<Diagnostics["voters"][number]["probe"]>;
@@ -71,10 +72,25 @@ export interface BackupFiles {
   readonly rejected: readonly string[];
 }
 
+export interface InternalTopic {
+  readonly name: string;
+  readonly isProtected: boolean;
+  /** The fewest replicas that a partition has, without those that are being added. */
+  readonly factor: number;
+  /** Its own min.insync.replicas: null if it has none, undefined if it is hidden from us. */
+  readonly ownMinIsr: number | null | undefined;
+}
+
 export interface PartitionFacts {
   readonly counts: PartitionCounts & Pick<KafkaClusterCounts, "partitions">;
   readonly brokers: readonly (BrokerFacts &
-    Pick<KafkaBroker, "rack" | "can_check_listeners" | "slow_heartbeat_interval_ms">)[];
+    Pick<KafkaBroker, "rack" | "can_check_listeners" | "slow_heartbeat_interval_ms"> &
+    Partial<Pick<KafkaBroker, "features">>)[];
+  readonly stalledPartitions?: readonly StalledPartition[] | undefined;
+  /** The highest metadata.version that the active controller supports. */
+  readonly maxMetadataVersion?: number | null | undefined;
+  /** The cluster-wide min.insync.replicas: null if it is not set, absent if it is hidden. */
+  readonly minIsr?: number | null | undefined;
   /** The finalized feature levels, by name. */
   readonly features?: Readonly<Record<string, number>>;
   /** Absent if they were not needed, or could not be read. */
@@ -83,11 +99,8 @@ export interface PartitionFacts {
    * The number of partitions that are spread unevenly over the racks. 0 with fewer than two racks.
    */
   readonly rackViolations: number | Missing;
-  /**
-   * The existing internal topics without deletion protection; absent if the caller may not describe
-   * them.
-   */
-  readonly unprotectedTopics?: readonly string[] | undefined;
+  /** The internal topics that exist; absent if the caller may not describe them. */
+  readonly internalTopics?: readonly InternalTopic[] | undefined;
 }
 
 export interface Facts {

@@ -7,9 +7,10 @@ import {
   checkLocations,
   checkQuorum,
 } from "./availability-checks.ts";
+import { checkPowerFailure } from "./durability-checks.ts";
 import { type Diagnostics, type Facts, type MeasuredFacts, Missing } from "./facts.ts";
 import { type Finding, notChecked, type Outcome } from "./outcome.ts";
-import { checkPartitions, checkPowerFailure, checkRacks } from "./partition-checks.ts";
+import { checkPartitions, checkRacks } from "./partition-checks.ts";
 import {
   checkAccess,
   checkBackup,
@@ -19,6 +20,7 @@ import {
   checkProperties,
   checkProtection,
 } from "./protection-checks.ts";
+import { checkRelease } from "./release-check.ts";
 import { checkClocks, checkFlush, checkRoundTrips } from "./timing-checks.ts";
 
 const CHECKS = {
@@ -40,6 +42,7 @@ const CHECKS = {
   partitions: checkPartitions,
   racks: checkRacks,
   "power-failure": checkPowerFailure,
+  release: checkRelease,
 };
 
 export type CheckName = keyof typeof CHECKS;

@@ -21,6 +21,7 @@ import { backupAgeOf } from "../../client/sentences/backups.ts";
 import { brokerStateWithDisks } from "../../client/sentences/disks.ts";
 import { faultsOfMembers, faultsOfMetrics } from "../../client/sentences/faults.ts";
 import { type HealthFacts, judgeHealth, type Verdict } from "../../client/sentences/health.ts";
+import { readStalledPartitions } from "../../client/sentences/min-isr.ts";
 import { copyText } from "../../client/sentences/read-replica.ts";
 import { joiningNodes } from "../../client/sentences/voters.ts";
 import { printable, tableLines } from "../../host/output/table.ts";
@@ -95,9 +96,15 @@ async function readStoredCluster(client: QuorateClient): Promise<Status> {
         }
       : statusWithoutLeader(members);
   const outage = await outageOf(client.gateway.isReady(), failedReads);
+  const stalledPartitions =
+    counts &&
+    (await readStalledPartitions(client, counts).catch(
+      onFailure("why partitions are under min ISR"),
+    ));
   const responses = { quorum: described?.value, members, counts, brokers };
   const { health, problems } = judged({
     ...responses,
+    stalledPartitions,
     outage,
     failedReads,
     faults: members && faultsOfMembers(members),

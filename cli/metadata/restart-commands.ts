@@ -25,6 +25,8 @@ import { drainingReason, recoveringReason } from "./maintenance-waits.ts";
 const NOT_YET_STATUS = 2;
 const UNAVOIDABLE_STATUS = 3;
 const POLL_MS = 500;
+const MIN_ISR_EFFECT =
+  "Below min ISR, acks=all fails, and consumers cannot read new acks=1 messages. If __consumer_offsets is affected, consumer groups stop too.";
 const MAX_PRINTED = 20;
 
 interface RestartOptions {
@@ -278,6 +280,7 @@ async function check(
   const { value } = await client.brokers.checkStop(query);
   const lines = [verdictOf(value), ...riskLines(value)];
   const notes = value.has_min_isr_default ? [] : [ASSUMED_MIN_ISR_NOTE];
+  if (value.under_min_isr_partitions > 0) notes.unshift(MIN_ISR_EFFECT);
   if (value.unavoidable_partitions === 0 || query.allowUnavoidable)
     return { value, lines, notes, status: value.is_ok ? 0 : NOT_YET_STATUS };
   const remedy = value.broker_ids.length > 1 ? "Stop fewer brokers at a time, add" : "Add";

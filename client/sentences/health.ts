@@ -17,6 +17,7 @@ import { type FailedRead, failureSentence } from "../http/unavailable.ts";
 import { MAX_BACKUP_AGE_HOURS, UNLISTED_BUCKET } from "./backups.ts";
 import { brokerDiskSentences } from "./disks.ts";
 import { faultSentence, faultSeverity, type NamedFault } from "./faults.ts";
+import { type StalledPartition, underMinIsrText } from "./min-isr.ts";
 import { awaitsReplacement } from "./voters.ts";
 import { withholdSentences } from "./withheld-votes.ts";
 import { brokerList, brokerState, capitalized, counted, duration, grouped } from "./words.ts";
@@ -33,7 +34,7 @@ export type BrokerFacts = Pick<
 
 export type PartitionCounts = Pick<
   KafkaClusterCounts,
-  `${(typeof PARTITION_RULES)[number]["state"]}_partitions`
+  `${(typeof PARTITION_RULES)[number]["state"] | "under_min_isr"}_partitions`
 >;
 
 /** The facts that the caller was able to read. Checks whose facts are missing are skipped. */
@@ -47,6 +48,8 @@ export interface HealthFacts {
   readonly quorum?: KafkaQuorum | null | undefined;
   readonly brokers?: readonly BrokerFacts[] | undefined;
   readonly counts?: PartitionCounts | undefined;
+  /** Adds the cause of the partitions under min ISR. See `readStalledPartitions`. */
+  readonly stalledPartitions?: readonly StalledPartition[] | undefined;
   /** Adds the replicas on lost disks. The controller reads every partition for these counts. */
   readonly replicaCounts?: KafkaReplicaCounts["brokers"];
   /** See `backupAgeOf`. */
@@ -61,7 +64,7 @@ export interface HealthFinding {
    * restart.
    */
   readonly scope: "controllers" | "brokers" | "backups";
-  /** A short sentence. */
+  /** What is wrong, without the remedy. */
   readonly summary: string;
   /** The full text on one line, including any remedy. */
   readonly message: string;
@@ -112,12 +115,6 @@ const PARTITION_RULES = [
     severity: "critical",
     text: "offline",
     remedy: "Run `quorate why <topic>/<partition>` to see which broker to start",
-  },
-  {
-    state: "under_min_isr",
-    severity: "critical",
-    text: "under min ISR, so producers with acks=all fail",
-    remedy: "Start the missing brokers",
   },
   {
     state: "at_min_isr",
@@ -221,7 +218,8 @@ function lagFinding(quorum: KafkaQuorum, voter: QuorumReplica): HealthFinding | 
 }
 
 /** Each finding stands alone: a fenced broker need not be the cause of the offline partitions. */
-function brokerFindings({ brokers = [], counts, replicaCounts }: HealthFacts): HealthFinding[] {
+function brokerFindings(facts: HealthFacts): HealthFinding[] {
+  const { brokers = [], counts, replicaCounts } = facts;
   const disks = brokers.flatMap((broker) =>
     brokerDiskSentences(
       broker,
@@ -233,6 +231,7 @@ function brokerFindings({ brokers = [], counts, replicaCounts }: HealthFacts): H
   return [
     ...noBrokerFindings(brokers),
     ...partitions.filter(({ severity }) => severity === "critical"),
+    ...underMinIsrFindings(facts),
     ...stoppedBrokerFindings(brokers),
     ...partitions.filter(({ severity }) => severity === "warning"),
     ...disks.map((text) => finding("warning", "brokers", text)),
@@ -253,9 +252,24 @@ function partitionFindings(counts: PartitionCounts, startHelps: boolean): Health
     if (!count) return [];
     const summary = `${counted(count, "partition is", "partitions are")} ${text}.`;
     const advice = !startHelps && state === "offline" ? REMEDY_FOR_EACH : remedy;
-    const list = `quorate partition list --state ${state.replaceAll("_", "-")}`;
-    return finding(severity, "brokers", summary, `${advice}. For a list, run \`${list}\`.`);
+    return finding(severity, "brokers", summary, `${advice}. ${listAdvice(state)}`);
   });
+}
+
+function underMinIsrFindings({
+  counts,
+  stalledPartitions = [],
+  brokers,
+}: HealthFacts): HealthFinding[] {
+  const count = counts?.under_min_isr_partitions;
+  if (!count) return [];
+  const { summary, remedies } = underMinIsrText(count, stalledPartitions, brokers);
+  const remedy = [...remedies, listAdvice("under_min_isr")].join(" ");
+  return [finding("critical", "brokers", summary, remedy)];
+}
+
+function listAdvice(state: string): string {
+  return `For a list, run \`quorate partition list --state ${state.replaceAll("_", "-")}\`.`;
 }
 
 function stoppedBrokerFindings(brokers: readonly BrokerFacts[]): HealthFinding[] {

@@ -6,6 +6,7 @@ import { backupAgeOf } from "../../client/sentences/backups.ts";
 import { replicaDiskSentences } from "../../client/sentences/disks.ts";
 import { type Health, judgeHealth } from "../../client/sentences/health.ts";
 import { explainLeader } from "../../client/sentences/history.ts";
+import { readStalledPartitions, type StalledPartition } from "../../client/sentences/min-isr.ts";
 import { counted, grouped, sentencesOf } from "../../client/sentences/words.ts";
 import { NoBrokers } from "../parts/broker-state.tsx";
 import { Commands, curl, kafkaTool, quorate } from "../parts/commands.tsx";
@@ -92,7 +93,17 @@ export function NowScreen() {
     // drop to a warning until the full counts arrive.
     const under_min_isr_partitions =
       counts.under_min_isr_partitions ?? previous?.counts.under_min_isr_partitions ?? null;
-    return withTotals({ brokers, counts: { ...counts, under_min_isr_partitions } }, read, show);
+    const quick = {
+      brokers,
+      counts: { ...counts, under_min_isr_partitions },
+      stalledPartitions: previous?.stalledPartitions ?? [],
+    };
+    const value = await withTotals(quick, read, show);
+    // The counts are worth showing even if their cause cannot be read.
+    const stalledPartitions = await readStalledPartitions(api(), value.counts, read).catch(
+      () => [],
+    );
+    return { ...value, stalledPartitions };
   });
   const events = useEvents({ size: RECENT_EVENTS, isHeld: isEventInUse });
   const cluster = {
@@ -155,6 +166,7 @@ interface Cluster {
   quorum: QuorumView;
   brokers: readonly KafkaBroker[];
   counts: KafkaClusterCounts;
+  stalledPartitions: readonly StalledPartition[];
 }
 
 function Overview({ failedReads, ...cluster }: Cluster & { failedReads: readonly FailedRead[] }) {
@@ -174,6 +186,7 @@ function Overview({ failedReads, ...cluster }: Cluster & { failedReads: readonly
     quorum: quorum.live,
     brokers,
     counts,
+    stalledPartitions: cluster.stalledPartitions,
   });
   return (
     <>

@@ -83,6 +83,7 @@ function brokerProperties(
     "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
     `log.dirs=kafka-data-${clusterId.slice(0, 4).replaceAll(/[^\w-]/g, "_")}-${nodeId}`,
     "# For a single broker. With three or more, remove the lines below before the first start.",
+    "# If you add brokers later, follow docs/operating/add-brokers.md.",
     "offsets.topic.replication.factor=1",
     "transaction.state.log.replication.factor=1",
     "transaction.state.log.min.isr=1",

@@ -24,10 +24,11 @@ additionalReplicas: 0
 # Whether the controllers start a new cluster when all volumes are empty. By default they do until the first
 # upgrade that finds a ready pod. Tools that only render the chart, such as Argo CD, must set it to false.
 newCluster: null
-# The Kafka release of the oldest broker of a new cluster, such as "3.9". Default: 4.0.
-# From 4.0 on, the cluster gets min.insync.replicas=2 unless the properties name a value, so a topic with
-# two replicas refuses acks=all while one of its brokers is down. To change it later, run
-# `quorate config set min.insync.replicas=<n> --broker-defaults`.
+# The Kafka release of the oldest broker of a new cluster, such as "3.9". Default: 4.0, which needs
+# brokers of 4.0.1 or later.
+# From 4.0 on, the cluster gets min.insync.replicas=2 unless the properties name a value. With two replicas,
+# one stopped broker then makes acks=all fail, hides new acks=1 messages, and stops consumer groups.
+# Changing the property later has no effect. Run `quorate config set min.insync.replicas=<n> --broker-defaults`.
 releaseVersion: ""
 
 # Controller properties. Write each value as a string. See docs/reference/configuration.md.

@@ -61,6 +61,14 @@ const CASES: readonly Case[] = [
     cause: (cluster) => cluster.stop(11, 12, 13),
   },
   {
+    name: "a hidden partition under min ISR",
+    verdict: "critical",
+    checks: ["partitions"],
+    statement:
+      "1 partition is under min ISR, so acks=all fails, and consumers cannot read new acks=1 messages. Consumer groups stop too if __consumer_offsets is affected.",
+    cause: async (cluster) => cluster.setIsr("orders", 0, [11]),
+  },
+  {
     name: "a lagging voter",
     verdict: "degraded",
     checks: ["quorum"],
@@ -172,6 +180,22 @@ test.each(CASES)("status, doctor and the console say $verdict for $name", async 
 
   const isReady = (await cluster.gateway.raw("/readyz")).ok;
   expect(isReady).toBe(row.verdict !== "unavailable");
+});
+
+test("the console names the brokers that a partition under min ISR waits for", async () => {
+  const cluster = await RestartCluster.start({
+    properties: { "broker.session.timeout.ms": "600000" },
+  });
+  cluster.setIsr("orders", 0, [11]);
+  const page = await browser.newPage();
+  onTestFinished(() => page.close());
+  await page.route("**", (route) => respond(cluster, route));
+  await page.goto("http://127.0.0.1:8080/");
+  await expect
+    .poll(() => page.locator(".statement").allInnerTexts())
+    .toEqual([
+      "1 partition is under min ISR, so acks=all fails, and consumers cannot read new acks=1 messages. It waits for brokers 12, 13, which are running but not in sync.",
+    ]);
 });
 
 test("the console warns when scheduled backups have stopped", async () => {

@@ -37,6 +37,12 @@ test("updates keep the properties that they do not name, even concurrently, and 
     'Removed min.insync.replicas, which was "2".',
     "Nothing to remove: the cluster does not set super.users itself.",
   ]);
+  const ignored = await update("--property=min.insync.replicas=3");
+  expect(ignored.stdout.split("\n").slice(0, 2)).toEqual([
+    'Set min.insync.replicas to "3".',
+    "This property does not change the min.insync.replicas that the brokers of an existing cluster apply. To change that, run `quorate config set min.insync.replicas=<n> --broker-defaults`.",
+  ]);
+  await update("--remove-property=min.insync.replicas");
   await expect(
     update("--property=num.partitions=4", "--remove-property=num.partitions"),
   ).rejects.toThrow("Cannot both set and remove num.partitions.");

@@ -24,7 +24,10 @@ test("without a known value, the second of three brokers must not stop", async (
   for (const line of ["broker ok-to-stop 12", "broker maintenance enable 12"]) {
     const [status, verdict] = await cluster.command(line);
     expect([status, verdict]).toEqual([2, expect.stringContaining("and 1 below min ISR")]);
-    expect(cluster.notes).toEqual([expect.stringContaining(ASSUMED)]);
+    expect(cluster.notes).toEqual([
+      expect.stringMatching(/^Below min ISR, /),
+      expect.stringContaining(ASSUMED),
+    ]);
   }
   await expect(client.brokers.enableMaintenance(12, { holder: "h" })).rejects.toThrow(ASSUMED);
 });

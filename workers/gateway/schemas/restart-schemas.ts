@@ -45,7 +45,9 @@ export const RESTART_SCHEMAS = {
     ),
     under_min_isr_partitions: v.pipe(
       count,
-      v.description("The number of partitions that would keep a leader, but refuse acks=all."),
+      v.description(
+        "The number of partitions that would keep a leader, but refuse acks=all, and hide new acks=1 messages from consumers. In __consumer_offsets, they would stop consumer groups.",
+      ),
     ),
     unavoidable_partitions: v.pipe(
       count,

@@ -1,6 +1,7 @@
 /** Finds the properties that differ from their defaults, for `quorate doctor`. */
 
 import { brokerConfigType, CONTROLLER_DEFAULTS } from "../../../state/configs/broker-config.ts";
+import { MIN_INSYNC_REPLICAS } from "../../../state/features/cluster-min-isr.ts";
 import type { Definitions } from "./definitions/definition.ts";
 import { NODE_PROPERTIES } from "./definitions/listener-properties.ts";
 import { CLOUDFLARE_PROPERTIES } from "./definitions/quorum-properties.ts";
@@ -27,8 +28,10 @@ export function changedProperties(properties: Properties): ChangedProperty[] {
     if (!Object.hasOwn(DEFINITIONS, name) && !CONTROLLER_DEFAULTS.has(name)) return [];
     const { byDefault = CONTROLLER_DEFAULTS.get(name), note } = DEFINITIONS[name] ?? {};
     const value = properties.get(name) ?? "";
-    // A note means that the default is not the same everywhere.
-    if (value === String(byDefault ?? "") && note === undefined) return [];
+    // A note means that the default is not the same everywhere. Kafka's default for
+    // min.insync.replicas is not that of our new clusters either.
+    const hasOneDefault = note === undefined && name !== MIN_INSYNC_REPLICAS;
+    if (hasOneDefault && value === String(byDefault ?? "")) return [];
     const isHidden = brokerConfigType(name) === "PASSWORD";
     return { name, value: isHidden ? null : value };
   });

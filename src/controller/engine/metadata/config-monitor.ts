@@ -1,10 +1,16 @@
 /**
  * Warns about dynamic configs that an Apache controller would apply but Quorate ignores. We cannot
- * refuse such a config if brokers also use it, or if it is already in the log. Each one is logged
- * once after a start, and again when it changes.
+ * refuse such a config if brokers also use it, or if it is already in the log. Also warns if the
+ * cluster-wide min.insync.replicas overrides the controller's property. Each warning is logged
+ * once after a start, and again when the value changes.
  */
 
 import { ignoredConfigs } from "../../../state/configs/controller-configs.ts";
+import {
+  clusterMinIsr,
+  ignoredMinIsrWarning,
+  MIN_INSYNC_REPLICAS,
+} from "../../../state/features/cluster-min-isr.ts";
 import type { Settings } from "../../config/settings.ts";
 import type { EventLog } from "../reporting/event-log.ts";
 import type { LocalMetadata } from "./local-metadata.ts";
@@ -22,6 +28,7 @@ export class ConfigMonitor {
   #checkedOffset: number | null = null;
   /** The values that were logged, by resource and name. */
   #logged: ReadonlyMap<string, string> = new Map();
+  #minIsrWarning: string | null = null;
 
   constructor(parts: ConfigMonitorParts) {
     this.#parts = parts;
@@ -50,5 +57,15 @@ export class ConfigMonitor {
       events.add("configuration-warning", { config: name, reason });
     }
     this.#logged = logged;
+    this.#checkMinIsr();
+  }
+
+  #checkMinIsr(): void {
+    const { settings, metadata, events } = this.#parts;
+    const property = settings.config.properties.get(MIN_INSYNC_REPLICAS) ?? null;
+    const reason = ignoredMinIsrWarning(property, clusterMinIsr(metadata.committedView()));
+    if (reason !== null && reason !== this.#minIsrWarning)
+      events.add("configuration-warning", { config: MIN_INSYNC_REPLICAS, reason });
+    this.#minIsrWarning = reason;
   }
 }

@@ -4,7 +4,13 @@
  */
 
 import { expect, test } from "vitest";
-import { type Diagnostics, type Facts, Missing, type Probe } from "../../../../cli/doctor/facts.ts";
+import {
+  type Diagnostics,
+  type Facts,
+  Missing,
+  type PartitionFacts,
+  type Probe,
+} from "../../../../cli/doctor/facts.ts";
 import {
   CHECK_NAMES,
   type CheckName,
@@ -18,7 +24,17 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const MOVE = "Move a voter: `quorate voter replace <id> <new id> --region <region>`.";
 
-const ACTIVE = { is_fenced: false, is_in_controlled_shutdown: false };
+const supporting = (max_version: number) => [
+  { name: "metadata.version", min_version: 7, max_version },
+];
+const ACTIVE = { is_fenced: false, is_in_controlled_shutdown: false, features: supporting(25) };
+const FEATURES_OF_4_0 = {
+  "metadata.version": 25,
+  "eligible.leader.replicas.version": 1,
+  "group.version": 1,
+  "transaction.version": 2,
+};
+const OFFSETS = { name: "__consumer_offsets", isProtected: true, factor: 3, ownMinIsr: null };
 const PARTITIONS = {
   counts: {
     partitions: 9,
@@ -32,8 +48,10 @@ const PARTITIONS = {
     { ...ACTIVE, broker_id: 12, rack: "b", can_check_listeners: true },
   ],
   rackViolations: 0,
-  features: { "eligible.leader.replicas.version": 1 },
-  unprotectedTopics: [],
+  features: FEATURES_OF_4_0,
+  maxMetadataVersion: 33,
+  minIsr: 2,
+  internalTopics: [],
 };
 
 interface Changes extends Partial<Omit<Facts, "diagnostics">> {
@@ -136,9 +154,10 @@ test("a sound cluster passes every check, and each line shows what was observed"
     "ok        heartbeats    frequent enough for the session",
     "ok        partitions    9 partitions on 2 brokers",
     "ok        racks         2 racks",
-    "ok        power-failure eligible leader replicas are on",
+    "ok        power-failure eligible leader replicas are on, min.insync.replicas=2",
+    "ok        release       4.0, the newest that all brokers and the controllers support",
     "",
-    "18 ok",
+    "19 ok",
   ]);
 });
 
@@ -168,7 +187,9 @@ test("a warning of several controllers about their properties is shown once, als
 
 test("protection is suggested for internal topics, and its absence is no warning", () => {
   const report = reportOf(
-    factsOf({ partitions: { ...PARTITIONS, unprotectedTopics: ["__consumer_offsets"] } }),
+    factsOf({
+      partitions: { ...PARTITIONS, internalTopics: [{ ...OFFSETS, isProtected: false }] },
+    }),
   );
   expect(report.status).toBe("ok");
   expect(reportLines(report)).toContain(
@@ -485,4 +506,61 @@ test("the brokers whose listeners cannot be checked are named", () => {
     expect.stringMatching(/^The listeners of brokers 11, 14 cannot be checked/),
   ]);
   expect(withChecks(null)).toEqual(["skipped"]);
+});
+
+/** The line of a check, for a cluster whose brokers and topics differ from `PARTITIONS`. */
+function lineOf(name: CheckName, changes: Partial<PartitionFacts>): string | undefined {
+  const lines = reportLines(reportOf(factsOf({ partitions: { ...PARTITIONS, ...changes } })));
+  return lines.find((line) => line.slice(10).startsWith(name));
+}
+
+test("a single broker is not called safe from a power failure, and gets no advice that it cannot follow", () => {
+  const internalTopics = [{ ...OFFSETS, factor: 1, ownMinIsr: 1 }];
+  const brokers = PARTITIONS.brokers.slice(0, 1);
+  expect(lineOf("power-failure", { brokers, internalTopics, minIsr: 1 })).toBe(
+    "skipped   power-failure no partition has a second replica",
+  );
+});
+
+test("with two brokers, replicating the internal topics begins with a third broker", () => {
+  const partitions = { ...PARTITIONS, internalTopics: [{ ...OFFSETS, factor: 2 }] };
+  expect(check("power-failure", { partitions })).toEqual([
+    "warning",
+    "Kafka's internal topics need 3 replicas, but __consumer_offsets has 2. One broker's failure can stop the consumer groups or transactions that use them, or lose their state. Add a third broker, and run `quorate topic alter __consumer_offsets --replication-factor 3 --execute --wait`. See docs/operating/add-brokers.md.",
+  ]);
+});
+
+test.each([
+  { minIsr: undefined },
+  { internalTopics: undefined },
+  { internalTopics: [{ ...OFFSETS, ownMinIsr: undefined }] },
+])("a cluster is not called safe from a power failure if a setting is hidden: %o", (hidden) => {
+  expect(lineOf("power-failure", hidden)).toBe(
+    "skipped   power-failure eligible leader replicas are on, but you may not describe the configs of the cluster or its internal topics",
+  );
+});
+
+test("the newest release that every Kafka broker supports is suggested, with the features that it brings", () => {
+  const brokersWith = (...lists: ReturnType<typeof supporting>[]) =>
+    lists.map((features, i) => ({ ...ACTIVE, broker_id: 11 + i, rack: null, features }));
+  const http = [{ name: "*", min_version: 0, max_version: 32767 }, ...supporting(32767)];
+  const advice =
+    "for share groups and the Streams protocol, run `quorate feature upgrade metadata.version 4.3`, then `quorate feature upgrade share.version 1`, then `quorate feature upgrade streams.version 1`";
+  const brokers = brokersWith(supporting(33), supporting(30), http);
+  expect([
+    lineOf("release", { brokers }),
+    lineOf("release", { brokers, maxMetadataVersion: 27 }),
+    lineOf("release", {
+      brokers,
+      features: { ...FEATURES_OF_4_0, "metadata.version": 30, "streams.version": 1 },
+    }),
+    lineOf("release", { brokers: brokersWith(supporting(33), supporting(25)) }),
+    lineOf("release", { brokers: brokersWith(http) }),
+  ]).toEqual([
+    `ok        release       4.0, but all brokers support 4.3; ${advice}`,
+    "ok        release       4.0, but all brokers support 4.1; consider `quorate feature upgrade metadata.version 4.1`",
+    "ok        release       4.3, the newest that all brokers and the controllers support; for share groups, run `quorate feature upgrade share.version 1`",
+    "ok        release       4.0, the newest that all brokers and the controllers support",
+    "skipped   release       no Kafka broker is registered",
+  ]);
 });

@@ -154,3 +154,31 @@ test("the newest backup in a folder is complete and belongs to the cluster", () 
   });
   expect(readBackupFiles(join(path, "absent"), "own")).toBeInstanceOf(Missing);
 });
+
+test.each(["1", "3"])(
+  "the property min.insync.replicas=%s is reported until the cluster-wide value equals it",
+  async (value) => {
+    const gateway = LiveGateway.formatted(1, { properties: { "min.insync.replicas": value } });
+    addMeasurements(gateway);
+    const { client } = liveClient(gateway);
+    const warningsAt = async (clusterWide: string) => {
+      await client.clusterConfigs.set("min.insync.replicas", clusterWide);
+      gateway.cluster.run(600);
+      const { checks } = reportOf(await collect(gateway));
+      const logged = gateway.cluster.logged
+        .splice(0)
+        .filter(({ event }) => event === "configuration-warning");
+      return {
+        doctor: checks
+          .find(({ name }) => name === "properties")
+          ?.findings.map((one) => one.message),
+        logged: logged.map(({ fields }) => fields.reason),
+      };
+    };
+    const message = `The controller property min.insync.replicas=${value} has no effect, because the cluster-wide value of 2 overrides it. Remove the property, or apply it with \`quorate config set min.insync.replicas=${value} --broker-defaults\`.`;
+    expect(await warningsAt("2")).toEqual({ doctor: [message], logged: Array(3).fill(message) });
+    await client.clusterConfigs.set("log.retention.ms", "1000");
+    expect(await warningsAt("2")).toEqual({ doctor: [message], logged: [] });
+    expect(await warningsAt(value)).toEqual({ doctor: [], logged: [] });
+  },
+);
