@@ -13,6 +13,7 @@ const SCRIPTS = {
   "kafka-topics.sh": MAIN_CLASSES.TopicCommand[0],
   "kafka-console-producer.sh": MAIN_CLASSES.ConsoleProducer[0],
   "kafka-console-consumer.sh": MAIN_CLASSES.ConsoleConsumer[0],
+  "kafka-producer-perf-test.sh": "org.apache.kafka.tools.ProducerPerformance",
   "kafka-dump-log.sh": MAIN_CLASSES.DumpLogSegments[0],
   "kafka-features.sh": MAIN_CLASSES.FeatureCommand[0],
   "kafka-metadata-quorum.sh": MAIN_CLASSES.MetadataQuorumCommand[0],
