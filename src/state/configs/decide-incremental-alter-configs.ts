@@ -26,7 +26,6 @@ import {
   type AlterConfigsContext,
   decideAlterations,
   type PlannedChanges,
-  RequestRefusal,
 } from "./decide-alterations.ts";
 import { TOPIC_CONFIGS } from "./topic-config.ts";
 
@@ -39,8 +38,7 @@ interface RequestedConfig extends ConfigChange {
 /**
  * Error codes for one resource: UNSUPPORTED_VERSION, INVALID_REQUEST, INVALID_CONFIG,
  * INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, BROKER_ID_NOT_REGISTERED, CLUSTER_, TOPIC_
- * and GROUP_AUTHORIZATION_FAILED. For all resources: POLICY_VIOLATION, UNKNOWN_SERVER_ERROR for an
- * unknown operation.
+ * and GROUP_AUTHORIZATION_FAILED. For all resources: POLICY_VIOLATION.
  */
 export function* decideIncrementalAlterConfigs(
   request: Request,
@@ -79,18 +77,20 @@ function plan(
 ): PlannedChanges {
   // If a name is repeated, the last operation wins.
   const requested = new HashedMap<RequestedConfig>();
-  for (const config of configs) requested.set(config.name, config);
+  for (const config of configs) {
+    const refusal = operationRefusal(config);
+    if (refusal !== null) return refusal;
+    requested.set(config.name, config);
+  }
   // Include configs that newer Kafka releases no longer define. Older brokers still use them, so it
   // must be possible to delete them.
   const configured = view.configs(resource.resourceType, resource.resourceName);
   const changes: ConfigChange[] = [];
   for (const { name, configOperation, value } of requested.values()) {
     const current = configured.get(name) ?? null;
-    let changed = value;
-    if (configOperation === ConfigOperation.DELETE) {
-      changed = null;
-    } else if (configOperation !== ConfigOperation.SET) {
-      const list = changedList(resource, { name, configOperation, value }, current);
+    let changed = configOperation === ConfigOperation.DELETE ? null : value;
+    if (changed !== null && configOperation !== ConfigOperation.SET) {
+      const list = changedList(resource, { name, configOperation, value: changed }, current);
       if (list instanceof Refusal) return list;
       changed = list;
     }
@@ -103,30 +103,33 @@ function plan(
 }
 
 /**
+ * Only DELETE can do without a value. Kafka 4.4's controller takes a SET of null for a deletion,
+ * which can silently shorten a topic's retention (KAFKA-21785).
+ */
+function operationRefusal({ name, configOperation, value }: RequestedConfig): Refusal | null {
+  if (!OPERATIONS.has(configOperation))
+    return new Refusal(ErrorCode.INVALID_REQUEST, `Unknown operation type ${configOperation}`);
+  if (value !== null || configOperation === ConfigOperation.DELETE) return null;
+  return new Refusal(ErrorCode.INVALID_REQUEST, `Null value not supported for : ${name}`);
+}
+
+/**
  * Applies APPEND or SUBTRACT to a list. Error code: INVALID_CONFIG when the config is not a list.
  */
 function changedList(
   { resourceType }: ConfigResourceName,
-  { name, configOperation, value }: RequestedConfig,
+  { name, configOperation, value }: RequestedConfig & { readonly value: string },
   current: string | null,
 ): string | Refusal {
-  const operation = OPERATION_NAMES.get(configOperation);
-  // Apache's controller treats an unknown operation or a null value as an unexpected fault, and
-  // resigns. We only return the same error code.
-  const failure = new RequestRefusal(ErrorCode.UNKNOWN_SERVER_ERROR);
-  if (operation === undefined) return failure;
+  const isAppend = configOperation === ConfigOperation.APPEND;
   const defaultValue = listDefault(resourceType, name);
   if (defaultValue === null) {
+    const operation = isAppend ? "APPEND" : "SUBTRACT";
     return invalidConfig(`Can't ${operation} to key ${name} because its type is not LIST.`);
   }
-  if (value === null) return failure;
   const items = splitJava(current ?? defaultValue, ",").filter((item) => item !== "");
   const requested = splitJava(value, ",");
-  const changed =
-    configOperation === ConfigOperation.APPEND
-      ? appended(items, requested)
-      : without(items, requested);
-  return changed.join(",");
+  return (isAppend ? appended(items, requested) : without(items, requested)).join(",");
 }
 
 /** Appends the items that the list does not contain yet. */
@@ -146,10 +149,7 @@ function without(items: readonly string[], requested: readonly string[]): string
   });
 }
 
-const OPERATION_NAMES: ReadonlyMap<number, string> = new Map([
-  [ConfigOperation.APPEND, "APPEND"],
-  [ConfigOperation.SUBTRACT, "SUBTRACT"],
-]);
+const OPERATIONS: ReadonlySet<number> = new Set(Object.values(ConfigOperation));
 
 const TOPIC_LISTS: ReadonlyMap<string, string> = new Map(
   TOPIC_CONFIGS.filter(({ type }) => type === "LIST").map((key) => [key.name, key.default ?? ""]),

@@ -1,5 +1,6 @@
 /** AlterUserScramCredentials (KIP-554): adds, replaces and deletes SCRAM credentials of users. */
 
+import { present } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
@@ -14,7 +15,7 @@ import { recordVersion } from "../features/metadata-version.ts";
 import { HashedMap } from "../java/hashed-map.ts";
 import { type Decision, errorFields } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
-import { isMechanism, scramKeys } from "./scram-keys.ts";
+import { isMechanism, isSaltedPassword, scramKeys } from "./scram-keys.ts";
 
 type Request = RequestOf<"alterUserScramCredentials">;
 type Deletion = Request["deletions"][number];
@@ -37,8 +38,7 @@ type UserCheck = (user: string) => Refusal | null;
 
 /**
  * Error codes for one user: DUPLICATE_RESOURCE, UNSUPPORTED_VERSION, UNACCEPTABLE_CREDENTIAL,
- * UNSUPPORTED_SASL_MECHANISM, RESOURCE_NOT_FOUND, UNKNOWN_SERVER_ERROR for an empty salted
- * password.
+ * UNSUPPORTED_SASL_MECHANISM, RESOURCE_NOT_FOUND.
  */
 export function* decideAlterUserScramCredentials(
   request: Request,
@@ -54,14 +54,10 @@ export function* decideAlterUserScramCredentials(
   }
   for (const { saltedPassword, ...credential } of upsertions.values()) {
     yield* countSteps(STEPS_PER_CREDENTIAL);
-    const keys = scramKeys(credential.mechanism, saltedPassword);
-    if (keys === null) {
-      refusals.set(credential.name, new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR));
-    } else {
-      const data: EveryField<"userScramCredential"> = { ...credential, ...keys };
-      records.push({ type: "userScramCredential", version: 0, data });
-      done.push(credential.name);
-    }
+    const keys = present(scramKeys(credential.mechanism, saltedPassword), "the upsertion is valid");
+    const data: EveryField<"userScramCredential"> = { ...credential, ...keys };
+    records.push({ type: "userScramCredential", version: 0, data });
+    done.push(credential.name);
   }
   const results = [
     ...done.map((user) => ({ user, ...errorFields(null) })),
@@ -131,6 +127,9 @@ function upsertionRefusal(upsertion: Upsertion): Refusal | null {
   }
   if (upsertion.salt.length > MAX_SALT_BYTES) {
     return new Refusal(errorCode, `The salt can have at most ${MAX_SALT_BYTES} bytes`);
+  }
+  if (!isSaltedPassword(upsertion.mechanism, upsertion.saltedPassword)) {
+    return new Refusal(errorCode, "Invalid salted password length");
   }
   return null;
 }

@@ -12,6 +12,11 @@ export function isMechanism(mechanism: number): boolean {
   return HASHES.has(mechanism);
 }
 
+/** PBKDF2 makes a salted password as long as the mechanism's hash. No password has another length. */
+export function isSaltedPassword(mechanism: number, bytes: Uint8Array): boolean {
+  return bytes.length === HASHES.get(mechanism)?.outputLen;
+}
+
 /** Derives the keys. Returns null if the mechanism is unknown or the salted password is empty. */
 export function scramKeys(mechanism: number, saltedPassword: Uint8Array): ScramKeys | null {
   const hash = HASHES.get(mechanism);

@@ -60,7 +60,6 @@ export function timelineOrder<T>(members: Iterable<T>, hashCodeOf: (member: T) =
 /** Shorter lists are ordered in one step. */
 const MIN_STEPWISE = 1000;
 const MEMBERS_PER_STEP = 50;
-const HASHES_PER_STEP = 256;
 const BUCKET_BITS = 10;
 
 /** Like `timelineOrder`, in steps. */
@@ -88,16 +87,6 @@ export function partitionOrder(count: number, indexes: Iterable<number>): number
   return Array.from(indexes, (index) => ({ index, slot: slotOf(index, bits) }))
     .sort((a, b) => a.slot - b.slot || b.index - a.index)
     .map(({ index }) => index);
-}
-
-/** The partition that `partitionOrder` would put first: the highest index in slot 0. */
-export function* firstPartition(count: number): Steps<number> {
-  const bits = slotBitsOf(count);
-  for (let index = count - 1; index > 0; index--) {
-    if (slotOf(index, bits) === 0) return index;
-    if (index % HASHES_PER_STEP === 0) yield;
-  }
-  return 0;
 }
 
 function slotBitsOf(count: number): number {

@@ -10,7 +10,7 @@ import { SeededSet } from "../../base/seeded-keys.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
-import { firstPartition, hashOrder, stringHashCode } from "../java/hash-order.ts";
+import { hashOrder, stringHashCode } from "../java/hash-order.ts";
 import { HashedMap } from "../java/hashed-map.ts";
 import {
   type Decision,
@@ -53,6 +53,9 @@ interface CreatePartitionsContext {
   readonly quota?: MutationQuota;
   readonly policies?: PolicyGuard | undefined;
 }
+
+/** The longest file name on most file systems. */
+const MAX_DIRECTORY_NAME_LENGTH = 255;
 
 const TOO_MANY_PARTITIONS = new Refusal(
   ErrorCode.POLICY_VIOLATION,
@@ -149,9 +152,10 @@ function* grow(
   if (topic === null) return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   const refusal = countRefusal(topic, requested);
   if (refusal !== null) return refusal;
-  // Kafka takes the replication factor from whichever partition comes first in its hash table.
-  const first = yield* firstPartition(topic.partitionCount);
-  const replicationFactor = view.partition(topic.topicId, first)?.replicas.length ?? 0;
+  // New partitions follow partition 0 (KAFKA-21252). During a reassignment it has both its old and
+  // its new replicas, so we count those that it will keep.
+  const first = view.partition(topic.topicId, 0);
+  const replicationFactor = first ? first.replicas.length - first.removingReplicas.length : 0;
   const brokerCount = view.brokers().length;
   if (
     topicWeight({ partitions: requested.count, replicationFactor }, brokerCount) > MAX_TOPIC_WEIGHT
@@ -196,6 +200,12 @@ function countRefusal(
   }
   if (count < partitionCount) {
     const message = `The topic ${name} currently has ${partitionCount} partition(s); ${count} would not be an increase.`;
+    return new Refusal(errorCode, message);
+  }
+  // No broker could create such a partition. A new topic cannot have enough partitions for this.
+  const { length } = `${name}-${count - 1}`;
+  if (length > MAX_DIRECTORY_NAME_LENGTH) {
+    const message = `The log directory name for partition ${count - 1} would be ${length} characters, which is longer than the max allowed length ${MAX_DIRECTORY_NAME_LENGTH}.`;
     return new Refusal(errorCode, message);
   }
   const added = count - partitionCount;

@@ -4,7 +4,7 @@ import { newestLevel } from "../../support/kafka-fixtures.ts";
 import { type Difference, errorCodesOf } from "./compare.ts";
 import { FOREIGN_DIR_PREFIX } from "./generate/context.ts";
 import { partitionKey } from "./lost-disks.ts";
-import type { ClusterModel } from "./model.ts";
+import type { ClusterModel, TopicState } from "./model.ts";
 import type { Json } from "./normalize.ts";
 import type { Outcome } from "./side.ts";
 
@@ -17,9 +17,13 @@ export interface Explained {
   readonly isRare?: boolean;
   /**
    * The same cause may change the response or the records. `lostDisks` is the result of
-   * `LostDisks.observe`.
+   * `LostDisks.observe`, and `model` is Apache's state after the step.
    */
-  readonly matches: (difference: Difference, lostDisks: ReadonlySet<string>) => boolean;
+  readonly matches: (
+    difference: Difference,
+    lostDisks: ReadonlySet<string>,
+    model: ClusterModel,
+  ) => boolean;
 }
 
 const UNKNOWN_SERVER_ERROR = -1;
@@ -144,6 +148,41 @@ export const EXPLAINED: readonly Explained[] = [
       JSON.stringify(ours.answer)?.includes("does not apply the dynamic config") === true,
   },
   {
+    name: "setting a config to null",
+    row: "IncrementalAlterConfigs that sets a config to null",
+    reason: "An Apache controller deletes the config (KAFKA-21785).",
+    matches: ({ step, ours }) =>
+      step.kind === "request" &&
+      step.api === "incrementalAlterConfigs" &&
+      JSON.stringify(step.body).includes('"value":null,"configOperation":0') &&
+      JSON.stringify(ours.answer).includes("Null value not supported for"),
+  },
+  {
+    name: "salted passwords of the wrong length",
+    row: "a salted SCRAM password that is not as long as the mechanism's hash",
+    reason: "An Apache controller stores it, or fails with UNKNOWN_SERVER_ERROR if it is empty.",
+    matches: ({ step, ours }) =>
+      step.kind === "request" &&
+      step.api === "alterUserScramCredentials" &&
+      (step.body.upsertions as readonly { saltedPassword: Uint8Array }[]).some(
+        ({ saltedPassword }) => saltedPassword.length === 0,
+      ) &&
+      JSON.stringify(ours.answer).includes("Invalid salted password length"),
+  },
+  {
+    name: "new partitions of a topic whose partitions have different numbers of replicas",
+    isRare: true,
+    row: "the number of replicas of added partitions",
+    reason:
+      "An Apache controller follows any partition (KAFKA-21252), and counts the replicas that it is losing.",
+    matches: ({ step }, _, model) =>
+      step.kind === "request" &&
+      step.api === "createPartitions" &&
+      (step.body.topics as readonly { name: string }[]).some(({ name }) =>
+        isUneven(model.topics.get(name)),
+      ),
+  },
+  {
     name: "the documentation of configs",
     row: "documentation of configs",
     reason: "Quorate does not include the documentation of Kafka's configs.",
@@ -166,6 +205,14 @@ export const EXPLAINED: readonly Explained[] = [
       ),
   },
 ];
+
+/** True when some partition does not have as many replicas as partition 0 will keep. */
+function isUneven(topic: TopicState | undefined): boolean {
+  const first = topic?.partitions.get(0);
+  if (topic === undefined || first === undefined) return false;
+  const count = first.replicas.length - first.removing.length;
+  return topic.partitions.values().some(({ replicas }) => replicas.length !== count);
+}
 
 /** True when Apache wrote the same records as Quorate, and changes of more partitions. */
 function hasMorePartitionChanges(apache: Outcome, ours: Outcome): boolean {
@@ -208,7 +255,8 @@ function withoutBigints(value: unknown): Json {
 
 export function explanationOf(
   difference: Difference,
+  model: ClusterModel,
   lostDisks: ReadonlySet<string> = new Set(),
 ): Explained | null {
-  return EXPLAINED.find(({ matches }) => matches(difference, lostDisks)) ?? null;
+  return EXPLAINED.find(({ matches }) => matches(difference, lostDisks, model)) ?? null;
 }

@@ -267,7 +267,10 @@ class Run {
     this.#isBroken ||= isLate;
     if (isLate) return;
     for (const difference of differences)
-      this.#judge(difference, isExcusable ? explanationOf(difference, lostDisks) : null);
+      this.#judge(
+        difference,
+        isExcusable ? explanationOf(difference, this.#model, lostDisks) : null,
+      );
     if (step.kind === "request") this.#queue.push(...step.followUps);
     if (step.kind === "silence") {
       for (const id of step.brokerIds) await this.#take(this.#restartBroker(id));
@@ -287,7 +290,8 @@ class Run {
         step.api === "describeConfigs" && outcomes.every(({ records }) => records.length === 0);
       if (!isRead || Date.now() > deadlineMs) return outcomes;
       const differences = compareOutcomes(step, ...outcomes, this.#model);
-      if (differences.every((difference) => explanationOf(difference) !== null)) return outcomes;
+      if (differences.every((difference) => explanationOf(difference, this.#model) !== null))
+        return outcomes;
     }
   }
 

@@ -35,7 +35,7 @@ export class CredentialRequests implements Area {
       mechanism,
       iterations,
       salt,
-      saltedPassword: this.#bytes(HASH_BYTES),
+      saltedPassword: this.#bytes(mechanism === 1 ? HASH_BYTES : 2 * HASH_BYTES),
     };
     const change = {
       key: credentialKey(name, mechanism),

@@ -72,7 +72,6 @@ const ANSWERS: Readonly<Record<string, readonly string[]>> = {
     "UNACCEPTABLE_CREDENTIAL",
     "UNSUPPORTED_SASL_MECHANISM",
     "RESOURCE_NOT_FOUND",
-    "UNKNOWN_SERVER_ERROR",
   ],
   apiVersions: ["NONE"],
   assignReplicasToDirs: [
@@ -193,7 +192,7 @@ const ANSWERS: Readonly<Record<string, readonly string[]>> = {
   ],
   fetch: ["NONE", "NOT_LEADER_OR_FOLLOWER", "FENCED_LEADER_EPOCH", "UNKNOWN_LEADER_EPOCH"],
   fetchSnapshot: ["NONE", "FENCED_LEADER_EPOCH", "SNAPSHOT_NOT_FOUND", "NOT_LEADER_OR_FOLLOWER"],
-  incrementalAlterConfigs: [...ALTER_CONFIGS, "UNKNOWN_SERVER_ERROR"],
+  incrementalAlterConfigs: ALTER_CONFIGS,
   listPartitionReassignments: ["NONE", "NOT_CONTROLLER", "CLUSTER_AUTHORIZATION_FAILED"],
   renewDelegationToken: [
     "NONE",

@@ -197,7 +197,7 @@ describe("credentials", () => {
       mechanism: 2,
       iterations: 4096,
       salt: Uint8Array.of(1),
-      saltedPassword: Uint8Array.of(1),
+      saltedPassword: new Uint8Array(64),
     };
     const unitsOf = (count: number) => {
       const upsertions = many(count, (i) => ({ name: `user-${i}`, ...secret }));

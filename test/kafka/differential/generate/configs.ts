@@ -124,18 +124,20 @@ function resources(context: Context, configsOf: (resource: Resource) => Body[]):
 
 /**
  * Leaves out unknown operations and appending or subtracting null: an Apache controller resigns
- * over these.
+ * over these. Only a validation sets null, because the states would differ afterwards.
  */
 export function incrementalAlterConfigs(context: Context): Draft {
   const { random } = context;
+  const validateOnly = random.chance(0.12);
   const someOperation = ({ resourceType }: Resource): Body => {
     const { name, value } = someConfig(context, resourceType);
+    const withoutValue = { name, value: null, configOperation: validateOnly ? 0 : 1 };
     return random.oneOf<Body>([
-      [60, () => ({ name, value, configOperation: 0 })],
+      [60, () => (value === null ? withoutValue : { name, value, configOperation: 0 })],
       [18, () => ({ name, value: random.chance(0.8) ? null : value, configOperation: 1 })],
       [10, () => ({ ...someListChange(random), configOperation: random.pick([2, 3]) })],
       [5, () => ({ name, value: value ?? "x", configOperation: random.pick([2, 3]) })],
-      [2, () => ({ name, value: null, configOperation: 0 })],
+      [validateOnly ? 10 : 2, () => withoutValue],
     ]);
   };
   const body = {
@@ -143,7 +145,7 @@ export function incrementalAlterConfigs(context: Context): Draft {
       const configs = random.many(random.chance(0.04) ? 0 : 1, 3, () => someOperation(resource));
       return random.chance(0.04) ? [...configs, ...configs.slice(0, 1)] : configs;
     }),
-    validateOnly: random.chance(0.12),
+    validateOnly,
   };
   return { body };
 }

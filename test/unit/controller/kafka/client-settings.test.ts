@@ -104,7 +104,7 @@ test("delegation tokens are disabled without delegation.token.secret.key", () =>
 });
 
 test("every controller describes SCRAM credentials once they are committed", () => {
-  const salt = Uint8Array.of(1);
+  const salt = new Uint8Array(32);
   const upsertion = { name: "alice", mechanism: 1, iterations: 4096, salt, saltedPassword: salt };
   const { results } = stream.call("alterUserScramCredentials", { upsertions: [upsertion] });
   expect(results).toEqual([{ user: "alice", errorCode: 0, errorMessage: null }]);

@@ -140,10 +140,11 @@ describe("min.insync.replicas with eligible leader replicas", () => {
 });
 
 describe("cordoned.log.dirs", () => {
-  const cordon = (value: string | null) => resource(BROKER, "11", ["cordoned.log.dirs", value]);
+  const cordon = (value: string) => resource(BROKER, "11", ["cordoned.log.dirs", value]);
+  const uncordon = resource(BROKER, "11", ["cordoned.log.dirs", null, DELETE]);
 
   it("cordoned.log.dirs needs metadata.version 30", () => {
-    expect(refusal(cordon(null), { metadataVersion: 29 })).toEqual([
+    expect(refusal(uncordon, { metadataVersion: 29 })).toEqual([
       E.INVALID_CONFIG,
       "The cordoned.log.dirs configuration value cannot be set because it requires metadata.version >= 4.3-IV0",
     ]);
@@ -158,7 +159,7 @@ describe("cordoned.log.dirs", () => {
     const written = (value: string | null) => [[BROKER, "11", "cordoned.log.dirs", value]];
     expect(decide([cordon("/b")], { brokerConfigs }).records).toEqual(written("/b"));
     expect(decide([cordon(" ")]).records).toEqual(written(" "));
-    expect(decide([cordon(null)]).records).toEqual(written(null));
+    expect(decide([uncordon]).records).toEqual(written(null));
     expect(decide([cordon("/a,/c")], { forwarded: true }).records).toEqual(written("/a,/c"));
   });
 });

@@ -1,6 +1,8 @@
 /** Config changes have the responses and the records of a controller of the newest Kafka. */
 
 import { expect, it } from "vitest";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { ConfigOperation } from "../../../../src/state/configs/config-resources.ts";
 import { effectiveTopicConfigs } from "../../../../src/state/configs/effective-config.ts";
 import type { MetadataView } from "../../../../src/state/model/metadata-view.ts";
 import type { Alteration, ConfigCluster, Effective } from "../../../kafka/recording/configs.ts";
@@ -51,6 +53,27 @@ function alter(view: MetadataView, op: Alteration, state?: StateUnderTest) {
   };
 }
 
+const { SET, DELETE, SUBTRACT } = ConfigOperation;
+
+/** Why Apache's controllers refuse an incremental change since KAFKA-21785, or null. */
+function newerRefusal({ kind, configs }: Alteration): string | null {
+  for (const [name, operation, value] of kind === "inc" ? configs : []) {
+    if (operation < SET || operation > SUBTRACT) return `Unknown operation type ${operation}`;
+    if (operation !== DELETE && value === null) return `Null value not supported for : ${name}`;
+  }
+  return null;
+}
+
+/** What a request means to Kafka 4.4: the last change of a config wins, and SET of null deletes. */
+function asUnderstood(op: Alteration): Alteration {
+  const last = new Map(op.configs.map((config) => [config[0], config]));
+  const configs = [...last.values()].map(
+    ([name, operation, value]) =>
+      [name, operation === SET && value === null ? DELETE : operation, value] as const,
+  );
+  return { ...op, configs };
+}
+
 /**
  * AlterConfigs deletes omitted configs in the order of a hash table that depends on the table's
  * history.
@@ -66,7 +89,20 @@ it.each(cases.map((recorded, i) => [i + 1, recorded] as const))(
   "config changes have the results and records of a Kafka controller: case %d",
   (_, { begin, steps }) => {
     const { state, view } = recordedCluster(begin);
-    for (const { request, result: recorded } of steps) {
+    for (const step of steps) {
+      const { result: recorded } = step;
+      let { request } = step;
+      const message = request.kind === "effective" ? null : newerRefusal(request);
+      if (request.kind !== "effective" && message !== null) {
+        const code = ErrorCode.INVALID_REQUEST;
+        expect(alter(view(), request)).toEqual({ code, message, records: [] });
+        // Later steps depend on what Kafka has stored, so we make the same change in a valid way.
+        request = asUnderstood(request);
+        if (newerRefusal(request) !== null) {
+          expect(recorded).toMatchObject({ records: [] });
+          continue;
+        }
+      }
       const result =
         request.kind === "effective"
           ? {

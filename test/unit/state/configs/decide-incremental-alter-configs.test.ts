@@ -8,7 +8,6 @@ import {
   DELETE,
   decide,
   GROUP,
-  LOGGER,
   METRICS,
   type Resource,
   refusal,
@@ -56,13 +55,6 @@ describe("IncrementalAlterConfigs SET and DELETE", () => {
     const requested = resource(BROKER, "11", ["ssl.keystore.location", "/k"]);
     expect(decide([requested], { brokerConfigs }).records).toEqual([
       [BROKER, "11", "ssl.keystore.location", "/k"],
-    ]);
-  });
-
-  it("IncrementalAlterConfigs with a null value deletes the config", () => {
-    const requested = resource(TOPIC, "t", ["retention.ms", null]);
-    expect(decide([requested], { topicConfigs: { "retention.ms": "5" } }).records).toEqual([
-      [TOPIC, "t", "retention.ms", null],
     ]);
   });
 
@@ -139,26 +131,30 @@ describe("IncrementalAlterConfigs APPEND and SUBTRACT", () => {
       expect(refusal(requested)).toEqual([E.INVALID_CONFIG, message]);
     },
   );
-
-  it.each([
-    ["the operation is unknown", resource(TOPIC, "t", ["retention.ms", "1", 9])],
-    ["the value of APPEND is null", resource(TOPIC, "t", ["cleanup.policy", null, APPEND])],
-  ])(
-    "IncrementalAlterConfigs returns UNKNOWN_SERVER_ERROR for all resources when %s",
-    (_, requested) => {
-      expect(decide([resource(TOPIC, "x"), requested, resource(LOGGER, "1")])).toEqual({
-        records: [],
-        results: [
-          [TOPIC, "x", E.UNKNOWN_SERVER_ERROR, null],
-          [TOPIC, "t", E.UNKNOWN_SERVER_ERROR, null],
-          [LOGGER, "1", E.UNKNOWN_SERVER_ERROR, null],
-        ],
-      });
-    },
-  );
 });
 
 describe("IncrementalAlterConfigs refusals", () => {
+  const NO_VALUE = "Null value not supported for : cleanup.policy";
+
+  it.each<[string, [string, string | null, number?], string]>([
+    ["a SET of null", ["cleanup.policy", null], NO_VALUE],
+    ["an APPEND of null", ["cleanup.policy", null, APPEND], NO_VALUE],
+    ["a SUBTRACT of null", ["cleanup.policy", null, SUBTRACT], NO_VALUE],
+    ["an unknown operation", ["cleanup.policy", "delete", 9], "Unknown operation type 9"],
+  ])("%s refuses only its resource, even if a valid change follows it", (_, invalid, message) => {
+    const requested = [
+      resource(TOPIC, "t", ["flush.ms", "1"], invalid, ["cleanup.policy", "delete"]),
+      resource(BROKER, "11", ["log.retention.ms", "5"]),
+    ];
+    expect(decide(requested, { topicConfigs: { "cleanup.policy": "compact" } })).toEqual({
+      records: [[BROKER, "11", "log.retention.ms", "5"]],
+      results: [
+        [TOPIC, "t", E.INVALID_REQUEST, message],
+        [BROKER, "11", E.NONE, null],
+      ],
+    });
+  });
+
   it.each<readonly [string, Resource, number, string]>([
     [
       "with an unknown topic",

@@ -10,7 +10,7 @@ import { decideAlterUserScramCredentials, describeUserScramCredentials } from ".
 import { record, type StateUnderTest } from "../records.ts";
 
 const SALT = Uint8Array.of(1, 2, 3);
-const SALTED_PASSWORD = Uint8Array.of(4, 5, 6);
+const SALTED_PASSWORD = new Uint8Array(32).fill(4);
 
 interface Asked {
   readonly name: string;
@@ -24,7 +24,7 @@ function upsertion(requested: Asked) {
     mechanism: 1,
     iterations: 4096,
     salt: SALT,
-    saltedPassword: SALTED_PASSWORD,
+    saltedPassword: requested.mechanism === 2 ? new Uint8Array(64) : SALTED_PASSWORD,
     ...requested,
   };
 }
@@ -105,16 +105,32 @@ describe("AlterUserScramCredentials refusals", () => {
     expect(refusal({ upsertions: [requested] })).toEqual([errorCode, message]);
   });
 
-  it("AlterUserScramCredentials refuses an empty salted password without a message, and alters the other users", () => {
-    const { records, response } = decide({
-      upsertions: [{ name: "a", saltedPassword: new Uint8Array(0) }, { name: "b" }],
-    });
-    expect(records.map(({ data }) => data)).toMatchObject([{ name: "b" }]);
-    expect(response.results).toEqual([
-      { user: "b", errorCode: ErrorCode.NONE, errorMessage: null },
-      { user: "a", errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null },
-    ]);
-  });
+  it.each([
+    [1, 0],
+    [1, 31],
+    [1, 64],
+    [2, 32],
+    [2, 65],
+  ])(
+    "mechanism %i refuses a salted password of %i bytes, but not the other users",
+    (mechanism, length) => {
+      const { records, response } = decide({
+        upsertions: [
+          { name: "a", mechanism, saltedPassword: new Uint8Array(length) },
+          { name: "b", mechanism },
+        ],
+      });
+      expect(records.map(({ data }) => data)).toMatchObject([{ name: "b" }]);
+      expect(response.results).toEqual([
+        { user: "b", errorCode: ErrorCode.NONE, errorMessage: null },
+        {
+          user: "a",
+          errorCode: ErrorCode.UNACCEPTABLE_CREDENTIAL,
+          errorMessage: "Invalid salted password length",
+        },
+      ]);
+    },
+  );
 
   it.each<[string, Parameters<typeof decide>[0]]>([
     ["set twice", { upsertions: [{ name: "alice" }, { name: "alice", mechanism: 2 }] }],

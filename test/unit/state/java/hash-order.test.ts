@@ -5,9 +5,7 @@
 
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { complete } from "../../../../src/base/steps.ts";
 import {
-  firstPartition,
   hashOrder,
   partitionHashCode,
   partitionOrder,
@@ -78,12 +76,6 @@ it("partitionHashCode equals the hash code of the Java record", () => {
 });
 
 const allInOrder = (count: number) => partitionOrder(count, Array(count).keys());
-
-it("firstPartition returns the first of all partitions in their order", () => {
-  const counts = [...Array(300).keys()].slice(1).concat(1000, 9990);
-  const first = counts.map((count) => complete(firstPartition(count)));
-  expect(first).toEqual(counts.map((count) => allInOrder(count)[0]));
-});
 
 it("partitionOrder returns partitions by slot, and within a slot the last one first", () => {
   expect(allInOrder(0)).toEqual([]);

@@ -66,6 +66,48 @@ describe("CreatePartitions adds partitions", () => {
     expect(state.view().topicByName("events")?.partitionCount).toBe(4);
   });
 
+  it.each([
+    ["the later ones have fewer", { replicas: [1, 2, 3] }, 3],
+    ["it is moving", { replicas: [3, 1, 2], addingReplicas: [3], removingReplicas: [2] }, 2],
+    ["it is gaining one", { replicas: [1, 2], isr: [1], addingReplicas: [2] }, 2],
+  ])("new partitions get as many replicas as partition 0 will keep, when %s", (_, first, count) => {
+    const state = clusterState([1, 2, 3].map((id) => ({ id })));
+    addTopic(
+      state,
+      { name: "events", topicId: EVENTS },
+      first,
+      { replicas: [1] },
+      { replicas: [1] },
+    );
+    const replicaCounts = (topic: Topic) =>
+      decide([topic], { state }).records.map(
+        (one) => one.type === "partition" && one.data.replicas?.length,
+      );
+    expect(replicaCounts(grow(4))).toEqual([count]);
+    expect(replicaCounts(grow(4, [1, 2, 3].slice(0, count)))).toEqual([count]);
+    expect(replicaCounts(grow(4, [1]))).toEqual([]);
+  });
+
+  it("a partition is refused if the name of its directory would have more than 255 characters", () => {
+    const state = clusterState([{ id: 1 }]);
+    const name = "t".repeat(249);
+    addTopic(state, { name, topicId: EVENTS }, { replicas: [1] });
+    const growTo = (count: number) => decide([{ name, count, assignments: null }], { state });
+    for (let count = 10_000; count <= 100_000; count += 10_000)
+      state.apply(...growTo(count).records);
+    expect(state.view().topicByName(name)?.partitionCount).toBe(100_000);
+    const { records, response } = growTo(100_001);
+    expect(records).toEqual([]);
+    expect(response.results).toEqual([
+      {
+        name,
+        errorCode: ErrorCode.INVALID_PARTITIONS,
+        errorMessage:
+          "The log directory name for partition 100000 would be 256 characters, which is longer than the max allowed length 255.",
+      },
+    ]);
+  });
+
   it("CreatePartitions uses the replication factor of the topic's first partition", () => {
     const { records } = decide([grow(12)]);
     expect(records).toHaveLength(10);
