@@ -126,12 +126,7 @@ export function patternsOf(view: MetadataView, filter: AclFilter): AclPattern[] 
       const patternTypes = wanted === ANY ? [LITERAL, PREFIXED] : [wanted];
       return patternTypes.map((patternType) => ({ resourceType, patternType, resourceName }));
     }
-    const found = coveringPatterns(view, resourceType, resourceName).map(({ pattern }) => pattern);
-    // `coveringPatterns` leaves out the wildcard for names that begin with an asterisk, but a MATCH
-    // filter still has to include it.
-    const isMissing = resourceName.startsWith(WILDCARD) && resourceName !== WILDCARD;
-    if (isMissing) found.push({ resourceType, patternType: LITERAL, resourceName: WILDCARD });
-    return found;
+    return coveringPatterns(view, resourceType, resourceName).map(({ pattern }) => pattern);
   });
 }
 

@@ -63,11 +63,7 @@ export function coveringPatterns(
 ): readonly PatternAcls[] {
   const literal = { resourceType, patternType: PatternType.LITERAL, resourceName };
   const found = [aclsOn(view, literal), ...prefixesOf(view, resourceType, resourceName).reverse()];
-  // An Apache controller treats the wildcard as an ordinary prefix of names that begin with an
-  // asterisk.
-  if (!resourceName.startsWith(WILDCARD)) {
-    found.push(aclsOn(view, { ...literal, resourceName: WILDCARD }));
-  }
+  if (resourceName !== WILDCARD) found.push(aclsOn(view, { ...literal, resourceName: WILDCARD }));
   return found.filter(({ acls }) => acls?.length !== 0);
 }
 

@@ -18,6 +18,7 @@ import {
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { EveryField, NewRecord } from "../../protocol/metadata-record.ts";
 import { levelName, MetadataVersion } from "../features/metadata-version.ts";
+import { canonicalAclHost } from "../model/acl-host.ts";
 import {
   BATCH_TOO_LARGE,
   type Decision,
@@ -145,7 +146,7 @@ class KnownAcls {
   /** Returns false when the ACL exists already. */
   *add(creation: Creation): Steps<boolean> {
     const { resourceType, resourcePatternType: patternType, resourceName, principal } = creation;
-    const host = creation.host.includes("/") ? WILDCARD : creation.host;
+    const host = creation.host.includes("/") ? WILDCARD : canonicalAclHost(creation.host);
     const scope = { resourceType, patternType, resourceName, principal, host };
     const key = this.#keys.of(Object.values(scope));
     let known = this.#byScope.get(key);

@@ -14,6 +14,7 @@ import {
   WILDCARD,
   WILDCARD_PRINCIPAL,
 } from "../../protocol/acl-vocabulary.ts";
+import { canonicalAclHost } from "../model/acl-host.ts";
 import type { AclState, MetadataView } from "../model/metadata-view.ts";
 import { aclsFor, coveringPatterns, type PatternAcls } from "./acl-index.ts";
 import type { AuthorizedAction, AuthorizerSettings, PrincipalAndHost } from "./authorizer.ts";
@@ -127,10 +128,14 @@ function compareTexts(a: string, b: string): number {
  */
 function matches(acl: AclState, { principal, host }: PrincipalAndHost, operation: number): boolean {
   if (acl.principal !== principal && acl.principal !== WILDCARD_PRINCIPAL) return false;
-  if (acl.host !== WILDCARD && acl.host !== host && !isInCidr(host, acl.host)) return false;
+  if (!coversHost(acl.host, host)) return false;
   if (acl.operation === AclOperation.ALL || acl.operation === operation) return true;
   if (acl.permissionType !== Permission.ALLOW) return false;
   return IMPLIED_BY.get(operation)?.includes(acl.operation) ?? false;
+}
+
+function coversHost(aclHost: string, host: string): boolean {
+  return aclHost === WILDCARD || canonicalAclHost(aclHost) === host || isInCidr(host, aclHost);
 }
 
 /** The rule as Apache's audit log prints it. */

@@ -31,8 +31,7 @@ function isAllowedByModel(
   const covering = acls.filter((acl) => {
     if (acl.resourceType !== resourceType) return false;
     if (acl.patternType === PatternType.PREFIXED) return resourceName.startsWith(acl.resourceName);
-    const isCovered = acl.resourceName === "*" && !resourceName.startsWith("*");
-    return isCovered || acl.resourceName === resourceName;
+    return acl.resourceName === "*" || acl.resourceName === resourceName;
   });
   const matching = covering.filter(
     (acl) => ["User:*", principal].includes(acl.principal) && ["*", host].includes(acl.host),

@@ -59,7 +59,6 @@ describe("StandardAuthorizer principals and hosts", () => {
     expect(may([acl({ host: "10.0.0.2" })])).toBe(false);
     expect(may([acl({ host: "10.0.0.0/24" })])).toBe(true);
     expect(may([acl({ host: "10.0.0.0/24" })], { host: "10.0.1.1" })).toBe(false);
-    expect(may([acl({ host: "::1" })], { host: "0:0:0:0:0:0:0:1" })).toBe(false);
     expect(may([acl({ host: "::1/128" })], { host: "0:0:0:0:0:0:0:1" })).toBe(true);
     const denied = acl({ host: "10.0.0.0/24", permissionType: DENY });
     expect(may([acl(), denied])).toBe(false);
@@ -67,7 +66,51 @@ describe("StandardAuthorizer principals and hosts", () => {
   });
 });
 
+// A pattern with many ACLs is searched by host, and a pattern with few is read whole.
+describe.each([0, 20])("hosts as addresses, among %i ACLs for other hosts", (count) => {
+  const others = Array.from({ length: count }, (_, i) => acl({ host: `192.168.0.${i}` }));
+  const decisions = (aclHost: string, host: string) => ({
+    isAllowed: may([...others, acl({ host: aclHost })], { host }),
+    isDenied: !may([...others, acl(), acl({ host: aclHost, permissionType: DENY })], { host }),
+  });
+
+  it.each([
+    ["::1", "0:0:0:0:0:0:0:1"],
+    ["0:0:0:0:0:0:0:1", "0:0:0:0:0:0:0:1"],
+    ["2001:DB8:0::000A", "2001:db8:0:0:0:0:0:a"],
+    ["fe80::1%2", "fe80:0:0:0:0:0:0:1"],
+    ["fe80::1%eth0.5", "fe80:0:0:0:0:0:0:1"],
+    ["::ffff:10.0.0.1", "10.0.0.1"],
+    ["::FFFF:a00:1", "10.0.0.1"],
+    ["0010.00.0.001", "10.0.0.1"],
+    ["2001:DB8::/32", "2001:db8:0:0:0:0:0:a"],
+    ["010.0.0.0/8", "10.0.0.1"],
+  ])("an ACL for %s applies to %s", (aclHost, host) => {
+    expect(decisions(aclHost, host)).toEqual({ isAllowed: true, isDenied: true });
+  });
+
+  it.each([
+    ["::1", "127.0.0.1"],
+    ["::10.0.0.1", "10.0.0.1"],
+    ["010.0.0.1", "8.0.0.1"],
+    ["10.1", "10.0.0.1"],
+    ["10.0.0.1%eth0", "10.0.0.1"],
+    ["[::1]", "0:0:0:0:0:0:0:1"],
+    ["::1%", "0:0:0:0:0:0:0:1"],
+    ["::1%1%2", "0:0:0:0:0:0:0:1"],
+    ["localhost", "127.0.0.1"],
+    ["::/0", "10.0.0.1"],
+  ])("an ACL for %s does not apply to %s", (aclHost, host) => {
+    expect(decisions(aclHost, host)).toEqual({ isAllowed: false, isDenied: false });
+  });
+});
+
 describe("StandardAuthorizer resource patterns", () => {
+  it("a DENY on the wildcard applies to a name that begins with an asterisk", () => {
+    const denied = acl({ resourceName: "*", permissionType: DENY });
+    expect(may([acl({ resourceName: "*a" }), denied], { name: "*a" })).toBe(false);
+  });
+
   it("an ACL covers a resource by literal name, prefix or wildcard", () => {
     expect(may([acl()], { name: "orders" })).toBe(true);
     expect(may([acl()], { name: "orders2" })).toBe(false);
@@ -77,7 +120,7 @@ describe("StandardAuthorizer resource patterns", () => {
     expect(may([prefixed], { name: "or" })).toBe(false);
     expect(may([acl({ resourceName: "*" })])).toBe(true);
     expect(may([acl({ resourceName: "*" })], { name: "*" })).toBe(true);
-    expect(may([acl({ resourceName: "*" })], { name: "*a" })).toBe(false);
+    expect(may([acl({ resourceName: "*" })], { name: "*a" })).toBe(true);
     expect(may([acl({ resourceName: "*", resourcePatternType: PREFIXED })])).toBe(false);
     expect(may([acl({ resourceName: "*", resourcePatternType: PREFIXED })], { name: "*a" })).toBe(
       true,

@@ -120,7 +120,7 @@ test("a state without the bootstrap records has a digest", () => {
 test("the digests of a recorded log change only together with DIGEST_VERSION", () => {
   const digests = [456, LAST_OFFSET].map((offset) => digestOf(recorded, offset));
   expect({ version: DIGEST_VERSION, digests }).toEqual({
-    version: 3,
+    version: 4,
     digests: ["466c7f77cf1ba228", "57f8e84d8e800a0f"],
   });
 });
