@@ -175,5 +175,5 @@ function latencyFacts(stat: SampledStat, nowMs: number): LatencyFacts {
 
 /** Reads the timestamp from the log, which saves tracking it for every batch. */
 function lastTimestampMs({ log }: LocalMetadata): number {
-  return log.batchAt(log.endOffset - 1)?.timestampMs ?? -1;
+  return log.intactBatchAt(log.endOffset - 1)?.timestampMs ?? -1;
 }

@@ -3,6 +3,7 @@
  * its epoch (KIP-595).
  */
 
+import { verified } from "../../base/damage-error.ts";
 import { decodeControlRecord } from "../../protocol/control-record.ts";
 import { type Batch, readRecords } from "../../protocol/record-batch.ts";
 import type { RaftLog } from "../../raft/storage/raft-log.ts";
@@ -41,11 +42,14 @@ export class ElectionHistory {
 
   #since(endOffset: number, log: Pick<RaftLog, "controlBatches">): Election[] {
     const found: Election[] = [];
-    for (const batch of log.controlBatches(endOffset)) {
-      if (batch.baseOffset < this.#endOffset) break;
-      const election = electionIn(batch);
-      if (election !== null) found.push(election);
-    }
+    // The history ends at a damaged batch, so that asking for the status cannot stop a controller.
+    verified(() => {
+      for (const batch of log.controlBatches(endOffset)) {
+        if (batch.baseOffset < this.#endOffset) break;
+        const election = electionIn(batch);
+        if (election !== null) found.push(election);
+      }
+    });
     return found;
   }
 }

@@ -69,7 +69,8 @@ export class HistoryAge {
     const { config, metadata, state } = this.#parts;
     const { log } = metadata;
     // Age never removes states ahead of the log, so only their own limits on size can have done so.
-    const pruned = state.oldestOffset > log.startOffset ? log.batchAt(state.oldestOffset) : null;
+    const pruned =
+      state.oldestOffset > log.startOffset ? log.intactBatchAt(state.oldestOffset) : null;
     if (!pruned && log.startOffset === 0) return { startMs: null, shortenedBy: null };
     const startMs = pruned?.timestampMs ?? log.startSnapshot().lastTimestampMs;
     const isShort = Number.isFinite(config.retentionMs) && nowMs - startMs < config.retentionMs;

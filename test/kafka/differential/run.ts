@@ -57,7 +57,7 @@ const MAX_SILENCE_MS = 3_000;
 /** Interval of Kafka's check for expired sessions, with some tolerance. */
 const EXPIRY_SLACK_MS = 3_500;
 
-/** The last request of a run. Random requests rarely have two valid topics with such names. */
+/** Random requests rarely have two valid topics with such names. */
 const COLLIDING_TOPICS = bareRequest("createTopics", 4, {
   topics: ["x.y", "x_y"].map((name) => ({
     name,
@@ -69,6 +69,34 @@ const COLLIDING_TOPICS = bareRequest("createTopics", 4, {
   timeoutMs: 60_000,
   validateOnly: true,
 });
+
+/** Random requests rarely set null in a resource that is valid otherwise. */
+const NULL_CONFIG = bareRequest("incrementalAlterConfigs", 1, {
+  resources: [
+    {
+      resourceType: 4,
+      resourceName: "",
+      configs: [{ name: "log.retention.ms", value: null, configOperation: 0 }],
+    },
+  ],
+  validateOnly: true,
+});
+
+const EMPTY_PASSWORD = bareRequest("alterUserScramCredentials", 0, {
+  deletions: [],
+  upsertions: [
+    {
+      name: "erin",
+      mechanism: 1,
+      iterations: 4096,
+      salt: Uint8Array.of(1),
+      saltedPassword: new Uint8Array(0),
+    },
+  ],
+});
+
+/** A run ends with these, so that it meets their differences whatever its seed. */
+const LAST_REQUESTS = [NULL_CONFIG, EMPTY_PASSWORD, COLLIDING_TOPICS];
 
 export async function runDifferential(options: RunOptions): Promise<RunReport> {
   const run = new Run(options);
@@ -140,7 +168,8 @@ class Run {
       if (this.#done % 500 === 0) this.#tell(startedMs);
       await this.#restartSides();
     }
-    if (this.#options.only === null && this.#found.length === 0) await this.#take(COLLIDING_TOPICS);
+    if (this.#options.only === null && this.#found.length === 0)
+      for (const step of LAST_REQUESTS) await this.#take(step);
     const { seed, level } = this.#options;
     return {
       seed,
