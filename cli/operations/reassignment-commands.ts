@@ -12,6 +12,7 @@ import { operationTitle, rateText, sizeText } from "../../client/sentences/opera
 import { counted, duration, noneVisible } from "../../client/sentences/words.ts";
 import { explain, UNKNOWN_TOPIC } from "../../host/output/explain.ts";
 import { RISKS } from "../../src/state/planning/plan.ts";
+import { HOLD_WARNING } from "../../src/state/planning/plan-warnings.ts";
 import { brokerIdOf, integerOf, partitionOf, TOPIC_OR_PARTITION } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
@@ -24,6 +25,7 @@ import {
   type Output,
   report,
 } from "../command/output.ts";
+import { isUnreplicatedCopy } from "../sizes/copies.ts";
 import {
   copiesBetween,
   copyLines,
@@ -266,7 +268,8 @@ async function applyFile(
       `Warning: the file lowers the replication factor of ${counted(lowered.length, "partition")}.`,
     );
   const checked = await checkProposal(client, { request, moves }, options);
-  const lines = [...table.lines, ...checked.lines];
+  const warnings = moves.some(isUnreplicatedCopy) ? ["", HOLD_WARNING] : [];
+  const lines = [...table.lines, ...warnings, ...checked.lines];
   if (!options.execute) {
     await validateRequest(client, request, controllerRisks(options)).catch((error: unknown) =>
       note(`Warning: ${explain(error)}`),
@@ -297,6 +300,11 @@ export async function startReassignment(
   }
   await client.reassignments.start(topic, partition, replicas);
   warnWithoutLeader(value);
+  const { value: after } = await client.partitions.get(topic, partition);
+  if (after.min_isr_state === "under_min_isr" && value.min_isr_state !== "under_min_isr")
+    note(
+      `Warning: ${topic}/${partition} is below min.insync.replicas until its copy ends, so it refuses acks=all, and consumers get no new messages. Lower or delete the topic's own value, or bring its other partitions back in sync.`,
+    );
   return changeOutput(
     `Reassigning ${topic}/${partition} to ${replicas.join()}. \`quorate reassignment list\` shows it until the new replicas are in the ISR.`,
     { topic_name: topic, partition_id: partition, replicas },

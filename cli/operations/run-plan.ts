@@ -11,9 +11,11 @@ import { hasEnded, operationTitle } from "../../client/sentences/operations.ts";
 import { brokerList, counted, grouped } from "../../client/sentences/words.ts";
 import { showProgress } from "../../host/output/progress.ts";
 import { present } from "../../src/base/assert.ts";
+import { HOLD_WARNING } from "../../src/state/planning/plan-warnings.ts";
 import { CommandError, ExitStatus, usageError } from "../command/exit-status.ts";
 import { isJson, note, type Output, report } from "../command/output.ts";
 import { readSizes } from "../sizes/cluster-sizes.ts";
+import { isUnreplicatedCopy } from "../sizes/copies.ts";
 import { planBySize } from "../sizes/plan-by-size.ts";
 import { assignmentFile } from "./assignment-file.ts";
 import { findingLines, planLines } from "./operation-lines.ts";
@@ -90,6 +92,7 @@ export async function runPlanBySize(client: QuorateClient, options: PlanOptions)
       `No replica moves to or from ${brokerList(otherIds)}. \`quorate broker list\` shows why.`,
     fullIds.length > 0 &&
       `The limit on disk use (--max-disk-percent) keeps replicas off ${brokerList(fullIds)}, so the bytes may stay uneven.`,
+    moves.some(isUnreplicatedCopy) && HOLD_WARNING,
   ].filter((warning) => warning !== false);
   const { skipped_count, skipped_partitions } = plan;
   const value = {

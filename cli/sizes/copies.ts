@@ -88,3 +88,7 @@ export function predictCopies(
   }
   return { bytes: sumOf(sentBytes.values()), sentBytes, arrivals, departures, unknown };
 }
+
+export function isUnreplicatedCopy({ from_replicas, to_replicas }: Move): boolean {
+  return from_replicas.length === 1 && to_replicas.some((id) => id !== from_replicas[0]);
+}

@@ -3,6 +3,7 @@
 
 import type { MetadataItemPartition } from "../../client/generated/types.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
+import { isHeld } from "../../src/state/configs/held-value.ts";
 import { MIN_ISR_CONFIG } from "../../src/state/partitions/min-isr.ts";
 import { isInScope } from "../../src/state/planning/goal-rules.ts";
 import type { Scope } from "../../src/state/planning/plan.ts";
@@ -27,11 +28,11 @@ export async function planBySize(
   { logDirs, backlog }: ClusterSizes,
   goal: SizeGoal,
 ): Promise<{ readonly moves: Move[]; readonly fullIds: number[] }> {
-  const { racks, partitions, minIsrOf } = await readMetadata(client);
+  const { racks, partitions, ownMinIsrs } = await readMetadata(client);
   const sized = partitions.map((partition) => {
     const { topic_name: topic, replica_ids, removing_replicas, leader_id } = partition;
     const replicas = replica_ids.filter((id) => !removing_replicas.includes(id));
-    const isSkipped = leader_id < 0 || replicas.length < minIsrOf(topic, replicas.length);
+    const isSkipped = leader_id < 0 || replicas.length < (ownMinIsrs.get(topic) ?? 1);
     const bytes = partitionBytes(logDirs, replica_ids, partitionName(partition)) ?? 0;
     return { bytes, replicas, isFixed: isSkipped || !isInScope(goal, topic) };
   });
@@ -60,18 +61,14 @@ export async function planBySize(
 async function readMetadata(client: QuorateClient) {
   const racks = new Map<number, string | null>();
   const partitions: MetadataItemPartition[] = [];
-  const minIsrs = new Map<string, number>();
+  // The controller lowers an inherited value during a copy, but never a topic's own.
+  const ownMinIsrs = new Map<string, number>();
   for await (const item of client.log.image()) {
     if (item.type === "BROKER") racks.set(item.broker_id, item.rack);
     if (item.type === "PARTITION") partitions.push(item);
-    if (item.type === "CONFIG" && item.resource_type === "TOPIC" && item.name === MIN_ISR_CONFIG)
-      minIsrs.set(item.resource_name, Number(item.value));
+    if (item.type !== "CONFIG" || item.resource_type !== "TOPIC") continue;
+    if (item.name === MIN_ISR_CONFIG && !isHeld(item.name, item.value ?? undefined))
+      ownMinIsrs.set(item.resource_name, Number(item.value));
   }
-  // Ask a topic for the default, which may come from controller properties that the image lacks.
-  const plain = partitions.find(({ topic_name }) => !minIsrs.has(topic_name));
-  const config = plain && (await client.topicConfigs.get(plain.topic_name, MIN_ISR_CONFIG));
-  // While an operation copies the only replica of a partition, it holds an inherited value at 1.
-  const minIsrOf = (topic: string, replicaCount: number) =>
-    minIsrs.get(topic) ?? (replicaCount === 1 ? 1 : Number(config?.value.value));
-  return { racks, partitions, minIsrOf };
+  return { racks, partitions, ownMinIsrs };
 }

@@ -49,6 +49,7 @@ export interface HistoryStep {
 
 const PERIODIC_TASKS: Readonly<Record<string, string>> = {
   "leader-balance": "the periodic leader balance chose the preferred replica",
+  "former-replicas": "the ELR named brokers that no longer have a replica",
   "unclean-election": "no replica was in sync and the topic allows unclean elections",
 };
 

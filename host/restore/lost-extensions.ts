@@ -15,6 +15,7 @@ import { applyBatch } from "../../src/state/metadata-writer.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { readingPolicies } from "../../src/state/policies/policy-set.ts";
 import type { Risk } from "./checks.ts";
+import { holdAdvice } from "./operation-notes.ts";
 import { type ReplayedCopy, replay } from "./replay.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
 import type { Workspace } from "./sources/workspace.ts";
@@ -89,8 +90,9 @@ export function keepGapsAndNameLosses(
 
 /** Warns that the tokens and policies that an export drops can return through `withExtensions`. */
 export function exportAdvice(view: MetadataView): string[] {
-  if (view.accessTokenCount() === 0 && policyNames(view).length === 0) return [];
+  if (view.accessTokenCount() === 0 && policyNames(view).length === 0) return holdAdvice(view);
   return [
+    ...holdAdvice(view),
     "Note: The access tokens and topic policies stay in the metadata logs of the brokers, so a later recovery from a broker can bring them back. To prevent that, run `quorate token revoke` and `quorate policy delete` for each while Quorate and the brokers run, and export afterwards.",
   ];
 }

@@ -13,7 +13,7 @@ import { type ControllerFile, readDocument } from "../../controller/controller-f
 import { completeWhileStopped, whileStopped } from "../../controller/recovered-directory.ts";
 import { readMetaProperties } from "../../storage/data/meta-properties.ts";
 import { hasApacheLog, isMetadataDirectory } from "../../storage/data/metadata-directory.ts";
-import { operationNotes } from "../operation-notes.ts";
+import { operationNotes, requireNoHolds } from "../operation-notes.ts";
 import { type ReplayedCopy, replay } from "../replay.ts";
 import { storageOf, writeKafkaLog } from "../replica-storage.ts";
 import { readDataFolder } from "../sources/data-folder.ts";
@@ -58,6 +58,7 @@ export async function revertDirectory(
     const replayed = replay(copy, workspace);
     if (copy.excludesFormerVoters && replayed.voters.length > 1) throw new Error(NOT_MIXED);
     for (const line of planLines(file, copy, replayed)) print(line);
+    requireNoHolds(replayed.view);
     if (!options.apacheUpgraded) requireFormerLevels(document, replayed);
     return storageOf(copy.whole?.() ?? copy, copy, present(copy.election, "a voter has a vote"));
   };

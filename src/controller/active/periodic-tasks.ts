@@ -8,6 +8,7 @@ export type TaskName =
   | "elect-preferred"
   | "elect-unclean"
   | "broker-maintenance"
+  | "remove-former-replicas"
   | "expire-delegation-tokens"
   | "expire-access-tokens"
   | "expire-stored-responses";

@@ -114,6 +114,7 @@ function* batchGroups(
     const last = batches.at(-1);
     const hasRoom =
       last !== undefined &&
+      last.records.length + recordCount <= MAX_RECORDS_PER_BATCH &&
       last.bytes + bytes <= MAX_ATOMIC_BYTES &&
       last.weight + weight <= MAX_BATCH_WEIGHT;
     if (hasRoom) {

@@ -6,10 +6,12 @@
 
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Uuid } from "../../base/uuid.ts";
+import { heldMinIsr, ownTopicConfigs } from "../configs/held-value.ts";
 import { clusterMinIsr, SAFE_MIN_ISR } from "../features/cluster-min-isr.ts";
 import { ConfigResource, type MetadataView, type PartitionAt } from "../model/metadata-view.ts";
 import { COMMANDS } from "../model/operator-commands.ts";
 import { MIN_ISR_CONFIG, parseMinIsr } from "../partitions/min-isr.ts";
+import { originalCount } from "../partitions/min-isr-hold.ts";
 
 export const ASSUMED_MIN_ISR_NOTE = `Topics without ${MIN_ISR_CONFIG} were checked against ${SAFE_MIN_ISR}, because the controllers cannot read the brokers' properties files. Set the real value with ${COMMANDS.setMinIsr("<n>")}.`;
 
@@ -23,24 +25,32 @@ export class LeaderMinIsr {
   readonly #view: MetadataView;
   readonly #default: string;
   readonly #byBroker = new SeededMap<number, number>();
-  #last: { readonly topicId: Uuid; readonly own: string | undefined } | null = null;
+  #last: {
+    readonly topicId: Uuid;
+    readonly own: string | undefined;
+    readonly isHeld: boolean;
+  } | null = null;
 
   constructor(view: MetadataView) {
     this.#view = view;
     this.#default = knownMinIsrDefault(view) ?? String(SAFE_MIN_ISR);
   }
 
-  /** The highest value among the replicas, any of which may lead, capped at their number. */
-  of({ topicId, partition: { replicas } }: PartitionAt): number {
+  /**
+   * The highest value among the replicas, any of which may lead, capped at their number. A hold
+   * ends if a stop leaves a partition short of replicas, so it helps only those that it is for.
+   */
+  of({ topicId, partition }: PartitionAt): number {
+    const { replicas } = partition;
     if (this.#last?.topicId !== topicId) {
       const name = this.#view.topicById(topicId)?.name ?? "";
-      const own = this.#view.configs(ConfigResource.TOPIC, name).get(MIN_ISR_CONFIG);
-      this.#last = { topicId, own };
+      const own = ownTopicConfigs(this.#view, name).get(MIN_ISR_CONFIG);
+      this.#last = { topicId, own, isHeld: heldMinIsr(this.#view, name) !== null };
     }
-    const { own } = this.#last;
+    const { own, isHeld } = this.#last;
     const values =
       own === undefined ? replicas.map((id) => this.#ofBroker(id)) : [parseMinIsr(own)];
-    return Math.min(Math.max(...values), replicas.length);
+    return Math.min(Math.max(...values), isHeld ? originalCount(partition, true) : replicas.length);
   }
 
   #ofBroker(brokerId: number): number {

@@ -8,6 +8,7 @@ import {
   type ConfigResourceType,
   type MetadataView,
 } from "../model/metadata-view.ts";
+import { isHeld } from "./held-value.ts";
 
 export const UNCLEAN_ELECTION_CONFIG = "unclean.leader.election.enable";
 
@@ -28,7 +29,10 @@ export function configRecord(
   // value so that they agree. A group's number with white space is valid too, but brokers of 4.3
   // cannot apply it.
   const isTrimmed = name === UNCLEAN_ELECTION_CONFIG || resourceType === ConfigResource.GROUP;
-  const value = text !== null && isTrimmed ? trimJava(text) : text;
+  let value = text !== null && isTrimmed ? trimJava(text) : text;
+  // A user's value must not pass for one that the controller holds, and later removes.
+  if (resourceType === ConfigResource.TOPIC && isHeld(name, value ?? undefined))
+    value = String(Number(value));
   const data: EveryField<"config"> = { resourceType, resourceName, name, value };
   return { type: "config", version: 0, data };
 }

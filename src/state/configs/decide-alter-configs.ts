@@ -31,6 +31,7 @@ export function* decideAlterConfigs(
   const decided = yield* decideAlterations(resources, view, {
     ...context,
     validateOnly,
+    listsAll: true,
     plan: (resource, configs) => plan(view, resource, configs),
   });
   if (decided instanceof Refusal) {

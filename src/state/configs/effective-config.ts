@@ -79,9 +79,13 @@ function resolveAll(
 
 /** The effective value of one topic config, as it was set. */
 export function effectiveTopicConfig(view: MetadataView, topic: string, name: string): string {
+  return view.configs(ConfigResource.TOPIC, topic).get(name) ?? inheritedTopicConfig(view, name);
+}
+
+/** The value of a topic config for the topics that do not set it. */
+export function inheritedTopicConfig(view: MetadataView, name: string): string {
   const config = present(BY_NAME.get(name), `Topics have no config ${name}`);
-  const overrides = view.configs(ConfigResource.TOPIC, topic);
-  const { value } = resolve(config, overrides, brokerLayers(view));
+  const { value } = resolve(config, new Map(), brokerLayers(view));
   return present(value, `The config ${name} has no default`);
 }
 

@@ -15,7 +15,7 @@ import { MAX_RECORDS_PER_USER_OP } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import type { OperationState, Target } from "../model/operation-state.ts";
 import { partitionRangeText, quotedTopicName } from "../model/topic-name.ts";
-import { configuredMinIsr } from "../partitions/min-isr.ts";
+import { chosenMinIsr } from "../partitions/min-isr.ts";
 import { isSameList } from "../partitions/partition-change.ts";
 import { MAX_REPLICATION_FACTOR } from "../partitions/placement.ts";
 import { assignmentRefusal } from "../partitions/replica-assignment.ts";
@@ -104,7 +104,7 @@ function targetOf(
   const refusal = added.length === 0 ? null : assignmentRefusal(view, added, null);
   if (refusal !== null) return new Refusal(refusal.errorCode, `cannot move. ${refusal.message}`);
   if (length < finalReplicas(partition).length) {
-    const minIsr = configuredMinIsr(view, topicId);
+    const minIsr = chosenMinIsr(view, topicId);
     const message = `would have fewer replicas than min.insync.replicas=${minIsr}. Lower that config first.`;
     if (length < minIsr) return new Refusal(ErrorCode.INVALID_REPLICATION_FACTOR, message);
   }

@@ -14,8 +14,10 @@ import {
   type OperationState,
   operationRecord,
 } from "../model/operation-state.ts";
+import { decideHolds } from "../partitions/min-isr-hold.ts";
 import {
   isSameList,
+  type PartitionChange,
   type PartitionTarget,
   partitionChange,
 } from "../partitions/partition-change.ts";
@@ -24,7 +26,6 @@ import { defaultDirectory } from "../partitions/replica-assignment.ts";
 import { TopicRuleCache } from "../partitions/topic-rules.ts";
 import { finalReplicas } from "../planning/rack-spread.ts";
 import { targetRecords } from "./assignments.ts";
-import { decideHeldMinIsr } from "./held-min-isr.ts";
 import { acceptedSteps } from "./move-order.ts";
 import type { Selection } from "./move-queue.ts";
 import { CopySlots, partitionKey, progressOf } from "./move-steps.ts";
@@ -40,6 +41,8 @@ interface ProgressContext {
   readonly pauseReason: string | null;
   /** The moves to start, if any. They may be from an older state, so each is checked again. */
   readonly selection: Selection | null;
+  /** False in a mixed quorum, which has no holds of min.insync.replicas. */
+  readonly mayHold: boolean;
 }
 
 /** The batch while it is being decided. */
@@ -52,7 +55,7 @@ interface Draft {
   /** The moves that are still copying after this batch. This is the same array as `next.moves`. */
   readonly moves: ActiveMove[];
   /** The partition records, keyed by `partitionKey` so that no partition is changed twice. */
-  readonly changes: Map<string, NewRecord>;
+  readonly changes: Map<string, PartitionChange>;
 }
 
 interface Outcome {
@@ -65,7 +68,7 @@ interface Outcome {
 export function* decideOperationProgress(
   operation: OperationState,
   view: MetadataView,
-  { timeMs, epoch, pauseReason, selection }: ProgressContext,
+  { timeMs, epoch, pauseReason, selection, mayHold }: ProgressContext,
 ): Steps<Decision<Outcome>> {
   const draft = newDraft(operation, view);
   const { next } = draft;
@@ -82,8 +85,11 @@ export function* decideOperationProgress(
   const needsNoMoreMoves = mayStartMoves ? selection.isGoalReached : next.state === "cancelling";
   const hasCleanedUp = next.moves.length === 0 && throttles.throttledTopics.length === 0;
   const isEnding = needsNoMoreMoves && hasCleanedUp;
-  const minIsrRecords = yield* decideHeldMinIsr(view, operation, isEnding ? null : next.moves);
-  const records = [...throttleRecords, ...minIsrRecords, ...draft.changes.values()];
+  // End the holds here too, so that nobody sees a finished operation with a hold.
+  const ended = operation.moves.filter((move) => !next.moves.includes(move));
+  const endedIds = ended.map(({ topicId }) => topicId);
+  const holds = mayHold ? yield* decideHolds(view, draft.changes.values(), endedIds) : [];
+  const records = [...throttleRecords, ...holds, ...draft.changes.values()];
   if (isEnding) records.push(...endOperation(draft, timeMs));
 
   const record = operationRecord({ ...next, ...throttles });

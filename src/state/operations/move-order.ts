@@ -33,7 +33,7 @@ export function acceptedSteps(
   return (move) => {
     const step = nextStep(view, move);
     if (step.kind !== "ready") return step;
-    const risks = check.risksOf(move);
+    const risks = check.risksOf(move, step.partition.replicas.length);
     // If the controller plans this rebalance, drop the move. Its next plan will avoid the risk.
     if (kind === "rebalance" && targetPages === 0 && risks.length > 0) return { kind: "obsolete" };
     const risk = risks.find((one) => !acceptedRisks.includes(one));

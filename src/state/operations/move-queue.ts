@@ -14,7 +14,7 @@ import { ZERO_UUID } from "../../base/uuid.ts";
 import { type MetadataView, NO_LEADER } from "../model/metadata-view.ts";
 import type { Blocker, OperationState } from "../model/operation-state.ts";
 import { COMMANDS } from "../model/operator-commands.ts";
-import { configuredMinIsr, MinIsr } from "../partitions/min-isr.ts";
+import { chosenMinIsr, MinIsr } from "../partitions/min-isr.ts";
 import { lagReasons, leaderlessReason } from "../partitions/obstacles.ts";
 import { PartitionRefusal } from "../planning/check-goal.ts";
 import type { Move, Plan } from "../planning/plan.ts";
@@ -268,7 +268,7 @@ function* blockingOnMinIsr(view: MetadataView, selection: Selection): Steps<void
     if (isPause(at)) continue;
     const { isr, replicas, addingReplicas } = at.partition;
     if (isr.length >= replicas.length - addingReplicas.length) continue;
-    if (isr.length >= configuredMinIsr(view, at.topicId)) continue;
+    if (isr.length >= chosenMinIsr(view, at.topicId)) continue;
     const reasons =
       at.partition.leader === NO_LEADER
         ? leaderlessReason(view, at.partition)

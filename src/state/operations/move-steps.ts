@@ -11,7 +11,7 @@ import {
 } from "../model/metadata-view.ts";
 import type { ActiveMove } from "../model/operation-state.ts";
 import { COMMANDS } from "../model/operator-commands.ts";
-import { configuredMinIsr } from "../partitions/min-isr.ts";
+import { chosenMinIsr } from "../partitions/min-isr.ts";
 import {
   destinationObstacle,
   lagReasons,
@@ -104,7 +104,7 @@ function reductionProblem(
     if (reservation !== null)
       return `No replica is removed while a remaining one may stop. ${reservation}`;
   }
-  const minIsr = configuredMinIsr(view, topicId);
+  const minIsr = chosenMinIsr(view, topicId);
   if (to.length >= minIsr) return null;
   return `The partition would have fewer replicas than min.insync.replicas=${minIsr}. Lower that config to ${to.length}, or ${CANCEL}.`;
 }

@@ -6,7 +6,6 @@ import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
-import type { NewRecord } from "../../protocol/metadata-record.ts";
 import {
   type Decision,
   errorFields,
@@ -17,6 +16,7 @@ import type { MetadataView, PartitionState, TopicState } from "../model/metadata
 import { isEmptied } from "../model/survivors.ts";
 import { quotedTopicName } from "../model/topic-name.ts";
 import type { PolicyGuard } from "../model/topic-policy.ts";
+import { decideHolds } from "./min-isr-hold.ts";
 import { type PartitionChange, partitionChange } from "./partition-change.ts";
 import { isReassigning, reassignmentRevert, reassignmentTo } from "./partition-reassignment.ts";
 import { MAX_REPLICATION_FACTOR, TOO_MANY_REPLICAS } from "./placement.ts";
@@ -27,6 +27,12 @@ type Request = RequestOf<"alterPartitionReassignments">;
 type RequestedPartition = Request["topics"][number]["partitions"][number];
 type Response = NonNullable<ResponseInit<"alterPartitionReassignments">["responses"]>[number];
 
+interface ReassignmentContext {
+  readonly policies?: PolicyGuard | undefined;
+  /** False if an Apache controller may lead next, which would never end a hold of min ISR. */
+  readonly mayHold?: boolean;
+}
+
 /**
  * Error codes for one partition: UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT,
  * INVALID_REPLICATION_FACTOR (with `allowReplicationFactorChange` false),
@@ -36,7 +42,7 @@ type Response = NonNullable<ResponseInit<"alterPartitionReassignments">["respons
 export function* decideAlterPartitionReassignments(
   request: Request,
   view: MetadataView,
-  policies?: PolicyGuard,
+  { policies, mayHold = true }: ReassignmentContext = {},
 ): Steps<Decision<ResponseInit<"alterPartitionReassignments">>> {
   if (request.topics.length === 0) return responseOnly({});
   const alteration: Alteration = {
@@ -59,10 +65,12 @@ export function* decideAlterPartitionReassignments(
     }
     responses.push({ name, partitions: altered });
   }
+  const holds = mayHold ? yield* decideHolds(view, alteration.records) : [];
+  const records = [...holds, ...alteration.records];
   return {
-    records: alteration.records,
+    records,
     atomic: true,
-    groups: alteration.records.map(() => ({ recordCount: 1 })),
+    groups: records.map(() => ({ recordCount: 1 })),
     response: {
       allowReplicationFactorChange: request.allowReplicationFactorChange,
       errorMessage: null,
@@ -75,7 +83,7 @@ interface Alteration {
   readonly view: MetadataView;
   readonly rules: TopicRuleCache;
   readonly mayChangeFactor: boolean;
-  readonly records: NewRecord[];
+  readonly records: PartitionChange[];
   /** How many directories each partition has after the records so far. See `withDirectories`. */
   readonly directoryCounts: Map<string, number>;
 }
@@ -126,7 +134,7 @@ function withDirectories(
   { directoryCounts }: Alteration,
   record: PartitionChange,
   partition: PartitionState,
-): NewRecord {
+): PartitionChange {
   const { data } = record;
   const key = `${data.topicId}-${data.partitionId}`;
   const count =

@@ -5,9 +5,9 @@
 
 import { isPause, PAUSE } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
-import { effectiveTopicConfig } from "../configs/effective-config.ts";
+import { effectiveTopicConfig, inheritedTopicConfig } from "../configs/effective-config.ts";
+import { ownTopicConfigs } from "../configs/held-value.ts";
 import {
-  ConfigResource,
   FIRST_PARTITION,
   type MetadataView,
   NO_LEADER,
@@ -31,31 +31,22 @@ export function configuredMinIsr(view: MetadataView, topicId: Uuid): number {
   return parseMinIsr(effectiveTopicConfig(view, name, MIN_ISR_CONFIG));
 }
 
+/** The value that users have chosen for the topic, which applies again after a hold. */
+export function chosenMinIsr(view: MetadataView, topicId: Uuid): number {
+  const own = ownTopicConfigs(view, view.topicById(topicId)?.name ?? "").get(MIN_ISR_CONFIG);
+  return parseMinIsr(own ?? inheritedTopicConfig(view, MIN_ISR_CONFIG));
+}
+
 export function parseMinIsr(text: string): number {
   const value = Number(text);
   // The value may come from a broker config, which is not validated when it is set.
   return Number.isInteger(value) ? Math.max(value, 1) : 1;
 }
 
-/** Whether an operation may hold the topic's value at 1, as `held-min-isr.ts` explains. */
-export function canHoldMinIsr(view: MetadataView, topicId: Uuid): boolean {
-  const name = view.topicById(topicId)?.name ?? "";
-  if (view.configs(ConfigResource.TOPIC, name).has(MIN_ISR_CONFIG)) return false;
-  // An ELR is only complete as long as the value does not fall.
-  for (const at of view.searchMarked("elr", { topicId, partitionIndex: 0 })) {
-    if (at.topicId !== topicId) break;
-    if (!isPause(at)) return false;
-  }
-  // A replicated partition could otherwise acknowledge messages that only one broker has.
-  for (const { partition } of view.partitions(topicId))
-    if (partition.replicas.length - partition.addingReplicas.length > 1) return false;
-  return true;
-}
-
 /** Caches the config of the last topic, for a pass over partitions topic by topic. */
 export class MinIsr {
   readonly #view: MetadataView;
-  #last: { readonly topicId: Uuid; readonly configured: number; canHold?: boolean } | null = null;
+  #last: { readonly topicId: Uuid; readonly configured: number } | null = null;
 
   constructor(view: MetadataView) {
     this.#view = view;
@@ -70,25 +61,9 @@ export class MinIsr {
   }
 
   configured(topicId: Uuid): number {
-    return this.#topic(topicId).configured;
-  }
-
-  /**
-   * Whether a partition with this many replicas would refuse acks=all while an operation copies it.
-   * The new replica counts towards the cap at once, and so can raise the minimum above the ISR.
-   */
-  isStoppedByCopy(topicId: Uuid, replicaCount: number): boolean {
-    const topic = this.#topic(topicId);
-    if (replicaCount >= topic.configured) return false;
-    if (replicaCount > 1) return true;
-    topic.canHold ??= canHoldMinIsr(this.#view, topicId);
-    return !topic.canHold;
-  }
-
-  #topic(topicId: Uuid) {
     if (this.#last?.topicId !== topicId)
       this.#last = { topicId, configured: configuredMinIsr(this.#view, topicId) };
-    return this.#last;
+    return this.#last.configured;
   }
 
   stateOf(at: Pick<PartitionAt, "topicId" | "partition">): MinIsrState | null {

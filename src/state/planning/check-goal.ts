@@ -7,7 +7,6 @@
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { isPause, PAUSE, type Pause, type Steps } from "../../base/steps.ts";
-import { effectiveTopicConfig } from "../configs/effective-config.ts";
 import {
   type BrokerState,
   type MetadataView,
@@ -17,7 +16,7 @@ import {
 } from "../model/metadata-view.ts";
 import { isExtendable } from "../model/operation-state.ts";
 import { COMMANDS, OPTIONS } from "../model/operator-commands.ts";
-import { searchIncompleteIsrs } from "../partitions/min-isr.ts";
+import { chosenMinIsr, searchIncompleteIsrs } from "../partitions/min-isr.ts";
 import { brokersText, destinationObstacles } from "../partitions/obstacles.ts";
 import { MAX_REPLICATION_FACTOR } from "../partitions/placement.ts";
 import { Cost, Effort } from "./effort.ts";
@@ -123,7 +122,7 @@ function factorRefusal(
       `The replication factor must be an integer from 1 to ${MAX_REPLICATION_FACTOR}.`,
     );
   }
-  const minIsr = Number(effectiveTopicConfig(view, topic.name, "min.insync.replicas"));
+  const minIsr = chosenMinIsr(view, topicId);
   if (replicationFactor < minIsr) {
     return invalidFactor(
       `The replication factor ${replicationFactor} is below the topic's min.insync.replicas of ${minIsr}. Lower that config first.`,

@@ -16,7 +16,7 @@ import {
   type PartitionState,
   type TopicState,
 } from "../model/metadata-view.ts";
-import { MinIsr } from "../partitions/min-isr.ts";
+import { CopyOutages } from "../partitions/min-isr-hold.ts";
 import { lagReasons, leaderlessReason } from "../partitions/obstacles.ts";
 import { Counts } from "./distribution.ts";
 import { Cost, type Effort } from "./effort.ts";
@@ -62,7 +62,7 @@ export class Layout {
   readonly rules: GoalRules;
 
   readonly #view: MetadataView;
-  readonly #minIsr: MinIsr;
+  readonly #outages: CopyOutages;
   readonly #numbers = new Map<number, number>();
   /**
    * The number of each rack. An unregistered broker counts as a rack of its own, keyed by its ID.
@@ -72,7 +72,7 @@ export class Layout {
   constructor(view: MetadataView, rules: GoalRules) {
     const { destinations, receiverIds } = rules;
     this.#view = view;
-    this.#minIsr = new MinIsr(view);
+    this.#outages = new CopyOutages(view);
     this.rules = rules;
     this.rackRule = new RackRule(view, rules.leavingIds);
     this.destinations = destinations.map(({ brokerId }) => this.#numberOf(brokerId));
@@ -127,7 +127,7 @@ export class Layout {
     const size = this.rules.sizeOf(partition);
     const blocker = blockerOf(partition, size);
     const isSkipped =
-      this.rules.goal.kind === "rebalance" && this.#minIsr.isStoppedByCopy(topicId, size);
+      this.rules.goal.kind === "rebalance" && this.#outages.isStoppedByCopy(topicId, size);
     if (blocker === null && !isSkipped) {
       this.table.addPartition(brokers, this.rules.rolesOf(partition), size);
       return;

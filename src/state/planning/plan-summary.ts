@@ -6,6 +6,7 @@
 import type { Steps } from "../../base/steps.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
+import { needsHold } from "../partitions/min-isr-hold.ts";
 import { isTrue } from "../partitions/topic-rules.ts";
 import { Column } from "./column.ts";
 import { Counts, type TopicRange } from "./distribution.ts";
@@ -35,6 +36,7 @@ export function* summarize(
     lowerBound: 0,
     rackViolations: layout.rackViolations,
     tieredTopics: 0,
+    needsHold: false,
   };
   for (const topic of table.topics()) yield* addTopic(summary, view, layout, topic, effort);
   const { moved, copies } = summary;
@@ -68,7 +70,8 @@ function* addTopic(
   const { table, brokerIds, racks, rackRule } = layout;
   const counts = { before: new Counts(), after: new Counts() };
   let rackRepairs = 0;
-  let hasCopies = false;
+  /** Of the partitions that get a new replica. */
+  let fewestReplicas = Number.POSITIVE_INFINITY;
   for (let partition = start; partition < end; partition++) {
     const before = table.before(partition);
     const after = table.after(partition);
@@ -82,7 +85,7 @@ function* addTopic(
 
     summary.moved.push(partition);
     summary.copies += copies;
-    hasCopies ||= copies > 0;
+    if (copies > 0) fewestReplicas = Math.min(fewestReplicas, before.length);
     if (rackRule.isViolation(idsOf(after, brokerIds))) summary.rackViolations += 1;
     if (rackRule.isViolation(idsOf(before, brokerIds))) {
       summary.rackViolations -= 1;
@@ -91,11 +94,12 @@ function* addTopic(
     effort.add(4 * after.length * Cost.REPLICA);
   }
   effort.add(4 * brokerIds.length * Cost.BROKER);
-  if (!hasCopies) return;
+  if (!Number.isFinite(fewestReplicas)) return;
 
   summary.lowerBound += Math.max(rackRepairs, growth(counts.before, counts.after));
   const name = view.topicById(table.identify(start).topicId)?.name ?? "";
   if (isTrue(effectiveTopicConfig(view, name, "remote.storage.enable"))) summary.tieredTopics += 1;
+  summary.needsHold ||= needsHold(view, name, fewestReplicas);
   yield;
 }
 

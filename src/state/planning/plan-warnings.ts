@@ -15,10 +15,15 @@ export interface Findings {
   rackViolations: number;
   /** How many topics with tiered storage have replicas to copy. */
   tieredTopics: number;
+  /** Whether a copy needs a hold of min.insync.replicas. */
+  needsHold: boolean;
 }
 
+export const HOLD_WARNING =
+  "While a partition with fewer replicas than the cluster's min.insync.replicas is copied, its topic's value is lowered to that number, so that its producers can continue. The topic's other partitions then have no eligible leader replicas. If one of them falls below the cluster's value, that value returns, and the copied partitions refuse acks=all too.";
+
 export function planWarnings(view: MetadataView, layout: Layout, findings: Findings): string[] {
-  const { rackViolations, tieredTopics } = findings;
+  const { rackViolations, tieredTopics, needsHold } = findings;
   const { goal, leavingIds, destinations, receiverIds } = layout.rules;
   const { reassigningPartitions, offlinePartitions } = view.markedCounts();
   const isRebalance = goal.kind === "rebalance";
@@ -46,7 +51,8 @@ export function planWarnings(view: MetadataView, layout: Layout, findings: Findi
     unfinished.length > 0 &&
       `Replicas remain on ${brokersText(unfinished)}, because their partitions are blocked or outside the scope.`,
     layout.skippedCount > 0 &&
-      "The skipped partitions have fewer replicas than min.insync.replicas, so a move would make them refuse producers with acks=all. To include them, lower that config of their topics.",
+      "The skipped partitions have fewer replicas than min.insync.replicas, so a move would make them refuse producers with acks=all. To include them, lower or delete their topic's own value, or bring its other partitions back in sync.",
+    needsHold && HOLD_WARNING,
     reassigningPartitions > 0 &&
       `The plan counts ${counted(reassigningPartitions, "running reassignment")} as finished.`,
     isRebalance &&

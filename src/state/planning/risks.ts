@@ -8,7 +8,7 @@ import { listed } from "../../base/name-list.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { OPTIONS } from "../model/operator-commands.ts";
-import { MinIsr } from "../partitions/min-isr.ts";
+import { CopyOutages } from "../partitions/min-isr-hold.ts";
 import { MAX_LISTED_PARTITIONS, type Move, type Risk, type RiskName } from "./plan.ts";
 import { RackRule } from "./rack-spread.ts";
 
@@ -16,7 +16,7 @@ const MAX_NAMED_IN_REFUSAL = 10;
 
 const MESSAGES = {
   outage:
-    "Partitions with fewer replicas than min.insync.replicas would refuse producers with acks=all until their new replica is in sync. To avoid that, first lower that config of their topics.",
+    "Partitions with fewer replicas than min.insync.replicas would refuse producers with acks=all until their new replica is in sync. The controller cannot lower that config during the copy, because their topic has its own value, or has partitions that are below it. To avoid the outage, first lower or delete the topic's value, or bring those partitions back in sync.",
   "rack-spread":
     "Partitions would be spread less evenly over the racks, so the loss of one rack would affect more of their replicas.",
 } as const;
@@ -27,20 +27,21 @@ type MoveRisk = keyof typeof MESSAGES;
 export class RiskCheck {
   readonly racks: RackRule;
   readonly #view: MetadataView;
-  readonly #minIsr: MinIsr;
+  readonly #outages: CopyOutages;
   readonly #found = new Map<MoveRisk, { count: number; listed: Risk["partitions"][number][] }>();
 
   /** `leavingIds` are the brokers of a decommission that has not started yet. */
   constructor(view: MetadataView, leavingIds: Iterable<number> = []) {
     this.#view = view;
-    this.#minIsr = new MinIsr(view);
+    this.#outages = new CopyOutages(view);
     this.racks = new RackRule(view, leavingIds);
   }
 
-  risksOf({ topicId, from, to }: Move): MoveRisk[] {
+  /** `replicaCount` differs from that of `from` once a move with several steps has begun. */
+  risksOf({ topicId, from, to }: Move, replicaCount = from.length): MoveRisk[] {
     const risks: MoveRisk[] = [];
     const isCopying = to.some((id) => !from.includes(id));
-    if (isCopying && this.#minIsr.isStoppedByCopy(topicId, from.length)) risks.push("outage");
+    if (isCopying && this.#outages.isStoppedByCopy(topicId, replicaCount)) risks.push("outage");
     if (this.racks.isWorse(from, to)) risks.push("rack-spread");
     return risks;
   }

@@ -13,7 +13,9 @@ import { countSteps, type Steps } from "../../base/steps.ts";
 import { rejectionRisk } from "../configs/broker-validation.ts";
 import { configText, parseConfig } from "../configs/config-key.ts";
 import { staticTopicDefaults } from "../configs/effective-config.ts";
+import { ownTopicConfigs } from "../configs/held-value.ts";
 import { TOPIC_CONFIGS, type TopicConfig } from "../configs/topic-config.ts";
+import { MIN_INSYNC_REPLICAS } from "../features/cluster-min-isr.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import type { PolicyBound, TopicPolicy } from "../model/topic-policy.ts";
 import { boundProblem } from "./bounds.ts";
@@ -93,7 +95,11 @@ export class ConfigValues {
   }
 
   of(type: typeof ConfigResource.TOPIC | typeof ConfigResource.BROKER, name: string): Configs {
-    return this.#changed.get(`${type}/${name}`) ?? this.#view.configs(type, name);
+    const changed = this.#changed.get(`${type}/${name}`);
+    if (changed !== undefined) return changed;
+    // Policies judge what users have set. A hold of min.insync.replicas ends by itself.
+    if (type === ConfigResource.TOPIC) return ownTopicConfigs(this.#view, name);
+    return this.#view.configs(type, name);
   }
 
   set(type: number, name: string, configs: Configs): void {
@@ -101,8 +107,9 @@ export class ConfigValues {
     if (type === ConfigResource.BROKER && name !== "") this.#brokerNames?.push(name);
   }
 
-  /** Whether a topic sets a config. Reads one row, whereas `of` scans. */
+  /** Whether a topic sets a config. Reads one row if it can, whereas `of` scans. */
   overrides(topic: string, name: string): boolean {
+    if (name === MIN_INSYNC_REPLICAS) return this.of(ConfigResource.TOPIC, topic).has(name);
     const changed = this.#changed.get(`${ConfigResource.TOPIC}/${topic}`);
     return (
       changed?.has(name) ?? this.#view.configOffset(ConfigResource.TOPIC, topic, name) !== null

@@ -131,7 +131,7 @@ function* findingProblems(
     yield;
   }
   if (!limitsConfigs(policy)) return problems;
-  for (const layers of yield* configs.findingLayers(view.configs(ConfigResource.TOPIC, name))) {
+  for (const layers of yield* configs.findingLayers(configs.of(ConfigResource.TOPIC, name))) {
     for (const problem of configs.boundProblems(policy, null, layers)) problems.add(problem);
     yield* countSteps(policy.bounds.length);
   }

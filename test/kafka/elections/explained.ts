@@ -22,6 +22,8 @@ export const PROMISES: Readonly<Record<string, (one: Comparison) => boolean>> = 
   "a leader is an active replica in the ISR": ({ ours: { leader, isr, replicas }, change }) =>
     leader === NO_LEADER ||
     (isr.includes(leader) && replicas.includes(leader) && change.acceptable.includes(leader)),
+  "the ELR has only replicas": ({ ours: { elr, replicas } }) =>
+    elr.every((id) => replicas.includes(id)),
   "no replica is removed that Apache keeps": ({ apache, ours }) =>
     apache.replicas.every((id) => ours.replicas.includes(id)),
 };
@@ -203,6 +205,7 @@ function hasMembers(one: Comparison): boolean {
   // Without an ELR, the last members stay listed.
   if (expected.length === 0 && !state.hasElr)
     expected = state.partition.isr.filter((id) => ours.replicas.includes(id));
-  const elr = isr.length < state.minIsr ? without(formerMembers(one), expected) : [];
+  const members = formerMembers(one).filter((id) => ours.replicas.includes(id));
+  const elr = isr.length < state.minIsr ? without(members, expected) : [];
   return isSame(ours.isr, expected) && isSame(ours.elr, elr.toSorted());
 }

@@ -48,8 +48,17 @@ function outcomeOf({ partition }: State, record: ChangeRecord): Outcome {
   };
 }
 
-export function comparisonOf(one: Case, apache: ChangeRecord, ours: ChangeRecord): Comparison {
+/** Apache's record without the replicas in its ELR that it removes, and whose logs are deleted. */
+function withoutRemoved({ partition }: State, record: ChangeRecord): ChangeRecord {
+  if (!record?.replicas) return record;
+  const { eligibleLeaderReplicas, ...rest } = record;
+  const elr = (eligibleLeaderReplicas ?? partition.elr).filter((id) => rest.replicas?.includes(id));
+  return isSame(elr, partition.elr) ? rest : { ...rest, eligibleLeaderReplicas: elr };
+}
+
+export function comparisonOf(one: Case, record: ChangeRecord, ours: ChangeRecord): Comparison {
   const { state, change, isDiskLost } = one;
+  const apache = withoutRemoved(state, record);
   const emptied = emptiedAfter(one);
   const { replicas, isr, addingReplicas } = state.partition;
   const cancelled = change.trigger === "cancellation" ? addingReplicas : [];

@@ -97,6 +97,7 @@ const TASKS: Readonly<Record<TaskName, true>> = {
   "elect-preferred": true,
   "elect-unclean": true,
   "broker-maintenance": true,
+  "remove-former-replicas": true,
   "expire-delegation-tokens": true,
   "expire-access-tokens": true,
   "expire-stored-responses": true,

@@ -52,7 +52,8 @@ export function takeoverBatches(
   controllers: FormatDocument["controllers"],
   records: readonly NewRecord[] = [],
 ): Batch[] {
-  const padding = Array.from({ length: PADDING_RECORDS }, (_, index) => ({
+  const length = Math.max(PADDING_RECORDS, records.length);
+  const padding = Array.from({ length }, (_, index) => ({
     key: null,
     value: encodeRecord(records[index] ?? { type: "noOp", version: 0, data: {} }),
   }));
@@ -61,7 +62,7 @@ export function takeoverBatches(
   const { endOffset } = snapshotId;
   return [
     { baseOffset: endOffset, control: false, records: padding },
-    { baseOffset: endOffset + PADDING_RECORDS, control: true, records: voterSet },
+    { baseOffset: endOffset + length, control: true, records: voterSet },
   ].map((batch) => {
     const bytes = encodeBatch({ ...batch, leaderEpoch: epoch, timestampMs });
     return present(readBatch(bytes), "an encoded batch is complete");

@@ -1,102 +1,360 @@
 /** Topics with one replica stay writable while they move, although the cluster's min ISR is 2. */
 
-import { expect, test } from "vitest";
-import { ELR_FEATURE } from "../../../../src/state/features/features.ts";
+import { describe, expect, test } from "vitest";
+import { complete } from "../../../../src/base/steps.ts";
+import { LeaderMinIsr } from "../../../../src/state/brokers/leader-min-isr.ts";
 import { ConfigResource } from "../../../../src/state/model/metadata-view.ts";
-import { configuredMinIsr } from "../../../../src/state/partitions/min-isr.ts";
-import { Cluster } from "../../../harness/controller/cluster.ts";
-import { LONG_SESSIONS, MovingCluster, times } from "./moving-cluster.ts";
+import { decideAlterPartitionReassignments } from "../../../../src/state/partitions/decide-alter-partition-reassignments.ts";
+import { holdRecord } from "../../../../src/state/partitions/min-isr-hold.ts";
+import { planMoves } from "../../../../src/state/planning/plan-moves.ts";
+import { HOLD_WARNING } from "../../../../src/state/planning/plan-warnings.ts";
+import { findingViolations } from "../../../../src/state/policies/existing-violations.ts";
+import { markedPartitions } from "../../../support/marked-partitions.ts";
+import { formattedWithElr, isrRequest, MovingCluster, times } from "./moving-cluster.ts";
 
 const MIN_ISR = "min.insync.replicas";
 const DRAIN = { kind: "decommission", brokerIds: [11] } as const;
+const ORDERS = { resourceType: ConfigResource.TOPIC, resourceName: "orders" };
 
-function newCluster(assignment: number[][], controllers = 1): MovingCluster {
-  const cluster = new Cluster({ seed: 7, controllers, properties: LONG_SESSIONS });
-  Object.assign(cluster.document.features, { [ELR_FEATURE]: 1 });
-  cluster.format();
-  return new MovingCluster(assignment, cluster);
+const newCluster = (assignment: number[][], controllers = 1) =>
+  new MovingCluster(assignment, formattedWithElr(controllers));
+
+const stored = ({ view }: MovingCluster, topic = "orders") =>
+  view.configs(ConfigResource.TOPIC, topic).get(MIN_ISR);
+
+/** Partition 0 has one replica and is being copied. Partition 1 has two. */
+function unevenCopy(): MovingCluster {
+  const moving = newCluster([[11], [12]]);
+  moving.reassign(1, [12, 13]);
+  moving.catchUp();
+  moving.reassign(0, [14]);
+  return moving;
 }
 
-const minIsr = ({ view }: MovingCluster) =>
-  configuredMinIsr(view, view.topicByName("orders")!.topicId);
-const ownValue = ({ view }: MovingCluster) =>
-  view.configs(ConfigResource.TOPIC, "orders").get(MIN_ISR);
-
-test.each([
-  [DRAIN, 6],
-  [{ kind: "rebalance" }, 4],
-  [{ kind: "replication-factor", topic: "orders", replicationFactor: 3 }, 6],
-] as const)("%j needs no accepted risk, and leaves no config behind", (goal, finishedMoves) => {
-  const moving = newCluster(times(6, [11]));
-  expect(minIsr(moving)).toBe(2);
-  expect(moving.start(goal, { maxMovesPerBroker: 1 })).toBeNull();
-  expect([moving.status.moves.length, minIsr(moving)]).toEqual([1, 1]);
-  moving.catchUp();
-  expect(moving.status).toMatchObject({ state: "completed", finishedMoves });
-  expect([minIsr(moving), ownValue(moving)]).toEqual([2, undefined]);
-});
-
-test("a cancellation after a failover restores the value", () => {
-  const moving = newCluster([[11]], 3);
-  moving.start(DRAIN);
+function failOver(moving: MovingCluster): void {
   moving.cluster.kill(moving.cluster.leader());
+  moving.cluster.leader();
   moving.settle();
-  expect(minIsr(moving)).toBe(1);
-  moving.change({ what: "cancel" });
-  expect([moving.status.state, ownValue(moving)]).toEqual(["cancelled", undefined]);
+}
+
+describe("a reassignment of Kafka's tool", () => {
+  const request = (replicas: number[]) => ({
+    timeoutMs: 5000,
+    allowReplicationFactorChange: true,
+    topics: [{ name: "orders", partitions: [{ partitionIndex: 0, replicas }] }],
+  });
+
+  test("holds the topic before the copy starts, in the same decision", () => {
+    const { view } = newCluster([[11]]);
+    const { records, groups } = complete(decideAlterPartitionReassignments(request([12]), view));
+    expect(records).toMatchObject([holdRecord("orders", 1), { type: "partitionChange" }]);
+    expect(groups).toHaveLength(2);
+  });
+
+  test("holds nothing if an Apache controller may lead next", () => {
+    const { view } = newCluster([[11]]);
+    const decision = decideAlterPartitionReassignments(request([12]), view, { mayHold: false });
+    expect(complete(decision).records.map(({ type }) => type)).toEqual(["partitionChange"]);
+  });
+
+  test.each([[[12]], [[11, 12]], [[12, 13, 14]]])("to %j is held until it ends", (replicas) => {
+    const moving = newCluster([[11]]);
+    moving.reassign(0, replicas);
+    expect(stored(moving)).toBe("01");
+    moving.catchUp();
+    expect([moving.replicas(), stored(moving)]).toEqual([[replicas], undefined]);
+  });
+
+  test("is held until the last copy of the topic has ended or is cancelled", () => {
+    const moving = newCluster(times(2, [11]));
+    for (const index of [0, 1]) moving.reassign(index, [11, 12]);
+    moving.setIsr(0);
+    expect(stored(moving)).toBe("01");
+    moving.reassign(1, null);
+    expect(stored(moving)).toBeUndefined();
+  });
+
+  test.each([[[13]], [[11, 12, 13]]])("stays held when one to %j replaces it", (replicas) => {
+    const moving = newCluster([[11]]);
+    moving.reassign(0, [11, 12]);
+    moving.reassign(0, replicas);
+    expect([moving.partitions()[0]?.partition.addingReplicas, stored(moving)]).toEqual([
+      [13],
+      "01",
+    ]);
+    moving.catchUp();
+    expect(stored(moving)).toBeUndefined();
+  });
+
+  test("is not held for a replicated partition, even if a replica has never been in sync", () => {
+    const moving = newCluster([[11, 12]]);
+    moving.beat(13, { wantFence: true });
+    moving.create("late", [[11, 13]]);
+    const topics = ["orders", "late"].map((name) => ({ ...request([11, 14]).topics[0]!, name }));
+    moving.call("alterPartitionReassignments", { topics, timeoutMs: 5000 });
+    expect([stored(moving), stored(moving, "late")]).toEqual([undefined, undefined]);
+  });
+
+  test("follows the topic's own value and the cluster's value", () => {
+    const moving = newCluster([[11]]);
+    moving.configure("orders", MIN_ISR, "2");
+    moving.reassign(0, [12]);
+    expect(stored(moving)).toBe("2");
+    moving.configure("orders", MIN_ISR, null);
+    expect(stored(moving)).toBe("01");
+    moving.configure("", MIN_ISR, "1");
+    expect(stored(moving)).toBeUndefined();
+    moving.configure("", MIN_ISR, "3");
+    expect(stored(moving)).toBe("01");
+  });
+
+  test("is released by a leader that did not start it", () => {
+    const moving = newCluster([[11]], 3);
+    moving.reassign(0, [12]);
+    failOver(moving);
+    expect(stored(moving)).toBe("01");
+    moving.catchUp();
+    expect(stored(moving)).toBeUndefined();
+  });
+
+  test("is released if the leader fails right after the end of the copy", () => {
+    const moving = newCluster([[11]], 3);
+    const { cluster } = moving;
+    moving.reassign(0, [12]);
+    const report = isrRequest(moving.view, moving.partitions()[0]!);
+    cluster.callAsPeer(cluster.leader(), "alterPartition", report);
+    expect([moving.replicas(), stored(moving)]).toEqual([[[12]], "01"]);
+    failOver(moving);
+    expect(stored(moving)).toBeUndefined();
+  });
+
+  test("gets its hold from a new leader that finds it without one", () => {
+    const moving = newCluster([[11]], 3);
+    const { cluster } = moving;
+    moving.configure("orders", MIN_ISR, "2");
+    moving.reassign(0, [12]);
+    const configs = [{ name: MIN_ISR, configOperation: 1, value: null }];
+    const resources = [{ ...ORDERS, configs }];
+    cluster.callAsPeer(cluster.leader(), "incrementalAlterConfigs", { resources });
+    expect(stored(moving)).toBeUndefined();
+    failOver(moving);
+    expect(stored(moving)).toBe("01");
+  });
 });
 
-test("a value that a client sets during the move stays", () => {
-  const moving = newCluster([[11]]);
-  moving.start(DRAIN);
-  moving.configure("orders", MIN_ISR, "1");
-  moving.catchUp();
-  expect([moving.status.state, ownValue(moving)]).toEqual(["completed", "1"]);
+describe("an operation", () => {
+  test.each([
+    [DRAIN, 6],
+    [{ kind: "rebalance" }, 4],
+    [{ kind: "replication-factor", topic: "orders", replicationFactor: 3 }, 6],
+  ] as const)("%j needs no accepted risk, and leaves no config behind", (goal, finishedMoves) => {
+    const moving = newCluster(times(6, [11]));
+    expect(moving.start(goal, { maxMovesPerBroker: 1 })).toBeNull();
+    expect([moving.status.moves.length, stored(moving)]).toEqual([1, "01"]);
+    moving.catchUp();
+    expect(moving.status).toMatchObject({ state: "completed", finishedMoves });
+    expect(stored(moving)).toBeUndefined();
+  });
+
+  test("says in its plan whether it needs a hold", () => {
+    const warns = (replicas: number[]) => {
+      const plan = complete(planMoves(newCluster([replicas]).view, DRAIN));
+      return "warnings" in plan && plan.warnings.includes(HOLD_WARNING);
+    };
+    expect([[11], [11, 12], [12]].map(warns)).toEqual([true, false, false]);
+  });
+
+  test("with assignments that add replicas finishes, also if its copies end together", () => {
+    const moving = newCluster(times(12, [11]));
+    const { cluster } = moving;
+    expect(moving.assign(times(12, [11, 12, 13]))).toBeNull();
+    for (let round = 0; round < 10; round++) {
+      for (const at of markedPartitions(moving.view, "reassigning"))
+        cluster.callAsPeer(cluster.leader(), "alterPartition", isrRequest(moving.view, at));
+      cluster.run(2000);
+    }
+    expect(moving.status).toMatchObject({ state: "completed", finishedMoves: 12, blockedCount: 0 });
+  });
+
+  test("holds each step at the replicas that the partition has so far", () => {
+    const moving = newCluster([[11]]);
+    moving.configure("", MIN_ISR, "3");
+    expect(moving.assign([[11, 12, 13]])).toBeNull();
+    expect(stored(moving)).toBe("01");
+    moving.setIsr(0);
+    expect([moving.replicas(), stored(moving)]).toEqual([[[11, 12, 13]], "02"]);
+    moving.setIsr(0);
+    expect([moving.status.state, stored(moving)]).toEqual(["completed", undefined]);
+  });
+
+  test("has no hold during a pause without copies, and takes it again", () => {
+    const moving = newCluster(times(2, [11]));
+    const goal = { kind: "replication-factor", topic: "orders", replicationFactor: 2 } as const;
+    moving.start(goal, { maxMovesPerBroker: 1 });
+    moving.change({ what: "pause" });
+    moving.catchUp();
+    expect([moving.status.finishedMoves, stored(moving)]).toEqual([1, undefined]);
+    moving.change({ what: "resume" });
+    expect([moving.status.moves.length, stored(moving)]).toEqual([1, "01"]);
+    moving.catchUp();
+    expect([moving.status.state, stored(moving)]).toEqual(["completed", undefined]);
+  });
+
+  test("never shows as completed with a hold", () => {
+    const moving = newCluster([[11]]);
+    const { cluster } = moving;
+    moving.assign([[12]]);
+    const report = isrRequest(moving.view, moving.partitions()[0]!);
+    cluster.callAsPeer(cluster.leader(), "alterPartition", report);
+    for (let ms = 0; ms < 1000 && moving.status.moves.length > 0; ms++) cluster.run(1);
+    expect([moving.status.moves, stored(moving)]).toEqual([[], undefined]);
+  });
+
+  test("restores the value when it is cancelled after a failover", () => {
+    const moving = newCluster([[11]], 3);
+    moving.start(DRAIN);
+    failOver(moving);
+    expect(stored(moving)).toBe("01");
+    moving.change({ what: "cancel" });
+    expect([moving.status.state, stored(moving)]).toEqual(["cancelled", undefined]);
+  });
+
+  test("has the risk outage if the topic has its own value", () => {
+    const moving = newCluster([[11]]);
+    moving.configure("orders", MIN_ISR, "2");
+    expect(moving.start(DRAIN)).toContain("`--accept outage`");
+    expect(moving.start(DRAIN, { accept: ["outage"] })).toBeNull();
+    expect([moving.status.moves.length, stored(moving)]).toEqual([1, "2"]);
+  });
+
+  test("does not take the held value for the topic's when it removes replicas", () => {
+    const moving = unevenCopy();
+    const message = "min.insync.replicas=2. Lower that config first.";
+    expect(moving.assign([[14], [12]])).toContain(message);
+    const goal = { kind: "replication-factor", topic: "orders", replicationFactor: 1 } as const;
+    expect(moving.start(goal)).toContain("below the topic's min.insync.replicas of 2");
+  });
 });
 
-test("the move of a replicated partition keeps the value", () => {
-  const moving = newCluster([[11, 12]]);
-  moving.start(DRAIN);
-  expect([moving.status.moves.length, minIsr(moving)]).toEqual([1, 2]);
+describe("the other partitions of a held topic", () => {
+  test("end the hold while they are below the minimum", () => {
+    const moving = unevenCopy();
+    expect(stored(moving)).toBe("01");
+    moving.setIsr(1, [12]);
+    expect(stored(moving)).toBeUndefined();
+    moving.setIsr(1);
+    expect(stored(moving)).toBe("01");
+  });
+
+  test("keep their ELR, because no hold begins meanwhile", () => {
+    const moving = unevenCopy();
+    moving.reassign(0, null);
+    moving.setIsr(1, [12]);
+    expect(moving.start(DRAIN)).toContain("`--accept outage`");
+    moving.reassign(0, [14]);
+    expect([stored(moving), moving.partitions()[1]?.partition.elr]).toEqual([undefined, [13]]);
+  });
+
+  test("keep an ELR that has arisen during a copy without a hold", () => {
+    const moving = newCluster([[11]]);
+    moving.configure("", MIN_ISR, "1");
+    moving.reassign(0, [11, 12, 13]);
+    moving.setIsr(0, [11, 12]);
+    const { cluster } = moving;
+    const configs = [{ name: MIN_ISR, configOperation: 0, value: "2" }];
+    const resources = [{ resourceType: ConfigResource.BROKER, resourceName: "", configs }];
+    cluster.callAsPeer(cluster.leader(), "incrementalAlterConfigs", { resources });
+    moving.setIsr(0, [11]);
+    expect([stored(moving), moving.partitions()[0]?.partition.elr]).toEqual([undefined, [12]]);
+  });
+
+  test("make an operation wait with its next copy until they are in sync", () => {
+    const moving = newCluster(times(2, [11]));
+    moving.assign(times(2, [11, 12]), { maxMovesPerBroker: 1 });
+    moving.change({ what: "pause" });
+    moving.catchUp();
+    const done = moving.replicas().findIndex(({ length }) => length === 2);
+    moving.setIsr(done, [11]);
+    moving.change({ what: "resume" });
+    expect(moving.status).toMatchObject({ moves: [], blockedCount: 1 });
+    moving.setIsr(done);
+    moving.catchUp();
+    expect(moving.status.state).toBe("completed");
+  });
+
+  test("get their leader back after they were offline", () => {
+    const moving = newCluster([[11], [12]]);
+    moving.beat(12, { wantFence: true });
+    expect(moving.assign([[13]])).toBeNull();
+    expect([stored(moving), moving.partitions()[1]?.partition.elr]).toEqual(["01", [12]]);
+    moving.catchUp();
+    moving.beat(12);
+    expect(moving.partitions().map(({ partition }) => partition.leader)).toEqual([13, 12]);
+  });
+
+  test("count with the cluster's value in a stop check", () => {
+    const moving = unevenCopy();
+    const minIsr = new LeaderMinIsr(moving.view);
+    expect(moving.partitions().map((at) => minIsr.of(at))).toEqual([1, 2]);
+  });
 });
 
-test("the value is not lowered for a topic that also has a replicated partition", () => {
-  const moving = newCluster([[11], [12]]);
-  moving.assign([[11], [12, 13]]);
-  moving.catchUp();
-  expect(moving.start(DRAIN)).toContain("`--accept outage`");
-  expect(moving.start(DRAIN, { accept: ["outage"] })).toBeNull();
-  expect([moving.status.moves.length, minIsr(moving)]).toEqual([1, 2]);
-});
+describe("a client's config change during a hold", () => {
+  const RETENTION = { name: "retention.ms", value: "86400000" };
+  const held = () => {
+    const moving = newCluster([[11]]);
+    moving.reassign(0, [11, 12]);
+    return moving;
+  };
 
-test("a topic that gets more replicas stays writable after a pause between its moves", () => {
-  const moving = newCluster(times(2, [11]));
-  const goal = { kind: "replication-factor", topic: "orders", replicationFactor: 2 } as const;
-  moving.start(goal, { maxMovesPerBroker: 1 });
-  moving.change({ what: "pause" });
-  moving.catchUp();
-  expect([moving.status.finishedMoves, moving.status.moves.length]).toEqual([1, 0]);
-  moving.change({ what: "resume" });
-  expect([moving.status.moves.length, minIsr(moving)]).toEqual([1, 1]);
-  moving.catchUp();
-  expect([moving.status.state, ownValue(moving)]).toEqual(["completed", undefined]);
-});
+  test.each([
+    ["alterConfigs", [{ name: MIN_ISR, value: "1" }, RETENTION], undefined],
+    ["alterConfigs", [{ name: MIN_ISR, value: "1" }], undefined],
+    ["alterConfigs", [RETENTION], undefined],
+    ["alterConfigs", [{ name: MIN_ISR, value: "2" }, RETENTION], "2"],
+    ["incrementalAlterConfigs", [{ name: MIN_ISR, value: "1" }, RETENTION], undefined],
+    ["incrementalAlterConfigs", [{ name: MIN_ISR, value: "01" }], undefined],
+    ["incrementalAlterConfigs", [{ name: MIN_ISR, value: null, configOperation: 1 }], undefined],
+    ["incrementalAlterConfigs", [{ name: MIN_ISR, value: "1" }], "1"],
+  ] as const)("%s with %j leaves the topic's own value %s", (api, configs, own) => {
+    const moving = held();
+    const { cluster } = moving;
+    const resources = [{ ...ORDERS, configs }];
+    const { responses } = cluster.callAsPeer(cluster.leader(), api, { resources });
+    expect([responses[0]?.errorCode, stored(moving)]).toEqual([0, own ?? "01"]);
+    moving.catchUp();
+    const retention = moving.view.configs(ConfigResource.TOPIC, "orders").get(RETENTION.name);
+    const isRetentionSet = configs.some(({ name }) => name === RETENTION.name);
+    expect([stored(moving), retention]).toEqual([
+      own,
+      isRetentionSet ? RETENTION.value : undefined,
+    ]);
+  });
 
-test("the value is not lowered while a partition of the topic has an ELR", () => {
-  const moving = newCluster([[13], [11]]);
-  moving.beat(13, { wantFence: true });
-  expect(moving.partitions()[0]?.partition.elr).toEqual([13]);
-  expect(moving.start(DRAIN)).toContain("`--accept outage`");
-  expect(moving.start(DRAIN, { accept: ["outage"] })).toBeNull();
-  expect([moving.status.moves.length, minIsr(moving)]).toEqual([1, 2]);
-});
+  test("a value that a user has written with a leading zero survives a move", () => {
+    const moving = newCluster([[11]]);
+    moving.configure("orders", MIN_ISR, "01");
+    moving.reassign(0, [12]);
+    moving.catchUp();
+    expect(stored(moving)).toBe("1");
+  });
 
-test("a partition that goes offline during the move of another gets its leader back", () => {
-  const moving = newCluster([[11], [12]]);
-  moving.assign([[13]]);
-  moving.beat(12, { wantFence: true });
-  moving.catchUp();
-  expect([moving.status.state, minIsr(moving)]).toEqual(["completed", 2]);
-  moving.beat(12);
-  expect(moving.partitions().map(({ partition }) => partition.leader)).toEqual([13, 12]);
+  test("the held value violates no policy", () => {
+    const policy = {
+      name: "safe",
+      patternType: "LITERAL",
+      pattern: "orders",
+      action: "block",
+      deletionProtection: false,
+      bounds: [{ name: MIN_ISR, min: "2", max: null, allowed: [] }],
+      namePrefixes: [],
+    } as const;
+    const moving = held();
+    const count = () =>
+      complete(findingViolations(moving.view, { policies: [policy], all: [policy] }, ""))
+        .violationCount;
+    expect(count()).toBe(0);
+    moving.configure("orders", MIN_ISR, "1");
+    expect(count()).toBe(1);
+  });
 });

@@ -9,6 +9,7 @@ import type {
   RequestedGoal,
 } from "../../../../src/controller/call-data/operations.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../../../src/protocol/apis.ts";
+import { ELR_FEATURE } from "../../../../src/state/features/features.ts";
 import {
   ConfigResource,
   type MetadataView,
@@ -25,6 +26,14 @@ export const SECOND_DIRECTORY = "second-directory-AAAAA";
 const SETTLE_MS = 350;
 
 type Limits = Partial<Extract<RequestedChange, { what: "start" }>>;
+
+/** A cluster with the defaults of a new one: eligible leader replicas, and a min ISR of 2. */
+export function formattedWithElr(controllers = 1): Cluster {
+  const cluster = new Cluster({ seed: 7, controllers, properties: LONG_SESSIONS });
+  Object.assign(cluster.document.features, { [ELR_FEATURE]: 1 });
+  cluster.format();
+  return cluster;
+}
 
 export function formatted(controllers = 1): Cluster {
   const cluster = new Cluster({ seed: 7, controllers, properties: LONG_SESSIONS });

@@ -36,7 +36,7 @@ import { kafkaFixture } from "../../../support/kafka-fixtures.ts";
 const AT = { topicId: "AAAAAAAAAAEAAAAAAAAAAg", partitionIndex: 3 };
 const DIR = (broker: number) => `AAAAAAAAAAcAAAAAAAAA${"ABCDEFGH"[broker]}A`;
 
-const AT_RECORD = { topicId: AT.topicId, partitionId: AT.partitionIndex };
+const AT_RECORD: Change["data"] = { topicId: AT.topicId, partitionId: AT.partitionIndex };
 const NOTHING: Change["data"] = { topicId: "", partitionId: -1 };
 
 interface Case {
@@ -141,16 +141,28 @@ it("PartitionChangeRecords with reassignments, ELRs and directories equal those 
         isAcceptable: (id) => row[12].includes(id),
       },
     );
-    // Kafka keeps a removed replica in the ELR when it is added again, although its log is gone.
-    const addedAgain = state.elr.filter(
-      (id) => row[10] === 1 && !state.replicas.includes(id) && target.replicas?.includes(id),
-    );
-    if (addedAgain.length === 0)
-      expect({ row, made: made?.data ?? null }).toEqual({ row, made: written(row[14]) });
-    for (const id of addedAgain) {
-      expect(made?.data.eligibleLeaderReplicas ?? state.elr).not.toContain(id);
-      if (modeOf(row) !== "unclean") expect(made?.data.leader).not.toBe(id);
+    const kafkas = written(row[14]) as Change["data"] | null;
+    const { eligibleLeaderReplicas: _, ...rest } = made?.data ?? AT_RECORD;
+    const { eligibleLeaderReplicas, ...kafkasRest } = kafkas ?? AT_RECORD;
+    const { replicas, elr, isr } = partitionAfter(state, made?.data ?? AT_RECORD);
+    // Kafka's ELR keeps a removed replica, also when it is added again, although its log is gone.
+    const hasLog = (id: number) => state.replicas.includes(id) && replicas.includes(id);
+    const kafkasElr = eligibleLeaderReplicas ?? state.elr;
+    if (row[10] === 0 || [...state.elr, ...kafkasElr].every(hasLog)) {
+      expect({ row, made: made?.data ?? null }).toEqual({ row, made: kafkas });
+      continue;
     }
+    const eligible = [...state.isr, ...state.elr].filter(hasLog);
+    const { leader = -1 } = kafkasRest;
+    const electsFormerReplica = state.elr.includes(leader) && !hasLog(leader);
+    if (rest.leader === kafkasRest.leader && !electsFormerReplica) {
+      expect({ row, rest, elr }).toEqual({ row, rest: kafkasRest, elr: kafkasElr.filter(hasLog) });
+      continue;
+    }
+    // Only a replica with its log replaces Kafka's choice, or else the last known leader.
+    const allowed = [-1, state.leader, ...eligible, ...state.lastKnownElr];
+    if (modeOf(row) !== "unclean") expect(allowed).toContain(rest.leader ?? state.leader);
+    expect({ row, elr }).toEqual({ row, elr: elr.filter((id) => hasLog(id) && !isr.includes(id)) });
   }
 });
 
@@ -217,7 +229,7 @@ describe("PartitionChangeRecord examples", () => {
     });
   });
 
-  it("a replica that a reassignment removed stays in the ELR while the ISR is below the minimum", () => {
+  it("a replica that a reassignment removes does not enter the ELR", () => {
     const shrinking = partition({ replicas: [2, 3, 1], removingReplicas: [1, 3], leader: 2 });
     expect(data(shrinking, {}, { elrEnabled: true })).toEqual({
       ...named,
@@ -226,7 +238,6 @@ describe("PartitionChangeRecord examples", () => {
       directories: [DIR(2)],
       removingReplicas: [],
       leader: 2,
-      eligibleLeaderReplicas: [1, 3],
     });
   });
 

@@ -15,7 +15,7 @@ test("a topic never gets the cached rules of another topic, in any order", () =>
   state.apply(record("config", { resourceType: 4, resourceName: "", name: MIN_ISR, value: "2" }));
   const topics = [
     { replicas: [1, 2, 3], configs: {}, minimum: 2 },
-    { replicas: [1], configs: {}, minimum: 1 },
+    { replicas: [1], configs: {}, minimum: 2 },
     { replicas: [1, 2, 3], configs: { [MIN_ISR]: "3" }, minimum: 3 },
     { replicas: [1, 2, 3], configs: { [UNCLEAN]: "true" }, minimum: 2 },
   ].map((one, i) => ({ ...one, name: `t${i}`, topicId: uuid(i + 1) }));
@@ -25,7 +25,7 @@ test("a topic never gets the cached rules of another topic, in any order", () =>
     const [rules, minIsr] = [new TopicRuleCache(view), new MinIsr(view)];
     for (const { topicId, configs, minimum } of [first, ...topics]) {
       const partition = view.partition(topicId, 0)!;
-      expect(minIsr.of({ topicId, partition })).toBe(minimum);
+      expect(minIsr.of({ topicId, partition })).toBe(Math.min(minimum, partition.replicas.length));
       expect(rules.changeRules(topicId, partition)).toMatchObject({
         minInsyncReplicas: minimum,
         mode: UNCLEAN in configs ? "unclean" : "online",

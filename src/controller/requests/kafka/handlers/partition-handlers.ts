@@ -9,7 +9,10 @@ export const PARTITION_HANDLERS = {
   alterPartitionReassignments: mutation(
     (view, request, context, scope) =>
       scope.policies.enforcing(view, context, (policies) =>
-        decideAlterPartitionReassignments(request, view, policies),
+        decideAlterPartitionReassignments(request, view, {
+          policies,
+          mayHold: !scope.apachePeers.isMixed,
+        }),
       ),
     LINEARIZABLE,
   ),
