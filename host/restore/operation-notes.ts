@@ -32,7 +32,7 @@ export function holdAdvice(view: MetadataView): string[] {
   const topics = heldTopics(view);
   if (topics.length === 0) return [];
   return [
-    `Note: These topics get the cluster's min.insync.replicas back: ${listed(topics)}. Under Apache's controllers, their partitions that are being copied refuse acks=all until the copy ends.`,
+    `Note: These topics get the cluster's min.insync.replicas back: ${listed(topics)}. Under Apache's controllers, their partitions that are being copied refuse acks=all and hide new messages until the copy ends.`,
   ];
 }
 

@@ -145,7 +145,7 @@ function stallReasonOf(
     );
   if (offline !== null) return `${offline} ${destinationRemedy(view, id)} ${FULL_DISK}`;
   if (from.length >= configuredMinIsr(view, topicId)) return null;
-  return `Producers with acks=all are refused until broker ${id} has caught up, because the partition had fewer replicas than min.insync.replicas. Lower that config to ${from.length}, or raise the rate with ${COMMANDS.changeRate}.`;
+  return `Producers with acks=all are refused, and consumers get no new messages, until broker ${id} has caught up, because the partition had fewer replicas than min.insync.replicas. Lower that config to ${from.length}, or raise the rate with ${COMMANDS.changeRate}.`;
 }
 
 /**

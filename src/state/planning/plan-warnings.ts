@@ -20,7 +20,7 @@ export interface Findings {
 }
 
 export const HOLD_WARNING =
-  "While a partition with fewer replicas than the cluster's min.insync.replicas is copied, its topic's value is lowered to that number, so that its producers can continue. The topic's other partitions then have no eligible leader replicas. If one of them falls below the cluster's value, that value returns, and the copied partitions refuse acks=all too.";
+  "While a partition with fewer replicas than the cluster's min.insync.replicas is copied, its topic's value is lowered to that number, so that its producers can continue. The topic's other partitions then have no eligible leader replicas. If one of them falls below the cluster's value, that value returns, and the copied partitions stop too.";
 
 export function planWarnings(view: MetadataView, layout: Layout, findings: Findings): string[] {
   const { rackViolations, tieredTopics, needsHold } = findings;
@@ -51,7 +51,7 @@ export function planWarnings(view: MetadataView, layout: Layout, findings: Findi
     unfinished.length > 0 &&
       `Replicas remain on ${brokersText(unfinished)}, because their partitions are blocked or outside the scope.`,
     layout.skippedCount > 0 &&
-      "The skipped partitions have fewer replicas than min.insync.replicas, so a move would make them refuse producers with acks=all. To include them, lower or delete their topic's own value, or bring its other partitions back in sync.",
+      "The skipped partitions have fewer replicas than min.insync.replicas, so a move would make them refuse producers with acks=all, and hide new messages from consumers. To include them, lower or delete their topic's own value, or bring its other partitions back in sync.",
     needsHold && HOLD_WARNING,
     reassigningPartitions > 0 &&
       `The plan counts ${counted(reassigningPartitions, "running reassignment")} as finished.`,

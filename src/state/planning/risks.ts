@@ -16,7 +16,7 @@ const MAX_NAMED_IN_REFUSAL = 10;
 
 const MESSAGES = {
   outage:
-    "Partitions with fewer replicas than min.insync.replicas would refuse producers with acks=all until their new replica is in sync. The controller cannot lower that config during the copy, because their topic has its own value, or has partitions that are below it. To avoid the outage, first lower or delete the topic's value, or bring those partitions back in sync.",
+    "Partitions with fewer replicas than min.insync.replicas would refuse producers with acks=all, and hide new messages from consumers, until their new replica is in sync. In __consumer_offsets, that stops consumer groups. The controller cannot lower that config during the copy, because their topic has its own value, or has partitions that are below it. To avoid the outage, first lower or delete the topic's value, or bring those partitions back in sync.",
   "rack-spread":
     "Partitions would be spread less evenly over the racks, so the loss of one rack would affect more of their replicas.",
 } as const;

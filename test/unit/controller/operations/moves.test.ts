@@ -108,7 +108,7 @@ test("a move that makes brokers refuse producers is named until the config has t
   moving.assign([[11, 12]]);
   moving.configure("orders", "min.insync.replicas", "2");
   expect(moving.status.moves[0]?.stallReason).toMatch(
-    /^Producers with acks=all are refused until broker 12 .* Lower that config to 1,/,
+    /^Producers with acks=all are refused, and consumers get no new messages, until broker 12 .* Lower that config to 1,/,
   );
   moving.configure("orders", "min.insync.replicas", "1");
   expect(moving.status.moves[0]?.stallReason).toBeNull();
