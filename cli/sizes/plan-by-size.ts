@@ -67,7 +67,7 @@ async function readMetadata(client: QuorateClient) {
     if (item.type === "BROKER") racks.set(item.broker_id, item.rack);
     if (item.type === "PARTITION") partitions.push(item);
     if (item.type !== "CONFIG" || item.resource_type !== "TOPIC") continue;
-    if (item.name === MIN_ISR_CONFIG && !isHeld(item.name, item.value ?? undefined))
+    if (item.name === MIN_ISR_CONFIG && !isHeld(item.name, item.value))
       ownMinIsrs.set(item.resource_name, Number(item.value));
   }
   return { racks, partitions, ownMinIsrs };

@@ -9,8 +9,7 @@ import type { Uuid } from "../../base/uuid.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { withCause } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
-import { isHeld } from "../../state/configs/held-value.ts";
-import { ConfigResource, type MetadataView } from "../../state/model/metadata-view.ts";
+import type { MetadataView } from "../../state/model/metadata-view.ts";
 import { MIN_ISR_CONFIG } from "../../state/partitions/min-isr.ts";
 import { decideHold } from "../../state/partitions/min-isr-hold.ts";
 import type { PipelineParts } from "./commit-pipeline.ts";
@@ -125,8 +124,6 @@ export class MinIsrHolds {
 /** The topics with a reassignment or a hold. Undefined stands for a step without a result. */
 function* candidates(view: MetadataView): Iterable<Uuid | undefined> {
   for (const at of view.searchMarked("reassigning")) yield isPause(at) ? undefined : at.topicId;
-  for (const config of view.configsOfType(ConfigResource.TOPIC)) {
-    const isFound = !isPause(config) && isHeld(config.name, config.value);
-    yield isFound ? view.topicByName(config.resourceName)?.topicId : undefined;
-  }
+  for (const held of view.searchHeldTopics())
+    yield isPause(held) ? undefined : view.topicByName(held.name)?.topicId;
 }

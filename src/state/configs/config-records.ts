@@ -31,8 +31,7 @@ export function configRecord(
   const isTrimmed = name === UNCLEAN_ELECTION_CONFIG || resourceType === ConfigResource.GROUP;
   let value = text !== null && isTrimmed ? trimJava(text) : text;
   // A user's value must not pass for one that the controller holds, and later removes.
-  if (resourceType === ConfigResource.TOPIC && isHeld(name, value ?? undefined))
-    value = String(Number(value));
+  if (resourceType === ConfigResource.TOPIC && isHeld(name, value)) value = String(Number(value));
   const data: EveryField<"config"> = { resourceType, resourceName, name, value };
   return { type: "config", version: 0, data };
 }

@@ -16,8 +16,8 @@ export function heldText(minIsr: number): string {
 }
 
 /** Whether the controller has set this topic config. */
-export function isHeld(name: string, value: string | undefined): boolean {
-  return name === MIN_INSYNC_REPLICAS && value !== undefined && /^0[1-9]\d*$/.test(value);
+export function isHeld(name: string, value: string | null | undefined): boolean {
+  return name === MIN_INSYNC_REPLICAS && /^0[1-9]\d*$/.test(value ?? "");
 }
 
 /** The value at which a topic is held, or null. */

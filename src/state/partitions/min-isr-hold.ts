@@ -13,7 +13,7 @@ import { complete, isPause, type Steps, withoutPauses } from "../../base/steps.t
 import type { Uuid } from "../../base/uuid.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { inheritedTopicConfig } from "../configs/effective-config.ts";
-import { heldMinIsr, heldText, isHeld, ownTopicConfigs } from "../configs/held-value.ts";
+import { heldMinIsr, heldText, ownTopicConfigs } from "../configs/held-value.ts";
 import {
   ConfigResource,
   type MetadataView,
@@ -125,9 +125,7 @@ export class CopyOutages {
 
 /** The names of all held topics. This has no pauses, so it is only for commands. */
 export function heldTopics(view: MetadataView): string[] {
-  return [...withoutPauses(view.configsOfType(ConfigResource.TOPIC))]
-    .filter(({ name, value }) => isHeld(name, value))
-    .map(({ resourceName }) => resourceName);
+  return [...withoutPauses(view.searchHeldTopics())].map(({ name }) => name);
 }
 
 /** The record that holds a topic at `minIsr`, or ends its hold if that is null. */

@@ -15,6 +15,7 @@ import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { NO_ELECTION } from "../../../src/raft/storage/election-store.ts";
+import { holdRecord } from "../../../src/state/partitions/min-isr-hold.ts";
 import { runUntil } from "../../support/command.ts";
 import { OWN_RECORDS_OF_EACH_TYPE } from "../../support/own-records.ts";
 import { recordedBytes } from "../../unit/state/recorded-log.ts";
@@ -238,6 +239,14 @@ describe("quorate migrate revert", () => {
     expect(await revert(file, {})).toContain(
       "Lost: topic policies (1): Apache ignores them, so protected topics can be deleted",
     );
+  });
+
+  test("refuses while the min ISR of a topic is held for a copy", async () => {
+    const file = await adopted({ ...SHORT, tail: [[holdRecord("orders", 1)]] });
+    const before = filesOf(file);
+    await expect(revert(file, {})).rejects.toThrow("would never restore it: orders.");
+    expect(filesOf(file)).toEqual(before);
+    await expect(revert(file)).rejects.toThrow("would never restore it: orders.");
   });
 
   test("a repetition changes nothing", async () => {

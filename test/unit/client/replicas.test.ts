@@ -59,6 +59,11 @@ function expanding() {
   return { replicas, told, answer, requiredIds: () => replicas.list()[0]?.requiredIds };
 }
 
+test("a leader does not wait for a broker in the ELR that has no replica", () => {
+  const { replicas } = started([{ ...ORDERS, isr: [1], elr: [3, 4] }]);
+  expect(replicas.list().map(({ requiredIds }) => requiredIds)).toEqual([[1, 3]]);
+});
+
 test("a leader waits for the ISR and for the eligible leader replicas", () => {
   expect(started([{ ...ORDERS, isr: [1], elr: [3] }]).replicas.list()).toEqual([
     {

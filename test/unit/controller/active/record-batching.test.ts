@@ -120,6 +120,10 @@ describe("decisions with groups", () => {
     expect(lengths(configs(5), groups)).toEqual([2, 1, 1, 1]);
   });
 
+  it("a change with more records than a batch may have is divided", () => {
+    expect(lengths(configs(10_001), Array(10_001).fill({ recordCount: 1 }))).toEqual([10_000, 1]);
+  });
+
   it("a change with an idempotency key is not divided", () => {
     const groups = Array(2).fill({ recordCount: 1, weight: 64_000 });
     expect(lengths(configs(2), groups, [removeExpired])).toEqual([3]);

@@ -1,11 +1,11 @@
 /** Topics with one replica stay writable while they move, although the cluster's min ISR is 2. */
 
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { complete } from "../../../../src/base/steps.ts";
 import { LeaderMinIsr } from "../../../../src/state/brokers/leader-min-isr.ts";
 import { ConfigResource } from "../../../../src/state/model/metadata-view.ts";
 import { decideAlterPartitionReassignments } from "../../../../src/state/partitions/decide-alter-partition-reassignments.ts";
-import { holdRecord } from "../../../../src/state/partitions/min-isr-hold.ts";
+import { heldTopics, holdRecord } from "../../../../src/state/partitions/min-isr-hold.ts";
 import { planMoves } from "../../../../src/state/planning/plan-moves.ts";
 import { HOLD_WARNING } from "../../../../src/state/planning/plan-warnings.ts";
 import { findingViolations } from "../../../../src/state/policies/existing-violations.ts";
@@ -106,6 +106,35 @@ describe("a reassignment of Kafka's tool", () => {
     expect(stored(moving)).toBeUndefined();
     moving.configure("", MIN_ISR, "3");
     expect(stored(moving)).toBe("01");
+  });
+
+  test("has no hold while the quorum is mixed", () => {
+    const moving = newCluster(times(2, [11]));
+    const { apachePeers } = moving.cluster.parts(1);
+    moving.reassign(0, [12]);
+    const isMixed = vi.spyOn(apachePeers, "isMixed", "get").mockReturnValue(true);
+    moving.beat(11);
+    expect(stored(moving)).toBeUndefined();
+    const start = {
+      ...request([12]),
+      topics: [{ name: "orders", partitions: [{ partitionIndex: 1, replicas: [12] }] }],
+    };
+    moving.cluster.callAsPeer(1, "alterPartitionReassignments", start);
+    expect(stored(moving)).toBeUndefined();
+    isMixed.mockRestore();
+    moving.beat(11);
+    expect(stored(moving)).toBe("01");
+  });
+
+  test("leaves nothing in the index of held topics when it ends or its topic is deleted", () => {
+    const moving = newCluster([[11]]);
+    moving.reassign(0, [12]);
+    expect(heldTopics(moving.view)).toEqual(["orders"]);
+    moving.catchUp();
+    expect(heldTopics(moving.view)).toEqual([]);
+    moving.reassign(0, [13]);
+    moving.call("deleteTopics", { topics: [{ name: "orders" }], timeoutMs: 5000 });
+    expect([moving.view.topicByName("orders"), heldTopics(moving.view)]).toEqual([null, []]);
   });
 
   test("is released by a leader that did not start it", () => {
