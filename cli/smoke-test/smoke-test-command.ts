@@ -72,6 +72,11 @@ const CHECKS: readonly Step[] = [
   },
   { name: "restart the controllers", run: (trial) => trial.restartControllers(), advice: READ_LOG },
   {
+    name: "keep time during long work",
+    run: (trial) => trial.requireRunningClocks(),
+    advice: `Do not use this deployment: live brokers could be fenced after long work. ${UPDATE}`,
+  },
+  {
     name: "keep both brokers for 15 s",
     run: (trial) => trial.keepBrokers(),
     advice: `Check the network link of this machine. ${READ_LOG}`,

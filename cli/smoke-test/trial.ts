@@ -50,6 +50,7 @@ const HTTP_BROKER_ID = 1_000_001;
 const BRIDGED_BROKER_ID = 1_000_002;
 /** Enough metadata that the controllers need several events to check it after their restart. */
 const TOPICS = { count: 10, partitions: 100 };
+const TIMER_DELAYS = /^quorate_controller_timer_delay_seconds_total\S* (\S+)$/gm;
 
 export class Trial {
   readonly name = `smoke-test-${randomBytes(6).toString("hex")}`;
@@ -184,6 +185,21 @@ export class Trial {
     await this.#until("No new leader is elected", async () => (await readEpoch()) > before);
     await this.#createTopic("restarted", 1);
     await this.#untilKnown("restarted");
+  }
+
+  /**
+   * Checks that the controllers see the time that their work takes. Cloudflare can hold a clock at
+   * the timer that is firing, and to such a controller no timer ever seems late. A verification is
+   * long work that writes nothing, so we can repeat it until each controller has seen a delay.
+   */
+  async requireRunningClocks(): Promise<void> {
+    this.#brokerProblem = "";
+    await this.#until("The clock of a controller still hides the time of its work", async () => {
+      await this.#client.quorum.verify();
+      const { value: metrics } = await this.#client.gateway.metrics();
+      const delays = Array.from(metrics.matchAll(TIMER_DELAYS), ([, seconds]) => Number(seconds));
+      return delays.length > 0 && delays.every((seconds) => seconds > 0);
+    });
   }
 
   async keepBrokers(): Promise<void> {

@@ -8,6 +8,8 @@ import { hostedCluster } from "./hosted-cluster.ts";
  * step of work.
  */
 const MAX_TIMERS_AT_ONE_TIME = 20;
+/** Both timings that workerd has had. */
+const TIMINGS = ["none", "scheduler"] as const;
 
 describe.concurrent.for([1, 3])("with %i controllers", (controllerCount) => {
   test("a silent broker is fenced after restarts, each of which compares the states", async (context) => {
@@ -17,6 +19,7 @@ describe.concurrent.for([1, 3])("with %i controllers", (controllerCount) => {
     await cluster.createTopics(10, 150);
     // The deadline of a comparison is only sometimes a fraction of a millisecond.
     for (let restarts = 1; restarts <= 3; restarts++) {
+      await cluster.setConditions({ waitsInTimer: TIMINGS[restarts % 2]! });
       const before = cluster.events("scrub-finished").length;
       await cluster.restartObjects();
       await expect.poll(() => cluster.events("scrub-finished").length).toBeGreaterThan(before);
@@ -27,13 +30,18 @@ describe.concurrent.for([1, 3])("with %i controllers", (controllerCount) => {
   });
 });
 
-test.concurrent("the clock advances between the steps of long work", async (context) => {
+test.concurrent("the clock advances between the steps of long work, whenever a wait continues", async (context) => {
   const cluster = await hostedCluster(context, { controllerCount: 1 });
   await Promise.all([101, 102, 103].map(cluster.runHttpBroker));
   await cluster.createTopics(5, 5000);
-  await cluster.client.snapshots.create();
-  await cluster.client.brokers.unregister(101);
-  context.expect((await cluster.takeUsage()).timersAtOneTime).toBeLessThan(MAX_TIMERS_AT_ONE_TIME);
+  const timersAtOneTime = async () => (await cluster.takeUsage()).timersAtOneTime;
+  context.expect(await timersAtOneTime()).toBeLessThan(MAX_TIMERS_AT_ONE_TIME);
+  for (const [index, waitsInTimer] of TIMINGS.entries()) {
+    await cluster.setConditions({ waitsInTimer });
+    await cluster.client.snapshots.create();
+    await cluster.client.brokers.unregister(101 + index);
+    context.expect(await timersAtOneTime(), waitsInTimer).toBeLessThan(MAX_TIMERS_AT_ONE_TIME);
+  }
 });
 
 test.concurrent("a leader whose clock has stopped fails /readyz, status and doctor until its restart", async (context) => {

@@ -32,6 +32,7 @@ test.concurrent("prints each step with its latency, removes its cluster, and lea
     "ok      make a conditional change",
     "ok      follow the log feed",
     "ok      restart the controllers",
+    "ok      keep time during long work",
     "ok      keep both brokers for 15 s",
     "ok      fence a silent broker",
     "ok      keep an idle broker for 12 s",
@@ -50,7 +51,7 @@ test.concurrent("fails with the next step if a silent broker is not fenced, and 
   const { expect } = context;
   const platform = await platformOf(context);
   const run = smokeTest(platform, " --size 1");
-  await expect.poll(run.output, { timeout: 120_000 }).toContain("restart the controllers");
+  await expect.poll(run.output, { timeout: 120_000 }).toContain("keep time during long work");
   await platform.stopClock(1);
   const { status, stdout, stderr } = await run;
   expect([status, stderr]).toEqual([
@@ -59,6 +60,18 @@ test.concurrent("fails with the next step if a silent broker is not fenced, and 
   ]);
   expect(stdout).toMatch(/^FAILED {2}fence a silent broker.*\nok {6}remove the cluster.*\n$/m);
   expect(await clustersOf(platform)).toEqual([]);
+});
+
+test.concurrent("fails with the next step if the clock stands still during long work", async (context) => {
+  const { expect } = context;
+  const platform = await platformOf(context);
+  await platform.setConditions({ waitsInTimer: "all" });
+  const { status, stdout, stderr } = await smokeTest(platform, " --size 1");
+  expect([status, stderr]).toEqual([
+    1,
+    expect.stringContaining("Next step: Do not use this deployment: live brokers could be fenced"),
+  ]);
+  expect(stdout).toMatch(/^FAILED {2}keep time during long work.*\nok {6}remove the cluster.*\n$/m);
 });
 
 test.concurrent("removes its cluster after Ctrl-C, and lets it expire after kill -9", async (context) => {

@@ -55,6 +55,7 @@ const FACTS: Required<ControllerFacts> = {
   },
   runtime: {
     uptimeMs: 0,
+    timerDelayMs: 0,
     events: 0,
     timedOutOperations: 0,
     newActiveControllers: 0,

@@ -72,8 +72,11 @@ export function takeActivity(): Activity {
   return activity;
 }
 
-/** Replaces the timers of the isolate. */
-export function observeTimers(): void {
+/**
+ * Replaces the timers of the isolate. While `waitsInTimer` returns true, code after
+ * `scheduler.wait` runs inside the timer's callback, which the old workerd never does by itself.
+ */
+export function observeTimers(waitsInTimer: () => boolean): void {
   const { setTimeout: set, clearTimeout: clear } = globalThis;
   const count = () => timersByTime.set(Date.now(), (timersByTime.get(Date.now()) ?? 0) + 1);
   Reflect.set(globalThis, "setTimeout", (run: () => void, delayMs: number) => {
@@ -91,6 +94,10 @@ export function observeTimers(): void {
   });
   scheduler.wait = (delayMs) => {
     count();
-    return whileAwake(() => unobservedWait(delayMs));
+    return whileAwake(() =>
+      waitsInTimer()
+        ? new Promise<void>((resolve) => set(() => resolve(), delayMs))
+        : unobservedWait(delayMs),
+    );
   };
 }

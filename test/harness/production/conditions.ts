@@ -3,7 +3,15 @@
 import type { Usage } from "../deployment/usage.ts";
 import type { Activity } from "./activity.ts";
 
+/**
+ * Which waits continue inside the callback of their timer, where the clock stands still. With
+ * `none`, as in workerd until December 2026, no wait does. With `scheduler`, as today,
+ * `scheduler.wait` does. With `all`, which no release has had, `blockConcurrencyWhile` does too.
+ */
+export type WaitsInTimer = "none" | "scheduler" | "all";
+
 export interface Conditions {
+  readonly waitsInTimer: WaitsInTimer;
   /** The time for which the output of an object waits after a write. */
   readonly flushMs: number;
   /**
@@ -35,6 +43,7 @@ export interface Conditions {
 
 /** Controllers in western Europe, eastern Europe and America, with clients near the first one. */
 export const HOSTED: Conditions = {
+  waitsInTimer: "scheduler",
   flushMs: 20,
   oneWayMs: { "0-1": 5, "0-2": 15, "0-3": 45, "1-2": 15, "1-3": 45, "2-3": 55 },
   dropsPeerMessages: false,

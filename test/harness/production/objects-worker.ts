@@ -53,7 +53,7 @@ const keys = new Map<string, string>();
 const cachedKeys = new Map<string, { readonly text: string | null; readonly untilMs: number }>();
 
 useHostedClock();
-observeTimers();
+observeTimers(() => conditions.waitsInTimer !== "none");
 const { accept: acceptUnobserved } = WebSocket.prototype;
 meterObjects(quorate.ControllerObject.prototype);
 const { accept, close } = WebSocket.prototype;
@@ -70,8 +70,8 @@ WebSocket.prototype.close = function (this: WebSocket, ...args) {
 };
 
 /**
- * Gives a new instance its name, which the old workerd lacks, its late alarms, its slow flushes and
- * its bindings.
+ * Gives a new instance its name, which the old workerd lacks, its late alarms, its slow flushes,
+ * the timing of its waits and its bindings.
  */
 function settle(ctx: DurableObjectState, env: PlatformEnv) {
   const id = ctx.id.toString();
@@ -80,6 +80,8 @@ function settle(ctx: DurableObjectState, env: PlatformEnv) {
   countStart(ctx.storage);
   const setAlarm = ctx.storage.setAlarm.bind(ctx.storage);
   ctx.storage.setAlarm = (atMs) => setAlarm(Number(atMs) + conditions.alarmDelayMs);
+  const block = ctx.blockConcurrencyWhile.bind(ctx);
+  ctx.blockConcurrencyWhile = (run) => (conditions.waitsInTimer === "all" ? run() : block(run));
   const { sql } = ctx.storage;
   const exec = sql.exec.bind(sql);
   sql.exec = (query, ...values) => {

@@ -1,6 +1,6 @@
 /** The timers of a controller and of the gateway, on a model of the hosted platform's clock. */
 
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { PeerCall } from "../../../src/controller/quorum/peers/peer-messages.ts";
 import { realTimers, wait } from "../../../workers/bindings/timers.ts";
 import { Peers } from "../../../workers/controller/peers/peers.ts";
@@ -11,8 +11,7 @@ import { HostedClock } from "./hosted-clock.ts";
 const NEVER = Number.POSITIVE_INFINITY;
 
 /** `next` is called at each deadline, and returns the following one. */
-async function timerOf(next: (nowMs: number) => number = () => NEVER) {
-  const clock = new HostedClock();
+async function timerOf(next: (nowMs: number) => number = () => NEVER, clock = new HostedClock()) {
   const firedMs: number[] = [];
   const alarmsMs: number[] = [];
   const storage = { getAlarm: async () => null, setAlarm: (atMs: number) => alarmsMs.push(atMs) };
@@ -22,7 +21,7 @@ async function timerOf(next: (nowMs: number) => number = () => NEVER) {
     timer.set(next(nowMs), nowMs);
   };
   const timer = new ControllerTimer(
-    storage as unknown as DurableObjectStorage,
+    clock.stateOf(storage),
     clock.now,
     onDue,
     true,
@@ -36,7 +35,7 @@ test("log lines that exceed Cloudflare's limit ring the alarm, which writes them
   const alarmsMs: number[] = [];
   const events: string[] = [];
   const storage = { getAlarm: async () => null, setAlarm: (atMs: number) => alarmsMs.push(atMs) };
-  const context = { ctx: { storage }, env: {}, log: (event: string) => events.push(event) };
+  const context = { ctx: clock.stateOf(storage), env: {}, log: (event: string) => events.push(event) };
   const { timer, log } = createTimerAndLog(context as never, clock.now, () => undefined);
   await clock.run();
   for (const event of ["first", "second"]) log(event, { text: "x".repeat(150_000) });
@@ -56,18 +55,33 @@ test.each([
   expect(firedMs).toEqual([atMs]);
 });
 
-test.each([0, 2])(
-  "the clock keeps up with steps of 15 ms that follow each other after %i ms",
-  async (pauseMs) => {
-    const { clock, timer, firedMs } = await timerOf((nowMs) => {
-      clock.realMs += 15;
-      return firedMs.length < 4 ? nowMs + pauseMs : NEVER;
-    });
-    timer.set(0, 1000);
+describe.for([false, true])("if a wait continues inside its timer: %s", (waitsInTimer) => {
+  test.each([0, 2])(
+    "the clock keeps up with steps of 15 ms that follow each other after %i ms",
+    async (pauseMs) => {
+      const clock = new HostedClock({ waitsInTimer });
+      const { timer, firedMs } = await timerOf((nowMs) => {
+        clock.realMs += 15;
+        return firedMs.length < 4 ? nowMs + pauseMs : NEVER;
+      }, clock);
+      timer.set(0, 1000);
+      await clock.run();
+      expect(firedMs).toEqual([0, 1, 2, 3].map((step) => 1000 + step * (15 + pauseMs)));
+    },
+  );
+
+  test("a stall shows as one gap, and counts as a delay of the timer", async () => {
+    const clock = new HostedClock({ waitsInTimer });
+    const { timer, firedMs } = await timerOf(
+      (nowMs) => (nowMs < 16_000 ? nowMs + 500 : NEVER),
+      clock,
+    );
+    timer.set(1500, 1000);
+    clock.realMs = 16_000;
     await clock.run();
-    expect(firedMs).toEqual([0, 1, 2, 3].map((step) => 1000 + step * (15 + pauseMs)));
-  },
-);
+    expect([firedMs, timer.delayMs]).toEqual([[16_000], 14_500]);
+  });
+});
 
 test("further events do not put an overdue deadline behind newer timers", async () => {
   const { clock, timer, firedMs } = await timerOf();
@@ -101,7 +115,7 @@ test("the time that the timer has reached stands still while the timer does not 
   const storage = { getAlarm: async () => null, setAlarm: () => undefined };
   const clock = new HostedClock();
   const timer = new ControllerTimer(
-    storage as unknown as DurableObjectStorage,
+    clock.stateOf(storage),
     () => clock.realMs,
     () => undefined,
     true,

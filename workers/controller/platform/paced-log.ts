@@ -37,7 +37,7 @@ export function createTimerAndLog(
 ): { readonly timer: ControllerTimer; readonly log: Log } {
   const isHosted = isCloudflare(env);
   const paced: PacedLog = new PacedLog(log, () => timer.ringAlarm());
-  const timer = new ControllerTimer(ctx.storage, now, onDue, isHosted, () => paced.onAlarm());
+  const timer = new ControllerTimer(ctx, now, onDue, isHosted, () => paced.onAlarm());
   return { timer, log: isHosted ? paced.write : log };
 }
 

@@ -85,7 +85,12 @@ export class ObjectHost extends Program {
     };
     // No simulated fault justifies an abort, and an unhandled rejection ends the run.
     const abort = (reason: string) => void Promise.reject(new Error(reason));
-    const state = { id: { name, toString: () => name }, storage, abort, getWebSockets: () => [] };
-    return state as unknown as DurableObjectState;
+    return {
+      id: { name, toString: () => name },
+      storage,
+      abort,
+      getWebSockets: () => [],
+      blockConcurrencyWhile: (run: () => unknown) => run(),
+    } as unknown as DurableObjectState;
   }
 }
