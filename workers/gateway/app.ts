@@ -28,7 +28,7 @@ import { checkLocalClient, checkUrl, refuseOnReadReplica } from "./middleware/re
 import { responseHeaders } from "./middleware/response-headers.ts";
 import type { ControllerTransport } from "./quorum/controller-transport.ts";
 import { QuorumClient } from "./quorum/quorum-client.ts";
-import { RequestState } from "./quorum/request-state.ts";
+import { EARLIER_ARRIVALS, RequestState } from "./quorum/request-state.ts";
 import { ROUTES } from "./route-table.ts";
 import { CLUSTERS } from "./routing/cluster-path.ts";
 import type { GatewayContext, GatewayVariables, Middleware } from "./routing/gateway-context.ts";
@@ -146,7 +146,7 @@ function setVariables<E extends object>(
     exceededLimits,
   });
   return (context, next) => {
-    const request = new RequestState();
+    const request = new RequestState(EARLIER_ARRIVALS.get(context.req.raw) ?? timers.nowMs());
     if (clusterOf !== undefined) request.basePath = basePathOf(clusterNameOf(context.req.url));
     const bound = bindings.of(context.env as E);
     context.set("request", request);

@@ -6,6 +6,7 @@
 
 import * as v from "valibot";
 import type { ErrorName } from "../../base/error-code.ts";
+import type { Uuid } from "../../base/uuid.ts";
 import {
   int32,
   integer,
@@ -116,6 +117,8 @@ export interface WrittenReply extends OffsetAndEpoch, Partial<WatchPart> {
   readonly body: unknown;
   /** True for a stored response to an earlier request with the same idempotency key. */
   readonly replayed?: boolean;
+  /** For a registration with `keepsLogDirs`: the directories that the broker got. */
+  readonly logDirs?: readonly Uuid[];
 }
 
 /** The reply to a `read`. */

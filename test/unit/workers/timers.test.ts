@@ -20,12 +20,7 @@ async function timerOf(next: (nowMs: number) => number = () => NEVER, clock = ne
     firedMs.push(nowMs);
     timer.set(next(nowMs), nowMs);
   };
-  const timer = new ControllerTimer(
-    clock.stateOf(storage),
-    clock.now,
-    onDue,
-    true,
-  );
+  const timer = new ControllerTimer(clock.stateOf(storage), clock.now, onDue, true);
   await clock.run();
   return { clock, timer, firedMs, alarmsMs };
 }
@@ -35,7 +30,11 @@ test("log lines that exceed Cloudflare's limit ring the alarm, which writes them
   const alarmsMs: number[] = [];
   const events: string[] = [];
   const storage = { getAlarm: async () => null, setAlarm: (atMs: number) => alarmsMs.push(atMs) };
-  const context = { ctx: clock.stateOf(storage), env: {}, log: (event: string) => events.push(event) };
+  const context = {
+    ctx: clock.stateOf(storage),
+    env: {},
+    log: (event: string) => events.push(event),
+  };
   const { timer, log } = createTimerAndLog(context as never, clock.now, () => undefined);
   await clock.run();
   for (const event of ["first", "second"]) log(event, { text: "x".repeat(150_000) });

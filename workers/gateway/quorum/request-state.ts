@@ -8,12 +8,17 @@ import type { RequestIdentity } from "../../../src/controller/call-data/request-
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 
+/** When the Worker received a request, if it has waited before the application saw it. */
+export const EARLIER_ARRIVALS = new WeakMap<Request, number>();
+
 /**
  * The middleware fills in what the calls to controllers need. Those calls then fill in what the
  * response headers and the log line need.
  */
 export class RequestState {
   readonly id: string = newUuid();
+  /** When the gateway received the request, on its own clock. */
+  readonly arrivalMs: number;
   /** The part of the path that names the cluster; empty without one. */
   basePath = "";
   /** Null before authentication and on routes that need none. */
@@ -50,6 +55,10 @@ export class RequestState {
    * Cloudflare bills for logs.
    */
   isRoutine = false;
+
+  constructor(arrivalMs: number) {
+    this.arrivalMs = arrivalMs;
+  }
 
   noteStaleness(reply: ApiReply & Staleness): void {
     const { stalenessMs } = reply;

@@ -350,6 +350,25 @@ test("a heartbeat that was only slow gets its own reply, and the leader stays ca
   expect({ nowMs: timers.nowMs(), leaderIds }).toEqual({ nowMs: 2000, leaderIds: [1] });
 });
 
+test("a slow heartbeat gets its reply although its copy is rejected", async () => {
+  const overloaded = Object.assign(new Error("Durable Object is overloaded."), {
+    overloaded: true,
+  });
+  let writes = 0;
+  const call = (_: number, request: ApiRequest) =>
+    new Promise<ApiReply>((resolve, reject) => {
+      if (request.kind !== "write") return;
+      if (writes++ === 0) timers.after(1200, () => resolve(WRITTEN));
+      else reject(overloaded);
+    });
+  memory.leaderId = 1;
+  const outcome = await new LeaderClient({ ids: () => [1], call }, memory, timers).call(
+    heartbeat(0),
+  );
+  expect(outcome).toEqual({ kind: "answered", reply: WRITTEN, isRepeated: false });
+  expect({ nowMs: timers.nowMs(), writes }).toEqual({ nowMs: 1200, writes: 2 });
+});
+
 test("no other change is sent again while its attempt lasts", async () => {
   const { sent, leader } = slowLeader([3900]);
   expect(await leader.call(WRITE)).toEqual({ kind: "answered", reply: WRITTEN, isRepeated: false });

@@ -39,7 +39,7 @@ test.each([{}, { incarnation_id }])(
     await register({ ...fields, log_dirs: [DISK] });
     expect(await register(fields)).toMatchObject({
       log_dirs: [DISK],
-      calls: ["write", "read", "write"],
+      calls: ["write"],
     });
     expect((await registered()).log_dirs).toEqual([DISK]);
   },
@@ -47,7 +47,8 @@ test.each([{}, { incarnation_id }])(
 
 test("a broker with a new disk replaces its previous registration", async () => {
   await register({ log_dirs: [DISK] });
-  const { broker_epoch } = await register({ log_dirs: [NEW_DISK] });
+  const { broker_epoch, calls } = await register({ log_dirs: [NEW_DISK] });
+  expect(calls).toEqual(["write"]);
   expect(await registered()).toMatchObject({ broker_epoch, log_dirs: [NEW_DISK] });
 });
 
@@ -79,6 +80,22 @@ test("a registration that another gateway has made since this one's last reply i
     sameLogDirsOffset: first.broker_epoch + 9,
   } as never);
   const { broker_epoch, calls } = await register();
-  expect(calls).toEqual(["write", "read", "write"]);
+  expect(calls).toEqual(["write", "authenticate", "write"]);
   expect((await registered()).broker_epoch).toBe(broker_epoch);
+});
+
+test("the next process registers in one call at a metadata.version without directories", async () => {
+  gateway = LiveGateway.formatted(11, { metadataVersion: 14 });
+  const first = await register();
+  const next = await register();
+  expect([next.calls, next.log_dirs]).toEqual([["write"], first.log_dirs]);
+  expect((await registered()).broker_epoch).toBe(next.broker_epoch);
+});
+
+test("a controller that ignores keepsLogDirs does not change the broker's directories", async () => {
+  await register({ log_dirs: [DISK] });
+  gateway.intercept = (_, request, id) =>
+    gateway.cluster.api(id, { ...request, keepsLogDirs: undefined } as never);
+  expect((await register()).error_code).toBe(40904);
+  expect((await registered()).log_dirs).toEqual([DISK]);
 });

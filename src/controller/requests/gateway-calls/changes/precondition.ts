@@ -85,15 +85,12 @@ export function checkPrecondition(
 export function checkRegistrationOrder(
   { scope }: ActiveController,
   request: RequestOf<"brokerRegistration">,
-  offsets: { readonly observedOffset: number; readonly sameLogDirsOffset: number | undefined },
+  observedOffset: number,
   { responder }: Turn,
 ): boolean {
   const view = scope.metadata.view();
   const current = view.broker(request.brokerId);
-  if (current === null) return true;
-  const isSame = current.logDirs.join() === request.logDirs.join();
-  const observedOffset = (isSame ? offsets.sameLogDirsOffset : undefined) ?? offsets.observedOffset;
-  if (current.registrationOffset <= observedOffset) return true;
+  if (current === null || current.registrationOffset <= observedOffset) return true;
   // A retry of the current registration is harmless, because it writes nothing.
   if (decideRepeatedHttpRegistration(request, view) !== null) return true;
   const message = `Another request has registered broker ${request.brokerId} after offset ${observedOffset}. Retry the request. If it has an observed_offset, read a new offset first.`;
