@@ -20,6 +20,7 @@ const OWN_AUTHORIZER = {
 };
 const TEXT_OF_4_3 = "expects the message of 4.3 for a group config; Quorate has that of 4.4";
 const CONFIGS_OF_4_3 = "expects the config names of 4.3; Quorate has those of 4.4";
+const SHORT_PASSWORD = "sends a salted password of 14 bytes, which Apache refuses too after 4.4";
 const AS_ROOT = {
   reason: "expects that a broker cannot write a read-only file, which root can",
   error: /Did not expect the clean shutdown file to exist/,
@@ -43,6 +44,8 @@ export const KNOWN_FAILURES: Readonly<Record<string, Readonly<Record<string, Kno
     testAlterSomethingNotAuthorized: OWN_AUTHORIZER,
   },
   "kafka.server.AlterUserScramCredentialsRequestTest": {
+    testAlterAndDescribe: failsAt(419, SHORT_PASSWORD),
+    testAlterSameThingTwice: failsAt(419, SHORT_PASSWORD),
     testMetadataVersionTooLow: failsAt(414, OLD_LEVEL),
   },
   "kafka.server.ApiVersionsRequestTest": {
