@@ -145,6 +145,7 @@ function quorumLines(quorum: KafkaQuorum, members: KafkaQuorumMemberList | undef
     ...copyLines(members),
     `Leader              controller ${quorum.leader_id}, epoch ${quorum.leader_epoch}`,
     ...leaderChangeLines(quorum),
+    ...preferenceLines(quorum),
     `High watermark      ${quorum.high_watermark}`,
   ];
 }
@@ -252,6 +253,15 @@ function countLines(counts: KafkaClusterCounts): string[] {
 function leaderChangeLines({ last_leader_change: change }: KafkaQuorum): string[] {
   if (change === null) return [];
   return [`Leader since        ${timeText(change.timestamp_ms)}, ${change.cause}`];
+}
+
+function preferenceLines(quorum: KafkaQuorum): string[] {
+  const { leader_id: leaderId, preferred_leader_id: id = leaderId } = quorum;
+  if (id === leaderId) return [];
+  const outlook = quorum.is_leader_chosen
+    ? `but ${leaderId} was chosen, and leads until the next election`
+    : "which takes over once it has been healthy for a while";
+  return [`Preferred leader    controller ${id}, ${outlook}`];
 }
 
 /**

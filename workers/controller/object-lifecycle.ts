@@ -30,6 +30,7 @@ import { listAsAdded } from "./parking/added-controllers.ts";
 import { ParkedObject } from "./parking/parked-object.ts";
 import { limitCaches } from "./platform/isolate-memory.ts";
 import { controllerLog } from "./platform/log.ts";
+import { regionRanks } from "./region-ranks.ts";
 import { startController } from "./start-controller.ts";
 
 type RequestOf<K> = Extract<LifecycleRequest, { kind: K }>;
@@ -131,6 +132,7 @@ export class ObjectLifecycle {
     const controller = startController(this.#ctx, this.#env, {
       ...this.#factories,
       wasParked,
+      regionRanks: regionRanks(this.#env, this.#controllerId, () => this.region()),
       onParked: (state, view) => {
         this.#parked.park(state, view);
         if (this.#state.kind === "running") this.#state = { kind: "stopped" };

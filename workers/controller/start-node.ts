@@ -11,7 +11,12 @@ import { MAX_DATABASE_BYTES } from "./platform/sql-limits.ts";
 /** The node's options that `wireController` supplies. */
 type SharedOptions = Pick<
   NodeOptions,
-  "nowMs" | "properties" | "isolateMemory" | "observerChunkBytes" | "isStorageComplete"
+  | "nowMs"
+  | "properties"
+  | "isolateMemory"
+  | "observerChunkBytes"
+  | "isStorageComplete"
+  | "regionRanks"
 >;
 
 /** Throws if the database cannot be used, and then leaves it unchanged. */

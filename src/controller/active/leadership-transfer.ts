@@ -30,11 +30,13 @@ interface TransferParts {
 const TIMEOUT_MS = 1000;
 
 export class LeadershipTransfer {
+  /** An operator has chosen this leader, so it does not hand over to a preferred voter. */
+  isLeaderChosen = false;
   readonly #parts: TransferParts;
   #pending: {
     readonly successor: Voter;
     readonly deadlineMs: number;
-    readonly responder: Responder;
+    readonly responder: Responder | null;
     readonly onResigned: () => void;
   } | null = null;
 
@@ -65,11 +67,12 @@ export class LeadershipTransfer {
    * Starts a transfer. Call it from a queued change, so that no other change or transfer is in
    * progress. If it fails, `responder` gets the error. On success we call `onResigned`, which by
    * default sends NOT_CONTROLLER, so that the sender retries its request at the new leader.
+   * `responder` is null if nobody has asked for the transfer.
    */
   begin(
     successor: Voter,
     nowMs: number,
-    responder: Responder,
+    responder: Responder | null,
     onResigned = () => referToNextLeader(responder),
   ): void {
     this.#pending = { successor, deadlineMs: nowMs + TIMEOUT_MS, responder, onResigned };
@@ -88,7 +91,7 @@ export class LeadershipTransfer {
       onResigned();
     } else if (nowMs >= deadlineMs) {
       this.#end();
-      responder.respond(errorFields(behind(successor)), null);
+      responder?.respond(errorFields(behind(successor)), null);
     }
   }
 
@@ -113,8 +116,8 @@ export class LeadershipTransfer {
   }
 }
 
-function referToNextLeader(responder: Responder): void {
-  responder.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1), true);
+function referToNextLeader(responder: Responder | null): void {
+  responder?.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1), true);
 }
 
 function behind({ id }: Voter): Refusal {

@@ -45,6 +45,8 @@ export interface QuorumDescription {
   readonly bootstrapEndpoints: readonly ControllerEndpoint[];
   /** False while a change of the voters can still be rolled back. */
   readonly hasCommittedVoters: boolean;
+  /** Absent if no voter is preferred. `isChosen` means that an operator has chosen the leader. */
+  readonly preference?: { readonly preferredId: number; readonly isChosen: boolean } | undefined;
 }
 
 export interface NextPage {

@@ -5,6 +5,7 @@ import { typeProblem } from "../../state/configs/broker-config.ts";
 import { topicDefaultsProblem } from "../../state/configs/topic-defaults.ts";
 import { trimJava } from "../../state/java/java-text.ts";
 import { connectionOverrides } from "./properties/connection-overrides.ts";
+import { preferredLeaders } from "./properties/preferred-leaders.ts";
 import { quorumTiming } from "./properties/quorum-timing.ts";
 import { refuseUnsupported } from "./properties/refused-properties.ts";
 import { type ListenerSecurity, listenerSecurity } from "./properties/sasl-config.ts";
@@ -30,6 +31,8 @@ export interface ControllerConfig {
   readonly allowEveryoneIfNoAclFound: boolean;
   /** quorate.voter.principals, by voter id. */
   readonly voterPrincipals: ReadonlyMap<number, string>;
+  /** quorate.preferred.leaders, best first; null if it is not set. */
+  readonly preferredLeaders: readonly number[] | null;
   /** The controller listeners by name. Empty on hosts without such listeners. */
   readonly listenerSecurity: ReadonlyMap<string, ListenerSecurity>;
   readonly brokerSessionTimeoutMs: number;
@@ -195,6 +198,7 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
   return {
     ...authorizerConfig(properties),
     voterPrincipals: voterPrincipals(properties),
+    preferredLeaders: preferredLeaders(properties),
     listenerSecurity: listenerSecurity(properties),
     autoJoinEnable:
       properties.has("controller.listener.names") && flag("controller.quorum.auto.join.enable"),

@@ -46,6 +46,7 @@ export function createContext(
     controllerId: options.controllerId,
     observerChunkBytes: options.observerChunkBytes,
     checksListeners: options.checksListeners === true,
+    regionRanks: options.regionRanks,
     config,
     outbox,
     events,

@@ -20,6 +20,7 @@ import type { RestoreOrigin } from "../call-data/restore.ts";
 import type { LogFields } from "../engine/reporting/event-lines.ts";
 import type { QuorumChange } from "../engine/reporting/event-log.ts";
 import type { PeerSoftware } from "../quorum/apache-peers.ts";
+import type { RegionRanks } from "../quorum/leader-ranks.ts";
 import type { PeerCall } from "../quorum/peers/peer-messages.ts";
 import type { PeerProblem } from "../quorum/peers/peer-monitor.ts";
 import type { ConnectionSource } from "../requests/kafka/kafka-connection.ts";
@@ -184,6 +185,8 @@ export interface NodeOptions {
    * get each other disconnected. Unlimited if absent.
    */
   observerChunkBytes?: (() => number) | undefined;
+  /** Absent unless the host has placed the controllers in regions. */
+  regionRanks?: RegionRanks | undefined;
   /** The host performs `check-listeners` itself. Otherwise only bridges do. */
   checksListeners?: boolean | undefined;
   /** The counters that the node increments. The host passes the same object to each start. */

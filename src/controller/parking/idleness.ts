@@ -38,6 +38,10 @@ export class Idleness {
     this.#hasCleanedUp = false;
   }
 
+  get activeMs(): number {
+    return this.#activeMs;
+  }
+
   /** The earliest time at which this controller can be idle. */
   idleMs({ settings }: ControllerParts): number {
     return this.#activeMs + settings.config.parkIdleMs;

@@ -23,10 +23,11 @@ export interface QuorumParts {
   readonly metadata: LocalMetadata;
   readonly elections: ElectionHistory;
   readonly budget: WorkBudget;
+  readonly preference: { describe(): QuorumDescription["preference"] };
 }
 
 export function describeQuorumForApi(
-  { settings, replica, metadata, elections, budget }: QuorumParts,
+  { settings, replica, metadata, elections, budget, preference }: QuorumParts,
   nowMs: number,
 ): QuorumDescription {
   // Each replica's entry is encoded, decoded and converted, hence the factor of three.
@@ -49,6 +50,7 @@ export function describeQuorumForApi(
     endpoints: voterEndpoints(replica),
     bootstrapEndpoints: bootstrapEndpointsOf(settings.document),
     hasCommittedVoters: replica.hasCommittedVoters,
+    preference: preference.describe(),
   };
 }
 

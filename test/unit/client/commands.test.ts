@@ -13,6 +13,24 @@ async function explained(call: Promise<unknown>): Promise<string> {
   return call.then(() => "", explain);
 }
 
+test("quorate status names the preferred leader only while another voter leads", async () => {
+  const properties = { "quorate.preferred.leaders": "3" };
+  const { client } = liveClient(LiveGateway.formatted(141, { properties }));
+  const preferenceLines = async () =>
+    (await readStatus(client)).lines.filter((line) => line.startsWith("Preferred"));
+  expect(await preferenceLines()).toEqual([
+    "Preferred leader    controller 3, which takes over once it has been healthy for a while",
+  ]);
+  await client.quorum.transferLeadership(2);
+  expect(await preferenceLines()).toEqual([
+    "Preferred leader    controller 3, but 2 was chosen, and leads until the next election",
+  ]);
+  await client.quorum.transferLeadership(3);
+  expect(await preferenceLines()).toEqual([]);
+  const { value } = await client.quorum.get();
+  expect(value).toMatchObject({ preferred_leader_id: 3, is_leader_chosen: false });
+});
+
 test("quorate status prints the leader, the voters' lag, the brokers and the offline partitions", async () => {
   const gateway = LiveGateway.formatted(141);
   const { client } = liveClient(gateway);

@@ -356,6 +356,24 @@ export const CLUSTER_SCHEMAS = {
       v.nullable(leaderChange),
       v.description("The last change of the leader as the responding controller has seen it."),
     ),
+    preferred_leader_id: v.optional(
+      v.pipe(
+        int,
+        v.description(
+          "The voter that should lead, by the order of the regions or by " +
+            "`quorate.preferred.leaders`. Absent if no voter is preferred.",
+        ),
+      ),
+    ),
+    is_leader_chosen: v.optional(
+      v.pipe(
+        v.boolean(),
+        v.description(
+          "True if an operator has chosen this leader instead of the preferred voter. It then " +
+            "stays until the next election. Absent if no voter is preferred.",
+        ),
+      ),
+    ),
     voters: v.array(QuorumReplica),
     observers: v.array(QuorumReplica),
     endpoints: v.array(endpoint),

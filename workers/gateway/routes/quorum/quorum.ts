@@ -85,6 +85,10 @@ const describe = route({
       election_count: quorum.elections.count,
       elections: quorum.elections.newest.map(electionJson),
       last_leader_change: leaderChangeJson(quorum.lastLeaderChange),
+      ...(quorum.preference && {
+        preferred_leader_id: quorum.preference.preferredId,
+        is_leader_chosen: quorum.preference.isChosen,
+      }),
       voters: quorum.voters.map((replica) => replicaJson(replica, quorum)),
       observers: quorum.observers.map((replica) => replicaJson(replica, quorum)),
       endpoints: quorum.endpoints.map(endpointJson),

@@ -174,7 +174,8 @@ const transfer = route({
   description:
     "The leader pauses changes until the voter has caught up and is elected. If the voter " +
     "does not catch up within 1 s, the leader stays in place and the request fails with " +
-    "40905. If another voter wins the election, it fails with 409.",
+    "40905. If another voter wins the election, it fails with 409. The voter stays the " +
+    "leader until the next election, even if another one is preferred.",
   body: fields({ controller_id: int32 }),
   responses: {
     200: { description: "The new leader.", schema: CLUSTER_SCHEMAS.KafkaQuorumLeader },

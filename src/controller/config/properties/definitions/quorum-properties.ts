@@ -40,6 +40,11 @@ export const QUORUM_PROPERTIES = {
     min: 1,
     doc: "Maximum size of the part of a snapshot that a controller requests at once. Responses have 512 KiB at most.",
   },
+  "quorate.preferred.leaders": {
+    byDefault: null,
+    note: "Cloudflare: the order of the regions",
+    doc: "The node IDs of the voters that should lead, best first, such as `1,2`. Any voter can still win an election, but it then [hands over](../operating/voters.md#prefer-a-leader) to a better one that is healthy. Set the same value on every controller. An empty value turns the preference off.",
+  },
   "quorate.start.wait.ms": {
     byDefault: 5000,
     min: 0,

@@ -5,6 +5,7 @@ import { Refusal } from "../../../../base/refusal.ts";
 import { int32 } from "../../../../limits/call-input.ts";
 import { causeRecord } from "../../../../protocol/batch-cause.ts";
 import { errorFields, responseOnly } from "../../../../state/model/decision.ts";
+import { choosing } from "../../../active/leadership-choice.ts";
 import { notControllerMessage } from "../../../quorum/not-controller.ts";
 import { alterCluster } from "../../queries/read-permissions.ts";
 import { changeCall } from "./gateway-change.ts";
@@ -33,13 +34,14 @@ export const transferCalls = {
       if (successor === undefined || id === parts.settings.controllerId) {
         const notFound = new Refusal(ErrorCode.VOTER_NOT_FOUND, `Controller ${id} is not a voter.`);
         const response: typeof DONE = successor === undefined ? errorFields(notFound) : DONE;
+        if (successor !== undefined) active.transfer.isLeaderChosen = true;
         return { ...responseOnly(response), deadlineMs: 0 };
       }
       const lag = active.transfer.lagRefusal(successor, nowMs);
       if (lag === null) {
         // Make the successor fetch one more record. In an idle cluster, a voter that has just
         // stopped would otherwise look caught up.
-        active.pipeline.append({ records: [causeRecord(cause)], atomic: true });
+        active.pipeline.append({ records: [causeRecord(choosing(id, cause))], atomic: true });
         active.transfer.begin(successor, nowMs, responder, () => responder.respond(DONE, null));
       } else if (active.isNew(nowMs)) {
         // We were only just elected, and may not know the voter's progress yet. Have the gateway
