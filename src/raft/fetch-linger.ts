@@ -5,6 +5,7 @@
  */
 
 import { type Core, exposedHighWatermark } from "./core.ts";
+import { isNearer, ROUND_TRIP_MARGIN } from "./progress/round-trips.ts";
 import type { PendingFetch } from "./progress/waiting-fetches.ts";
 import type { Leader } from "./quorum-state.ts";
 
@@ -13,8 +14,6 @@ import type { Leader } from "./quorum-state.ts";
  * spends longer waiting for its batch anyway, so `awaitTurn` does nothing.
  */
 const MIN_TURN_ROUND_TRIP_MS = 10;
-/** The estimated round trip is the shortest recent one, so most take a little longer. */
-const ROUND_TRIP_MARGIN = 1.25;
 
 /**
  * Until when the leader collects more records for this replica; null for an observer, or if a
@@ -27,9 +26,10 @@ export function lingerDeadlineMs(core: Core, role: Leader, fetch: PendingFetch):
 
 /**
  * Whether the records after `fetchOffset` can be committed without this voter: enough other voters
- * to form a majority with the leader have these records or were sent them. Among voters with equal
- * logs, the one whose fetch arrived first gets the next records, and keeps getting them. Papers
- * on Paxos call this "thrifty": send to a majority only.
+ * to form a majority with the leader have these records or were sent them. A voter that is further
+ * away does not count until it has them, because this one could acknowledge them sooner. Among
+ * equally near voters with equal logs, the one whose fetch arrived first gets the next records, and
+ * keeps getting them. Papers on Paxos call this "thrifty": send to a majority only.
  */
 function canCommitWithout(
   core: Core,
@@ -37,10 +37,13 @@ function canCommitWithout(
   { replica, fetchOffset }: PendingFetch,
 ): boolean {
   if (fetchOffset >= core.log.endOffset || exposedHighWatermark(core, role) === -1) return false;
+  const own = role.progress.getOrCreate(replica, true);
   let ahead = 0;
   for (const voter of core.voters.voters) {
     if (voter.id === core.self.id || voter.id === replica.id) continue;
-    if ((role.progress.get(voter)?.sentEndOffset ?? -1) > fetchOffset) ahead += 1;
+    const other = role.progress.get(voter);
+    if (other === undefined) continue;
+    if ((isNearer(own, other) ? other.endOffset : other.sentEndOffset) > fetchOffset) ahead += 1;
   }
   return ahead >= core.requiredFollowers;
 }

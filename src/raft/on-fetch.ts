@@ -33,6 +33,7 @@ import { solePartition } from "./metadata-partition.ts";
 import { protectObserver } from "./observer-fetches.ts";
 import { type ReplicaProgress, updateProgress } from "./progress/leader-progress.ts";
 import { CONTROLLER_REPLICA_EPOCH } from "./progress/observer-guard.ts";
+import { nextRoundTripMs } from "./progress/round-trips.ts";
 import type { FetchConditions, PendingFetch } from "./progress/waiting-fetches.ts";
 import type { Leader } from "./quorum-state.ts";
 import type { SendOrder } from "./raft-outbox.ts";
@@ -99,8 +100,11 @@ function recordFetch(core: Core, fetch: PendingFetch): void {
   const { role, epoch } = core.quorumState;
   if (role.kind !== "leader" || fetch.epoch !== epoch || fetch.replica.id < 0) return;
   const progress = role.progress.getOrCreate(fetch.replica, core.voters.has(fetch.replica));
-  if (progress.respondedAtMs !== null)
-    core.timeouts.onRoundTrip(core.nowMs - progress.respondedAtMs);
+  if (progress.respondedAtMs !== null) {
+    const elapsedMs = core.nowMs - progress.respondedAtMs;
+    core.timeouts.onRoundTrip(elapsedMs);
+    progress.roundTripMs = nextRoundTripMs(progress.roundTripMs, elapsedMs);
+  }
   progress.respondedAtMs = null;
   if (divergence(core, fetch) !== null) {
     progress.lastFetchMs = core.nowMs;

@@ -8,9 +8,9 @@
  * the read arrived. An earlier confirmation does not count, because that voter may have elected
  * another leader since.
  *
- * The leader asks only as many voters as form a majority with it, first those that have confirmed
- * most recently. If one fails or does not respond within `readBarrierLingerMs`, it asks all others.
- * Reads that arrive meanwhile share the next barrier.
+ * The leader asks only as many voters as form a majority with it: the nearest, and among equally
+ * near voters those that have confirmed most recently. If one fails or does not respond within
+ * `readBarrierLingerMs`, it asks all others. Reads that arrive meanwhile share the next barrier.
  */
 
 import { assert } from "../base/assert.ts";
@@ -19,6 +19,7 @@ import { type Core, exposedHighWatermark } from "./core.ts";
 import { onLeaderContact } from "./leader-check.ts";
 import { isReplicaOf } from "./membership/voter-set.ts";
 import type { Confirmations } from "./progress/leader-progress.ts";
+import { isNearer } from "./progress/round-trips.ts";
 import type { Leader } from "./quorum-state.ts";
 import { learnEpoch } from "./transitions.ts";
 
@@ -42,7 +43,7 @@ export function requestConfirmations(core: Core): void {
   if (core.readBarriers.isBeingConfirmed && nowMs < role.barrierRetryAtMs) return;
   const free = votersToAsk(core, role).filter(({ retryAtMs }) => retryAtMs <= nowMs);
   if (free.length === 0) return;
-  free.sort((a, b) => b.confirmedAtMs - a.confirmedAtMs);
+  sortByPreference(role, free);
   const chosen = core.readBarriers.isBeingConfirmed ? free : free.slice(0, core.requiredFollowers);
   for (const confirmations of chosen) sendConfirmLeader(core, confirmations);
   core.readBarriers.onRequested();
@@ -108,6 +109,8 @@ export function onConfirmLeaderFailure(
 ): void {
   confirmations.requestedBarrier = null;
   confirmations.retryAtMs = core.nowMs + core.timing.retryBackoffMs;
+  const progress = role.progress.get(confirmations);
+  if (progress !== undefined) progress.roundTripMs = Number.POSITIVE_INFINITY;
   role.barrierRetryAtMs = core.nowMs;
 }
 
@@ -138,6 +141,15 @@ function votersToAsk(core: Core, role: Leader): Confirmations[] {
     .filter(({ requestedBarrier, confirmedBarrier }) => {
       return requestedBarrier === null && confirmedBarrier < core.readBarriers.newest;
     });
+}
+
+function sortByPreference(role: Leader, voters: Confirmations[]): void {
+  const all = voters.map((voter) => role.progress.getOrCreate(voter, true));
+  const nearerCount = (voter: Confirmations): number => {
+    const own = role.progress.getOrCreate(voter, true);
+    return all.filter((other) => isNearer(other, own)).length;
+  };
+  voters.sort((a, b) => nearerCount(a) - nearerCount(b) || b.confirmedAtMs - a.confirmedAtMs);
 }
 
 function sendConfirmLeader(core: Core, confirmations: Confirmations): void {

@@ -29,6 +29,11 @@ export interface ReplicaProgress extends ReplicaKey {
   lastFetchMs: number;
   /** Time of the response to the last fetch of a voter; null while that fetch waits. */
   respondedAtMs: number | null;
+  /**
+   * The time from a response to a voter until its next fetch (`round-trips.ts`). Infinity until it
+   * is measured, and after the voter has failed to confirm a read barrier.
+   */
+  roundTripMs: number;
   lastCaughtUpMs: number;
   /**
    * Time of the last fetch that had reached the high watermark of the previous response. This shows
@@ -88,6 +93,7 @@ export class LeaderProgress {
       sentEndOffset: -1,
       lastFetchMs: -1,
       respondedAtMs: null,
+      roundTripMs: Number.POSITIVE_INFINITY,
       lastCaughtUpMs: -1,
       hadCommittedAtMs: -1,
       leaderEndOffset: -1,

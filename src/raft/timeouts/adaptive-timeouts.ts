@@ -14,6 +14,7 @@
  * commit. A series of timely fetches removes all steps.
  */
 
+import { nextRoundTripMs } from "../progress/round-trips.ts";
 import type { RaftTiming } from "./timing.ts";
 
 /** The upper limit of the doubled timeouts. */
@@ -25,8 +26,6 @@ const USUAL_DEVIATIONS = 4;
  * delay.
  */
 const TAIL_FACTOR = 4;
-/** Longer than a round trip between continents. The rest of a response time counts as a delay. */
-const MAX_ROUND_TRIP_MS = 300;
 /** This many fetches in a row, each within the configured fetch timeout, end the backoff. */
 const TIMELY_FETCHES = 8;
 
@@ -109,13 +108,9 @@ export class AdaptiveTimeouts {
     this.#delay.add(responseMs - this.roundTripMs);
   }
 
-  /**
-   * Another voter has reacted to a message after this time. The estimate falls at once, and rises
-   * slowly.
-   */
+  /** Another voter has reacted to a message after this time. */
   onRoundTrip(elapsedMs: number): void {
-    const sampleMs = Math.min(elapsedMs, MAX_ROUND_TRIP_MS);
-    this.#roundTripMs = Math.min(sampleMs, this.#roundTripMs + (sampleMs - this.#roundTripMs) / 8);
+    this.#roundTripMs = nextRoundTripMs(this.#roundTripMs, elapsedMs);
   }
 
   /**

@@ -62,6 +62,8 @@ export class Cluster {
   readonly prng: Prng;
   readonly nodes: Node[] = [];
   readonly invariants = new Invariants();
+  /** How much longer than `delayMs` a message takes between two replicas. */
+  distanceMs: (a: number, b: number) => number = () => 0;
   nowMs = START_MS;
   /**
    * Probability, in thousandths, that a message is lost or duplicated, or that a node crashes after
@@ -148,7 +150,7 @@ export class Cluster {
     node.replica = null;
     node.wakeAtMs = Number.POSITIVE_INFINITY;
     for (const call of [...this.#calls]) {
-      if (call.callee === replica && replica !== null) this.#reject(call, this.#delay());
+      if (call.callee === replica && replica !== null) this.#reject(call, this.#delay(call));
     }
   }
 
@@ -276,14 +278,14 @@ export class Cluster {
     const bytes = requestBytes(send);
     const deliveries = this.#chance(this.doublePerMille) ? 2 : 1;
     for (let i = 0; i < deliveries; i++) {
-      this.at(this.nowMs + this.#delay(), () => this.#deliver(call, bytes));
+      this.at(this.nowMs + this.#delay(call), () => this.#deliver(call, bytes));
     }
   }
 
   #deliver(call: CallInFlight, bytes: Uint8Array): void {
     const { to, send } = call;
     if (to.replica === null) {
-      this.#reject(call, this.#delay());
+      this.#reject(call, this.#delay(call));
       return;
     }
     call.callee ??= to.replica;
@@ -314,7 +316,7 @@ export class Cluster {
       const decoded = decodeConfirmLeaderResponse(
         encodeConfirmLeaderResponse(response as ConfirmLeaderResponse),
       );
-      this.at(this.nowMs + this.#delay(), () => {
+      this.at(this.nowMs + this.#delay(call), () => {
         this.#settle(call, (replica) =>
           replica.onConfirmLeaderResponse(correlationId, decoded, this.clockMs),
         );
@@ -322,7 +324,7 @@ export class Cluster {
       return;
     }
     const bytes = encode(APIS[send.api].response as Schema, send.version, response as never);
-    this.at(this.nowMs + this.#delay(), () => {
+    this.at(this.nowMs + this.#delay(call), () => {
       const body = decode(APIS[send.api].response as Schema, send.version, bytes);
       this.#settle(call, (replica) => replica.onResponse(correlationId, body, this.clockMs));
     });
@@ -354,9 +356,11 @@ export class Cluster {
   }
 
   /** Has fractions of a ms, so that messages can overtake each other. */
-  #delay(): number {
+  #delay({ from, to }: CallInFlight): number {
     const [least, most] = this.#options.delayMs ?? [1, 3];
-    return least + (this.prng.below(1000) / 1000) * (most - least);
+    return (
+      this.distanceMs(from.id, to.id) + least + (this.prng.below(1000) / 1000) * (most - least)
+    );
   }
 }
 

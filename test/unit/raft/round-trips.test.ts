@@ -48,3 +48,62 @@ test("a far voter learns the high watermark although the other one has failed", 
   cluster.run(20 + 100 + 40);
   expect(other!.replica!.highWatermark).toBe(cluster.node(leaderId).log.endOffset);
 });
+
+/** The other voters are as far from the leader as `roundTripsMs` says, in the order of their IDs. */
+function clusterInRegions(roundTripsMs: readonly number[]) {
+  const { cluster, leaderId } = idleCluster(roundTripsMs.length + 1, 2);
+  const ids = cluster.nodes.map(({ id }) => id).filter((id) => id !== leaderId);
+  cluster.distanceMs = (a, b) => roundTripsMs[ids.indexOf(a === leaderId ? b : a)]! / 2 - 1;
+  cluster.run(20_000);
+  return { cluster, leaderId, ids };
+}
+
+function barrierMs(cluster: Cluster, leaderId: number): number {
+  const startMs = cluster.nowMs;
+  const id = cluster.act(leaderId, (replica) => replica.requestReadBarrier(cluster.clockMs));
+  cluster.run(5000, () => cluster.replica(leaderId).completedReadBarrier >= id);
+  return cluster.nowMs - startMs;
+}
+
+const LAYOUTS = [
+  { roundTripsMs: [30, 90], majorityMs: 30 },
+  { roundTripsMs: [90, 30], majorityMs: 30 },
+  { roundTripsMs: [90, 10, 120, 30], majorityMs: 30 },
+];
+
+test.for(LAYOUTS)(
+  "with voters $roundTripsMs ms away, a commit takes the round trip to the nearest majority",
+  ({ roundTripsMs, majorityMs }) => {
+    const { cluster, leaderId } = clusterInRegions(roundTripsMs);
+    const times = new Set<number>();
+    for (let commits = 0; commits < 20; commits++) {
+      times.add(commitMs(cluster, leaderId));
+      // Long enough for every voter to get the high watermark, and to fetch again.
+      cluster.run(450);
+    }
+    expect([...times]).toEqual([majorityMs]);
+  },
+);
+
+test.for(LAYOUTS)(
+  "with voters $roundTripsMs ms away, a read barrier takes the round trip to the nearest majority",
+  ({ roundTripsMs, majorityMs }) => {
+    const { cluster, leaderId } = clusterInRegions(roundTripsMs);
+    const times = new Set<number>();
+    for (let reads = 0; reads < 20; reads++) {
+      times.add(barrierMs(cluster, leaderId));
+      cluster.run(200);
+    }
+    expect([...times]).toEqual([majorityMs]);
+  },
+);
+
+test("after the nearest voter has failed, only the first read barrier waits for it", () => {
+  const { cluster, leaderId, ids } = clusterInRegions([30, 90]);
+  cluster.crash(ids[0]!);
+  const times = [0, 1, 2].map(() => {
+    cluster.run(200);
+    return barrierMs(cluster, leaderId);
+  });
+  expect(times).toEqual([95, 90, 90]);
+});
