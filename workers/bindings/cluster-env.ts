@@ -47,6 +47,7 @@ export function registryOf(env: Env): RegistryRpc {
     lookUp: (name, knownVersion) => timed(stub.lookUp(name, knownVersion)),
     list: (after, limit) => timed(stub.list(after, limit)),
     change: (name, change) => timed(stub.change(name, change)),
+    recordClusterId: (name, key, clusterId) => timed(stub.recordClusterId(name, key, clusterId)),
   };
 }
 

@@ -40,6 +40,8 @@ export interface ClusterRecord {
    * formatted, because the opposite mistake would let an empty cluster replace a lost one.
    */
   readonly isUnformatted?: boolean;
+  /** Kafka's ID of the cluster. Absent until a gateway has read it from the controllers. */
+  readonly clusterId?: string;
   /** The node IDs of the initial voters. */
   readonly controllerIds: readonly number[];
   /** The location hint for each of `controllerIds`, or an empty list if there are no hints. */
@@ -53,6 +55,8 @@ export interface ClusterRecord {
   readonly kept?: KeptValues;
   /** The IDs of the controllers that were added later, including any that were removed again. */
   readonly addedIds: readonly number[];
+  /** The location hints of `addedIds`, as far as they are known. Gateways estimate distances. */
+  readonly addedRegions?: Readonly<Record<number, string>>;
   /**
    * The added controllers that have neither become voters nor been deleted yet, each with the time
    * of the latest request to add it.
@@ -145,6 +149,8 @@ export interface RegistryRpc {
   /** Up to `limit` clusters whose names follow `after`, in order. */
   list(after: string, limit: number): Promise<readonly ClusterRecord[]>;
   change(name: string, change: RegistryChange): Promise<ClusterRecord | RegistryRefusal>;
+  /** Notes the cluster ID for later lookups, if the cluster with this key is formatted. */
+  recordClusterId(name: string, key: string, clusterId: string): Promise<void>;
 }
 
 /**

@@ -20,6 +20,7 @@ import { type BoundCluster, ClusterBindings } from "./cluster-bindings.ts";
 import { basePathOf, clusterNameOf, rootPathOf } from "./http/base-path.ts";
 import { errorBody, HttpError, notFound } from "./http/kafka-error.ts";
 import { withAccountLimit } from "./http/platform-error.ts";
+import { requestRegion } from "./http/request-region.ts";
 import { Transfers } from "./http/transfers.ts";
 import { identify, identifyWithBootstrapToken } from "./middleware/identify.ts";
 import { limitFailedLogins } from "./middleware/limit-failed-logins.ts";
@@ -147,7 +148,10 @@ function setVariables<E extends object>(
   });
   return (context, next) => {
     const request = new RequestState(EARLIER_ARRIVALS.get(context.req.raw) ?? timers.nowMs());
-    if (clusterOf !== undefined) request.basePath = basePathOf(clusterNameOf(context.req.url));
+    if (clusterOf !== undefined) {
+      request.basePath = basePathOf(clusterNameOf(context.req.url));
+      request.region = requestRegion(context.req.raw);
+    }
     const bound = bindings.of(context.env as E);
     context.set("request", request);
     context.set("transfers", transfers);

@@ -46,10 +46,27 @@ export interface ControllerTransport {
    */
   readonly nearestId?: number | null;
   /**
+   * Roughly how far a controller is from a region, by default from the cluster's first region.
+   * Absent without a registry.
+   */
+  readonly distanceKm?: (id: number, region?: string) => number;
+  /** The cluster ID, if the registry knows it. It saves a new isolate a read. */
+  readonly recordedClusterId?: string | undefined;
+  /** Tells the registry the cluster ID in the background, unless it knows the ID. */
+  readonly recordClusterId?: (clusterId: string) => void;
+  /**
    * Calls a controller. After a rejection, the request may or may not have been applied. A call
    * that has to wait for its turn is not sent once `isAbandoned` is true.
    */
   call(id: number, request: ApiRequest, isAbandoned?: () => boolean): Promise<GatewayReply>;
+}
+
+/** The controller that most likely leads, because a cluster prefers its first region. */
+export function likeliestLeader(
+  { distanceKm = () => 0 }: ControllerTransport,
+  ids: readonly number[],
+): number | undefined {
+  return ids.toSorted((a, b) => distanceKm(a) - distanceKm(b))[0];
 }
 
 /**

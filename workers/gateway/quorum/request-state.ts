@@ -32,6 +32,8 @@ export class RequestState {
   idempotency: Idempotency | null = null;
   /** The consistency that the request asks for. */
   consistency: Consistency = { kind: "committed" };
+  /** On Cloudflare, the region that is nearest to the client, if that is known. */
+  region: string | undefined;
   /** The offset and epoch of the last reply. */
   asOf: OffsetAndEpoch | null = null;
   /** The highest `Staleness` of the replies; null unless they come from `quorate follow`. */

@@ -11,6 +11,8 @@ export interface LeaderCache {
   clusterId: string | null;
   /** The committed offset in the last reply that had one. */
   offset?: number;
+  /** When each controller last failed to serve a read that names an offset (`read-order.ts`). */
+  failedReadsMs?: Map<number, number>;
 }
 
 /** What all calls to one cluster share. */

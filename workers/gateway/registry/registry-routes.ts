@@ -22,7 +22,6 @@ import { unauthenticated } from "../auth/bearer.ts";
 import { newestBackup } from "../backup/stored-backups.ts";
 import { bindingError, checkClass } from "../http/binding-error.ts";
 import { HttpError, notFound, unavailable } from "../http/kafka-error.ts";
-import { requestRegion } from "../http/request-region.ts";
 import { regionOf } from "../quorum/hosted-voters.ts";
 import { isStorageLost, LostStorageError } from "../quorum/lost-storage.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
@@ -100,7 +99,7 @@ export function settingsOf(
 
 /** The change that registers a cluster near this request, unless regions are named. */
 export function registration(context: GatewayContext, settings: ClusterSettings): RegistryChange {
-  return { kind: "register", settings, origin: requestRegion(context.req.raw) };
+  return { kind: "register", settings, origin: context.get("request").region };
 }
 
 export function canManage({ request, access }: QuorumClient): boolean {

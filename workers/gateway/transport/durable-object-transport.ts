@@ -8,11 +8,13 @@ import {
   lacksOffset,
   sharedQueryOf,
 } from "../../bindings/batched-reads.ts";
-import { SCOPE } from "../../bindings/cluster-record.ts";
+import { registryOf } from "../../bindings/cluster-env.ts";
+import { type ClusterRecord, SCOPE } from "../../bindings/cluster-record.ts";
 import type { ControllerRpc, GatewayReply } from "../../bindings/controller-rpc.ts";
 import { controllerStub, deployedIds } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";
 import { hostOf } from "../../bindings/host.ts";
+import { distanceKm } from "../../bindings/region-distance.ts";
 import { realTimers, wait } from "../../bindings/timers.ts";
 import { learnVoters } from "../../bindings/voter-view.ts";
 import type { WaitUntil } from "../../bindings/wait-until.ts";
@@ -64,6 +66,25 @@ export function batchingCalls(
   };
 }
 
+/** What the registry's record of a cluster adds to its transport. */
+function recordedFacts(
+  env: Env,
+  record: ClusterRecord,
+  waitUntil: WaitUntil,
+): Pick<ControllerTransport, "distanceKm" | "recordedClusterId" | "recordClusterId"> {
+  let isRecorded = record.clusterId !== undefined;
+  const send = async (id: string) => registryOf(env).recordClusterId(record.name, record.key, id);
+  return {
+    distanceKm: (id, region) => distanceKm(record, id, region),
+    recordedClusterId: record.clusterId,
+    recordClusterId(clusterId) {
+      // If the call fails, the next new isolate reads the ID again, and tries again.
+      if (!isRecorded) waitUntil(send(clusterId).catch(() => undefined));
+      isRecorded = true;
+    },
+  };
+}
+
 /**
  * Returns the transport for a cluster. It calls only the voters that this isolate knows of, and
  * learns of changes from their replies (`voter-view.ts`).
@@ -80,6 +101,7 @@ export function transportOf(env: Env, waitUntil: WaitUntil): ControllerTransport
   // The controllers of a deleted cluster look empty too, and our record may be older than theirs.
   const deletedIds = new Set<number>();
   return {
+    ...(record && recordedFacts(env, record, waitUntil)),
     host: controllerHostOf(env),
     expectsStorage: () => wasFormatted && !deployedIds(env).some((id) => deletedIds.has(id)),
     isSingleProcess: hostOf(env).kind === "single-process",

@@ -113,6 +113,18 @@ test.each([
   expect(getByName.mock.calls).toMatchObject([["registry-copy", { locationHint: region }]]);
 });
 
+test("only a formatted cluster's ID is recorded, and nothing is delivered for it", async () => {
+  const { registry, first, object } = await deploy();
+  await registry.recordClusterId("a", first.key, "too early");
+  expect(await registry.find("a")).toEqual(first);
+  const formatted = await registry.change("a", { kind: "mark-formatted", key: first.key });
+  await registry.recordClusterId("a", first.key, "right");
+  await registry.recordClusterId("a", "of an earlier cluster", "wrong");
+  await registry.recordClusterId("unknown", first.key, "wrong");
+  expect(await registry.find("a")).toEqual({ ...formatted, clusterId: "right" });
+  expect(object.alarmMs).toBe(null);
+});
+
 test("empty controllers are lost once their own cluster has been formatted", async () => {
   const { registry, first, send } = await deploy();
   await registry.change("a", { kind: "mark-formatted", key: "of an earlier cluster" });
