@@ -18,7 +18,7 @@ const cluster = new StockCluster({
   partitions: 1,
   intervalMs: 500,
   // A throttle acts only between two fetches.
-  brokerProperties: { "offsets.topic.num.partitions": "1", "replica.fetch.max.bytes": "32768" },
+  brokerProperties: { "offsets.topic.num.partitions": "1", "replica.fetch.max.bytes": "1024" },
 });
 beforeAll(() => cluster.start());
 afterAll(() => cluster.close());
@@ -45,12 +45,10 @@ test("a topic with one replica moves, and then gets three, without a failed writ
   await session.createTopic(TOPIC, { assignments: PARTITIONS.map(() => [11]) });
   const traffic = await session.startTraffic(TOPIC, { partitions: 2, intervalMs: 20 });
   await traffic.takeWaits();
-  // About 2 MB, which take half an hour at the low rate.
-  const bulk = { count: 2000, prefix: "x".repeat(1000), hasKeys: true };
-  expect((await session.produce(TOPIC, bulk)).failures).toBe(0);
 
   for (const replicas of [[12], [12, 11, 13]]) {
-    await reassign(replicas, "--execute", "--throttle=1024");
+    // At this rate, a copy never catches up with the producer.
+    await reassign(replicas, "--execute", "--throttle=10");
     // These messages are acknowledged and consumed while the copies are still running.
     for (const _ of PARTITIONS) expect((await traffic.takeWaits()).failedSends).toEqual([]);
     const isCopying = (await partitions()).map((one) => one.adding_replicas.length > 0);

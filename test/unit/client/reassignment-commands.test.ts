@@ -8,9 +8,10 @@ import { listTopics } from "../../../cli/metadata/topic-commands.ts";
 import { readAssignmentFile } from "../../../cli/operations/assignment-file.ts";
 import { rateOf } from "../../../cli/operations/operation-options.ts";
 import { startReassignment } from "../../../cli/operations/reassignment-commands.ts";
+import { HOLD_WARNING } from "../../../src/state/planning/plan-warnings.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { liveClient } from "./live-client.ts";
-import { RestartCluster } from "./restart-cluster.ts";
+import { RestartCluster, withElr } from "./restart-cluster.ts";
 
 function saved(content: string) {
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));
@@ -77,4 +78,21 @@ test("the reassignment of a partition without a leader prints a warning", async 
   onTestFinished(() => printed.mockRestore());
   await startReassignment(client, "t", 0, { replicas: [12] });
   expect(printed.mock.calls).toEqual([[expect.stringMatching(/^Warning: t\/0 has no leader/)]]);
+});
+
+test("the copy of a sole replica is explained, and warns only if it stops producers", async () => {
+  const cluster = await RestartCluster.start(withElr(true));
+  await cluster.client.topics.create({ topic_name: "plain", replicas_assignments: { 0: [11] } });
+  await cluster.createTopic("strict", 2, [11]);
+  const previewOf = async (topic: string, replicas: number[]) => {
+    const path = saved(JSON.stringify({ partitions: [{ topic, partition: 0, replicas }] }));
+    return String((await cluster.command(`reassignment apply ${path}`))[1]);
+  };
+  expect(await previewOf("plain", [12])).toContain(HOLD_WARNING);
+  expect(await previewOf("orders", [13, 12, 11])).not.toContain(HOLD_WARNING);
+
+  await cluster.command("reassignment start plain 0 --replicas 12");
+  expect(cluster.notes.join()).not.toContain("Warning");
+  await cluster.command("reassignment start strict 0 --replicas 12");
+  expect(cluster.notes.join()).toContain("Warning: strict/0 is below min.insync.replicas until");
 });
