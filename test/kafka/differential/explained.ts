@@ -5,7 +5,7 @@ import { type Difference, errorCodesOf } from "./compare.ts";
 import { FOREIGN_DIR_PREFIX } from "./generate/context.ts";
 import { partitionKey } from "./lost-disks.ts";
 import type { ClusterModel, TopicState } from "./model.ts";
-import type { Json } from "./normalize.ts";
+import type { Json, NormalRecord } from "./normalize.ts";
 import type { Outcome } from "./side.ts";
 
 export interface Explained {
@@ -82,14 +82,36 @@ export const EXPLAINED: readonly Explained[] = [
       SHUTDOWNS.has(api) && (apache.isResigned || hasMorePartitionChanges(apache, ours)),
   },
   {
-    name: "a removed replica that is added again while it is in the ELR",
+    name: "a removed replica in the ELR",
     isRare: true,
-    row: "a broker in the ELR whose replica a reassignment has removed, and that is added again",
-    reason: "An Apache controller keeps it in the ELR, although the broker has deleted its log.",
-    matches: ({ api, kind, deviations }) =>
-      api === "alterPartitionReassignments" &&
-      kind === "records" &&
-      deviations.every(({ path }) => path.includes(".eligibleLeaderReplicas")),
+    row: "a replica that a reassignment removes while the ISR is below the minimum",
+    reason: "An Apache controller keeps it in the ELR, although the broker deletes its log.",
+    matches: (difference, _, model) =>
+      differsOnlyInElrs(difference, model, (topic, index) => {
+        const partition = topic.partitions.get(index);
+        return partition?.elr.some((id) => !partition.replicas.includes(id)) === true;
+      }),
+  },
+  {
+    name: "the ELRs of a topic whose partitions have different numbers of replicas",
+    isRare: true,
+    row: "the ELRs of a topic whose partitions have different numbers of replicas",
+    reason: "An Apache controller caps the minimum at the replicas of partition 0 (KAFKA-21266).",
+    matches: (difference, _, model) => differsOnlyInElrs(difference, model, isUneven),
+  },
+  {
+    name: "a hold of min.insync.replicas",
+    isRare: true,
+    row: "a reassignment that copies a partition with fewer replicas than `min.insync.replicas`",
+    reason: "An Apache controller lets the copy stop the partition's producers.",
+    // After a change of the config, the hold arrives during one of the next requests.
+    matches: ({ api, kind, apache, ours }) => {
+      const differing = [...recordsOnlyOf(apache, ours), ...recordsOnlyOf(ours, apache)];
+      const isHold = ({ type, data }: NormalRecord) =>
+        type === "config" && data.name === "min.insync.replicas" && /^0\d/.test(`${data.value}`);
+      const isAffected = kind === "records" || api === "describeConfigs";
+      return isAffected && differing.length > 0 && differing.every(isHold);
+    },
   },
   {
     name: "changes of partitions with an emptied replica",
@@ -205,6 +227,24 @@ export const EXPLAINED: readonly Explained[] = [
       ),
   },
 ];
+
+/** True when the records differ only in the ELRs of partitions for which `isAffected` holds. */
+function differsOnlyInElrs(
+  { kind, apache, ours }: Difference,
+  model: ClusterModel,
+  isAffected: (topic: TopicState, partitionIndex: number) => boolean,
+): boolean {
+  const sides = [recordsOnlyOf(apache, ours), recordsOnlyOf(ours, apache)];
+  const [theirs, own] = sides.map((records) =>
+    records.map(({ data: { eligibleLeaderReplicas: _, ...rest } }) => JSON.stringify(rest)).sort(),
+  );
+  const isExplained = ({ type, data }: NormalRecord) => {
+    const topic = type === "partitionChange" ? model.topicById(String(data.topicId)) : null;
+    return topic !== null && isAffected(topic, Number(data.partitionId));
+  };
+  const all = sides.flat();
+  return kind === "records" && all.length > 0 && `${theirs}` === `${own}` && all.every(isExplained);
+}
 
 /** True when some partition does not have as many replicas as partition 0 will keep. */
 function isUneven(topic: TopicState | undefined): boolean {

@@ -86,7 +86,7 @@ test("the copy of a sole replica is explained, and warns only if it stops produc
   await cluster.createTopic("strict", 2, [11]);
   const previewOf = async (topic: string, replicas: number[]) => {
     const path = saved(JSON.stringify({ partitions: [{ topic, partition: 0, replicas }] }));
-    return String((await cluster.command(`reassignment apply ${path}`))[1]);
+    return cluster.command(`reassignment apply ${path}`);
   };
   expect(await previewOf("plain", [12])).toContain(HOLD_WARNING);
   expect(await previewOf("orders", [13, 12, 11])).not.toContain(HOLD_WARNING);
