@@ -49,6 +49,8 @@ export interface HttpPlan {
   readonly heartbeatIntervalMs: number;
   /** Whether a request ends when its client disconnects, as on Cloudflare, or continues. */
   readonly cancelsRequests: boolean;
+  /** The region of each controller. The first is preferred as the leader. */
+  readonly regions?: readonly string[];
   readonly properties: Readonly<Record<string, string>>;
   readonly faults: readonly { atMs: number; kind: FaultKind; brokerId: number }[];
 }
@@ -80,5 +82,6 @@ export function drawHttpPlan(seed: number): HttpPlan {
     },
     faults,
     cancelsRequests: prng.below(2) === 0,
+    regions: pick(prng, [[], ["weur", "eeur", "enam"], ["weur", "eeur", "eeur"]]),
   };
 }

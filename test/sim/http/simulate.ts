@@ -13,6 +13,7 @@ import type { Run } from "../simulate.ts";
 import { AIMED_FAULTS } from "./aimed-faults.ts";
 import { runCrashes } from "./crashes.ts";
 import { RANDOM_FAULTS } from "./faults.ts";
+import { runHandover } from "./handover.ts";
 import { runOutages } from "./outage.ts";
 import { BROKER_IDS, FAULTY_MS, GUIDE_BROKER_ID, type HttpPlan } from "./plan.ts";
 import { sleep } from "./platform/clock.ts";
@@ -82,6 +83,7 @@ async function runPhases(world: HttpWorld, fleet: Fleet): Promise<void> {
   network.faultsPerMille = 0;
   world.log("all faults have ended");
   await awaitRecovery(world, fleet, completedMs);
+  await runHandover(world);
   await runCrashes(world, fleet);
   await runOutages(world, fleet);
 }

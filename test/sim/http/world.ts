@@ -48,6 +48,8 @@ export class HttpWorld {
   readonly requests = { sent: 0, answered: 0 };
   /** True while users with a valid token begin nothing, so that the cluster can park. */
   isLull = false;
+  /** The handovers to a preferred voter that leaders have begun. */
+  handovers = 0;
   failure: Failure | null = null;
 
   constructor(plan: HttpPlan, keepLines: boolean) {
@@ -56,11 +58,13 @@ export class HttpWorld {
     this.trace = new Trace({ now: () => this.clock.elapsedMs, keepLines });
     this.network = new Network(this.clock, this.prng, this.coverage, plan.hopMs);
     const log = (text: string) => this.log(text);
-    this.deployment = new Deployment({ network: this.network, properties: plan.properties, log });
+    const { properties, regions = [] } = plan;
+    this.deployment = new Deployment({ network: this.network, properties, regions, log });
   }
 
   /** Adds a line of the current program to the timeline and to the hash of the run. */
   log(text: string): void {
+    if (text.includes('"event":"leader-returning"')) this.handovers += 1;
     this.trace.mix(this.clock.elapsedMs, this.clock.steps);
     this.trace.mixBytes(Buffer.from(text));
     this.trace.log(this.clock.current.name, () => text.replaceAll(NOISE, "").slice(0, 500));

@@ -22,6 +22,7 @@ const EVENTS = [
   "change refused",
   "cluster parked",
   "expansion refused",
+  "handover after a restart",
   "heartbeat socket in use",
   "message acknowledged",
   "request cancelled",

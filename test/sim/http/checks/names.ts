@@ -9,6 +9,8 @@ export const HTTP_CHECKS = [
   "cache-equals-image",
   "session-ends-with-cause",
   "recovers",
+  "first-region-leads",
+  "handover-is-unnoticed",
   "crash-is-fenced",
   "report-spares-successor",
   "waiting-lowers-rate",

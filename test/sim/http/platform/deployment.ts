@@ -55,6 +55,7 @@ export class Gateway extends Program {
 interface DeploymentOptions {
   readonly network: Network;
   readonly properties: Readonly<Record<string, string>>;
+  readonly regions: readonly string[];
   /** Adds a line of the current program to the timeline. */
   log(text: string): void;
 }
@@ -71,7 +72,8 @@ export class Deployment {
     const getByName = (name: string) => this.stubOf(controllerIdOfName(name));
     const env = { CONTROLLER: { getByName }, CONTROLLER_PROPERTIES: options.properties } as Env;
     this.gateways = [1, 2, 3, 4].map((index) => new Gateway(index, env, options.network.clock));
-    this.controllers = RECORD.controllerIds.map((id) => new ObjectHost(id, env, RECORD));
+    const record = { ...RECORD, regions: options.regions };
+    this.controllers = RECORD.controllerIds.map((id) => new ObjectHost(id, env, record));
   }
 
   stubOf(id: number): ControllerRpc {
