@@ -15,6 +15,7 @@ const BENCHMARKS = [
   "operations",
   "rows",
   "watch",
+  "regions",
   "document",
 ];
 

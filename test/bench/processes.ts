@@ -2,6 +2,8 @@
 
 import type { ChildProcess } from "node:child_process";
 import { closeSync, openSync, readdirSync, readFileSync } from "node:fs";
+import { identityOf } from "../../host/storage/data/running-processes.ts";
+import { waitUntil } from "../harness/kafka/deadline.ts";
 import type { Host } from "../harness/network/host.ts";
 import type { CommandLine } from "../harness/network/namespace.ts";
 
@@ -15,6 +17,14 @@ export function spawnLogged(host: Host, command: CommandLine, logPath: string): 
   } finally {
     closeSync(log);
   }
+}
+
+/** Sends SIGTERM, and waits until the process and its descendants have exited. */
+export async function terminate(pid: number | null | undefined): Promise<void> {
+  if (pid == null) throw new Error("Cannot stop a process that is not running");
+  const pids = processTree(pid);
+  process.kill(pid, "SIGTERM");
+  await waitUntil(`process ${pid} has exited`, 60_000, () => pids.every((one) => !identityOf(one)));
 }
 
 /** The ids of a process and of all its descendants. */

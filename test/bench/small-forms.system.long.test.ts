@@ -22,6 +22,7 @@ test.for([
   ["clusters --clusters 2 --controllers 1 --idle-seconds 1", "parked"],
   ["operations --brokers 6 --partitions 200 --seconds 2", "heartbeat"],
   ["rows --partitions 200", "| 30 | 1 to 64 | imported | restarts |"],
+  ["regions --ours --smoke", "| Restarts after which the nearest member leads | 3 | 3 | – | – |"],
   ["start --rounds 1 --requests 32", "| Start with a new cluster |"],
   ["watch new-topic --brokers 3 --topics 1", "under Miniflare, 3 of 3 brokers on WebSockets"],
   [

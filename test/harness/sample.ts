@@ -12,12 +12,21 @@ export const WITH_BRIDGES = "quorate, bridges" as const;
 /** Quorate under Miniflare, with clients of its HTTP API. */
 export const UNDER_MINIFLARE = "quorate, miniflare" as const;
 
+/** The Worker on the imitation of Cloudflare, with clients of its HTTP API. */
+export const ON_PLATFORM = "quorate, imitated platform" as const;
+
 /** Quorums with the Kafka protocol. */
 export type KafkaSideName = "quorate" | "apache" | typeof WITHOUT_LINGER;
 
 /** The measured side; "floor" is the machine itself, "bare" the minimal Worker. */
 export type SideName =
-  KafkaSideName | typeof WITH_BRIDGES | typeof UNDER_MINIFLARE | "etcd" | "floor" | "bare";
+  | KafkaSideName
+  | typeof WITH_BRIDGES
+  | typeof UNDER_MINIFLARE
+  | typeof ON_PLATFORM
+  | "etcd"
+  | "floor"
+  | "bare";
 
 export interface Sample {
   readonly case: string;

@@ -22,7 +22,7 @@ export interface Controllers {
   join(brokerId: number): Promise<void>;
   /**
    * Begins to fetch as that broker. Every topic that is created after this has resolved is reported
-   * to `arrivals`, and so is a failure.
+   * to `arrivals`, and so is a failure. Closing `arrivals` ends the fetches.
    */
   follow(brokerId: number, arrivals: Arrivals): Promise<void>;
 }
@@ -33,6 +33,7 @@ export type WithControllers = (use: (controllers: Controllers) => Promise<void>)
 /** The topics that are expected at one waiting broker. */
 export class Arrivals {
   readonly #expected = new Map<string, PromiseWithResolvers<void>>();
+  readonly #closing = new DisposableStack();
   #failure: Error | null = null;
 
   until(name: string): Promise<void> {
@@ -45,6 +46,14 @@ export class Arrivals {
   add(name: string): void {
     this.#expected.get(name)?.resolve();
     this.#expected.delete(name);
+  }
+
+  onClose(stopFetching: () => void): void {
+    this.#closing.defer(stopFetching);
+  }
+
+  close(): void {
+    this.#closing.dispose();
   }
 
   /** The broker has stopped fetching, so nothing more will arrive. */

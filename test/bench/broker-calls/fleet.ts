@@ -41,6 +41,11 @@ export class Fleet {
     }
   }
 
+  /** Ends all fetches, for example because their leader is about to change. */
+  stopWaiting(): void {
+    for (const arrivals of this.#waiting.splice(0)) arrivals.close();
+  }
+
   /** The smallest topic that has a replica on every waiting broker. */
   get replicas(): Replicas {
     return spread(Math.ceil(this.#waiting.length / REPLICATION_FACTOR), this.#brokers);

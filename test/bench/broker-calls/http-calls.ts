@@ -15,6 +15,7 @@ import { withNpmStart } from "../start/npm-start.ts";
 import {
   type Arrivals,
   type Caller,
+  type Controllers,
   FIRST_BROKER_ID,
   LONG_SESSIONS,
   type Replicas,
@@ -44,23 +45,28 @@ export const withWorker: WithControllers = (use) =>
   );
 
 async function withGateway(gateway: Gateway, use: Parameters<WithControllers>[0]): Promise<void> {
-  const joining = new HttpCaller(gateway);
-  const callers = [joining];
-  const closed = new AbortController();
-  try {
-    await use({
-      connect: () => new HttpCaller(gateway).open(),
-      join: (brokerId) => joining.join(brokerId),
-      follow(brokerId, arrivals) {
-        const caller = new HttpCaller(gateway);
-        callers.push(caller);
-        return caller.follow(brokerId, arrivals, closed.signal);
-      },
-    });
-  } finally {
-    closed.abort();
-    for (const caller of callers) caller.close();
-  }
+  using controllers = httpControllers(gateway);
+  await use(controllers);
+}
+
+export function httpControllers(gateway: Gateway): Controllers & Disposable {
+  const closing = new DisposableStack();
+  const joining = closing.adopt(new HttpCaller(gateway), (caller) => caller.close());
+  return {
+    connect: () => new HttpCaller(gateway).open(),
+    join: (brokerId) => joining.join(brokerId),
+    follow(brokerId, arrivals) {
+      const caller = new HttpCaller(gateway);
+      const closed = new AbortController();
+      arrivals.onClose(() => {
+        closed.abort();
+        caller.close();
+      });
+      closing.defer(() => arrivals.close());
+      return caller.follow(brokerId, arrivals, closed.signal);
+    },
+    [Symbol.dispose]: () => closing.dispose(),
+  };
 }
 
 class HttpCaller implements Caller {

@@ -17,7 +17,13 @@ import {
   SMALL_HEAP_MB,
   startApache,
 } from "../side/apache-side.ts";
-import { type Arrivals, type Caller, LONG_SESSIONS, type WithControllers } from "./calls.ts";
+import {
+  type Arrivals,
+  type Caller,
+  type Controllers,
+  LONG_SESSIONS,
+  type WithControllers,
+} from "./calls.ts";
 
 /** With this version, the leader answers a waiting fetch as soon as its high watermark moves. */
 const FETCH_VERSION = 18;
@@ -30,29 +36,35 @@ export function withApache(name: ApacheName): WithControllers {
   return async (use) => withSide(await startApache(name, SMALL_HEAP_MB, LONG_SESSIONS), use);
 }
 
-export const withKafkaListener: WithControllers = async (use) => {
-  // The simulated brokers have no listeners, so a closed connection must not count as a crash.
-  const properties = { ...LONG_SESSIONS, "quorate.broker.disconnect.grace.ms": "0" };
-  await withSide(await startQuorate({ release: APACHE_RELEASE, properties }), use);
-};
+/** The simulated brokers have no listeners, so a closed connection must not count as a crash. */
+export const QUORATE_PROPERTIES = { ...LONG_SESSIONS, "quorate.broker.disconnect.grace.ms": "0" };
+
+export const withKafkaListener: WithControllers = async (use) =>
+  withSide(await startQuorate({ release: APACHE_RELEASE, properties: QUORATE_PROPERTIES }), use);
 
 async function withSide(side: KafkaSide, use: Parameters<WithControllers>[0]): Promise<void> {
   const cluster = await Cluster.on(side, []);
   try {
-    await use({
-      connect: async () => callerOf(await cluster.connect(), side.clusterId),
-      join: async (brokerId) => (await cluster.addBroker(brokerId)).stop(),
-      async follow(brokerId, arrivals) {
-        // The broker begins at the end of the log, because from 0 it could be sent a snapshot.
-        const client = await cluster.connect();
-        const { leaderEpoch, highWatermark } = requireSuccess(await describeQuorum(client));
-        const start = { brokerId, leaderEpoch, highWatermark };
-        follow(client, start, arrivals).catch((error) => arrivals.fail(error));
-      },
-    });
+    await use(kafkaControllers(cluster));
   } finally {
     await cluster.close();
   }
+}
+
+/** `connect` opens a connection to the leader. By default, it searches for the leader each time. */
+export function kafkaControllers(cluster: Cluster, connect = () => cluster.connect()): Controllers {
+  return {
+    connect: async () => callerOf(await connect(), cluster.side.clusterId),
+    join: async (brokerId) => (await cluster.addBroker(brokerId)).stop(),
+    async follow(brokerId, arrivals) {
+      // The broker begins at the end of the log, because from 0 it could be sent a snapshot.
+      const client = await connect();
+      arrivals.onClose(() => client.close());
+      const { leaderEpoch, highWatermark } = requireSuccess(await describeQuorum(client));
+      const start = { brokerId, leaderEpoch, highWatermark };
+      follow(client, start, arrivals).catch((error) => arrivals.fail(error));
+    },
+  };
 }
 
 function requireSuccess<R extends { readonly errorCode: number }>(response: R | undefined): R {

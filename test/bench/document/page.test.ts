@@ -183,7 +183,7 @@ test("a cell has the median and the range of its own system and round trip", () 
 test("one sentence names the days, the build and the machine", () => {
   const { paragraphs } = resultsOf(changed("network", { startedAt: "2030-01-02T00:10:00Z" }));
   expect([...paragraphs.values()].filter((text) => /1234abcd|a CPU/.test(text))).toEqual([
-    "All tables were measured from 2030-01-01 to 2030-01-02 with build 1234abcd, on 2 cores (a CPU) with 8 GiB of memory, Linux 7.0 and Node v22.",
+    "Unless a table names its own build, it was measured from 2030-01-01 to 2030-01-02 with build 1234abcd, on 2 cores (a CPU) with 8 GiB of memory, Linux 7.0 and Node v22.",
   ]);
 });
 

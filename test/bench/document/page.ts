@@ -3,11 +3,26 @@
 import { withParagraphAfter } from "../../../tools/reference/markdown.ts";
 import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import type { Run } from "../json.ts";
-import { gapsOf, pageTableText } from "../page-table.ts";
+import { gapsOf, type PageTable, pageTableText } from "../page-table.ts";
 import { PAGE_TABLES } from "./tables.ts";
 
 /** The name of the paragraph that states the build and the machine. */
 export const ORIGIN = "build and machine";
+
+/** Tables that come from one build, and the paragraph that says which. */
+export interface Section {
+  readonly tables: readonly PageTable[];
+  /** The name of that paragraph. */
+  readonly origin: string;
+  /** Its words before "measured". */
+  readonly subject: string;
+}
+
+const MAIN_SECTION: Section = {
+  tables: PAGE_TABLES,
+  origin: ORIGIN,
+  subject: "Unless a table names its own build, it was",
+};
 
 export type RunFile = Pick<
   Run,
@@ -28,13 +43,13 @@ export interface Results {
  * Throws if the runs differ in their build or machine, or if one has measured another release of
  * Apache than the columns name.
  */
-export function resultsOf(runs: readonly RunFile[]): Results {
+export function resultsOf(runs: readonly RunFile[], section: Section = MAIN_SECTION): Results {
   requireComparable(runs);
   const newestFirst = runs.toSorted((a, b) => b.startedAt.localeCompare(a.startedAt));
   const used = new Set<RunFile>();
   const tables: [string, string][] = [];
   const objections: string[] = [];
-  for (const spec of PAGE_TABLES) {
+  for (const spec of section.tables) {
     const run = newestFirst.find(({ samples }) => samples.some((one) => one.case === spec.case));
     if (run === undefined) {
       objections.push(`No file has results of ${spec.case}.`);
@@ -52,8 +67,8 @@ export function resultsOf(runs: readonly RunFile[]): Results {
     objections.push(
       `The build ${first.build} is not a commit. Commit your changes, and measure again.`,
     );
-  const origin = `All tables were measured ${daysOf([...used])} with build ${first.build}, on ${machineOf(first)}.`;
-  return { paragraphs: new Map([[ORIGIN, origin], ...tables]), objections };
+  const origin = `${section.subject} measured ${daysOf([...used])} with build ${first.build}, on ${machineOf(first)}.`;
+  return { paragraphs: new Map([[section.origin, origin], ...tables]), objections };
 }
 
 /** The comment that precedes a generated paragraph of the page. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Host } from "../../harness/network/host.ts";
 import { msUntilFirstPut } from "../first-write.ts";
-import { spawnLogged } from "../processes.ts";
+import { spawnLogged, terminate } from "../processes.ts";
 import { etcdProgram, statusOf } from "../side/etcd-side.ts";
 import { localPort, type Machines, tlsServer } from "./machines.ts";
 import type { System } from "./system.ts";
@@ -13,25 +13,49 @@ const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
 /** A put at a follower takes two round trips. */
 const PUT_TIMEOUT_MS = 250;
+/** Enough for the handshakes with a distant member. */
+const ASK_TIMEOUT_MS = 5000;
 const SETTLE_TIMEOUT_MS = 60_000;
 
-export async function startEtcdSystem(machines: Machines): Promise<System> {
+/** Members are named by their index in `machines.servers`. They end with their network. */
+interface EtcdMembers extends Pick<System, "settledLeader" | "pidOf"> {
+  /** Loopback ports of this process that lead to their client ports. */
+  readonly ports: readonly number[];
+  /** Stops a member in an orderly way, and starts it again. */
+  restart(member: number): Promise<void>;
+}
+
+export async function startEtcdMembers(machines: Machines): Promise<EtcdMembers> {
   const { servers, folder } = machines;
-  const children = servers.map((host) =>
+  const start = (host: Host) =>
     spawnLogged(
       host,
       [etcdProgram(), ...argumentsOf(machines, host)],
       join(folder, `${host.name}.log`),
-    ),
-  );
+    );
+  const children = servers.map(start);
   const ports: number[] = [];
   for (const host of servers) ports.push(await localPort(machines, host, CLIENT_PORT));
+  return {
+    ports,
+    settledLeader: () => settledLeader(ports),
+    pidOf: (member) => children[member]!.pid!,
+    async restart(member) {
+      await terminate(children[member]?.pid);
+      children[member] = start(servers[member]!);
+    },
+  };
+}
+
+export async function startEtcdSystem(machines: Machines): Promise<System> {
+  const { servers } = machines;
+  const { ports, pidOf } = await startEtcdMembers(machines);
   let jobs = 0;
   return {
     name: "etcd",
     machines,
     settledLeader: () => settledLeader(ports),
-    pidOf: (member) => children[member]!.pid!,
+    pidOf,
     prepareLoss: async () => void (await msUntilFirstPut(ports, performance.now(), 2000)),
     firstWrite: (lost, metric, startMs) =>
       metric === "direct"
@@ -51,7 +75,9 @@ export async function startEtcdSystem(machines: Machines): Promise<System> {
 
 async function settledLeader(ports: readonly number[]): Promise<number> {
   for (const endMs = performance.now() + SETTLE_TIMEOUT_MS; performance.now() < endMs;) {
-    const statuses = await Promise.all(ports.map((clientPort) => statusOf({ clientPort })));
+    const statuses = await Promise.all(
+      ports.map((clientPort) => statusOf({ clientPort }, ASK_TIMEOUT_MS)),
+    );
     const [first] = statuses;
     const isLevel = statuses.every(
       (one) => one?.leader === first?.leader && one?.raftIndex === first?.raftIndex,

@@ -22,6 +22,8 @@ import { localPort, type Machines } from "./machines.ts";
 const SETTLE_TIMEOUT_MS = 120_000;
 const ASK_TIMEOUT_MS = 5000;
 
+type Properties = Readonly<Record<string, string>>;
+
 /** The ports of its members are loopback ports of this process. */
 export interface Quorum extends KafkaSide {
   readonly name: "quorate" | "apache";
@@ -37,13 +39,16 @@ export function tlsProperties({ authority, certificate }: Machines): Record<stri
   };
 }
 
-export async function startQuorateQuorum(machines: Machines): Promise<Quorum> {
+export async function startQuorateQuorum(
+  machines: Machines,
+  properties: Properties = {},
+): Promise<Quorum> {
   const { folder, servers } = machines;
   const { clusterId, bootstrap, controllers } = await formatControllers({
     folder,
     ids: [1, 2, 3],
     hosts: servers,
-    properties: tlsProperties(machines),
+    properties: { ...tlsProperties(machines), ...properties },
     format: { releaseVersion: APACHE_RELEASE, isStorageTool: true },
   });
   const members: Member[] = [];
@@ -71,12 +76,15 @@ export async function startQuorateQuorum(machines: Machines): Promise<Quorum> {
   return { name: "quorate", bootstrap, ...sideOf(clusterId, members) };
 }
 
-export async function startApacheQuorum(machines: Machines): Promise<Quorum> {
+export async function startApacheQuorum(
+  machines: Machines,
+  properties: Properties = {},
+): Promise<Quorum> {
   const quorum = await createApacheQuorum({
     version: NEWEST_VERSION,
     folder: machines.folder,
     hosts: machines.servers,
-    properties: tlsProperties(machines),
+    properties: { ...tlsProperties(machines), ...properties },
     jvmFlags: [...JVM_FLAGS, `-Xmx${SMALL_HEAP_MB}m`],
   });
   await quorum.start();

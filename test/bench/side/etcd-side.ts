@@ -173,10 +173,13 @@ interface Status {
 }
 
 /** The status of a member; null when it does not respond. */
-export function statusOf({ clientPort }: Pick<EtcdMember, "clientPort">): Promise<Status | null> {
+export function statusOf(
+  { clientPort }: Pick<EtcdMember, "clientPort">,
+  timeoutMs: number = ASK_TIMEOUT_MS,
+): Promise<Status | null> {
   const asked = fetch(`http://127.0.0.1:${clientPort}/v3/maintenance/status`, {
     method: "POST",
     body: "{}",
   }).then((response) => response.json() as Promise<Status>);
-  return withTimeout<Status | null>(ASK_TIMEOUT_MS, asked, null);
+  return withTimeout<Status | null>(timeoutMs, asked, null);
 }

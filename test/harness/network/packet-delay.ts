@@ -10,8 +10,9 @@ import { text } from "node:stream/consumers";
 import type { Host } from "./host.ts";
 import type { Network } from "./network.ts";
 
-const INTERFACE = "delay0";
-const ROUTING_TABLE = 100;
+const FIRST_ROUTING_TABLE = 100;
+/** How many delays each network has. Each needs its own interface and routing table. */
+const counts = new WeakMap<Network, number>();
 
 export class PacketDelay {
   readonly #forwarder: ChildProcess;
@@ -26,29 +27,32 @@ export class PacketDelay {
 
   /**
    * Routes the packets among `hosts` through a forwarder, which is compiled into `folder` and ends
-   * with the network. Other hosts reach them without a delay. A network can have one.
+   * with the network. Other hosts reach them without a delay. If a network has several delays, the
+   * newest one that covers both ends applies.
    */
   static async start(
-    { router }: Network,
+    network: Network,
     hosts: readonly Host[],
     folder: string,
   ): Promise<PacketDelay> {
-    const program = join(folder, "delay-packets");
+    const { router } = network;
+    const index = counts.get(network) ?? 0;
+    counts.set(network, index + 1);
+    const [device, table] = [`delay${index}`, FIRST_ROUTING_TABLE + index];
+    const program = join(folder, `delay-packets-${index}`);
     execFileSync("cc", ["-O2", "-o", program, join(import.meta.dirname, "delay-packets.c")]);
-    const delay = new PacketDelay(router.spawn([program, INTERFACE]));
+    const delay = new PacketDelay(router.spawn([program, device]));
     await delay.setRoundTrip(0);
     // The packets return with senders that are not behind this interface.
-    const filters = ["all", INTERFACE].map((name) => `/proc/sys/net/ipv4/conf/${name}/rp_filter`);
+    const filters = ["all", device].map((name) => `/proc/sys/net/ipv4/conf/${name}/rp_filter`);
     await router.run(["tee", ...filters], "0\n");
     await router.ip(
-      `link set ${INTERFACE} txqueuelen 10000 up`,
-      `route add default dev ${INTERFACE} table ${ROUTING_TABLE}`,
+      `link set ${device} txqueuelen 10000 up`,
+      `route add default dev ${device} table ${table}`,
       ...hosts.flatMap((from) =>
         hosts
           .filter((to) => to !== from)
-          .map(
-            (to) => `rule add iif ${from.routerInterface} to ${to.subnet} table ${ROUTING_TABLE}`,
-          ),
+          .map((to) => `rule add iif ${from.routerInterface} to ${to.subnet} table ${table}`),
       ),
     );
     return delay;
