@@ -297,6 +297,19 @@ describe("the other partitions of a held topic", () => {
     expect([stored(moving), moving.partitions()[0]?.partition.elr]).toEqual([undefined, [12]]);
   });
 
+  test("get no ELR from a hold that is above the cluster's new value", () => {
+    const moving = newCluster(times(2, [11, 12]));
+    const { cluster } = moving;
+    moving.configure("", MIN_ISR, "3");
+    moving.reassign(0, [11, 12, 13]);
+    expect(stored(moving)).toBe("02");
+    const configs = [{ name: MIN_ISR, configOperation: 0, value: "1" }];
+    const resources = [{ resourceType: ConfigResource.BROKER, resourceName: "", configs }];
+    cluster.callAsPeer(cluster.leader(), "incrementalAlterConfigs", { resources });
+    moving.setIsr(1, [11]);
+    expect([stored(moving), moving.partitions()[1]?.partition.elr]).toEqual([undefined, []]);
+  });
+
   test("make an operation wait with its next copy until they are in sync", () => {
     const moving = newCluster(times(2, [11]));
     moving.assign(times(2, [11, 12]), { maxMovesPerBroker: 1 });
@@ -358,6 +371,24 @@ describe("a client's config change during a hold", () => {
       own,
       isRetentionSet ? RETENTION.value : undefined,
     ]);
+  });
+
+  test.each([
+    ["2", [], "02"],
+    ["1", [], undefined],
+    ["1", [{ ...ORDERS, configs: [{ name: MIN_ISR, value: "3" }] }], "3"],
+  ])("a cluster-wide value of %s, sent with %j, turns 02 into %s", (value, others, expected) => {
+    const moving = newCluster([[11, 12]]);
+    const { cluster } = moving;
+    moving.configure("", MIN_ISR, "3");
+    moving.reassign(0, [11, 12, 13]);
+    const configs = [{ name: MIN_ISR, value }];
+    const resources = [
+      ...others,
+      { resourceType: ConfigResource.BROKER, resourceName: "", configs },
+    ];
+    cluster.callAsPeer(cluster.leader(), "incrementalAlterConfigs", { resources });
+    expect(stored(moving)).toBe(expected);
   });
 
   test("a value that a user has written with a leading zero survives a move", () => {
