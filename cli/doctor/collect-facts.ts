@@ -189,16 +189,25 @@ async function readInternalTopics(client: QuorateClient): Promise<InternalTopic[
 async function readInternalTopic(client: QuorateClient, name: string): Promise<InternalTopic> {
   const { value: protection } = await client.topics.getProtection(name);
   const partitions = await client.partitions.list(name).all();
-  const factor = partitions.reduce(
-    (fewest, one) => Math.min(fewest, one.replica_ids.length - one.adding_replicas.length),
-    Infinity,
-  );
-  const ownMinIsr = await unlessForbidden(
+  const fewestReplicas = (some: typeof partitions) =>
+    some.reduce(
+      (fewest, one) => Math.min(fewest, one.replica_ids.length - one.adding_replicas.length),
+      Infinity,
+    );
+  const minIsr = await unlessForbidden(
     client.topicConfigs
       .get(name, MIN_INSYNC_REPLICAS)
       .then(({ value }) => (value.source === "DYNAMIC_TOPIC_CONFIG" ? Number(value.value) : null)),
   );
-  return { name, isProtected: protection.is_protected, factor, ownMinIsr };
+  // The value that the controller holds during a copy looks like the topic's own. If it is one after
+  // all, a run after the copy reports it.
+  const held = fewestReplicas(partitions.filter((one) => one.adding_replicas.length > 0));
+  return {
+    name,
+    isProtected: protection.is_protected,
+    factor: fewestReplicas(partitions),
+    ownMinIsr: minIsr === held ? null : minIsr,
+  };
 }
 
 /** The command needs only DESCRIBE on the cluster, so it leaves out what needs more. */

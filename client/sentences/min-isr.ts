@@ -34,7 +34,8 @@ const DEPENDENTS: readonly (readonly [topic: string, clients: string])[] = [
 const CAUSES = {
   unregistered: {
     state: "not registered",
-    remedy: "Restart an unregistered broker, or replace it with `quorate reassignment repair`.",
+    remedy:
+      "Restart an unregistered broker, or replace it with `quorate broker decommission <id>`.",
   },
   // A fenced broker may be running, for example while it starts or has no network.
   absent: {

@@ -74,6 +74,29 @@ test("each cause is named with its brokers, and an incomplete list does not rule
   );
 });
 
+test("the remedy for an unregistered broker replaces its replicas", async () => {
+  const cluster = await RestartCluster.start();
+  await cluster.register(14);
+  await cluster.createTopic("pair", 2, [11, 14]);
+  await cluster.stop(14);
+  await cluster.command("broker unregister 14 --yes");
+  const [, line = ""] = /replace it with `quorate (.*?)`/.exec((await findingOf(cluster))!) ?? [];
+  const plan = await cluster.command(line.replace("<id>", "14"));
+  expect(plan.join("\n")).toMatch(/^Replicas to copy +1 /m);
+});
+
+test("doctor does not take the hold of an internal topic for its own value", async () => {
+  const cluster = await RestartCluster.start();
+  await cluster.command("config set min.insync.replicas=2 --broker-defaults");
+  const name = "__consumer_offsets";
+  await cluster.client.topics.create({ topic_name: name, replicas_assignments: { 0: [11] } });
+  await cluster.client.reassignments.start(name, 0, [11, 12, 13]);
+  const { value: held } = await cluster.client.topicConfigs.get(name, "min.insync.replicas");
+  expect(held).toMatchObject({ value: "1", source: "DYNAMIC_TOPIC_CONFIG" });
+  const text = (await cluster.command("doctor")).join("\n");
+  expect(text.match(/__consumer_offsets has \w+/g)).toEqual(["__consumer_offsets has 1"]);
+});
+
 test("doctor's commands, in their order, make a cluster safe that has grown from one broker", async () => {
   const cluster = await RestartCluster.start();
   await cluster.command("config set min.insync.replicas=1 --broker-defaults");
