@@ -50,6 +50,17 @@ test("a removed replica leaves the ELR while the others stay", () => {
   expect(partitionOf(moving)).toMatchObject({ replicas: [13, 12], isr: [13], elr: [12] });
 });
 
+test("an election during a hold empties the ELR, because the leader then acknowledges alone", () => {
+  const moving = newCluster([[13], [14]]);
+  moving.reassign(1, [11, 12]);
+  moving.catchUp();
+  for (const id of [12, 11]) moving.beat(id, { wantFence: true });
+  moving.reassign(0, [14]);
+  expect(partitionOf(moving, 1)).toMatchObject({ leader: -1, elr: [11, 12] });
+  moving.beat(11);
+  expect(partitionOf(moving, 1)).toMatchObject({ leader: 11, isr: [11], elr: [] });
+});
+
 test("a former replica in a stored ELR is not elected with its empty log when it is added again", () => {
   const moving = newCluster([[13, 12]]);
   store(moving, { isr: [13], eligibleLeaderReplicas: [11, 12] });
