@@ -83,6 +83,8 @@ export type Fault =
     }
   /** All machines lose power, and `broker` returns without one of its two disks. */
   | { readonly kind: "site-outage"; readonly broker: number; readonly downMs: number }
+  /** The broker loses its unflushed messages. */
+  | { readonly kind: "power-failure"; readonly broker: number; readonly downMs: number }
   | { readonly kind: "broker-pause"; readonly broker: number; readonly forMs: number }
   | { readonly kind: "broker-shutdown"; readonly broker: number; readonly downMs: number };
 

@@ -8,6 +8,7 @@ import { withDamage } from "./damage/damage-plan.ts";
 import { withDoubleFault } from "./damage/double-fault-plan.ts";
 import { withReplacedDisks, withReturningDisks, withSiteOutage } from "./disks/disk-plan.ts";
 import { withFencingRules } from "./fencing/fencing-plan.ts";
+import { withUnevenTopics } from "./min-isr/min-isr-plan.ts";
 import { withParking } from "./parking/parking-plan.ts";
 import { pick } from "./pick.ts";
 import { drawBasePlan, type Plan } from "./plan.ts";
@@ -47,6 +48,7 @@ const FEATURES = {
   doubleFault: { percent: 8, needsPeers: true, add: withDoubleFault },
   parking: { percent: 15, add: withParking },
   restores: { percent: 20, add: withRestores },
+  unevenTopics: { percent: 30, add: withUnevenTopics },
 } satisfies Record<string, Feature>;
 
 export type FeatureName = keyof typeof FEATURES;

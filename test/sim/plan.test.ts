@@ -44,6 +44,7 @@ test("no feature removes another one, or the work limits, from a plan", () => {
     doubleFault: expect.any(Object),
     parkIdleMs: expect.any(Number),
     restores: expect.any(Array),
+    unevenTopics: expect.any(Object),
   });
 });
 

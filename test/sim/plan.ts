@@ -138,6 +138,11 @@ export interface Plan {
   readonly replacesDisks?: boolean;
   /** With `replacesDisks`: brokers also restart with their former disks. */
   readonly returnsDisks?: boolean;
+  /**
+   * An administrator keeps unreplicated and uneven topics, moves their replicas and changes their
+   * configs. With `changesMinimum` it also changes the cluster's min.insync.replicas.
+   */
+  readonly unevenTopics?: { readonly changesMinimum: boolean };
   readonly rates: Rates;
   readonly speeds: Speeds;
   /** By controller: initial clock skew. */
@@ -153,8 +158,8 @@ export const FIRST_BROKER_ID = 101;
 /** Maximum virtual duration of the fault phase. */
 export const LONGEST_FAULTY_MS = 150_000;
 
-/** The kinds of faults that need neither SQL stores nor the feature "broker disks". */
-type FaultKind = Exclude<Exclude<Fault, DamageFault>["kind"], "site-outage">;
+/** The kinds of faults that need no feature. */
+type FaultKind = Exclude<Exclude<Fault, DamageFault>["kind"], "site-outage" | "power-failure">;
 
 export const FAULT_KINDS: readonly FaultKind[] = [
   "crash",

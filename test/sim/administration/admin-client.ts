@@ -15,6 +15,7 @@ import { callInEnvelope, type ForwardedUser, SIMULATED_USER } from "../clients/e
 import { KafkaLink } from "../clients/kafka-link.ts";
 import { LeaderHint } from "../clients/leader-hint.ts";
 import { codesOf } from "../clients/response-error-codes.ts";
+import { minimumRequestsOf } from "../min-isr/minimum-requests.ts";
 import { SUPER_USERS } from "../plan.ts";
 import type { SettingChange } from "../world/setting.ts";
 import type { World } from "../world/world.ts";
@@ -100,6 +101,8 @@ export class AdminClient {
     link.crashesController = options.crashesController ?? false;
     const timeout = this.world.scheduler.after(REQUEST_TIMEOUT_MS, () => link.close());
     const user = APIS[api].forwardable ? (options.user ?? null) : null;
+    const minimums = minimumRequestsOf(api, body);
+    for (const request of minimums) this.world.checker.minimumRequested(request);
     const onEnd = (response: ResponseOf<N> | null): void => {
       this.world.scheduler.cancel(timeout);
       if (options.crashesController) link.close();
@@ -108,6 +111,7 @@ export class AdminClient {
         formatRequest(api, body, user, codes),
       );
       if (codes === null || codes.has(ErrorCode.NOT_CONTROLLER)) this.#directory.failed(target);
+      else for (const request of minimums) this.world.checker.minimumAnswered(request);
       for (const code of codes ?? []) {
         if (code === ErrorCode.UNKNOWN_SERVER_ERROR && this.#mayBeUnknown(user)) {
           this.world.coverage.count("ACLs not known yet");

@@ -77,6 +77,7 @@ export class ConfigRequests implements Area {
     const change = {
       key: configKey(resource.type, resource.name, configChange.name),
       value: configChange.value,
+      mayBeWriteBack: true,
     };
     if (isTried) this.#try(change);
     const resources = [{ resourceType: resource.type, resourceName: resource.name, configs }];

@@ -1,4 +1,4 @@
-/** Changes every kind of metadata, one random request after the other. */
+/** Sends one random request after the other, for every kind of metadata or for uneven topics. */
 
 import type { Prng } from "../../../src/base/prng.ts";
 import { AclEnforcement } from "../administration/acl-enforcement.ts";
@@ -14,21 +14,21 @@ import { QuotaRequests } from "../administration/quota-requests.ts";
 import { ReassignmentRequests } from "../administration/reassignment-requests.ts";
 import { TokenRequests } from "../administration/token-requests.ts";
 import { TopicRequests } from "../administration/topic-requests.ts";
+import { UnevenConfigs } from "../min-isr/uneven-configs.ts";
+import { UnevenReassignments } from "../min-isr/uneven-reassignments.ts";
+import { UnevenTopics } from "../min-isr/uneven-topics.ts";
 import type { World } from "../world/world.ts";
 
-const PAUSE_MS = 120;
+/** What an administrator does. An area that is listed twice gets twice as many requests. */
+interface Duties {
+  areasOf(admin: AdminClient): Area[];
+  pauseMs(world: World): number;
+}
 
-export class Administrator {
-  readonly #world: World;
-  readonly #prng: Prng;
-  readonly #areas: readonly Area[];
-
-  constructor(world: World, id: number, prng: Prng) {
-    this.#world = world;
-    this.#prng = prng;
-    const admin = new AdminClient(world, id, prng);
+const EVERYTHING: Duties = {
+  areasOf(admin) {
     const moves = new ReassignmentRequests(admin);
-    this.#areas = [
+    return [
       new ConfigRequests(admin),
       new ConfigRequests(admin),
       new AclRequests(admin),
@@ -45,10 +45,34 @@ export class Administrator {
       new FeatureRequests(admin),
       new InvalidEnvelopes(admin),
     ];
+  },
+  pauseMs: ({ pauseFactor }) => 120 * pauseFactor,
+};
+
+export const UNEVEN_TOPIC_DUTIES: Duties = {
+  areasOf: (admin) => [
+    new UnevenTopics(admin),
+    new UnevenReassignments(admin),
+    new UnevenConfigs(admin),
+  ],
+  pauseMs: () => 200,
+};
+
+export class Administrator {
+  readonly #world: World;
+  readonly #prng: Prng;
+  readonly #duties: Duties;
+  readonly #areas: readonly Area[];
+
+  constructor(world: World, id: number, prng: Prng, duties = EVERYTHING) {
+    this.#world = world;
+    this.#prng = prng;
+    this.#duties = duties;
+    this.#areas = duties.areasOf(new AdminClient(world, id, prng));
   }
 
   start(): void {
-    this.#world.lulls.after(this.#prng.below(2 * PAUSE_MS * this.#world.pauseFactor), () => {
+    this.#world.lulls.after(this.#prng.below(2 * this.#duties.pauseMs(this.#world)), () => {
       if (this.#world.isOver) return;
       this.#areas[this.#prng.below(this.#areas.length)]?.act();
       this.start();

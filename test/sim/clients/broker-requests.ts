@@ -70,7 +70,8 @@ export class BrokerRequests {
     else if (drawn < 12 || this.#world.areBrokersIdle) this.#alterPartitions();
     else if (drawn < 15) this.#allocateProducerIds();
     else if (drawn < 19) this.#assignDirs();
-    else if (!this.#world.isHealed && prng.below(4) === 0) {
+    // A failed directory lasts until the next restart, and no copy to its broker starts meanwhile.
+    else if (!this.#world.isHealed && prng.below(this.#world.plan.unevenTopics ? 32 : 4) === 0) {
       const [, second] = this.#broker.disks.directories;
       if (second !== undefined) this.failedDirs = [second];
     }
@@ -98,7 +99,7 @@ export class BrokerRequests {
         proposals.push({ at, members: this.#drawIsr(view, at, caughtUp) });
     }
     prng.shuffle(proposals);
-    return plan.replacesDisks ? proposals : proposals.slice(0, MAX_PARTITIONS);
+    return plan.replacesDisks || plan.unevenTopics ? proposals : proposals.slice(0, MAX_PARTITIONS);
   }
 
   /** A leader may remove any follower from the ISR, and add one that has caught up. */
@@ -107,9 +108,7 @@ export class BrokerRequests {
     { partition }: PartitionAt,
     caughtUp: ReadonlyMap<number, bigint>,
   ): Member[] {
-    const { id, prng } = this.#broker;
-    // The loss of a disk matters most when the leader is alone in the ISR.
-    const shrinks = this.#world.plan.replacesDisks ? 1 : 0;
+    const { id } = this.#broker;
     return partition.replicas.flatMap((brokerId) => {
       const broker = view.broker(brokerId);
       const epoch = BigInt(broker?.epoch ?? -1);
@@ -118,9 +117,19 @@ export class BrokerRequests {
       const isWanted =
         this.#world.isHealed && !this.#world.producesAgain
           ? broker?.fenced === false && brokerEpoch === epoch
-          : prng.below(3) > shrinks;
+          : this.#drawsIntoIsr(partition.isr.includes(brokerId));
       return brokerId === id || isWanted ? { brokerId, brokerEpoch } : [];
     });
+  }
+
+  #drawsIntoIsr(isMember: boolean): boolean {
+    const { prng } = this.#broker;
+    const { replacesDisks, unevenTopics } = this.#world.plan;
+    // The loss of a disk matters most when the leader is alone in the ISR.
+    if (replacesDisks) return prng.below(3) > 1;
+    // A topic is held only while a copy lasts, and none of its partitions is short.
+    if (unevenTopics) return isMember ? prng.below(12) > 0 : prng.below(2) > 0;
+    return prng.below(3) > 0;
   }
 
   #alterPartitions(): void {

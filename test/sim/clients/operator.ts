@@ -3,6 +3,7 @@
  * brokers, and sends invalid and hostile requests.
  */
 
+import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { Prng } from "../../../src/base/prng.ts";
 import { METADATA_TOPIC, randomUuid, ZERO_UUID } from "../../../src/base/uuid.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
@@ -75,11 +76,7 @@ export class Operator {
     switch (this.#prng.below(4)) {
       case 0:
         // A running broker notices this and registers again.
-        if (!isHealed) {
-          this.#call("unregisterBroker", {
-            brokerId: FIRST_BROKER_ID + this.#prng.below(plan.brokers + 1),
-          });
-        }
+        if (!isHealed) this.#unregister(FIRST_BROKER_ID + this.#prng.below(plan.brokers + 1));
         return;
       case 1:
         this.#call("controllerRegistration", {
@@ -231,12 +228,27 @@ export class Operator {
     return this.#link;
   }
 
-  #call<N extends ApiName>(api: N, body: RequestInit<N>, version?: number): void {
+  #unregister(brokerId: number): void {
+    const { checker } = this.#world;
+    checker.registrationEvent(brokerId, "unregistration-requested");
+    this.#call("unregisterBroker", { brokerId }, undefined, ({ errorCode }) => {
+      if (errorCode !== ErrorCode.NOT_CONTROLLER)
+        checker.registrationEvent(brokerId, "unregistration-answered");
+    });
+  }
+
+  #call<N extends ApiName>(
+    api: N,
+    body: RequestInit<N>,
+    version?: number,
+    onResponse?: (response: ResponseOf<N>) => void,
+  ): void {
     const link = this.#open();
     const timeout = this.#world.scheduler.after(REQUEST_TIMEOUT_MS, () => link.close());
     const done = (response: ResponseOf<N> | null): void => {
       this.#world.scheduler.cancel(timeout);
       this.#note(api, response);
+      if (response !== null) onResponse?.(response);
     };
     link.call(api, body, done, version);
   }

@@ -1,6 +1,6 @@
 /**
  * Starts and controls operations that move replicas. After the faults, the last one must end or
- * name its blocker.
+ * name its blocker. With uneven topics, one more operation then runs, with one long pause.
  */
 
 import type { Prng } from "../../../src/base/prng.ts";
@@ -13,8 +13,10 @@ import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
 import { isInProgress } from "../../../src/state/model/operation-state.ts";
 import { describeOperation } from "../../../src/state/operations/operation-status.ts";
 import { RISKS } from "../../../src/state/planning/plan.ts";
+import { drawUnevenGoal } from "../min-isr/uneven-goals.ts";
 import { pick } from "../pick.ts";
 import { FIRST_BROKER_ID } from "../plan.ts";
+import { GRACE_MS } from "../world/grace.ts";
 import { runUntil } from "../world/recovery-phase.ts";
 import type { World } from "../world/world.ts";
 import { newestView } from "./broker-views.ts";
@@ -41,7 +43,9 @@ export class ReplicaMover {
   start(): void {
     const { lulls, plan } = this.#world;
     if (plan.hasOperations !== true) return;
-    lulls.after(this.#prng.below(2 * PAUSE_MS), () => {
+    // The copies of uneven topics need time between two pauses.
+    const pauseMs = plan.unevenTopics === undefined ? PAUSE_MS : 2 * PAUSE_MS;
+    lulls.after(this.#prng.below(2 * pauseMs), () => {
       if (this.#world.isHealed) return;
       this.#send(this.#drawChange());
       this.start();
@@ -55,13 +59,43 @@ export class ReplicaMover {
   finish(): void {
     if (this.#world.plan.hasOperations !== true) return;
     this.#world.expandsIsrs = true;
+    this.#endOperation();
+    if (this.#world.plan.unevenTopics !== undefined) this.#runUnevenOperation();
+    this.#world.expandsIsrs = false;
+  }
+
+  /** Its copies end during the pause, and so must its hold. */
+  #runUnevenOperation(): void {
+    const world = this.#world;
+    const goal = drawUnevenGoal(this.#prng, newestView(world));
+    const operationId = randomUuid(this.#prng);
+    const accept = ["rack-spread", "mixed-racks"] as const;
+    this.#call({ what: "start", operationId, goal, accept, maxMovesPerBroker: 1 });
+    runUntil(world, this.#prng.below(2 * PAUSE_MS), () => false, null);
+    this.#call({ what: "pause" });
+    runUntil(world, 2 * GRACE_MS, () => false, null);
+    world.checker.quiet(world.scheduler.nowMs);
+    this.#endOperation();
+  }
+
+  #endOperation(): void {
     for (const what of ["resume", "cancel"] as const) {
-      this.#send({ what });
-      runUntil(this.#world, QUIET_MS, () => !this.#isCalling, null);
+      this.#call({ what });
       if (this.#runUntilQuiet()) break;
       this.#checkBlocker();
+      this.#world.checker.operationStuck();
     }
-    this.#world.expandsIsrs = false;
+  }
+
+  /** Returns when the brokers know the outcome. */
+  #call(change: RequestedChange): void {
+    const world = this.#world;
+    this.#send(change);
+    runUntil(world, QUIET_MS, () => !this.#isCalling, null);
+    const { committedEndOffset } = world;
+    const isKnown = () =>
+      world.brokers.some(({ image }) => image.appliedOffset + 1 >= committedEndOffset);
+    runUntil(world, QUIET_MS, isKnown, null);
   }
 
   /** Returns whether the operation has ended. */
@@ -111,6 +145,8 @@ export class ReplicaMover {
 
   #drawGoal(view: MetadataView): RequestedGoal {
     const prng = this.#prng;
+    if (this.#world.plan.unevenTopics !== undefined && prng.below(2) === 0)
+      return drawUnevenGoal(prng, view);
     const ids = this.#world.brokers.map(({ id }) => id);
     prng.shuffle(ids);
     const topic = pick(prng, ["unknown", ...view.topics("", 20).map(({ name }) => name)]);

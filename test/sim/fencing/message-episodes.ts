@@ -63,6 +63,7 @@ export function freezeOne(world: World, broker: Broker): void {
 }
 
 export function unregisterFrozen(world: World, broker: Broker): void {
+  world.checker.registrationEvent(broker.id, "unregistration-requested");
   write(world, "unregisterBroker", { brokerId: broker.id });
   freezeOne(world, broker);
 }

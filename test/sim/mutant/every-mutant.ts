@@ -2,6 +2,7 @@
 
 import { withReplacedDisks } from "../disks/disk-plan.ts";
 import { withFencingRules } from "../fencing/fencing-plan.ts";
+import { withUnevenTopics } from "../min-isr/min-isr-plan.ts";
 import { withParking } from "../parking/parking-plan.ts";
 import type { Plan } from "../plan.ts";
 import { withRestores } from "../restore/restore-plan.ts";
@@ -17,6 +18,7 @@ import { HTTP_MUTANTS } from "./http-path.ts";
 import { IDEMPOTENCY_MUTANTS } from "./idempotency.ts";
 import { MAINTENANCE_MUTANTS } from "./maintenance.ts";
 import { METADATA_MUTANTS } from "./metadata.ts";
+import { MIN_ISR_MUTANTS } from "./min-isr.ts";
 import type { Mutant } from "./mutant.ts";
 import { OPERATION_MUTANTS } from "./operations.ts";
 import { PARKING_MUTANTS } from "./parking.ts";
@@ -41,6 +43,7 @@ export const everyMutant: readonly Mutant[] = [
   ...METADATA_MUTANTS,
   ...DISK_MUTANTS.map((mutant) => ({ favour: withReplacedDisks, ...mutant })),
   ...OPERATION_MUTANTS.map((mutant) => ({ ...mutant, favour: withOperations })),
+  ...MIN_ISR_MUTANTS.map((mutant) => ({ favour: withUnevenTopics, ...mutant })),
   ...MAINTENANCE_MUTANTS.map((mutant) => ({ ...mutant, favour: withMaintenance })),
   ...POLICY_MUTANTS.map((mutant) => ({ favour: withPolicies, ...mutant })),
   ...IDEMPOTENCY_MUTANTS.map((mutant) => ({ ...mutant, needsIdempotencyKeys: true })),

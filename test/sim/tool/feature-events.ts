@@ -3,6 +3,7 @@
 import { DAMAGE_EVENTS } from "../damage/damage-plan.ts";
 import type { FeatureName } from "../features.ts";
 import { EPISODES } from "../fencing/fencing-phase.ts";
+import { REASSIGNMENT_KINDS } from "../min-isr/uneven-reassignments.ts";
 import { SNAPSHOT_EVENTS } from "../storage/owned-snapshots.ts";
 
 function named(prefix: string, events: readonly (string | number)[]): string[] {
@@ -49,4 +50,9 @@ export const FEATURE_EVENTS: Readonly<Record<FeatureName, readonly string[]>> = 
     "woken by the gateway",
   ]),
   restores: named("restore", ["from a backup", "from a broker", "the same backup again"]),
+  unevenTopics: [
+    ...named("uneven topics", ["held", "hold written back", ...REASSIGNMENT_KINDS]),
+    "fault power-failure",
+    "messages lost: too-many-failures",
+  ],
 };

@@ -28,6 +28,7 @@ import { OwnEpochFirst } from "../invariant/log/own-epoch-first.ts";
 import { Snapshots } from "../invariant/log/snapshots.ts";
 import { BrokerEpochs } from "../invariant/metadata/broker-epochs.ts";
 import { BrokersRecover } from "../invariant/metadata/brokers-recover.ts";
+import { CopiesSpareProducers } from "../invariant/metadata/copies-spare-producers.ts";
 import { DelegationTokens } from "../invariant/metadata/delegation-tokens.ts";
 import { DeletesByRightClock } from "../invariant/metadata/deletes-by-right-clock.ts";
 import { FullSessionBeforeFencing } from "../invariant/metadata/full-session-before-fencing.ts";
@@ -35,7 +36,9 @@ import { HeartbeatsKeepSessions } from "../invariant/metadata/heartbeats-keep-se
 import { Indexes } from "../invariant/metadata/indexes.ts";
 import { LeaderEpochs } from "../invariant/metadata/leader-epochs.ts";
 import { MessagesKept } from "../invariant/metadata/messages-kept.ts";
+import { MinimumsAsSet } from "../invariant/metadata/minimums-as-set.ts";
 import { Operations } from "../invariant/metadata/operations.ts";
+import { OperationsComplete } from "../invariant/metadata/operations-complete.ts";
 import { PartitionChanges } from "../invariant/metadata/partition-changes.ts";
 import { PartitionsHaveLeaders } from "../invariant/metadata/partitions-have-leaders.ts";
 import { PoliciesEnforced } from "../invariant/metadata/policies-enforced.ts";
@@ -85,8 +88,11 @@ export function everyInvariant(): Invariant[] {
     new Reassignments(),
     new PartitionChanges(),
     new PartitionsHaveLeaders(),
+    new MinimumsAsSet(),
+    new CopiesSpareProducers(),
     new Settings(),
     new Operations(),
+    new OperationsComplete(),
     new PoliciesEnforced(),
     new DelegationTokens(),
     new AclsEnforced(),

@@ -166,6 +166,11 @@ export class FaultInjector {
         world.checker.brokerDisksLeaving(broker.id);
         broker.disks.loseOne();
         return true;
+      case "power-failure":
+        world.checker.registrationEvent(broker.id, "power-failure");
+        broker.losePower();
+        world.scheduler.after(fault.downMs, () => broker.start());
+        return true;
       case "broker-pause":
         broker.pause(fault.forMs);
         return true;

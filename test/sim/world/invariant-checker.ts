@@ -10,6 +10,7 @@ import type { Message } from "../messages/replica-log.ts";
 import type { Coverage } from "../tool/coverage.ts";
 import { CommittedHistory } from "./committed-history.ts";
 import type { ControllerHost } from "./controller-host.ts";
+import { isHeld, MIN_ISR } from "./logged-minimums.ts";
 import {
   type ArrivedHeartbeat,
   type CommittedEntry,
@@ -18,7 +19,9 @@ import {
   type Invariant,
   InvariantBroken,
   type MessageStorage,
+  type MinimumRequest,
   type Probe,
+  type RegistrationEvent,
   type ReplicaView,
   type Restore,
   type SettingAcknowledgement,
@@ -176,6 +179,26 @@ export class InvariantChecker {
     for (const invariant of this.#invariants) invariant.onUncleanElectionDone?.(id);
   }
 
+  minimumRequested(request: MinimumRequest): void {
+    for (const invariant of this.#invariants) invariant.onMinimumRequested?.(request);
+  }
+
+  minimumAnswered(request: MinimumRequest): void {
+    for (const invariant of this.#invariants) invariant.onMinimumAnswered?.(request);
+  }
+
+  registrationEvent(brokerId: number, event: RegistrationEvent): void {
+    for (const invariant of this.#invariants) invariant.onRegistrationEvent?.(brokerId, event);
+  }
+
+  quiet(atMs: number): void {
+    for (const invariant of this.#invariants) invariant.onQuiet?.(atMs);
+  }
+
+  operationStuck(): void {
+    for (const invariant of this.#invariants) invariant.onOperationStuck?.();
+  }
+
   storesMessages(disks: MessageStorage["disks"]): void {
     const count = (situation: string) => this.#coverage.count(situation);
     for (const invariant of this.#invariants) invariant.onMessageStorage?.({ disks, count });
@@ -211,6 +234,7 @@ export class InvariantChecker {
         ? []
         : readRecords(batch).map(({ value }) => decodeRecord(value));
       for (const { type, version } of records) this.#coverage.count(`record ${type} v${version}`);
+      if (records.some(isHold)) this.#coverage.count("uneven topics: held");
       const { timestampMs } = batch;
       const committed: CommittedEntry = { ...entry, timestampMs, records };
       const previous = this.committedHistory.entryAt(batch.baseOffset - 1);
@@ -234,6 +258,10 @@ export class InvariantChecker {
     );
     return true;
   }
+}
+
+function isHold({ type, data }: MetadataRecord): boolean {
+  return type === "config" && data.name === MIN_ISR && isHeld(data.value);
 }
 
 function isNoOp(entry: CommittedEntry | null): boolean {

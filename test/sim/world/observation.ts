@@ -194,6 +194,23 @@ export interface UncleanElection {
     | null;
 }
 
+/** A client sets or deletes the min.insync.replicas of a topic. */
+export interface MinimumRequest {
+  readonly topic: string;
+  /** Null to delete it. */
+  readonly value: number | null;
+  /** True for an IncrementalAlterConfigs that names no other config of the topic. */
+  readonly isAlone: boolean;
+}
+
+/** What makes the controller doubt that a broker has its messages, and what ends the doubt. */
+export type RegistrationEvent =
+  | "power-failure"
+  | "unclean-start"
+  | "registered"
+  | "unregistration-requested"
+  | "unregistration-answered";
+
 /** Where the brokers keep their messages. */
 export interface MessageStorage {
   /** By broker id. */
@@ -284,7 +301,6 @@ export interface FinalPartition {
   readonly able: readonly number[];
 }
 
-/** A rule that every run must keep. Throws InvariantBroken with the facts when it is violated. */
 /** New controllers replace all former ones. */
 export interface Restore {
   /** End (exclusive) of the records that are kept. */
@@ -295,6 +311,7 @@ export interface Restore {
   readonly discardsMetadata: boolean;
 }
 
+/** A rule that every run must keep. Throws InvariantBroken with the facts when it is violated. */
 export interface Invariant {
   readonly name: string;
   /** After every transaction, before it is on disk. */
@@ -332,6 +349,14 @@ export interface Invariant {
   onUncleanElectionRequested?(election: UncleanElection): void;
   /** The outcome is known: no more elections follow. */
   onUncleanElectionDone?(id: number): void;
+  onMinimumRequested?(request: MinimumRequest): void;
+  /** The outcome of the request is known: it has no later effect. */
+  onMinimumAnswered?(request: MinimumRequest): void;
+  onRegistrationEvent?(brokerId: number, event: RegistrationEvent): void;
+  /** After the faults, nothing has kept the leader from its background work up to this time. */
+  onQuiet?(atMs: number): void;
+  /** After the faults, the operation has neither ended nor changed for a long time. */
+  onOperationStuck?(): void;
   /** Once, before the run. */
   onMessageStorage?(storage: MessageStorage): void;
   /** The leader of a partition has acknowledged messages to their producer. */

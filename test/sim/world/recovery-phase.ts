@@ -59,6 +59,7 @@ export function runRecovery(world: World): void {
   runParking(world);
   while (scheduler.events < plan.totalEvents) scheduler.step();
   runUntil(world, SETTLED_WITHIN_MS, () => isSettled(world), null);
+  world.checker.quiet(scheduler.nowMs);
   for (const client of world.clients) client.end();
 }
 

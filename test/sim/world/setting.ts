@@ -6,6 +6,8 @@ import type { AclState, QuotaEntityPart } from "../../../src/state/model/metadat
 export interface SettingChange {
   readonly key: string;
   readonly value: string | null;
+  /** True if the controller may take it for a held min.insync.replicas that is written back. */
+  readonly mayBeWriteBack?: boolean;
 }
 
 export function configKey(resourceType: number, resourceName: string, name: string): string {

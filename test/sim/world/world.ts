@@ -10,7 +10,7 @@ import type { FormatDocument } from "../../../src/controller/call-data/format-do
 import type { NodeEffect } from "../../../src/controller/node/node-event.ts";
 import { ConfigResource, type MetadataView } from "../../../src/state/model/metadata-view.ts";
 import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
-import { Administrator } from "../clients/administrator.ts";
+import { Administrator, UNEVEN_TOPIC_DUTIES } from "../clients/administrator.ts";
 import { Attacker } from "../clients/attacker.ts";
 import { Broker } from "../clients/broker.ts";
 import { BrokerMaintainer } from "../clients/broker-maintainer.ts";
@@ -158,11 +158,13 @@ export class World {
     this.clients = Array.from({ length: plan.clients }, (_, i) => {
       return new Client(this, FIRST_CLIENT_ID + i, this.#stream(STREAMS.clients + i));
     });
-    this.administrators = Array.from({ length: plan.administrators }, (_, i) => {
+    const administrators = plan.administrators + Number(plan.unevenTopics !== undefined);
+    this.administrators = Array.from({ length: administrators }, (_, i) => {
       return new Administrator(
         this,
         FIRST_ADMINISTRATOR_ID + i,
         this.#stream(STREAMS.administrators + i),
+        i < plan.administrators ? undefined : UNEVEN_TOPIC_DUTIES,
       );
     });
     this.lateRetries = new LateRetries(this, this.#stream(STREAMS.lateRetries));

@@ -210,3 +210,41 @@ describe("allowed losses", () => {
     expect(counted).toEqual([`messages lost: ${exception}`]);
   });
 });
+
+describe("after a power failure of the leader", () => {
+  const MIN_ISR = { resourceType: 2, resourceName: "orders", name: "min.insync.replicas" };
+  const LOST = lost(0, "broker 2 has it, and leader 1 does not");
+
+  /** The follower has left a complete ISR. The leader returns empty, and is elected again. */
+  function losePower(minimum: string, meanwhile = () => {}): void {
+    commit(record("config", { ...MIN_ISR, value: minimum }));
+    change({ leader: 1 });
+    change({ isr: [1, 2] });
+    change({ isr: [1] });
+    meanwhile();
+    invariant.onRegistrationEvent(1, "power-failure");
+    change({ isr: [], leader: -1 });
+    disks.get(1)!.loseUnflushed();
+    invariant.onRegistrationEvent(1, "registered");
+    change({ isr: [1], leader: 1 });
+  }
+
+  test("a partition with a minimum of 2 must keep its messages", () => {
+    expect(broken(() => losePower("2"))).toEqual(LOST);
+  });
+
+  test.each<[string, string, () => void]>([
+    ["its minimum is 1", "1", () => {}],
+    ["the follower has failed too", "2", () => invariant.onRegistrationEvent(2, "unclean-start")],
+    ["a user has cleared the ELR", "2", () => commit(record("clearElr", { topicName: "" }))],
+  ])("a partition may lose messages if %s", (_, minimum, meanwhile) => {
+    losePower(minimum, meanwhile);
+    expect(counted).toEqual(["messages lost: too-many-failures"]);
+  });
+
+  test("a failure that the follower has recovered from does not count", () => {
+    invariant.onRegistrationEvent(2, "unclean-start");
+    invariant.onRegistrationEvent(2, "registered");
+    expect(broken(() => losePower("2"))).toEqual(LOST);
+  });
+});

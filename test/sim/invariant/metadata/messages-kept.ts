@@ -1,13 +1,15 @@
 /**
  * An acknowledged message stays while a disk has it: every new leader has it, no follower truncates
  * it, and no reassignment removes its last copy. An operator or the config of the topic can accept
- * its loss. `loss-exceptions.ts` lists the other losses.
+ * its loss, and so can a min.insync.replicas that is too low for the power failures that occur.
+ * `loss-exceptions.ts` lists the other losses.
  *
  * The check compares the contents of the simulated disks. It does not say which replica should
  * lead.
  */
 
 import { type BrokerDisks, UNKNOWN_DIRS } from "../../messages/broker-disks.ts";
+import { FailureTolerance } from "../../messages/failure-tolerance.ts";
 import type { LossException } from "../../messages/loss-exceptions.ts";
 import type { Message } from "../../messages/replica-log.ts";
 import {
@@ -21,6 +23,7 @@ import {
   type Invariant,
   InvariantBroken,
   type MessageStorage,
+  type RegistrationEvent,
   type Restore,
   type UncleanElection,
 } from "../../world/observation.ts";
@@ -28,7 +31,7 @@ import { UncleanConsent } from "../../world/unclean-consent.ts";
 
 /** A replica has taken over a partition in a way that may lose the messages it lacks. */
 interface AllowedLoss {
-  readonly reason: LossException | "accepted";
+  readonly reason: LossException | "accepted" | "too-many-failures";
   /**
    * A replaced leader can still acknowledge messages, so the loss includes all of this epoch and
    * the earlier ones.
@@ -42,6 +45,7 @@ export class MessagesKept implements Invariant {
   #entries: CommittedEntry[] = [];
   #log = new LoggedPartitions();
   #consent = new UncleanConsent();
+  readonly #tolerance = new FailureTolerance();
   readonly #acknowledged = new Map<string, Set<Message>>();
   readonly #allowed = new Map<string, AllowedLoss[]>();
   /** The replicas, as "key broker", that have lost data in a way that the metadata cannot show. */
@@ -65,6 +69,10 @@ export class MessagesKept implements Invariant {
     this.#consent.onDone(id);
   }
 
+  onRegistrationEvent(brokerId: number, event: RegistrationEvent): void {
+    this.#tolerance.onRegistrationEvent(brokerId, event);
+  }
+
   onMessagesAcknowledged(key: string, messages: readonly Message[]): void {
     const known = this.#acknowledged.get(key) ?? new Set();
     for (const message of messages) known.add(message);
@@ -84,16 +92,8 @@ export class MessagesKept implements Invariant {
     this.#consent.apply(entry);
     for (const record of entry.records) {
       const change = this.#log.apply(record);
-      if (change === null) continue;
-      this.#noteJoins(change);
-      const removed = change.before.replicas.filter((id) => !change.after.replicas.includes(id));
-      for (const id of change.after.isr) this.#removed.delete(`${change.key} ${id}`);
-      if (removed.length === 0 && !this.#hasNewLeaderLog(change)) continue;
-      const reason = this.#reasonForLoss(change, removed, entry.baseOffset);
-      if (reason !== null) this.#allowChange(change, reason);
-      this.#checkRemoval(change, removed);
-      this.#checkLeader(change);
-      for (const id of removed) this.#removed.add(`${change.key} ${id}`);
+      if (change !== null) this.#checkChange(change, entry.baseOffset);
+      this.#tolerance.apply(record);
     }
   }
 
@@ -123,6 +123,19 @@ export class MessagesKept implements Invariant {
       const shared = first.filter((message) => others.every((log) => log.includes(message)));
       this.#allow(key, "accepted", start.epoch - 1, shared);
     }
+  }
+
+  #checkChange(change: LoggedChange, offset: number): void {
+    const { key, before, after } = change;
+    this.#noteJoins(change);
+    const removed = before.replicas.filter((id) => !after.replicas.includes(id));
+    for (const id of after.isr) this.#removed.delete(`${key} ${id}`);
+    if (removed.length === 0 && !this.#hasNewLeaderLog(change)) return;
+    const reason = this.#reasonForLoss(change, removed, offset);
+    if (reason !== null) this.#allowChange(change, reason);
+    this.#checkRemoval(change, removed);
+    this.#checkLeader(change);
+    for (const id of removed) this.#removed.add(`${key} ${id}`);
   }
 
   /** True for an election, and for a leader that reports a new disk and stays. */
@@ -168,6 +181,7 @@ export class MessagesKept implements Invariant {
   ): AllowedLoss["reason"] | null {
     if (this.#consent.isEnabled(after.topicId, offset)) return "accepted";
     if (before.leader < 0 && this.#consent.isRequested(after)) return "accepted";
+    if (this.#tolerance.mayLose(key, after, after.leader)) return "too-many-failures";
     // Each exception is about a replica that the controller takes for complete.
     if (after.isr.length === 0) return null;
     const heirs = after.leader >= 0 ? [after.leader] : after.isr;

@@ -16,7 +16,7 @@ beforeEach(() => {
   invariant = new PartitionChanges();
   const brokers = [1, 2, 3, 4].map((id) => registration(id, id === 4));
   const topic = record("topic", { name: "orders", topicId: TOPIC_A });
-  const records = [...brokers, topic, elrLevel(1), config("orders", MIN_ISR, "2")];
+  const records = [...brokers, topic, config("orders", MIN_ISR, "2")];
   invariant.onCommitted(committed(records, { baseOffset: 0, lastOffset: 3 }));
   commit(4, partition());
 });
@@ -301,14 +301,60 @@ describe("reassignments", () => {
     commit(10, change({ removingReplicas: [], isr: [1] }));
   });
 
-  test("a reassignment may leave a removed replica in the ELR", () => {
+  test("a reassignment that leaves a removed replica in the ELR is reported", () => {
     commit(7, change({ isr: [2], eligibleLeaderReplicas: [1], leader: 2 }));
-    commit(8, change({ ...over, replicas: [2] }));
+    expect(broken(() => commit(8, change({ ...over, replicas: [2, 3] })))).toEqual(
+      found("has 1 in the ELR, which is not a replica", 8),
+    );
   });
 });
 
 describe("the ELR", () => {
-  beforeEach(() => commit(5, change({ isr: [1], eligibleLeaderReplicas: [2] })));
+  beforeEach(() => {
+    const records = [elrLevel(1), change({ isr: [1], eligibleLeaderReplicas: [2] })];
+    invariant.onCommitted(committed(records, { baseOffset: 5, lastOffset: 5 }));
+  });
+
+  const dropped = change({ eligibleLeaderReplicas: [] });
+  const lacking = found(
+    "lacks 2 in the ELR although ISR 1 is below the minimum of replicas 1,2,3",
+    6,
+  );
+
+  test("an ELR that loses a replica below the minimum is reported", () => {
+    expect(broken(() => commit(6, dropped))).toEqual(lacking);
+  });
+
+  test("the minimum of a partition does not depend on the replicas of another one", () => {
+    const sole = partition({ partitionId: 1, replicas: [1], isr: [1] });
+    expect(broken(() => commit(6, sole, dropped))).toEqual(lacking);
+  });
+
+  test.each(["power-failure", "unclean-start", "unregistration-requested"] as const)(
+    "a broker may leave the ELR after the event %s",
+    (event) => {
+      invariant.onRegistrationEvent(2, event);
+      commit(6, dropped);
+    },
+  );
+
+  test("a broker must stay in the ELR once it has registered again", () => {
+    invariant.onRegistrationEvent(2, "unclean-start");
+    invariant.onRegistrationEvent(2, "registered");
+    expect(broken(() => commit(6, dropped))).toEqual(lacking);
+  });
+
+  test("an unclean election empties the ELR", () => {
+    invariant.onUncleanElectionRequested({ id: 1, partitions: null });
+    commit(6, change({ isr: [3], leader: 3, leaderRecoveryState: 1, eligibleLeaderReplicas: [] }));
+  });
+
+  test("a hold begins and ends without clearing the ELR of an offline partition", () => {
+    commit(6, config("orders", MIN_ISR, null), record("clearElr", { topicName: "orders" }));
+    commit(8, change({ isr: [], eligibleLeaderReplicas: [1], leader: -1 }));
+    commit(9, config("orders", MIN_ISR, "01"));
+    commit(10, config("orders", MIN_ISR, null));
+  });
 
   test("an ELR next to an ISR with min.insync.replicas is reported", () => {
     const enough = change({ isr: [1, 3] });

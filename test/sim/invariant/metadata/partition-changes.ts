@@ -4,17 +4,21 @@
  * records is elected only if unclean election is enabled or requested, every change increments the
  * partition epoch and every new leader the leader epoch (KIP-497, KIP-841, KIP-966). A leader that
  * stays gets a new epoch only when its partition loses a replica, because any other epoch can stop
- * a share group. Independent of the code that makes these decisions.
+ * a share group. While the ISR is below the partition's own minimum, the ELR has exactly the replicas
+ * that have left it since. Independent of the code that makes these decisions.
  */
 
+import { ELR_FEATURE, isHeld, MIN_ISR } from "../../world/logged-minimums.ts";
 import {
   type CommittedEntry,
   type FinalWorld,
   type Invariant,
   InvariantBroken,
+  type RegistrationEvent,
   type UncleanElection,
 } from "../../world/observation.ts";
 import { configKey, featureKey } from "../../world/setting.ts";
+import { SuspectBrokers } from "../../world/suspect-brokers.ts";
 import { UncleanConsent } from "../../world/unclean-consent.ts";
 
 interface Partition {
@@ -26,6 +30,8 @@ interface Partition {
   adding: readonly number[];
   removing: readonly number[];
   leader: number;
+  /** True from an unclean election until the leader reports its recovery. */
+  isRecovering: boolean;
   leaderEpoch: number;
   partitionEpoch: number;
   /**
@@ -39,8 +45,7 @@ const NO_CHANGE = -2;
 const NONE = -1;
 const TOPIC = 2;
 const BROKER = 4;
-const MIN_ISR = "min.insync.replicas";
-const ELR = featureKey("eligible.leader.replicas.version");
+const ELR = featureKey(ELR_FEATURE);
 
 export class PartitionChanges implements Invariant {
   readonly name = "partition-changes";
@@ -48,6 +53,11 @@ export class PartitionChanges implements Invariant {
   /** Registered brokers; active are those that are neither fenced nor in controlled shutdown. */
   readonly #active = new Map<number, { fenced: boolean; leaving: boolean }>();
   readonly #consent = new UncleanConsent();
+  readonly #suspects = new SuspectBrokers();
+
+  onRegistrationEvent(brokerId: number, event: RegistrationEvent): void {
+    this.#suspects.apply(brokerId, event);
+  }
 
   onUncleanElectionRequested(election: UncleanElection): void {
     this.#consent.onRequested(election);
@@ -142,6 +152,7 @@ export class PartitionChanges implements Invariant {
       adding: data.addingReplicas,
       removing: data.removingReplicas,
       leader,
+      isRecovering: false,
       leaderEpoch,
       partitionEpoch,
     };
@@ -168,6 +179,8 @@ export class PartitionChanges implements Invariant {
       adding: data.addingReplicas ?? before.adding,
       removing: data.removingReplicas ?? before.removing,
       leader: data.leader === NO_CHANGE ? before.leader : data.leader,
+      isRecovering:
+        data.leaderRecoveryState < 0 ? before.isRecovering : data.leaderRecoveryState > 0,
       leaderEpoch: before.leaderEpoch + (data.leader === NO_CHANGE ? 0 : 1),
       partitionEpoch: before.partitionEpoch + 1,
       electedAt: data.leader === NO_CHANGE ? before.electedAt : at,
@@ -208,19 +221,37 @@ export class PartitionChanges implements Invariant {
     this.#partitions.set(key, after);
   }
 
-  /** The ELR has former ISR members only, and is empty while the ISR has min.insync.replicas. */
+  /**
+   * The ELR has only former ISR members that have stayed replicas, and is empty while the ISR has
+   * the partition's minimum.
+   */
   #checkElr(key: string, at: number, before: Partition, after: Partition): void {
     for (const id of after.elr) {
-      if (before.elr.includes(id) || before.isr.includes(id)) continue;
-      this.#fail(key, at, `has ${id} in the ELR, which was in neither ISR nor ELR`);
+      if (!before.elr.includes(id) && !before.isr.includes(id))
+        this.#fail(key, at, `has ${id} in the ELR, which was in neither ISR nor ELR`);
+      if (!before.replicas.includes(id) || !after.replicas.includes(id))
+        this.#fail(key, at, `has ${id} in the ELR, which is not a replica`);
     }
-    const minIsr = Number(this.#consent.configOf(topicIdOf(key), MIN_ISR, at) ?? "1");
-    if (after.elr.length > 0 && after.isr.length >= minIsr)
-      this.#fail(
-        key,
-        at,
-        `has ELR ${after.elr} although ISR ${after.isr} has min.insync.replicas ${minIsr}`,
-      );
+    // Brokers see the batch as a whole, so a hold that it takes or releases applies already.
+    const configured = this.#consent.configOf(topicIdOf(key), MIN_ISR, Number.POSITIVE_INFINITY);
+    const minIsr = Math.min(Number(configured ?? "1"), after.replicas.length);
+    if (after.isr.length < minIsr) this.#checkElrIsComplete(key, at, before, after);
+    else if (after.elr.length > 0) {
+      const fact = `has ELR ${after.elr} although ISR ${after.isr} has min.insync.replicas ${minIsr}`;
+      this.#fail(key, at, fact);
+    }
+  }
+
+  /** Only an unclean election, or a broker's unclean restart or unregistration, drops a replica. */
+  #checkElrIsComplete(key: string, at: number, before: Partition, after: Partition): void {
+    const eligible = [...before.isr, ...before.elr];
+    const isUnclean = after.leader !== before.leader && after.isRecovering;
+    if (this.#consent.settings.valueBefore(ELR, at) === null || isUnclean) return;
+    const kept = [...after.isr, ...after.elr, ...this.#suspects.ids];
+    const dropped = eligible.find((id) => after.replicas.includes(id) && !kept.includes(id));
+    if (dropped === undefined) return;
+    const fact = `lacks ${dropped} in the ELR although ISR ${after.isr} is below the minimum of replicas ${after.replicas}`;
+    this.#fail(key, at, fact);
   }
 
   #clearElr(topicName: string): void {
@@ -232,11 +263,13 @@ export class PartitionChanges implements Invariant {
     }
   }
 
-  /** A change of min.insync.replicas clears the ELR. */
+  /** A user's change of min.insync.replicas clears the ELR. A hold leaves it valid. */
   #checkElrIsCleared(changedKey: string, at: number): void {
     if (!changedKey.startsWith("config ") || !changedKey.endsWith(` ${MIN_ISR}`)) return;
     const { settings } = this.#consent;
     if (settings.valueBefore(ELR, at) === null || settings.current(ELR) === null) return;
+    const values = [settings.valueBefore(changedKey, at), settings.current(changedKey)];
+    if (values.every((value) => value === null || isHeld(value))) return;
     for (const [key, { elr }] of this.#partitions) {
       const concerns = [
         configKey(BROKER, "", MIN_ISR),
@@ -262,7 +295,6 @@ export class PartitionChanges implements Invariant {
   #checkShape(key: string, at: number, { replicas, isr, elr, leader }: Partition): void {
     if (new Set(replicas).size !== replicas.length) this.#fail(key, at, "has a replica twice");
     if (new Set(isr).size !== isr.length) this.#fail(key, at, "has a broker in the ISR twice");
-    // A replica may stay in the ELR after a reassignment removed it.
     for (const id of isr) {
       if (!replicas.includes(id))
         this.#fail(key, at, `has ${id} in the ISR, which is not a replica`);

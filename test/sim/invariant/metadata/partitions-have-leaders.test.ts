@@ -4,6 +4,7 @@
  */
 
 import { describe, expect, test } from "vitest";
+import type { NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import type { FinalLeader, FinalPartition } from "../../world/observation.ts";
 import { broken, committed, finalWorld, record, TOPIC_A, TOPIC_B } from "../histories.ts";
 import { PartitionsHaveLeaders } from "./partitions-have-leaders.ts";
@@ -100,5 +101,27 @@ describe("an offline partition whose in-sync replica has changed its disk", () =
       "partitions-have-leaders",
       `partition ${TOPIC_A}-0 has no leader, and 1 could be`,
     ]);
+  });
+});
+
+describe("an offline partition without a replica in its ISR or ELR", () => {
+  function endWith(elr: readonly number[], ...records: readonly NewRecord[]): void {
+    const invariant = new PartitionsHaveLeaders();
+    const at = { topicId: TOPIC_A, partitionId: 0 };
+    const created = record("partition", { ...at, replicas: [1, 2, 3], isr: [2], leader: 2 });
+    const offline = record("partitionChange", { ...at, isr: [], leader: -1 });
+    invariant.onCommitted(committed([created, offline, ...records]));
+    invariant.onEnd(finalWorld({ partitions: [{ ...LED, leader: -1, isr: [], elr }] }));
+  }
+
+  test.each([[[]], [[4]]])("is reported if its last leader can lead, with the ELR %j", (elr) => {
+    expect(broken(() => endWith(elr))).toEqual([
+      "partitions-have-leaders",
+      `partition ${TOPIC_A}-0 has no leader, and 2 could be`,
+    ]);
+  });
+
+  test("is accepted if a change of min.insync.replicas has erased its last leader", () => {
+    endWith([], record("clearElr", { topicName: "" }));
   });
 });

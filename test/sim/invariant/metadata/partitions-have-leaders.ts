@@ -1,7 +1,8 @@
 /**
  * At the end every partition that can have a leader has one: the preferred leader if it is in the
  * ISR and leaders are balanced (KIP-460, KIP-966), unless the broker that could lead has changed a
- * disk, and another registered broker has a replica.
+ * disk, and another registered broker has a replica. If no replica is in the ISR or the ELR, the
+ * last leader leads again.
  */
 
 import { partitionKey } from "../../messages/broker-disks.ts";
@@ -48,10 +49,12 @@ export class PartitionsHaveLeaders implements Invariant {
 
   #candidates({ topicId, partitionIndex, replicas, isr, elr }: FinalPartition): readonly number[] {
     const { partitions, registeredIds } = this.#log;
-    const doubted = partitions.get(partitionKey(topicId, partitionIndex))?.doubted ?? [];
+    const { doubted = [], lastLeader = NONE } =
+      partitions.get(partitionKey(topicId, partitionIndex)) ?? {};
     const mayWait = (id: number) =>
       doubted.includes(id) && replicas.some((other) => other !== id && registeredIds.has(other));
-    return (isr.length > 0 ? isr : elr).filter((id) => !mayWait(id));
+    const eligible = isr.length > 0 ? isr : elr.filter((id) => replicas.includes(id));
+    return (eligible.length > 0 ? eligible : [lastLeader]).filter((id) => !mayWait(id));
   }
 
   #fail({ topicId, partitionIndex }: FinalPartition, fact: string): never {

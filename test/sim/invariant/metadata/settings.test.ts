@@ -31,6 +31,32 @@ function answer(value: string | null, sinceOffset: number, committedEndOffset: n
   invariant.onSettingAcknowledged({ key: KEY, value, sinceOffset }, committedEndOffset);
 }
 
+describe("an acknowledged change of a held min.insync.replicas", () => {
+  const name = "min.insync.replicas";
+  const key = configKey(2, "orders", name);
+  const acknowledge = (value: string | null, mayBeWriteBack: boolean) =>
+    invariant.onSettingAcknowledged({ key, value, mayBeWriteBack, sinceOffset: 2 }, 2);
+
+  beforeEach(() => {
+    commit(1, record("config", { resourceType: 2, resourceName: "orders", name, value: "01" }));
+  });
+
+  test("may keep the hold if it is a deletion or a write-back", () => {
+    acknowledge(null, false);
+    acknowledge("1", true);
+  });
+
+  test.each([
+    ["1", false],
+    ["2", true],
+  ])("must be made if it is the user's own value %s", (value, mayBeWriteBack) => {
+    expect(broken(() => acknowledge(value, mayBeWriteBack))).toEqual([
+      "settings",
+      `${key} = ${value} is acknowledged, but it had other values from offset 2 to 2 and is now 01`,
+    ]);
+  });
+});
+
 describe("acknowledged changes of settings", () => {
   test("an acknowledged change is accepted when it was made after the request, even if it was overwritten", () => {
     commit(1, config("6"));

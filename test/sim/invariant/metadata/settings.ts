@@ -3,6 +3,7 @@
  * all settings match the log.
  */
 
+import { MIN_ISR } from "../../world/logged-minimums.ts";
 import {
   type CommittedEntry,
   type FinalWorld,
@@ -15,6 +16,8 @@ import { SettingHistory } from "../../world/setting-history.ts";
 
 /** Kinds of settings that `FinalWorld.settings` does not contain. */
 const ELSEWHERE = ["replicas ", "reassigning "];
+/** No simulated user sets a min.insync.replicas above 3. */
+const HELD_VALUES = ["01", "02"];
 
 export class Settings implements Invariant {
   readonly name = "settings";
@@ -39,10 +42,20 @@ export class Settings implements Invariant {
   onSettingAcknowledged(answer: SettingAcknowledgement, committedEndOffset: number): void {
     const { key, value, sinceOffset } = answer;
     if (this.#settingHistory.hadValue(answer, sinceOffset, committedEndOffset)) return;
+    if (this.#wasHeld(answer, committedEndOffset)) return;
     if (this.#wasReassigning(answer, committedEndOffset)) return;
     const now = this.#settingHistory.current(key);
     this.#fail(
       `${key} = ${value} is acknowledged, but it had other values from offset ${sinceOffset} to ${committedEndOffset} and is now ${now}`,
+    );
+  }
+
+  /** A deletion and a write-back leave a held min.insync.replicas as it is. */
+  #wasHeld(answer: SettingAcknowledgement, committedEndOffset: number): boolean {
+    const { key, value, sinceOffset, mayBeWriteBack } = answer;
+    if (!key.endsWith(` ${MIN_ISR}`) || (value !== null && mayBeWriteBack !== true)) return false;
+    return (value === null ? HELD_VALUES : [`0${value}`]).some((held) =>
+      this.#settingHistory.hadValue({ key, value: held }, sinceOffset, committedEndOffset),
     );
   }
 
