@@ -80,6 +80,8 @@ const QUIET_BROKER_MS = 2500;
 const MAX_POSTPONEMENT_MS = 12_000;
 /** A cluster that can park is in use if it has had a request within this time. */
 const IN_USE_MS = 5000;
+/** A download of a snapshot counts as over if it has requested no chunk within this time. */
+const DOWNLOAD_PAUSE_MS = 5000;
 
 export class LeadershipPreference {
   /**
@@ -87,6 +89,8 @@ export class LeadershipPreference {
    * the cost of a cluster that is about to park.
    */
   lastUseMs = Number.POSITIVE_INFINITY;
+  /** When the gateway last had us create or read a snapshot, for example for a backup. */
+  lastDownloadMs = Number.NEGATIVE_INFINITY;
   readonly #parts: PreferenceParts;
   readonly #ranks: LeaderRanks;
   #healthy: { readonly epoch: number; readonly sinceMs: number } | null = null;
@@ -227,6 +231,8 @@ export class LeadershipPreference {
     if (!replica.voters().includes(successor) || !replica.keepsUp(successor, nowMs)) return false;
     // The next leader would begin the hold again.
     if (brokers.heldBrokers.length > 0) return false;
+    // The next leader has other snapshots, so the download would fail.
+    if (nowMs - this.lastDownloadMs < DOWNLOAD_PAUSE_MS) return false;
     term.postponedMs ??= nowMs;
     return !hasBrokerInDoubt(term.active, nowMs) || nowMs - term.postponedMs >= MAX_POSTPONEMENT_MS;
   }

@@ -168,6 +168,15 @@ test("an operator can choose the voter that leads already", () => {
   expect(secondsUntil(1)).toBeNull();
 });
 
+test("an operator's choice stops a handover for which the voters are already being asked", () => {
+  const { cluster, asked, handovers, elect, secondsUntil } = started();
+  elect(3);
+  cluster.runUntil(() => asked.length > 0, "the leader asks the voters");
+  const request = { kind: "transfer-leadership", sender: SENDER, controllerId: 3 } as const;
+  expect(cluster.api(3, request)).toMatchObject({ errorCode: 0 });
+  expect([secondsUntil(1), handovers()]).toEqual([null, []]);
+});
+
 test("a voter that wins instead of the chosen one does not count as chosen", () => {
   const { cluster, elect, describe } = started({ properties: { [PROPERTY]: "3" } });
   elect(1);
@@ -236,6 +245,28 @@ test("an idle cluster parks without a handover, and one that is in use hands ove
   const read = () =>
     void cluster.call(3, { kind: "read", sender: null, read: { what: "brokers" } });
   expect(secondsUntil(1, 60, read)).toBe(10);
+});
+
+test("a backup is not interrupted by a handover, which follows 5 s after its last chunk", () => {
+  const { cluster, elect, secondsUntil } = started();
+  elect(3);
+  const { log, storageTasks } = cluster.parts(3);
+  const create = { what: "create", endOffset: log.endOffset } as const;
+  cluster.api(3, { kind: "snapshot", sender: null, action: create });
+  cluster.runUntil(() => storageTasks.snapshots.latest !== null, "the snapshot is complete");
+  const { endOffset, epoch } = storageTasks.snapshots.latest!;
+  const action = { what: "read", id: { endOffset, epoch }, position: 0 } as const;
+  const replies = new Set<string>();
+  const readChunk = () =>
+    void replies.add(
+      cluster.api(cluster.leader(), { kind: "snapshot", sender: null, action }).kind,
+    );
+  for (let chunks = 0; chunks < 10; chunks++) {
+    cluster.run(4000);
+    readChunk();
+  }
+  expect([...replies]).toEqual(["snapshot-part"]);
+  expect(secondsUntil(1)).toBe(5);
 });
 
 /** Voter 3 leads, with broker 101. */

@@ -40,6 +40,7 @@ export interface SnapshotParts {
   readonly authentication: ApiAuthentication;
   readonly storageTasks: StorageTasks;
   readonly budget: WorkBudget;
+  readonly preference: { lastDownloadMs: number };
 }
 
 type SnapshotReply =
@@ -71,7 +72,7 @@ function executeSnapshotCall(
   { sender, action }: InputOf<typeof SNAPSHOT_INPUT>,
   nowMs: number,
 ): SnapshotReply | ApiFailure {
-  const { readSource, authentication, storageTasks } = parts;
+  const { readSource, authentication, storageTasks, preference } = parts;
   if (!readSource.isServing) return readSource.redirection();
   const caller = authentication.authenticate(sender, {
     request: `Snapshot ${action.what}`,
@@ -82,6 +83,7 @@ function executeSnapshotCall(
       ? caller
       : permissionDenial(onCluster(OPERATIONS[action.what]), caller);
   if (refusal !== null) return refusal.reply;
+  if (action.what !== "list") preference.lastDownloadMs = nowMs;
   if (action.what === "read") return readChunk(parts, action, nowMs);
   if (action.what === "create") storageTasks.generator.request(action.endOffset);
   return { kind: "snapshots", storage: storageTasks.facts(nowMs) };
