@@ -38,6 +38,17 @@ test("a live broker with a new disk registers at its second try if every call is
   expect([await register(), await register()]).toEqual([409, 201]);
 });
 
+test("an Idempotency-Key does not keep a gateway with an old offset from replacing a registration", async () => {
+  const gateway = LiveGateway.formatted();
+  await gateway.ask("POST", "/brokers", broker);
+  const { cluster, requests } = gateway;
+  const { idempotency: _, ...write } = requests.at(-1) as { idempotency: unknown; body: object };
+  const body = { ...write.body, incarnationId: SUCCESSOR };
+  cluster.api(cluster.leader(), { ...write, body, sameLogDirsOffset: 1000 } as never);
+  const { status } = await gateway.ask("POST", "/brokers", broker, { "Idempotency-Key": "k" });
+  expect(status).toBe(201);
+});
+
 test("a repeated Idempotency-Key gets the directories that the broker has kept", async () => {
   const gateway = LiveGateway.formatted();
   await gateway.ask("POST", "/brokers", { ...broker, log_dirs: [DISK] });

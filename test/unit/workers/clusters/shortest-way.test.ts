@@ -105,6 +105,19 @@ test("a new isolate registers a new broker with one call to the leader, and a kn
   expect(again).toMatchObject({ status: 201, calls: ["registry", 1, 1, 1] });
 });
 
+test("a registration that waits for the registry does not evict a successor", async () => {
+  const { newIsolate, registry } = await deploy();
+  const broker = { broker_id: 101, listeners: [{ name: "HTTP", host: "broker", port: 9092 }] };
+  // For all that the next isolate knows, this happens during its lookup.
+  await newIsolate()(BROKERS, { ...broker, rack: "successor" });
+  vi.spyOn(registry, "lookUp").mockImplementationOnce(async (name, version) => {
+    vi.setSystemTime(Date.now() + 1001);
+    return registry.lookUp(name, version);
+  });
+  expect((await newIsolate()(BROKERS, { ...broker, rack: "late" })).status).toBe(409);
+  expect((await newIsolate()(`${BROKERS}/101`)).json).toMatchObject({ rack: "successor" });
+});
+
 test("a new isolate refuses another cluster ID than the recorded one", async () => {
   const { newIsolate } = await deploy();
   expect((await newIsolate()("/kafka/v3/clusters/other/brokers")).status).toBe(404);
