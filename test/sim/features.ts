@@ -12,6 +12,7 @@ import { withUnevenTopics } from "./min-isr/min-isr-plan.ts";
 import { withParking } from "./parking/parking-plan.ts";
 import { pick } from "./pick.ts";
 import { drawBasePlan, type Plan } from "./plan.ts";
+import { withPreferredLeaders } from "./preference/preference-plan.ts";
 import { withRestores } from "./restore/restore-plan.ts";
 import { drawSnapshotLimits } from "./snapshot-limits.ts";
 import { withStaticQuorum, withVoterChanges } from "./voters/voter-plan.ts";
@@ -49,6 +50,7 @@ const FEATURES = {
   parking: { percent: 15, add: withParking },
   restores: { percent: 20, add: withRestores },
   unevenTopics: { percent: 30, add: withUnevenTopics },
+  preferredLeaders: { percent: 20, needsPeers: true, add: withPreferredLeaders },
 } satisfies Record<string, Feature>;
 
 export type FeatureName = keyof typeof FEATURES;

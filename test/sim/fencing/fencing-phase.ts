@@ -6,6 +6,7 @@
 import { ROUTINE_MS } from "../../../src/state/brokers/listener-history.ts";
 import type { PartitionAt } from "../../../src/state/model/metadata-view.ts";
 import { type Broker, PORTS } from "../clients/broker.ts";
+import { awaitPreferredLeader } from "../preference/preference-phase.ts";
 import type { World } from "../world/world.ts";
 import {
   EARLY_MS,
@@ -64,6 +65,8 @@ export function runFencing(world: World): void {
   const episodes = EPISODES.filter(({ name }) => only === undefined || name === only);
   createTopics(world);
   for (let i = 0; i < (only === undefined ? EPISODES_PER_RUN : 1); i++) {
+    // A handover in the middle of an episode would renew the sessions.
+    awaitPreferredLeader(world);
     // An episode shows the removal of a broker only in the ISRs that have it.
     world.expandsIsrs = true;
     pass(world, SESSION_END_MS);

@@ -23,8 +23,8 @@ test("planted bugs have unique names", () => {
 
 test("every invariant has a planted bug that it must detect", () => {
   const named = new Set(everyMutant.flatMap(({ detectedBy }) => detectedBy ?? []));
-  // The simulated storage and the files in `damage/`, `fencing/`, `messages/`, `parking/` and
-  // `restore/` check these rules themselves.
+  // The simulated storage and the files in `damage/`, `fencing/`, `messages/`, `parking/`,
+  // `preference/` and `restore/` check these rules themselves.
   const rules = [
     "reads-verified",
     "live-broker-stays",
@@ -42,6 +42,8 @@ test("every invariant has a planted bug that it must detect", () => {
     "parked-replies-are-current",
     "idle-cluster-parks",
     "request-wakes",
+    "preferred-voter-leads",
+    "handovers-are-rare",
     "newer-metadata-kept",
   ];
   const names = [...everyInvariant().map(({ name }) => name), ...rules, ...HTTP_CHECKS];

@@ -5,6 +5,7 @@ import { withFencingRules } from "../fencing/fencing-plan.ts";
 import { withUnevenTopics } from "../min-isr/min-isr-plan.ts";
 import { withParking } from "../parking/parking-plan.ts";
 import type { Plan } from "../plan.ts";
+import { withPreferredLeaders } from "../preference/preference-plan.ts";
 import { withRestores } from "../restore/restore-plan.ts";
 import { withVoterChanges } from "../voters/voter-plan.ts";
 import { ADMINISTRATION_MUTANTS } from "./administration.ts";
@@ -23,6 +24,7 @@ import type { Mutant } from "./mutant.ts";
 import { OPERATION_MUTANTS } from "./operations.ts";
 import { PARKING_MUTANTS } from "./parking.ts";
 import { POLICY_MUTANTS } from "./policies.ts";
+import { PREFERENCE_MUTANTS } from "./preference.ts";
 import { REPLICATION_MUTANTS } from "./replication.ts";
 import { RESTORE_MUTANTS } from "./restores.ts";
 import { SNAPSHOT_MUTANTS } from "./snapshots.ts";
@@ -39,6 +41,7 @@ export const everyMutant: readonly Mutant[] = [
   ...REPLICATION_MUTANTS,
   ...VOTER_MUTANTS.map((mutant) => ({ ...mutant, favour: withVoterChanges })),
   ...PARKING_MUTANTS.map((mutant) => ({ ...mutant, favour: withParking })),
+  ...PREFERENCE_MUTANTS.map((mutant) => ({ ...mutant, favour: withPreferredLeaders })),
   ...FENCING_MUTANTS.map((mutant) => ({ favour: withFencingRules, ...mutant })),
   ...METADATA_MUTANTS,
   ...DISK_MUTANTS.map((mutant) => ({ favour: withReplacedDisks, ...mutant })),

@@ -55,4 +55,5 @@ export const FEATURE_EVENTS: Readonly<Record<FeatureName, readonly string[]>> = 
     "fault power-failure",
     "messages lost: too-many-failures",
   ],
+  preferredLeaders: named("preference", ["returns after the faults", "a voter keeps failing"]),
 };

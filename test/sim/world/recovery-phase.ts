@@ -5,6 +5,7 @@
 
 import { runFencing } from "../fencing/fencing-phase.ts";
 import { runParking } from "../parking/parking-phase.ts";
+import { awaitPreferredLeader, runFailingVoter } from "../preference/preference-phase.ts";
 import type { World } from "./world.ts";
 
 /** Maximum time until there is a leader. */
@@ -54,9 +55,11 @@ export function runRecovery(world: World): void {
   // end.
   runUntilIntact(world);
   runUntil(world, SETTLED_WITHIN_MS + extraMs, () => isSettled(world), null);
+  awaitPreferredLeader(world);
   checkIdle(world);
   runFencing(world);
   runParking(world);
+  runFailingVoter(world);
   while (scheduler.events < plan.totalEvents) scheduler.step();
   runUntil(world, SETTLED_WITHIN_MS, () => isSettled(world), null);
   world.checker.quiet(scheduler.nowMs);

@@ -330,6 +330,8 @@ export class World {
         return;
       case "log":
         this.damage.onLogLine(effect.event, effect.fields);
+        if (effect.event === "leader-returning")
+          this.coverage.count(`preference: handover to ${effect.fields.successorId}`);
         this.trace.log(`controller ${instance.host.id}`, () => {
           return `logs ${effect.event} ${JSON.stringify(effect.fields)}`;
         });
