@@ -97,6 +97,16 @@ test("doctor does not take the hold of an internal topic for its own value", asy
   expect(text.match(/__consumer_offsets has \w+/g)).toEqual(["__consumer_offsets has 1"]);
 });
 
+test("doctor counts the replicas of an internal topic's least replicated partition", async () => {
+  const cluster = await RestartCluster.start();
+  const name = "__consumer_offsets";
+  await cluster.createTopic(name, 2, [11], [11]);
+  await cluster.client.reassignments.start(name, 0, [11, 12, 13]);
+  expect(cluster.setIsr(name, 0, [11, 12, 13])).toBe(0);
+  const text = (await cluster.command("doctor")).join("\n");
+  expect(text.match(/__consumer_offsets has \w+/g)).toEqual(["__consumer_offsets has 1"]);
+});
+
 test("doctor's commands, in their order, make a cluster safe that has grown from one broker", async () => {
   const cluster = await RestartCluster.start();
   await cluster.command("config set min.insync.replicas=1 --broker-defaults");

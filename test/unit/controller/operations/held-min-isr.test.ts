@@ -108,6 +108,53 @@ describe("a reassignment of Kafka's tool", () => {
     expect(stored(moving)).toBe("01");
   });
 
+  test("is held at the fewest replicas of all partitions that are being copied", () => {
+    const moving = newCluster([[11], [12]]);
+    moving.reassign(1, [12, 13]);
+    moving.catchUp();
+    moving.configure("", MIN_ISR, "3");
+    moving.reassign(1, [12, 13, 14]);
+    expect(stored(moving)).toBe("02");
+    moving.reassign(0, [14]);
+    expect(stored(moving)).toBe("01");
+  });
+
+  test("follows the cluster's value also right after a change of another topic", () => {
+    const moving = newCluster([[11]]);
+    const { cluster } = moving;
+    moving.configure("", MIN_ISR, "1");
+    moving.create("other", [[11]]);
+    moving.reassign(0, [12]);
+    const topics = [{ ...request([12]).topics[0]!, name: "other" }];
+    cluster.callAsPeer(1, "alterPartitionReassignments", { topics, timeoutMs: 5000 });
+    moving.configure("", MIN_ISR, "2");
+    expect(heldTopics(moving.view)).toEqual(["orders", "other"]);
+  });
+
+  test("is released for more topics than one event can look at", () => {
+    const moving = newCluster([[11]]);
+    const names = Array.from({ length: 300 }, (_, index) => `topic-${index}`);
+    const assignments = [{ partitionIndex: 0, brokerIds: [11] }];
+    moving.call("createTopics", {
+      topics: names.map((name) => ({
+        name,
+        numPartitions: -1,
+        replicationFactor: -1,
+        assignments,
+      })),
+      timeoutMs: 5000,
+    });
+    const topics = names.map((name) => ({ ...request([11, 12]).topics[0]!, name }));
+    moving.call("alterPartitionReassignments", { topics, timeoutMs: 5000 });
+    moving.cluster.run(2000);
+    const { view } = moving;
+    expect(heldTopics(view)).toHaveLength(names.length);
+    const reports = [...markedPartitions(view, "reassigning")].map((at) => isrRequest(view, at));
+    moving.call("alterPartition", { ...reports[0], topics: reports.flatMap((one) => one.topics!) });
+    moving.cluster.run(2000);
+    expect(heldTopics(moving.view)).toEqual([]);
+  });
+
   test("has no hold while the quorum is mixed", () => {
     const moving = newCluster(times(2, [11]));
     const { apachePeers } = moving.cluster.parts(1);
@@ -275,6 +322,17 @@ describe("the other partitions of a held topic", () => {
     expect(stored(moving)).toBe("01");
   });
 
+  test("end the hold if one is below the minimum, although a later one still meets it", () => {
+    const moving = newCluster(times(3, [11]));
+    for (const index of [1, 2]) moving.reassign(index, [11, 12, 13]);
+    moving.catchUp();
+    moving.reassign(0, [14]);
+    moving.setIsr(2, [11, 12]);
+    expect(stored(moving)).toBe("01");
+    moving.setIsr(1, [11]);
+    expect(stored(moving)).toBeUndefined();
+  });
+
   test("keep their ELR, because no hold begins meanwhile", () => {
     const moving = unevenCopy();
     moving.reassign(0, null);
@@ -388,6 +446,18 @@ describe("a client's config change during a hold", () => {
       { resourceType: ConfigResource.BROKER, resourceName: "", configs },
     ];
     cluster.callAsPeer(cluster.leader(), "incrementalAlterConfigs", { resources });
+    expect(stored(moving)).toBe(expected);
+  });
+
+  test.each([
+    ["2", "02"],
+    ["1", "1"],
+  ])("%s among other configs turns a hold at 02 into %s", (value, expected) => {
+    const moving = newCluster([[11, 12]]);
+    moving.configure("", MIN_ISR, "3");
+    moving.reassign(0, [11, 12, 13]);
+    const resources = [{ ...ORDERS, configs: [{ name: MIN_ISR, value }, RETENTION] }];
+    moving.call("incrementalAlterConfigs", { resources });
     expect(stored(moving)).toBe(expected);
   });
 
