@@ -1,6 +1,9 @@
 /** A partition's ELR follows its own replicas, and has only brokers that have its log. */
 
 import { expect, test } from "vitest";
+import { WorkBudget } from "../../../src/base/work-budget.ts";
+import { FIRST_PARTITION } from "../../../src/state/model/metadata-view.ts";
+import { formerReplicasStep } from "../../../src/state/partitions/former-replicas.ts";
 import { formattedWithElr, MovingCluster } from "../controller/operations/moving-cluster.ts";
 
 const newCluster = (assignment: number[][]) => new MovingCluster(assignment, formattedWithElr());
@@ -12,6 +15,8 @@ function store(moving: MovingCluster, fields: object): void {
   const data = { topicId: moving.partitions()[0]!.topicId, partitionId: 0, ...fields };
   const { pipeline } = cluster.parts(cluster.leader()).leadership.active!;
   pipeline.append({ records: [{ type: "partitionChange", version: 2, data }], atomic: true });
+  // Only an event writes the record to disk. Without one, a restart would lose it.
+  cluster.deliver(cluster.leader(), { kind: "tick" });
   moving.settle();
 }
 
@@ -85,4 +90,16 @@ test("a new leader brings a partition online that only former replicas have kept
   store(moving, { leader: -1, isr: [], eligibleLeaderReplicas: [12, 13], lastKnownElr: [11] });
   restart(moving);
   expect(partitionOf(moving)).toMatchObject({ leader: 11, isr: [11], elr: [], lastKnownElr: [] });
+});
+
+test("the removal of former replicas makes no unclean election, even if the topic allows one", () => {
+  const moving = newCluster([[11, 12]]);
+  moving.configure("orders", "unclean.leader.election.enable", "true");
+  moving.beat(11, { wantFence: true });
+  store(moving, { leader: -1, isr: [], eligibleLeaderReplicas: [11, 13], lastKnownElr: [11] });
+  const { records } = formerReplicasStep(moving.view, FIRST_PARTITION, new WorkBudget());
+  const { topicId } = moving.partitions()[0]!;
+  expect(records.map(({ data }) => data)).toEqual([
+    { topicId, partitionId: 0, eligibleLeaderReplicas: [11] },
+  ]);
 });

@@ -123,12 +123,12 @@ describe("a reassignment of Kafka's tool", () => {
     const moving = newCluster([[11]]);
     const { cluster } = moving;
     moving.configure("", MIN_ISR, "1");
-    moving.create("other", [[11]]);
+    moving.create("other", [[11, 13]]);
     moving.reassign(0, [12]);
-    const topics = [{ ...request([12]).topics[0]!, name: "other" }];
+    const topics = [{ ...request([11, 12]).topics[0]!, name: "other" }];
     cluster.callAsPeer(1, "alterPartitionReassignments", { topics, timeoutMs: 5000 });
     moving.configure("", MIN_ISR, "2");
-    expect(heldTopics(moving.view)).toEqual(["orders", "other"]);
+    expect(heldTopics(moving.view)).toEqual(["orders"]);
   });
 
   test("is released for more topics than one event can look at", () => {
