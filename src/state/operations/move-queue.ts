@@ -17,7 +17,8 @@ import { COMMANDS } from "../model/operator-commands.ts";
 import { chosenMinIsr, MinIsr } from "../partitions/min-isr.ts";
 import { lagReasons, leaderlessReason } from "../partitions/obstacles.ts";
 import { PartitionRefusal } from "../planning/check-goal.ts";
-import type { Move, Plan } from "../planning/plan.ts";
+import { currentBlocker } from "../planning/layout.ts";
+import type { BlockedPartition, Move, Plan } from "../planning/plan.ts";
 import { planMoves } from "../planning/plan-moves.ts";
 import { unacceptedReason } from "../planning/risks.ts";
 import { findingAssignedMoves } from "./assignments.ts";
@@ -47,7 +48,10 @@ const REPEAT = "Run the decommission command again.";
 const RESTART = `Run ${COMMANDS.cancelOperation}, and then start the operation again.`;
 
 interface PlannedMoves extends Pick<Plan, "moveCount" | "moveAt" | "blockedCount"> {
-  readonly blocked: readonly (Omit<Blocker, "reason"> & { readonly message: string })[];
+  readonly blocked: readonly (
+    | BlockedPartition
+    | (Omit<Blocker, "reason"> & { readonly message: string })
+  )[];
 }
 
 /** The result of a search for moves that can start. */
@@ -113,7 +117,12 @@ export class MoveQueue {
     const selection = new Selection();
     if (operation.kind === "rebalance" && this.#size > 0) yield* blockingOnMinIsr(view, selection);
     if (selection.blockedCount === 0) yield* this.#fillingSlots(view, operation, plan, selection);
-    for (const blocked of plan.blocked) selection.block(blocked, blocked.message);
+    for (const blocked of plan.blocked) {
+      // A plan lasts until its copies have ended. Its partitions may have recovered meanwhile.
+      const reason = "plannedReplicas" in blocked ? currentBlocker(view, blocked) : blocked.message;
+      if (reason !== null) selection.block(blocked, reason);
+      yield;
+    }
     selection.blockedCount += plan.blockedCount - plan.blocked.length;
     selection.waitingMoves = this.#size + plan.blockedCount;
     return selection;

@@ -145,7 +145,8 @@ export class Layout {
       this.blockedCount += 1;
       if (this.blocked.length === MAX_LISTED_PARTITIONS) return;
       const message = blockerMessage(this.#view, partition, size);
-      this.blocked.push({ topicId, topicName: name, partitionIndex, reason: blocker, message });
+      const at = { topicId, topicName: name, partitionIndex };
+      this.blocked.push({ ...at, reason: blocker, message, plannedReplicas: size });
     }
   }
 
@@ -172,6 +173,14 @@ export class Layout {
 /** Converts the numbers of brokers back to their ids. */
 export function idsOf(brokers: readonly number[], brokerIds: readonly number[]): number[] {
   return brokers.map((broker) => present(brokerIds[broker], "each number belongs to a broker"));
+}
+
+/** Why a partition that was blocked in a plan is blocked now; null if it no longer is. */
+export function currentBlocker(view: MetadataView, blocked: BlockedPartition): string | null {
+  const { topicId, partitionIndex, plannedReplicas } = blocked;
+  const partition = view.partition(topicId, partitionIndex);
+  if (partition === null || blockerOf(partition, plannedReplicas) === null) return null;
+  return blockerMessage(view, partition, plannedReplicas);
 }
 
 function blockerOf(partition: PartitionState, size: number): BlockedPartition["reason"] | null {

@@ -70,6 +70,8 @@ export interface BlockedPartition {
   readonly reason: "no-leader" | "out-of-sync";
   /** Sentences with the reason and the remedy. */
   readonly message: string;
+  /** How many replicas the goal gives it. */
+  readonly plannedReplicas: number;
 }
 
 export const MAX_LISTED_PARTITIONS = 1000;

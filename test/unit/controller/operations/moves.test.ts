@@ -194,3 +194,15 @@ test("a leaving broker gets no new replica until it is recommissioned or unregis
   moving.join(12);
   expect(moving.create("new", [[11, 12]])).toBeNull();
 });
+
+test("a partition that has its leader back is no longer reported as blocked while another is copied", () => {
+  const moving = new MovingCluster([[11], [12]]);
+  moving.beat(12, { wantFence: true });
+  moving.start({ kind: "decommission", brokerIds: [11, 12] });
+  const blockers = [{ partitionIndex: 1, reason: expect.stringContaining("Broker 12 is fenced") }];
+  expect(moving.status).toMatchObject({ moves: [{ partitionIndex: 0 }], blockers });
+  moving.beat(12);
+  expect(moving.status).toMatchObject({ moves: [{ partitionIndex: 0 }], blockers: [] });
+  moving.catchUp();
+  expect(moving.status).toMatchObject({ state: "completed", finishedMoves: 2 });
+});
