@@ -199,8 +199,8 @@ async function readInternalTopic(client: QuorateClient, name: string): Promise<I
       .get(name, MIN_INSYNC_REPLICAS)
       .then(({ value }) => (value.source === "DYNAMIC_TOPIC_CONFIG" ? Number(value.value) : null)),
   );
-  // The value that the controller holds during a copy looks like the topic's own. If it is one after
-  // all, a run after the copy reports it.
+  // The value that the controller holds during a copy looks like the topic's own. If it is one
+  // after all, a run after the copy reports it.
   const held = fewestReplicas(partitions.filter((one) => one.adding_replicas.length > 0));
   return {
     name,

@@ -27,7 +27,9 @@ export function operationNotes(view: MetadataView): string[] {
   return notes;
 }
 
-/** The line for the plan of an export that ends holds of min.insync.replicas; none without a hold. */
+/**
+ * The line for the plan of an export that ends holds of min.insync.replicas; none without a hold.
+ */
 export function holdAdvice(view: MetadataView): string[] {
   const topics = heldTopics(view);
   if (topics.length === 0) return [];

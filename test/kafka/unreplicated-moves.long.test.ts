@@ -1,4 +1,6 @@
-/** Kafka's own tool copies a topic with one replica, while a producer with acks=all writes to it. */
+/**
+ * Kafka's own tool copies a topic with one replica, while a producer with acks=all writes to it.
+ */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

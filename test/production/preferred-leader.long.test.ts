@@ -1,4 +1,6 @@
-/** The leadership returns to the first region, and stock brokers and their producers do not notice. */
+/**
+ * The leadership returns to the first region, and stock brokers and their producers do not notice.
+ */
 
 import { test } from "vitest";
 import { startPlatform } from "../harness/production/platform.ts";

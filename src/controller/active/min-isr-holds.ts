@@ -20,7 +20,10 @@ import type { DecisionScope } from "./decision-scope.ts";
  * copies, so that it keeps its hold.
  */
 const DELAY_MS = 150;
-/** A look at a large topic takes a while, and other changes wait for it. So it is followed by a rest. */
+/**
+ * A look at a large topic takes a while, and other changes wait for it. So it is followed by a
+ * rest.
+ */
 const REST_FACTOR = 4;
 
 export class MinIsrHolds {

@@ -12,7 +12,9 @@ export function isMechanism(mechanism: number): boolean {
   return HASHES.has(mechanism);
 }
 
-/** PBKDF2 makes a salted password as long as the mechanism's hash. No password has another length. */
+/**
+ * PBKDF2 makes a salted password as long as the mechanism's hash. No password has another length.
+ */
 export function isSaltedPassword(mechanism: number, bytes: Uint8Array): boolean {
   return bytes.length === HASHES.get(mechanism)?.outputLen;
 }

@@ -5,8 +5,9 @@
  * copied. With a cluster-wide value of 2, a partition with one replica would thus refuse acks=all
  * until its copy ends. So we hold the topic's value at the partition's original number of replicas.
  *
- * The hold is a function of the topic's current state, and has no memory of who caused it. Decisions
- * that start a copy include it in their batch, and `MinIsrHolds` follows all other changes.
+ * The hold is a function of the topic's current state, and has no memory of who caused it.
+ * Decisions that start a copy include it in their batch, and `MinIsrHolds` follows all other
+ * changes.
  */
 
 import { complete, isPause, type Steps, withoutPauses } from "../../base/steps.ts";
@@ -33,7 +34,9 @@ const UNCHANGED: Changed = new Map();
 
 interface Needs {
   readonly hasCopies: boolean;
-  /** The fewest original replicas of a partition that is being copied; Infinity if there is none. */
+  /**
+   * The fewest original replicas of a partition that is being copied; Infinity if there is none.
+   */
   readonly fewestReplicas: number;
   /** Whether a hold would weaken a partition that is waiting for its replicas. */
   readonly hasShortPartition: boolean;

@@ -1,4 +1,6 @@
-/** etcd in three regions. A broker and a topic are each one key, and a waiting broker is a watch. */
+/**
+ * etcd in three regions. A broker and a topic are each one key, and a waiting broker is a watch.
+ */
 
 import { once } from "node:events";
 import { Agent, type IncomingMessage, request } from "node:http";

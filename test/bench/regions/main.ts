@@ -1,6 +1,7 @@
 /**
  * `npm run bench -- regions`: a broker's calls with the leader that each system ends up with, when
- * its members are in three regions and restart in turn. docs/reference/performance.md has the method.
+ * its members are in three regions and restart in turn. docs/reference/performance.md has the
+ * method.
  */
 
 import { readFileSync, writeFileSync } from "node:fs";

@@ -42,7 +42,9 @@ export class FailureTolerance {
     if (after.isr.length >= this.#minimums.minimumOf(after)) this.#renew(key);
   }
 
-  /** Whether this broker may lead the partition without the messages that its power failure cost. */
+  /**
+   * Whether this broker may lead the partition without the messages that its power failure cost.
+   */
   mayLose(key: string, { doubted }: LoggedPartition, leaderId: number): boolean {
     const exposure = this.#exposures.get(key);
     if (exposure?.powerless.has(leaderId) !== true) return false;

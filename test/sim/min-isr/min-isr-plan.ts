@@ -33,7 +33,9 @@ export function withUnevenTopics(plan: Plan): Plan {
   };
 }
 
-/** A broker is back only after its session has expired, so some failures overlap and some do not. */
+/**
+ * A broker is back only after its session has expired, so some failures overlap and some do not.
+ */
 function drawPowerFailures(prng: Prng, brokers: number): ScheduledFault[] {
   const maxGapMs = pick(prng, [15_000, 30_000, 60_000]);
   const faults: ScheduledFault[] = [];

@@ -38,8 +38,9 @@ interface Observer {
 }
 
 /**
- * Begins with a cluster-wide minimum of 2 and the topic "orders". Its partition 0 is on broker 1, and
- * partition 1 on brokers 1 and 2. Each batch takes one offset, and the first further one has offset 1.
+ * Begins with a cluster-wide minimum of 2 and the topic "orders". Its partition 0 is on broker 1,
+ * and partition 1 on brokers 1 and 2. Each batch takes one offset, and the first further one has
+ * offset 1.
  */
 export class MinimumHistory {
   atMs = 0;

@@ -9,7 +9,9 @@ export const PREFERENCE_MUTANTS: readonly Mutant[] = [
     name: "leader-asks-once",
     description: "a leader never asks again if no better voter was ready at first",
     detectedBy: "preferred-voter-leads",
-    patches: [{ file: PREFERENCE, find: "Math.max(waitMs, CHECK_INTERVAL_MS)", replace: "Infinity" }],
+    patches: [
+      { file: PREFERENCE, find: "Math.max(waitMs, CHECK_INTERVAL_MS)", replace: "Infinity" },
+    ],
   },
   {
     name: "handovers-are-forgotten",

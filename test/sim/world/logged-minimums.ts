@@ -54,7 +54,9 @@ export class LoggedMinimums {
     return this.hasOwnValue(topic) ? Number(this.valueOf(topic)) : this.#clusterMinimum;
   }
 
-  /** The ISR that a stock leader needs for `acks=all`. It counts the replicas that are being added. */
+  /**
+   * The ISR that a stock leader needs for `acks=all`. It counts the replicas that are being added.
+   */
   minimumOf({ topicId, replicas }: LoggedPartition): number {
     const configured = Number(this.valueOf(this.nameOf(topicId)) ?? this.#clusterMinimum);
     return Math.min(configured, replicas.length);

@@ -49,7 +49,9 @@ test("a far voter learns the high watermark although the other one has failed", 
   expect(other!.replica!.highWatermark).toBe(cluster.node(leaderId).log.endOffset);
 });
 
-/** The other voters are as far from the leader as `roundTripsMs` says, in the order of their IDs. */
+/**
+ * The other voters are as far from the leader as `roundTripsMs` says, in the order of their IDs.
+ */
 function clusterInRegions(roundTripsMs: readonly number[]) {
   const { cluster, leaderId } = idleCluster(roundTripsMs.length + 1, 2);
   const ids = cluster.nodes.map(({ id }) => id).filter((id) => id !== leaderId);

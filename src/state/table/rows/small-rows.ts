@@ -58,7 +58,9 @@ const INDEX_ENTRY_BYTES = INDEX_ENTRY.encode(true);
 /** An index entry: all information is in its key. */
 export const indexRow: RowFormat<true> = { ...INDEX_ENTRY, encode: () => INDEX_ENTRY_BYTES };
 
-/** The name in an index of topics, such as `unclean-topic/`, so that the key need not be unescaped. */
+/**
+ * The name in an index of topics, such as `unclean-topic/`, so that the key need not be unescaped.
+ */
 export const topicNameRow = rowFormat(
   schema("TopicFormRow", "0", "0+", { name: string("0+") }),
   (name: string) => ({ name }),

@@ -64,7 +64,10 @@ export class CopiesSpareProducers implements Invariant {
     });
   }
 
-  /** Describes the partitions that refuse producers although all their original replicas are in sync. */
+  /**
+   * Describes the partitions that refuse producers although all their original replicas are in
+   * sync.
+   */
   #refusals(partitions: readonly LoggedPartition[]): string[] {
     const minimums = this.#minimums;
     return partitions.flatMap((partition) => {

@@ -23,7 +23,9 @@ interface Situation {
 
 type Rule = readonly [reason: RegExp, applies: (situation: Situation) => boolean];
 
-/** For rules about racks, maintenance and the operator's choices, which these records do not show. */
+/**
+ * For rules about racks, maintenance and the operator's choices, which these records do not show.
+ */
 const trusted = () => true;
 
 /** The first rule whose reason matches decides. */

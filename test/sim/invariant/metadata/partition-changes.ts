@@ -4,8 +4,8 @@
  * records is elected only if unclean election is enabled or requested, every change increments the
  * partition epoch and every new leader the leader epoch (KIP-497, KIP-841, KIP-966). A leader that
  * stays gets a new epoch only when its partition loses a replica, because any other epoch can stop
- * a share group. While the ISR is below the partition's own minimum, the ELR has exactly the replicas
- * that have left it since. Independent of the code that makes these decisions.
+ * a share group. While the ISR is below the partition's own minimum, the ELR has exactly the
+ * replicas that have left it since. Independent of the code that makes these decisions.
  */
 
 import { ELR_FEATURE, isHeld, MIN_ISR } from "../../world/logged-minimums.ts";

@@ -43,7 +43,9 @@ export function rowOffsets({ cluster }: MonitoredBrokers, { isControl = false } 
     .map((row) => Number(row.base_offset));
 }
 
-/** Damages the row with this offset, after the state has stored everything that it needs from it. */
+/**
+ * Damages the row with this offset, after the state has stored everything that it needs from it.
+ */
 export function damage(brokers: MonitoredBrokers, offset: number): void {
   const sql = brokers.cluster.database(1);
   const [row] = sql.all(
