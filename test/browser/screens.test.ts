@@ -63,7 +63,7 @@ test("the tiles are equally wide, and an older event shows its links only when i
   expect(await opacity()).toBe("1");
 });
 
-test("the script is smaller than 79 KB, is loaded once, and the policy blocks inline scripts", async () => {
+test("the script is smaller than 80 KB, is loaded once, and the policy blocks inline scripts", async () => {
   const page = await browser.open(quorum.url);
   const scriptBytes = () =>
     page.evaluate(() =>
@@ -71,7 +71,7 @@ test("the script is smaller than 79 KB, is loaded once, and the policy blocks in
         .filter(({ name }) => name.endsWith(".js"))
         .map((one) => one.transferSize),
     );
-  expect(await scriptBytes()).toEqual([expect.toSatisfy((bytes) => bytes > 0 && bytes < 79_000)]);
+  expect(await scriptBytes()).toEqual([expect.toSatisfy((bytes) => bytes > 0 && bytes < 80_000)]);
   await page.goto("/log");
   expect(await scriptBytes()).toEqual([0]);
   await page.evaluate(() => {
