@@ -3,7 +3,7 @@
  * changed their disks.
  */
 
-import { partitionKey } from "../messages/broker-disks.ts";
+import { partitionKey, UNKNOWN_DIRS } from "../messages/broker-disks.ts";
 import type { CommittedEntry } from "./observation.ts";
 
 type LoggedRecord = CommittedEntry["records"][number];
@@ -74,6 +74,12 @@ export class LoggedPartitions {
 
   hasFailedDirectory(brokerId: number): boolean {
     return this.#impairedIds.has(brokerId);
+  }
+
+  /** Whether the replica is assigned to a directory that its broker has not registered. */
+  lacksDirectory(partition: LoggedPartition, brokerId: number): boolean {
+    const assigned = directoryOf(partition, brokerId);
+    return !UNKNOWN_DIRS.includes(assigned) && !this.#directories.get(brokerId)?.includes(assigned);
   }
 
   /** Returns the directories that the broker no longer has. */

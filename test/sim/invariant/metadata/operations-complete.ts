@@ -42,7 +42,9 @@ const RULES: readonly Rule[] = [
   [
     /must be in sync before another one is removed/,
     ({ minimums, partition, number }) =>
-      partition?.isr.includes(number) === false || minimums.log.hasFailedDirectory(number),
+      partition?.isr.includes(number) === false ||
+      minimums.log.hasFailedDirectory(number) ||
+      (partition !== undefined && minimums.log.lacksDirectory(partition, number)),
   ],
   [
     /fewer replicas than min.insync.replicas=|is below the topic's min.insync.replicas/,
