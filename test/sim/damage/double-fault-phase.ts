@@ -5,6 +5,7 @@
  */
 
 import type { DoubleFault, Mishap } from "../fault.ts";
+import { awaitPreferredLeader } from "../preference/preference-phase.ts";
 import type { ControllerHost } from "../world/controller-host.ts";
 import { runUntil, runUntilIntact, runUntilWrites } from "../world/recovery-phase.ts";
 import type { World } from "../world/world.ts";
@@ -23,6 +24,8 @@ export function runDoubleFault(world: World, fault: DoubleFault): boolean {
   runUntilIntact(world);
   // The run may end with this fault.
   while (world.scheduler.events < world.plan.totalEvents) world.scheduler.step();
+  // The plan says whether the leader survives, so no handover may follow the choice of the victims.
+  awaitPreferredLeader(world);
   const victims = prepare(world, fault);
   const mishapOf = (host: ControllerHost) => fault.mishaps[victims.indexOf(host)] as Mishap;
   for (const host of victims) world.damage.strike(host, mishapOf(host));

@@ -29,6 +29,11 @@ export class FailureTolerance {
     for (const [key, exposure] of this.#exposures) this.#addSuspects(key, exposure);
   }
 
+  /** Whether the broker has lost power, and has not registered again. */
+  isPowerless(brokerId: number): boolean {
+    return this.#suspects.powerless.has(brokerId);
+  }
+
   /** Call it after `mayLose` for the same record, because an election can end the exposure. */
   apply(record: CommittedEntry["records"][number]): void {
     const { type, data } = record;

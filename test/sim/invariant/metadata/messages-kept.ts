@@ -148,11 +148,13 @@ export class MessagesKept implements Invariant {
 
   /**
    * Consumers cannot read what the leader lacks. A leader without its assigned disk does not serve
-   * the partition yet.
+   * the partition yet. Nor does one whose session has outlived a power failure: it must register
+   * first, and that causes another election.
    */
   #checkLeader({ key, after }: LoggedChange): void {
     const { leader } = after;
     if (leader < 0 || this.#hasLostAssignedDisk(after, leader)) return;
+    if (this.#tolerance.isPowerless(leader)) return;
     const ofLeader = new Set(this.#messagesOf(leader, key));
     const acknowledged = this.#acknowledged.get(key) ?? new Set();
     for (const message of acknowledged) {
