@@ -3,7 +3,7 @@
  * `src/protocol/json-form.ts` writes.
  */
 
-import { LOG_RECORD_SCHEMAS } from "../src/controller/requests/queries/record-json.ts";
+import { LOG_RECORD_SCHEMAS } from "../src/controller/requests/reads/queries/record-json.ts";
 import {
   type Field,
   type Fields,

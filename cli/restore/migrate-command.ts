@@ -2,8 +2,8 @@
 
 import { type Command, Option } from "commander";
 import { readControllerFile } from "../../host/controller/controller-file.ts";
-import type { RevertOptions } from "../../host/restore/adopt/revert.ts";
-import type { CheckOptions } from "../../host/restore/migrate/migration-check.ts";
+import type { RevertOptions } from "../../host/migration/adopt/revert.ts";
+import type { CheckOptions } from "../../host/migration/check/migration-check.ts";
 import { addValue } from "../command/arguments.ts";
 import { withClusterOptions } from "../command/cluster-options.ts";
 import { report, show } from "../command/output.ts";
@@ -24,7 +24,7 @@ export function addRevertCommand(migrate: Command): void {
     )
     .option("--execute", "make the change")
     .action(async (path: string, options: RevertOptions & { readonly override?: string[] }) => {
-      const { revertDirectory } = await import("../../host/restore/adopt/revert.ts");
+      const { revertDirectory } = await import("../../host/migration/adopt/revert.ts");
       const file = readControllerFile(path, options.override);
       await revertDirectory(file, options, report);
       show({ value: { is_dry_run: options.execute !== true }, lines: [] });
@@ -51,7 +51,7 @@ export function addMigrateCommand(program: Command): void {
       controllersOf,
     )
     .action(async (files: string[], options: CheckOptions) => {
-      const { checkMigration } = await import("../../host/restore/migrate/migration-check.ts");
+      const { checkMigration } = await import("../../host/migration/check/migration-check.ts");
       const { lines, isBlocked } = await checkMigration(files, options);
       show({ value: { is_blocked: isBlocked, report: lines }, lines });
       if (isBlocked) process.exitCode = BLOCKED_STATUS;

@@ -81,27 +81,23 @@ export function writeQuorateLog(
   document: FormatDocument,
 ): void {
   createPrivateFolder(dirname(path));
-  const sql = new NodeSql(path);
-  try {
-    sql.transactionSync(() => {
-      const { log, ...stores } = sqlStores(sql);
-      const stored = new Snapshots(stores.snapshots);
-      for (const snapshot of snapshots) {
-        const writer = stored.begin(snapshot.id, "restored", Date.now());
-        for (const { bytes } of snapshot.batches()) writer.append(bytes);
-        writer.finish();
-      }
-      if (start !== null) log.reset(start);
-      for (const batch of batches) {
-        log.append(batch);
-        log.onCommit(stored.latest?.endOffset ?? 0);
-      }
-      log.flush();
-      stores.elections.save(election);
-      stores.formats.save(document);
-      sqlSourceStores(sql);
-    });
-  } finally {
-    sql.close();
-  }
+  using sql = new NodeSql(path);
+  sql.transactionSync(() => {
+    const { log, ...stores } = sqlStores(sql);
+    const stored = new Snapshots(stores.snapshots);
+    for (const snapshot of snapshots) {
+      const writer = stored.begin(snapshot.id, "restored", Date.now());
+      for (const { bytes } of snapshot.batches()) writer.append(bytes);
+      writer.finish();
+    }
+    if (start !== null) log.reset(start);
+    for (const batch of batches) {
+      log.append(batch);
+      log.onCommit(stored.latest?.endOffset ?? 0);
+    }
+    log.flush();
+    stores.elections.save(election);
+    stores.formats.save(document);
+    sqlSourceStores(sql);
+  });
 }

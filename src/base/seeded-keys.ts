@@ -36,6 +36,14 @@ export class SeededMap<K, V> extends Map<K, V> {
     return super.set(masked(key), value);
   }
 
+  override getOrInsert(key: K, value: V): V {
+    return super.getOrInsert(masked(key), value);
+  }
+
+  override getOrInsertComputed(key: K, compute: (key: K) => V): V {
+    return super.getOrInsertComputed(masked(key), () => compute(key));
+  }
+
   override delete(key: K): boolean {
     return super.delete(masked(key));
   }

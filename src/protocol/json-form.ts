@@ -3,7 +3,6 @@
  * base64.
  */
 
-import { encodeBase64 } from "../base/base64.ts";
 import { isDefault } from "./schema/field-default.ts";
 import type { Field, Fields, ScalarType, Schema } from "./schema/schema.ts";
 import { holds } from "./schema/schema.ts";
@@ -62,7 +61,7 @@ function scalarJson(type: ScalarType, value: unknown): Json {
       return Number(value as bigint);
     case "bytes":
     case "records":
-      return encodeBase64(value as Uint8Array);
+      return (value as Uint8Array).toBase64();
     default:
       return value as Json;
   }

@@ -11,6 +11,7 @@ import type { Uuid } from "../../src/base/uuid.ts";
 import type { ControllerStatus } from "../../src/controller/call-data/controller-status.ts";
 import type { ApiReply, ApiRequest } from "../../src/controller/node/call-table.ts";
 import { createParkingNode } from "../../src/controller/parking/parking-node.ts";
+import { listAsAdded } from "../bindings/added-controllers.ts";
 import { RECORD_KEY } from "../bindings/cluster-record.ts";
 import type { GatewayReply } from "../bindings/controller-rpc.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
@@ -23,13 +24,12 @@ import {
   type LifecycleReply,
   type LifecycleRequest,
 } from "../bindings/lifecycle.ts";
+import { controllerLog } from "../bindings/log.ts";
 import { placementOf } from "../bindings/placement.ts";
 import { learnVoters, type WithView } from "../bindings/voter-view.ts";
 import type { ControllerFactories, RunningController } from "./controller-wiring.ts";
-import { listAsAdded } from "./parking/added-controllers.ts";
 import { ParkedObject } from "./parking/parked-object.ts";
 import { limitCaches } from "./platform/isolate-memory.ts";
-import { controllerLog } from "./platform/log.ts";
 import { regionRanks } from "./region-ranks.ts";
 import { startController } from "./start-controller.ts";
 

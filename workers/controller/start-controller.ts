@@ -5,10 +5,10 @@ import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { clusterKeyOf, type Env } from "../bindings/env.ts";
 import { localStorageOf } from "../bindings/host.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
+import { controllerLog, errorText, logLine } from "../bindings/log.ts";
 import { type RunningController, type StartOptions, wireController } from "./controller-wiring.ts";
 import { quarantinedDamage } from "./faults/log-quarantine.ts";
 import { writeProbe } from "./platform/durable-sql.ts";
-import { controllerLog, errorText, logLine } from "./platform/log.ts";
 
 /**
  * Starts the controller in this object, or aborts the object if that fails.

@@ -10,8 +10,8 @@ import { controllerStub } from "../bindings/controller-stub.ts";
 import type { Env } from "../bindings/env.ts";
 import { machineOf } from "../bindings/host.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
+import { errorText } from "../bindings/log.ts";
 import { CLOCK_PATH, clockSetBackMs } from "../bindings/system-clock.ts";
-import { errorText } from "../controller/platform/log.ts";
 import { RESIGN_PATH, STATUS_PATH } from "./host-paths.ts";
 
 /**

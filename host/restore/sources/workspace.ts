@@ -36,4 +36,8 @@ export class Workspace {
     for (const sql of this.#databases.splice(0)) sql.close();
     rmSync(this.#folder, { recursive: true, force: true });
   }
+
+  [Symbol.dispose](): void {
+    this.remove();
+  }
 }

@@ -20,7 +20,7 @@ export function verifyBackup(path: string): BackupVerdict {
   if (stats.isDirectory())
     throw new Error(`${path} is a folder. Name a backup file, or check a data folder with --data.`);
   accessSync(path, constants.R_OK);
-  const workspace = new Workspace();
+  using workspace = new Workspace();
   try {
     const copy = readBackupFile(path);
     const replayed = replay(copy, workspace);
@@ -36,7 +36,5 @@ export function verifyBackup(path: string): BackupVerdict {
   } catch (error) {
     const lines = ["The backup cannot be restored.", (error as Error).message];
     return { isRestorable: false, lines };
-  } finally {
-    workspace.remove();
   }
 }

@@ -21,7 +21,7 @@ const SQLITE_BUSY = 5;
 const O_EXLOCK = 0x20;
 const FLOCK_CONFLICT_STATUS = 1;
 
-export interface DirectoryLock {
+export interface DirectoryLock extends Disposable {
   /** A child process that inherits this descriptor keeps the directory locked until it exits. */
   readonly descriptor: number | undefined;
   release(): void;
@@ -57,7 +57,7 @@ export function tryLock(directory: string): DirectoryLock | null {
   if (typeof file === "object") lockedFiles.add(file);
   // The previous owner may have renamed the directory before it released the lock.
   const isSame = statSync(directory, { throwIfNoEntry: false })?.ino === ino;
-  if (file !== "taken" && isSame) return { descriptor, release };
+  if (file !== "taken" && isSame) return { descriptor, release, [Symbol.dispose]: release };
   release();
   return null;
 }

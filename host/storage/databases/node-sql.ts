@@ -11,13 +11,9 @@ const SCHEMA_CHANGE = /^\s*(ALTER|DROP) TABLE/;
 
 /** Makes a consistent copy of a database, even while another process is using it. */
 export function copyOpenDatabase(from: string, to: string): void {
-  const database = new DatabaseSync(from, { readOnly: true });
-  try {
-    database.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
-    database.prepare("VACUUM INTO ?").run(to);
-  } finally {
-    database.close();
-  }
+  using database = new DatabaseSync(from, { readOnly: true });
+  database.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
+  database.prepare("VACUUM INTO ?").run(to);
 }
 
 /** A database in memory, or in a file. */
@@ -72,6 +68,10 @@ export class NodeSql implements Sql {
   close(): void {
     this.#statements.clear();
     this.#database.close();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 
   /**

@@ -33,16 +33,12 @@ export function salvage(database: string): Salvaged | null {
 }
 
 function readImage(image: string, damagedPages: ReadonlySet<number>): Salvaged | null {
-  const sql = new NodeSql(image);
-  try {
-    // The table has one row, and therefore one page.
-    const [table] = sql.all("SELECT rootpage FROM sqlite_schema WHERE name = 'raft_election'");
-    if (table === undefined || damagedPages.has(Number(table.rootpage))) return null;
-    const election = new SqlElectionStore(sql).load();
-    // A damaged page could hide the last rows of the log.
-    const logEnd = damagedPages.size === 0 ? endOf(new SqlLog(sql)) : null;
-    return election && { election, logEnd };
-  } finally {
-    sql.close();
-  }
+  using sql = new NodeSql(image);
+  // The table has one row, and therefore one page.
+  const [table] = sql.all("SELECT rootpage FROM sqlite_schema WHERE name = 'raft_election'");
+  if (table === undefined || damagedPages.has(Number(table.rootpage))) return null;
+  const election = new SqlElectionStore(sql).load();
+  // A damaged page could hide the last rows of the log.
+  const logEnd = damagedPages.size === 0 ? endOf(new SqlLog(sql)) : null;
+  return election && { election, logEnd };
 }

@@ -93,12 +93,8 @@ export function hasEveryCommit(databasePath: string): boolean {
  */
 export function mergeWriteAheadLog(databasePath: string): void {
   if (!existsSync(`${databasePath}-wal`)) return;
-  const database = new DatabaseSync(databasePath);
-  try {
-    database.exec("PRAGMA checkpoint_fullfsync = ON; PRAGMA wal_checkpoint(TRUNCATE)");
-  } finally {
-    database.close();
-  }
+  using database = new DatabaseSync(databasePath);
+  database.exec("PRAGMA checkpoint_fullfsync = ON; PRAGMA wal_checkpoint(TRUNCATE)");
 }
 
 function replay(file: number, image: number): Set<number> | null {

@@ -17,7 +17,7 @@ import { valuesToKeep } from "../config/kept-properties.ts";
 import type { ControllerMetrics } from "../engine/reporting/controller-metrics.ts";
 import type { Faults } from "../engine/reporting/faults.ts";
 import { voterEndpoints } from "../quorum/quorum-description.ts";
-import { gatewayCall, SENDER_OR_GATEWAY, type Send } from "../requests/gateway-calls/call-entry.ts";
+import { gatewayCall, SENDER_OR_GATEWAY, type Send } from "../requests/dispatch/call-entry.ts";
 import type { NodeStores } from "../storage/node-stores.ts";
 import type { ControllerParts } from "./controller-parts.ts";
 import {

@@ -29,8 +29,8 @@ import type { SampledStat } from "../engine/reporting/sampled-stat.ts";
 import type { QuorumClock } from "../quorum/peers/quorum-clock.ts";
 import type { QuorumParts } from "../quorum/quorum-description.ts";
 import { describeQuorumForApi } from "../quorum/quorum-description.ts";
-import type { ApiReads } from "../requests/gateway-calls/reads/api-reads.ts";
-import type { ReadSource } from "../requests/gateway-calls/reads/read-source.ts";
+import type { ApiReads } from "../requests/reads/api-reads.ts";
+import type { ReadSource } from "../requests/reads/read-source.ts";
 
 interface MetricsParts extends QuorumParts {
   readonly settings: Settings;

@@ -8,7 +8,7 @@ import type { ControllerParts } from "../node/controller-parts.ts";
 import type { NodeEvent } from "../node/node-event.ts";
 import { voterEndpoints } from "../quorum/quorum-description.ts";
 import { GATEWAY } from "../requests/authorization/callers.ts";
-import { readCluster } from "../requests/queries/read-metadata.ts";
+import { readCluster } from "../requests/reads/queries/read-metadata.ts";
 import { isActivity } from "./activity.ts";
 
 /** How soon to check again when no client is active but the controller still has work. */

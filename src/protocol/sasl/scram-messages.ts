@@ -4,7 +4,7 @@
  * never quotes the input.
  */
 
-import { decodeBase64, encodeBase64 } from "../../base/base64.ts";
+import { decodeBase64 } from "../../base/base64.ts";
 import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { MalformedError } from "../../base/malformed-error.ts";
 
@@ -74,7 +74,7 @@ export function parseClientFirst(text: string): ParsedClientFirst {
 }
 
 export function serverFirst({ nonce, salt, iterations }: ServerFirst): string {
-  return `r=${nonce},s=${encodeBase64(salt)},i=${iterations}`;
+  return `r=${nonce},s=${salt.toBase64()},i=${iterations}`;
 }
 
 export function parseServerFirst(text: string): ServerFirst {
@@ -83,11 +83,11 @@ export function parseServerFirst(text: string): ServerFirst {
 }
 
 export function clientFinalWithoutProof(nonce: string): string {
-  return `c=${encodeBase64(encodeUtf8(GS2_HEADER))},r=${nonce}`;
+  return `c=${encodeUtf8(GS2_HEADER).toBase64()},r=${nonce}`;
 }
 
 export function clientFinal(withoutProof: string, proof: Uint8Array): string {
-  return `${withoutProof},p=${encodeBase64(proof)}`;
+  return `${withoutProof},p=${proof.toBase64()}`;
 }
 
 export function parseClientFinal(text: string): ClientFinal {
@@ -98,7 +98,7 @@ export function parseClientFinal(text: string): ClientFinal {
 }
 
 export function serverFinal(signature: Uint8Array): string {
-  return `v=${encodeBase64(signature)}`;
+  return `v=${signature.toBase64()}`;
 }
 
 /** The signature of the server. */

@@ -6,7 +6,6 @@
 
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha512 } from "@noble/hashes/sha2.js";
-import { bytesToHex } from "@noble/hashes/utils.js";
 import { encodeUtf8 } from "../../base/byte-writer.ts";
 import { complete, countSteps, isPause, type Steps } from "../../base/steps.ts";
 import type { DelegationTokenState, MetadataView, ViewCache } from "../model/metadata-view.ts";
@@ -41,7 +40,7 @@ export class TokenHmacs {
   /** Returns the token with this HMAC, or null. */
   find(presented: Uint8Array, view: MetadataView): DelegationTokenState | null {
     if (presented.length !== HMAC_BYTES) return null;
-    const text = bytesToHex(presented);
+    const text = presented.toHex();
     complete(this.loadingFor(presented, view));
     const id = this.#ids.get(text);
     return id === undefined ? null : view.delegationToken(id);
@@ -52,7 +51,7 @@ export class TokenHmacs {
    * computes the HMACs of new tokens, and forgets those of deleted tokens.
    */
   *loadingFor(presented: Uint8Array, view: MetadataView): Steps<void> {
-    if (presented.length !== HMAC_BYTES || this.#ids.has(bytesToHex(presented))) return;
+    if (presented.length !== HMAC_BYTES || this.#ids.has(presented.toHex())) return;
     if (this.#loaded === view.cached(TOKENS)) return;
     const ids = new Map<string, string>();
     const hmacs = new Map<string, Uint8Array>();
@@ -62,7 +61,7 @@ export class TokenHmacs {
       const { tokenId } = token;
       if (!this.#hmacs.has(tokenId)) yield* countSteps(STEPS_PER_HMAC - 1);
       const known = this.of(tokenId);
-      ids.set(bytesToHex(known), tokenId);
+      ids.set(known.toHex(), tokenId);
       hmacs.set(tokenId, known);
     }
     this.#ids = ids;

@@ -5,7 +5,6 @@
  */
 
 import { sha256 } from "@noble/hashes/sha2.js";
-import { bytesToHex } from "@noble/hashes/utils.js";
 import { encodeUtf8 } from "../../base/byte-writer.ts";
 import type { Decision } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
@@ -86,7 +85,7 @@ export class MutationQuotas {
     const rate = mutationRate(view, client);
     if (rate === null) return UNLIMITED;
     // Client ids can be long and thousands of buckets are kept, so the key is a hash.
-    const bucketKey = bytesToHex(sha256(encodeUtf8(rate.bucket)));
+    const bucketKey = sha256(encodeUtf8(rate.bucket)).toHex();
     const { partitionsPerSecond } = rate;
     const { tokens } = this.#refilled(bucketKey, partitionsPerSecond, nowMs);
     return { bucketKey, tokens, partitionsPerSecond, strict };

@@ -15,7 +15,7 @@ import {
 import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { ControllerParts } from "../../../src/controller/node/controller-parts.ts";
 import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
-import type { MetadataRead } from "../../../src/controller/requests/gateway-calls/reads/read-table.ts";
+import type { MetadataRead } from "../../../src/controller/requests/reads/read-table.ts";
 import type { IsolateMemory } from "../../../src/limits/memory-budget.ts";
 import {
   APIS,

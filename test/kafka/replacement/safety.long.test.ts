@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { readControllerFile } from "../../../host/controller/controller-file.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
-import { adoptDirectory } from "../../../host/restore/adopt/adopt.ts";
+import { adoptDirectory } from "../../../host/migration/adopt/adopt.ts";
 import { isLocked } from "../../../host/storage/data/kernel-lock.ts";
 import { setFenced } from "../../../host/storage/data/meta-properties.ts";
 import { METADATA_FOLDER } from "../../../host/storage/data/metadata-directory.ts";

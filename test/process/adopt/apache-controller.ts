@@ -10,7 +10,7 @@ import {
   type ControllerFile,
   readControllerFile,
 } from "../../../host/controller/controller-file.ts";
-import { type RevertOptions, revertDirectory } from "../../../host/restore/adopt/revert.ts";
+import { type RevertOptions, revertDirectory } from "../../../host/migration/adopt/revert.ts";
 import { readCopies } from "../../../host/restore/source.ts";
 import { Workspace } from "../../../host/restore/sources/workspace.ts";
 import { databaseOf, processFolder } from "../../../host/storage/databases/controller-databases.ts";

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { readDocument } from "../../../host/controller/controller-file.ts";
-import { adoptDirectory } from "../../../host/restore/adopt/adopt.ts";
+import { adoptDirectory } from "../../../host/migration/adopt/adopt.ts";
 import { storageOf, writeKafkaLog } from "../../../host/restore/replica-storage.ts";
 import { readKafkaDirectory } from "../../../host/restore/sources/kafka-directory.ts";
 import { markFormerVoter } from "../../../host/storage/data/replacement.ts";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readDocument } from "../../../host/controller/controller-file.ts";
 import { completeWhileStopped } from "../../../host/controller/recovered-directory.ts";
-import { adoptDirectory } from "../../../host/restore/adopt/adopt.ts";
+import { adoptDirectory } from "../../../host/migration/adopt/adopt.ts";
 import { isFenced } from "../../../host/storage/data/meta-properties.ts";
 import {
   hasApacheLog,

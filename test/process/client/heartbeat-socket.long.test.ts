@@ -9,7 +9,7 @@ import { WebSocket } from "ws";
 import { QuorateClient, type QuorateClientOptions } from "../../../client/quorate-client.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { MEMORY, SIZE } from "../../../src/limits/limits.ts";
-import { HEARTBEAT_PATH } from "../../../workers/controller/runtime/heartbeat-socket.ts";
+import { HEARTBEAT_PATH } from "../../../workers/bindings/socket-upgrades.ts";
 import { deploy } from "../../harness/deployment/deployment.ts";
 import { startIdleSession } from "../../harness/idle-session.ts";
 

@@ -10,7 +10,7 @@ import {
   type CheckOptions,
   checkMigration,
   reportOf,
-} from "../../../host/restore/migrate/migration-check.ts";
+} from "../../../host/migration/check/migration-check.ts";
 import { replay } from "../../../host/restore/replay.ts";
 import { readKafkaDirectory } from "../../../host/restore/sources/kafka-directory.ts";
 import { Workspace } from "../../../host/restore/sources/workspace.ts";

@@ -9,7 +9,7 @@ import type { HeartbeatState } from "../../../client/calls/heartbeat-socket.ts";
 import { dialOf, RequestSocket } from "../../../client/http/request-socket.ts";
 import { isTemporary } from "../../../client/http/verdict.ts";
 import type { MetadataUpdates, QuorateClient } from "../../../client/quorate-client.ts";
-import { HEARTBEAT_PATH } from "../../../workers/controller/runtime/heartbeat-socket.ts";
+import { HEARTBEAT_PATH } from "../../../workers/bindings/socket-upgrades.ts";
 
 /** The longest wait that a heartbeat may ask for. */
 const WAIT_MS = 5000;

@@ -8,7 +8,7 @@ import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { Prng } from "../../../src/base/prng.ts";
 import type { WriteApi } from "../../../src/controller/call-data/api.ts";
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
-import type { MetadataRead } from "../../../src/controller/requests/gateway-calls/reads/read-table.ts";
+import type { MetadataRead } from "../../../src/controller/requests/reads/read-table.ts";
 import type { ApiName, RequestInit } from "../../../src/protocol/apis.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
 import { SERIAL_CONFIG } from "../invariant/clients/topics-as-requested.ts";

@@ -48,3 +48,21 @@ test("a compound key is short, and equal only for equal parts", () => {
     "k0,1",
   ]);
 });
+
+test("getOrInsert and getOrInsertComputed see the keys that set has stored", () => {
+  const map = new SeededMap().set(3000, "old").set("42", "old");
+  expect([map.getOrInsert(3000, "new"), map.getOrInsertComputed("42", () => "new")]).toEqual([
+    "old",
+    "old",
+  ]);
+  map.getOrInsert(4000, "new");
+  map.getOrInsertComputed("43", (key) => key);
+  expect([map.get(4000), map.get("43"), map.size]).toEqual(["new", "43", 4]);
+});
+
+test("a SeededMap overrides every method of Map that takes or returns a key", () => {
+  const inherited = Reflect.ownKeys(Map.prototype).filter(
+    (name) => !Object.hasOwn(SeededMap.prototype, name),
+  );
+  expect(new Set(inherited)).toEqual(new Set(["clear", "size", "values", Symbol.toStringTag]));
+});

@@ -1,7 +1,7 @@
 /** The properties of Apache controllers that `quorate migrate check` reports. */
 
 import { expect, test } from "vitest";
-import { checkProperties } from "../../../host/restore/migrate/property-blockers.ts";
+import { checkProperties } from "../../../host/migration/check/property-blockers.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 
 const COMBINED = {

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { startBridge } from "../../../host/bridge/bridge.ts";
 import { freePorts, LOOPBACK } from "../../../host/ports.ts";
 import { logJson } from "../../../src/base/log-json.ts";
-import { logLine } from "../../../workers/controller/platform/log.ts";
+import { logLine } from "../../../workers/bindings/log.ts";
 
 const HOSTILE = "a\u001b[2J\u0007\u009b\u202eb";
 

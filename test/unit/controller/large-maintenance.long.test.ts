@@ -5,10 +5,7 @@
 
 import { expect, test } from "vitest";
 import { DEFAULT_UNITS } from "../../../src/base/work-budget.ts";
-import type {
-  ReadResult,
-  SurveyRead,
-} from "../../../src/controller/requests/gateway-calls/reads/read-table.ts";
+import type { ReadResult, SurveyRead } from "../../../src/controller/requests/reads/read-table.ts";
 import { LargeCluster } from "../../harness/controller/large-cluster.ts";
 import { ANONYMOUS } from "./mixed/stand-ins.ts";
 

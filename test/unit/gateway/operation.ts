@@ -1,7 +1,7 @@
 /** Creates requests from operation ids, according to the route table. */
 
 import { snapshotName } from "../../../src/controller/call-data/snapshots.ts";
-import { oldestReadableOffset } from "../../../src/controller/requests/queries/view-at-offset.ts";
+import { oldestReadableOffset } from "../../../src/controller/requests/reads/queries/view-at-offset.ts";
 import { ROUTES } from "../../../workers/gateway/route-table.ts";
 import {
   type Example,

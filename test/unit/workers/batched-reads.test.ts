@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ApiReply } from "../../../src/controller/node/call-table.ts";
-import type { ReadResult } from "../../../src/controller/requests/gateway-calls/reads/read-table.ts";
+import type { ReadResult } from "../../../src/controller/requests/reads/read-table.ts";
 import {
   type CoalescedRead,
   repliesOfCall,

@@ -6,7 +6,7 @@ import { runInNewContext } from "node:vm";
 import { afterEach, expect, test } from "vitest";
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import { observeCaches, STEP_BYTES } from "../../../src/base/cache-memory.ts";
-import { PageCache } from "../../../src/controller/requests/queries/watch/page-cache.ts";
+import { PageCache } from "../../../src/controller/requests/reads/queries/watch/page-cache.ts";
 import { BufferLimit } from "../../../src/limits/buffer-limit.ts";
 import { MemoryBudget } from "../../../src/limits/memory-budget.ts";
 import { type Batch, readBatch } from "../../../src/protocol/record-batch.ts";

@@ -6,7 +6,7 @@ import { observeCaches } from "../../../src/base/cache-memory.ts";
 import { logJson } from "../../../src/base/log-json.ts";
 import { AuditLog } from "../../../src/controller/engine/reporting/audit-log.ts";
 import type { LogFields } from "../../../src/controller/engine/reporting/event-lines.ts";
-import { withTime } from "../../../workers/controller/platform/log.ts";
+import { withTime } from "../../../workers/bindings/log.ts";
 import { PacedLog } from "../../../workers/controller/platform/paced-log.ts";
 import { Cluster } from "../../harness/controller/cluster.ts";
 import { ANONYMOUS } from "../controller/mixed/stand-ins.ts";

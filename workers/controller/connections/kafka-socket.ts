@@ -6,14 +6,17 @@
 // controller only slows down its own connection. A WebSocket cannot be paused, so
 // `message-limits.ts` applies instead. For both kinds, `connections.ts` limits the unsent bytes.
 
-import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import { copyOf } from "../../../src/base/byte-slab.ts";
 import { concatBytes } from "../../../src/base/concat-bytes.ts";
-import type { VerifiedCredentials } from "../../../src/controller/call-data/request-identity.ts";
 import type { ConnectionSource } from "../../../src/controller/requests/kafka/kafka-connection.ts";
 import type { ListenerReport } from "../../../src/state/brokers/listener-history.ts";
+import { errorText } from "../../bindings/log.ts";
+import {
+  CREDENTIALS_HEADER,
+  HOST_HEADER,
+  readCredentials,
+} from "../../bindings/socket-upgrades.ts";
 import { type ConnectionHeader, readStreamHeader } from "../../bindings/stream-header.ts";
-import { errorText } from "../platform/log.ts";
 import type { Connection } from "./connections.ts";
 import { type HibernatableSockets, type SocketListener, WAKE } from "./hibernation.ts";
 import { firstBuffer, nextBuffer } from "./read-buffer.ts";
@@ -24,19 +27,6 @@ const CLOSE_TIMEOUT_MS = 10_000;
 const MAX_LATE_MESSAGES = 16;
 /** A close code of RFC 6455. */
 const UNSUPPORTED_DATA = 1003;
-
-/** The path of Kafka connections over WebSocket; its group is the controller id. */
-export const KAFKA_PATH = /^\/controllers\/(0|[1-9]\d{0,9})\/kafka$/;
-/**
- * The verified access token of a connection, from the gateway to a controller. The gateway drops it
- * from client requests.
- */
-export const CREDENTIALS_HEADER = "Quorate-Credentials";
-/**
- * The address of the client, from the gateway to a controller. The gateway overwrites it in client
- * requests.
- */
-export const HOST_HEADER = "Quorate-Client-Host";
 
 /**
  * `tcp-listener.ts` passes this instead of the client's address when a connection comes through the
@@ -191,22 +181,6 @@ export function sourceOf(headers: Headers): ConnectionSource {
     isBridged: headers.has(CHECKS_HEADER),
     ...(host === null ? {} : { host }),
     ...(credentials === null ? {} : { credentials: readCredentials(credentials) }),
-  };
-}
-
-/** Encodes credentials for CREDENTIALS_HEADER. */
-export function credentialsText(credentials: VerifiedCredentials): string {
-  const { tokenId, secretHash, offset, principal } = credentials;
-  return [tokenId, bytesToHex(secretHash), offset, encodeURIComponent(principal)].join(":");
-}
-
-function readCredentials(text: string): VerifiedCredentials {
-  const [tokenId = "", secretHash = "", offset, principal = ""] = text.split(":");
-  return {
-    tokenId,
-    secretHash: hexToBytes(secretHash),
-    offset: Number(offset),
-    principal: decodeURIComponent(principal),
   };
 }
 

@@ -2,8 +2,8 @@
 // transaction, and the next request restarts the object from its storage.
 
 import { DamageError } from "../../../src/base/damage-error.ts";
+import { errorText } from "../../bindings/log.ts";
 import type { ControllerContext } from "../platform/controller-context.ts";
-import { errorText } from "../platform/log.ts";
 import { needsQuarantine } from "./log-quarantine.ts";
 
 /** Records the error for the next start, and aborts the object. */

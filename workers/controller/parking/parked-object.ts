@@ -8,14 +8,14 @@ import { controllerConfig } from "../../../src/controller/config/controller-conf
 import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
 import { sqlStores } from "../../../src/controller/storage/node-stores.ts";
+import { findAddedControllers } from "../../bindings/added-controllers.ts";
 import { controllerProperties } from "../../bindings/cluster-properties.ts";
 import type { GatewayReply } from "../../bindings/controller-rpc.ts";
 import type { Env } from "../../bindings/env.ts";
 import { isCloudflare } from "../../bindings/host.ts";
+import { controllerLog } from "../../bindings/log.ts";
 import type { WithView } from "../../bindings/voter-view.ts";
 import { durableSql } from "../platform/durable-sql.ts";
-import { controllerLog } from "../platform/log.ts";
-import { findAddedControllers } from "./added-controllers.ts";
 
 const KEY = "parked";
 

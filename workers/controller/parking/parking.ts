@@ -1,6 +1,7 @@
 // Performs the effects of a node that parks (docs/internals/parking.md).
 
 import type { ParkedState } from "../../../src/controller/call-data/parked.ts";
+import { findAddedControllers } from "../../bindings/added-controllers.ts";
 import { EXPECTED_RESTART } from "../../bindings/lifecycle.ts";
 import type { VoterView } from "../../bindings/voter-view.ts";
 import type { Connections } from "../connections/connections.ts";
@@ -10,7 +11,6 @@ import type { ControllerTimer } from "../platform/controller-timer.ts";
 import type { KnownVoters } from "../runtime/known-voters.ts";
 import type { PendingCalls } from "../runtime/pending-calls.ts";
 import type { Runtime } from "../runtime/runtime.ts";
-import { findAddedControllers } from "./added-controllers.ts";
 
 export interface ParkingOptions {
   /** Whether this start has woken a parked controller. */

@@ -4,7 +4,7 @@
 
 import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
 import type { PeerCall } from "../../../src/controller/quorum/peers/peer-messages.ts";
-import { errorText } from "../platform/log.ts";
+import { errorText } from "../../bindings/log.ts";
 import type { PeerTransport } from "./peer-transport.ts";
 
 const MAX_TIMEOUT_MS = 600_000;

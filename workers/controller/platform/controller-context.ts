@@ -2,7 +2,7 @@
 
 import type { Env } from "../../bindings/env.ts";
 import type { HostFaults } from "../../bindings/host-faults.ts";
-import type { Log } from "./log.ts";
+import type { Log } from "../../bindings/log.ts";
 
 export interface ControllerContext {
   readonly ctx: DurableObjectState;

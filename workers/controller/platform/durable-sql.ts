@@ -1,7 +1,7 @@
 // Implements the core's SQL interface on the SQLite database of a Durable Object.
 
 import type { Row, Sql, SqlValue } from "../../../src/base/sql.ts";
-import { errorText, logLine } from "./log.ts";
+import { errorText, logLine } from "../../bindings/log.ts";
 import { checkSqlLimits } from "./sql-limits.ts";
 
 /**

@@ -9,9 +9,9 @@
 import { logJson } from "../../../src/base/log-json.ts";
 import type { LogFields } from "../../../src/controller/engine/reporting/event-lines.ts";
 import { isCloudflare } from "../../bindings/host.ts";
+import type { Log } from "../../bindings/log.ts";
 import type { ControllerContext } from "./controller-context.ts";
 import { ControllerTimer } from "./controller-timer.ts";
-import type { Log } from "./log.ts";
 
 const RING_BYTES = 64 * 1024;
 /** Leaves room for the invocation's own metadata, and for the stack trace of an abort. */

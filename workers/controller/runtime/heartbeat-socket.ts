@@ -6,31 +6,13 @@
 // subject to the connection limits, and is closed when its token becomes invalid. But the node does
 // not link it to a broker, so closing it does not get the broker fenced.
 
-import type { RequestIdentity } from "../../../src/controller/call-data/request-identity.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { UNCOUNTED_BYTES } from "../../../src/limits/buffer-limit.ts";
 import { PREFIX_BYTES } from "../../../src/protocol/frame-splitter.ts";
+import type { AnswerHeartbeat } from "../../bindings/socket-upgrades.ts";
 import { type ConnectionHandler, serveWebSocket, sourceOf } from "../connections/kafka-socket.ts";
 import type { ConnectionEvents } from "./connection-events.ts";
 import type { GatewayCalls } from "./incoming-calls.ts";
-
-/** Its query has `cluster_id` and `broker_id`, which the gateway validates. */
-export const HEARTBEAT_PATH = "/controllers/active/heartbeats";
-
-export interface HeartbeatSource extends Pick<RequestIdentity, "host" | "credentials"> {
-  readonly brokerId: number;
-  call(request: ApiRequest): Promise<ApiReply>;
-}
-
-/**
- * Handles one heartbeat, and resolves to the JSON response. If it resolves to null or rejects, the
- * socket is closed. The broker then retries with an ordinary HTTP request, whose response explains
- * the problem.
- */
-export type AnswerHeartbeat = (
-  body: Uint8Array,
-  source: HeartbeatSource,
-) => Promise<Uint8Array | null>;
 
 /**
  * Accepts one WebSocket upgrade, and serves one heartbeat at a time. Anything else closes the

@@ -5,7 +5,6 @@
  * same token.
  */
 
-import { bytesToHex } from "@noble/hashes/utils.js";
 import { timingSafeEqual } from "hono/utils/buffer";
 import { encodeBase64Url } from "../../../src/base/base64.ts";
 import type { AccessToken } from "../../../src/controller/call-data/access-token-text.ts";
@@ -62,7 +61,7 @@ export async function firstAccessToken(
   const id = await hmac(bootstrapToken, `id ${clusterId}`);
   const tokenId = tokenIdOf(id.subarray(0, TOKEN_ID_BYTES));
   const secret = encodeBase64Url(await hmac(bootstrapToken, clusterId));
-  const hash = bytesToHex(await secretHash(secret));
+  const hash = (await secretHash(secret)).toHex();
   return {
     token: { tokenId, secret },
     first: { tokenId, principal: ADMIN_PRINCIPAL, secretHash: hash },

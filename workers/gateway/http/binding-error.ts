@@ -1,7 +1,7 @@
 /** The response to a request that fails because of the bindings of the Worker. */
 
 import { classProblem } from "../../bindings/binding-check.ts";
-import { errorText, logLine } from "../../controller/platform/log.ts";
+import { errorText, logLine } from "../../bindings/log.ts";
 import { HttpError } from "./kafka-error.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** Explains a 503 by the error with which the platform has rejected a call to a Durable Object. */
 
-import { errorText } from "../../controller/platform/log.ts";
+import { errorText } from "../../bindings/log.ts";
 import { HttpError, reasonHeader } from "./kafka-error.ts";
 
 /** Cloudflare's errors have no code. Each key is a part of their message. */

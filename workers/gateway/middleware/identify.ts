@@ -4,7 +4,7 @@
  */
 
 import { parseToken } from "../../../src/controller/call-data/access-token-text.ts";
-import { logLine } from "../../controller/platform/log.ts";
+import { logLine } from "../../bindings/log.ts";
 import type { Access } from "../auth/access.ts";
 import { bearerText } from "../auth/bearer.ts";
 import {

@@ -14,8 +14,8 @@ import {
 } from "../../../src/controller/call-data/faults.ts";
 import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { GatewayReply } from "../../bindings/controller-rpc.ts";
+import { errorText } from "../../bindings/log.ts";
 import { type Timers, withDeadline } from "../../bindings/timers.ts";
-import { errorText } from "../../controller/platform/log.ts";
 import { askVoters, type ControllerTransport } from "./controller-transport.ts";
 import { callCheckingTimers } from "./stopped-timers.ts";
 

@@ -15,10 +15,10 @@ import { clusterEnv, registryCopyOf, registryOf } from "../../bindings/cluster-e
 import { type ClusterRecord, SCOPE } from "../../bindings/cluster-record.ts";
 import { deploymentEnv, isSameDeployment } from "../../bindings/deployment-env.ts";
 import type { Env } from "../../bindings/env.ts";
+import { logLine } from "../../bindings/log.ts";
 import { realTimers, type Timers, wait, withDeadline } from "../../bindings/timers.ts";
 import { variableWarnings } from "../../bindings/variables.ts";
 import type { WaitUntil } from "../../bindings/wait-until.ts";
-import { logLine } from "../../controller/platform/log.ts";
 import { checkClass } from "../http/binding-error.ts";
 import { unavailable } from "../http/kafka-error.ts";
 

@@ -9,8 +9,8 @@ import type {
   ImageItem,
   MetadataChange,
 } from "../../../src/controller/call-data/read-result.ts";
-import type { HistoryResource } from "../../../src/controller/requests/queries/history/read-history.ts";
-import { itemJson } from "../../../src/controller/requests/queries/item-json.ts";
+import type { HistoryResource } from "../../../src/controller/requests/reads/queries/history/read-history.ts";
+import { itemJson } from "../../../src/controller/requests/reads/queries/item-json.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { booleanText, integerText, oneOf, text } from "../routing/input.ts";

@@ -11,7 +11,7 @@ import {
   MAX_WATCH_WAIT_MS,
   MAX_WATCHED_TOPICS,
 } from "../../../src/controller/call-data/watch.ts";
-import { parsePosition } from "../../../src/controller/requests/queries/watch/watch-position.ts";
+import { parsePosition } from "../../../src/controller/requests/reads/queries/watch/watch-position.ts";
 import { isDev } from "../../bindings/host.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { admitted, responseBody } from "../routing/bodies.ts";

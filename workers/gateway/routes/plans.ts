@@ -4,7 +4,7 @@ import * as v from "valibot";
 import { present } from "../../../src/base/assert.ts";
 import type { Page } from "../../../src/controller/call-data/api.ts";
 import type { PlanSummary } from "../../../src/controller/call-data/operations.ts";
-import type { ReadOf } from "../../../src/controller/requests/gateway-calls/reads/read-table.ts";
+import type { ReadOf } from "../../../src/controller/requests/reads/read-table.ts";
 import { wait } from "../../bindings/timers.ts";
 import { badRequest, kafkaError } from "../http/kafka-error.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";

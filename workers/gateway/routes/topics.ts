@@ -3,7 +3,7 @@
 import * as v from "valibot";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { ZERO_UUID } from "../../../src/base/uuid.ts";
-import type { ReadResult } from "../../../src/controller/requests/gateway-calls/reads/read-table.ts";
+import type { ReadResult } from "../../../src/controller/requests/reads/read-table.ts";
 import { unknownName } from "../../../src/state/configs/config-key.ts";
 import { TOPIC_CONFIGS } from "../../../src/state/configs/topic-config.ts";
 import { HttpError, kafkaError, requireNoError, unavailable } from "../http/kafka-error.ts";

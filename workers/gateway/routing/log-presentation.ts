@@ -6,7 +6,7 @@ import type {
   RetainedOffsets,
   VoterSetChange,
 } from "../../../src/controller/call-data/log-record.ts";
-import { bareAcl } from "../../../src/controller/requests/queries/item-json.ts";
+import { bareAcl } from "../../../src/controller/requests/reads/queries/item-json.ts";
 import type { BatchCause } from "../../../src/protocol/batch-cause.ts";
 import type { AclState } from "../../../src/state/model/metadata-view.ts";
 

@@ -1,7 +1,10 @@
 /** Converts metadata to the JSON of Confluent's REST API v3 and of Quorate's additions to it. */
 
 import type { DescribedPartition } from "../../../src/controller/call-data/read-result.ts";
-import { bareBroker, bareController } from "../../../src/controller/requests/queries/item-json.ts";
+import {
+  bareBroker,
+  bareController,
+} from "../../../src/controller/requests/reads/queries/item-json.ts";
 import type {
   BrokerState,
   ControllerState,

@@ -3,7 +3,7 @@
 import * as v from "valibot";
 import { concatBytes } from "../../../src/base/concat-bytes.ts";
 import { isBehind, type WatchPart } from "../../../src/controller/call-data/watch.ts";
-import { parsePosition } from "../../../src/controller/requests/queries/watch/watch-position.ts";
+import { parsePosition } from "../../../src/controller/requests/reads/queries/watch/watch-position.ts";
 import { SIZE } from "../../../src/limits/limits.ts";
 import { text } from "./input.ts";
 

@@ -1,7 +1,7 @@
 /** Streams the metadata image at one offset as lines of JSON, read chunk by chunk. */
 
 import { concatBytes } from "../../../src/base/concat-bytes.ts";
-import { IMAGE_CHUNK_BYTES } from "../../../src/controller/requests/queries/watch/read-image-lines.ts";
+import { IMAGE_CHUNK_BYTES } from "../../../src/controller/requests/reads/queries/watch/read-image-lines.ts";
 import type { NextChunk } from "../http/transfers.ts";
 import { admitted, withRetries } from "../routing/bodies.ts";
 import type { GatewayContext } from "../routing/gateway-context.ts";

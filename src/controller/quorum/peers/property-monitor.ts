@@ -7,7 +7,6 @@
 
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
-import { bytesToHex } from "@noble/hashes/utils.js";
 import { encodeUtf8 } from "../../../base/byte-writer.ts";
 import type { Replica } from "../../../raft/replica.ts";
 import { protectiveProperties } from "../../config/protective-properties.ts";
@@ -81,10 +80,12 @@ export function monitorProperties({
 }
 
 function digestOf(value: unknown): string {
-  return bytesToHex(sha256(encodeUtf8(JSON.stringify(value))).subarray(0, DIGEST_BYTES));
+  return sha256(encodeUtf8(JSON.stringify(value)))
+    .subarray(0, DIGEST_BYTES)
+    .toHex();
 }
 
 function fingerprintOf(secret: string, clusterId: string): string {
   const full = hmac(sha256, encodeUtf8(secret), encodeUtf8(clusterId));
-  return bytesToHex(full.subarray(0, FINGERPRINT_BYTES));
+  return full.subarray(0, FINGERPRINT_BYTES).toHex();
 }

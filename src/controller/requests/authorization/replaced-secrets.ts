@@ -9,7 +9,6 @@
  * cannot get its new secret.
  */
 
-import { hexToBytes } from "@noble/hashes/utils.js";
 import { BoundedCache } from "../../../base/bounded-cache.ts";
 import { isSameHash } from "../../../base/same-hash.ts";
 import type { Steps } from "../../../base/steps.ts";
@@ -98,7 +97,7 @@ export class ReplacedSecrets {
     // not be able to revoke anything in an existing cluster.
     const isFirstSecret = isReplacedSecret(
       token,
-      hexToBytes(settings.document.accessToken?.secretHash ?? ""),
+      Uint8Array.fromHex(settings.document.accessToken?.secretHash ?? ""),
     );
     // The administrator must keep a token, or nobody could ever create another.
     const revoked =

@@ -4,8 +4,7 @@
  */
 
 import { hmac } from "@noble/hashes/hmac.js";
-import { type CHash, hexToBytes } from "@noble/hashes/utils.js";
-import { encodeBase64 } from "../../../base/base64.ts";
+import type { CHash } from "@noble/hashes/utils.js";
 import { BoundedCache } from "../../../base/bounded-cache.ts";
 import { encodeUtf8 } from "../../../base/byte-writer.ts";
 import { isSameHash } from "../../../base/same-hash.ts";
@@ -104,7 +103,7 @@ export class ScramCredentials {
       return this.#unknown(mechanism, account);
     }
     const lifetimeMs = Number(token.expirationTimestampMs) - timeMs;
-    const keys = yield* this.#deriving(mechanism, account, () => encodeBase64(hmacs.of(tokenId)));
+    const keys = yield* this.#deriving(mechanism, account, () => hmacs.of(tokenId).toBase64());
     return {
       ...keys,
       login: { principal: token.owner, proof: "delegation-token", tokenId, lifetimeMs },
@@ -158,10 +157,10 @@ function storedKeys(
   );
   if (found === undefined) return null;
   return {
-    salt: hexToBytes(found.salt),
+    salt: Uint8Array.fromHex(found.salt),
     iterations: found.iterations,
-    storedKey: hexToBytes(found.storedKey),
-    serverKey: hexToBytes(found.serverKey),
+    storedKey: Uint8Array.fromHex(found.storedKey),
+    serverKey: Uint8Array.fromHex(found.serverKey),
   };
 }
 

@@ -3,7 +3,6 @@
  * (KIP-48).
  */
 
-import { bytesToHex } from "@noble/hashes/utils.js";
 import { encodeUtf8 } from "../../../base/byte-writer.ts";
 import { attempt, MalformedError } from "../../../base/malformed-error.ts";
 import { SCRAM_ALGORITHMS, type ScramMechanism } from "../../../protocol/sasl/mechanisms.ts";
@@ -67,7 +66,7 @@ export function scramServer(server: ScramServerOptions): MechanismServer {
       ? credentials.ofToken(mechanism, username, nowMs)
       : credentials.ofUser(mechanism, username, options, nowMs);
     if (credential === null) return UNVERIFIABLE;
-    const nonce = first.nonce + bytesToHex(random.next());
+    const nonce = first.nonce + random.next().toHex();
     challenge = { first, credential, nonce, text: serverFirst({ ...credential, nonce }) };
     return { kind: "challenge", bytes: encodeUtf8(challenge.text) };
   };

@@ -6,8 +6,8 @@ import type {
   WatchFilter,
 } from "../../../../client/quorate-client.ts";
 import { complete } from "../../../../src/base/steps.ts";
-import { itemJson } from "../../../../src/controller/requests/queries/item-json.ts";
-import { imagePage } from "../../../../src/controller/requests/queries/read-image.ts";
+import { itemJson } from "../../../../src/controller/requests/reads/queries/item-json.ts";
+import { imagePage } from "../../../../src/controller/requests/reads/queries/read-image.ts";
 import { selectedBy, sortedLines } from "../../../harness/watched-image.ts";
 import type { HttpWorld } from "../world.ts";
 

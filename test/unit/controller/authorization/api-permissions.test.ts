@@ -3,7 +3,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { Uuid } from "../../../../src/base/uuid.ts";
 import type { WriteApi } from "../../../../src/controller/call-data/api.ts";
-import type { MetadataRead } from "../../../../src/controller/requests/gateway-calls/reads/read-table.ts";
+import type { MetadataRead } from "../../../../src/controller/requests/reads/read-table.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { ApiName } from "../../../../src/protocol/apis.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";

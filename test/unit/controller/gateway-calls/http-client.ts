@@ -16,7 +16,7 @@ import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-
 import type {
   MetadataRead,
   ReadResult,
-} from "../../../../src/controller/requests/gateway-calls/reads/read-table.ts";
+} from "../../../../src/controller/requests/reads/read-table.ts";
 import type { RequestInit } from "../../../../src/protocol/apis.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Creation } from "../../state/acls/acls.ts";

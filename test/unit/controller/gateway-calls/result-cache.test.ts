@@ -5,8 +5,8 @@ import {
   type MetadataRead,
   type ReadResult,
   readEntryOf,
-} from "../../../../src/controller/requests/gateway-calls/reads/read-table.ts";
-import { ResultCache } from "../../../../src/controller/requests/gateway-calls/reads/result-cache.ts";
+} from "../../../../src/controller/requests/reads/read-table.ts";
+import { ResultCache } from "../../../../src/controller/requests/reads/result-cache.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 
 const ALICE = {

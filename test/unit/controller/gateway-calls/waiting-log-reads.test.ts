@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Caller } from "../../../../src/controller/requests/authorization/caller.ts";
-import { WaitingLogReads } from "../../../../src/controller/requests/gateway-calls/reads/waiting-log-reads.ts";
-import { WaitingRoom } from "../../../../src/controller/requests/gateway-calls/reads/waiting-room.ts";
+import { WaitingLogReads } from "../../../../src/controller/requests/reads/waiting-log-reads.ts";
+import { WaitingRoom } from "../../../../src/controller/requests/reads/waiting-room.ts";
 import { requestMemoryBytes } from "../../../../src/limits/memory-budget.ts";
 import { MemoryPool } from "../../../../src/limits/memory-pool.ts";
 

@@ -3,8 +3,8 @@
 import { expect, test } from "vitest";
 import { complete } from "../../../../src/base/steps.ts";
 import type { Page } from "../../../../src/controller/call-data/api.ts";
-import type { ReadContext } from "../../../../src/controller/requests/queries/read-entry.ts";
-import { listReads } from "../../../../src/controller/requests/queries/read-lists.ts";
+import type { ReadContext } from "../../../../src/controller/requests/reads/queries/read-entry.ts";
+import { listReads } from "../../../../src/controller/requests/reads/queries/read-lists.ts";
 import { PatternType } from "../../../../src/protocol/acl-vocabulary.ts";
 import { filterOf } from "../../../../src/state/acls/acl-filter.ts";
 import { acl, aclFilter, stateWithAcls } from "../../state/acls/acls.ts";

@@ -1,7 +1,7 @@
 /** The cache of the positions of large batches. */
 
 import { expect, test, vi } from "vitest";
-import { positionAt } from "../../../../src/controller/requests/queries/batch-positions.ts";
+import { positionAt } from "../../../../src/controller/requests/reads/queries/batch-positions.ts";
 
 test("a large batch is loaded once for all its offsets, and is not found after the log is cleaned", () => {
   const range = { baseOffset: 10, lastOffset: 19, timestampMs: 5 };

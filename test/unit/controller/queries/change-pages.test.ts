@@ -4,8 +4,8 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import {
   Past,
   UnreadableOffsetError,
-} from "../../../../src/controller/requests/queries/history/past.ts";
-import { ChangePages } from "../../../../src/controller/requests/queries/watch/change-pages.ts";
+} from "../../../../src/controller/requests/reads/queries/history/past.ts";
+import { ChangePages } from "../../../../src/controller/requests/reads/queries/watch/change-pages.ts";
 import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 
 test("a watch does not go on to the next batch once the state before it has been pruned", () => {

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { WorkBudget } from "../../../../src/base/work-budget.ts";
 import { ApplyingLog } from "../../../../src/controller/engine/metadata/applying-log.ts";
 import { IdleRuns } from "../../../../src/controller/engine/metadata/idle-runs.ts";
-import { CommittedLog } from "../../../../src/controller/requests/queries/read-log.ts";
+import { CommittedLog } from "../../../../src/controller/requests/reads/queries/read-log.ts";
 import { causeRecord } from "../../../../src/protocol/batch-cause.ts";
 import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";

@@ -9,7 +9,7 @@ import type { ApiReply } from "../../../../src/controller/node/call-table.ts";
 import {
   AFTER_COMMIT,
   behindText,
-} from "../../../../src/controller/requests/queries/watch/watch-position.ts";
+} from "../../../../src/controller/requests/reads/queries/watch/watch-position.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import { onCluster } from "../authorization/permission-row.ts";
 import { guardedCluster, HttpClient, verdict } from "../gateway-calls/http-client.ts";

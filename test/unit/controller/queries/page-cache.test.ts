@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { PageCache } from "../../../../src/controller/requests/queries/watch/page-cache.ts";
+import { PageCache } from "../../../../src/controller/requests/reads/queries/watch/page-cache.ts";
 
 /** Reads pages of one byte, later ones with a higher priority. Returns those that were missing. */
 function read(cache: PageCache<number>, pages: readonly number[]): number[] {

@@ -2,7 +2,10 @@
 
 import { expect, test } from "vitest";
 import { complete } from "../../../../src/base/steps.ts";
-import { takePage, takeVisiblePage } from "../../../../src/controller/requests/queries/paging.ts";
+import {
+  takePage,
+  takeVisiblePage,
+} from "../../../../src/controller/requests/reads/queries/paging.ts";
 
 const LONG = "l".repeat(30_000);
 

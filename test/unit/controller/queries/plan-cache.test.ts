@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { complete } from "../../../../src/base/steps.ts";
 import { WorkBudget } from "../../../../src/base/work-budget.ts";
-import { PlanCache } from "../../../../src/controller/requests/queries/plan-cache.ts";
+import { PlanCache } from "../../../../src/controller/requests/reads/queries/plan-cache.ts";
 import { addTopic, clusterState, uuid } from "../../state/cluster-state.ts";
 
 /** Returns a function that requests the decommission of a broker at a time. */

@@ -4,7 +4,7 @@ import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { observeCaches } from "../../../../src/base/cache-memory.ts";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
 import { isBehind } from "../../../../src/controller/call-data/watch.ts";
-import { PackedChanges } from "../../../../src/controller/requests/queries/watch/packed-changes.ts";
+import { PackedChanges } from "../../../../src/controller/requests/reads/queries/watch/packed-changes.ts";
 import { StoredPage } from "../../../../src/state/table/rows/partition-page.ts";
 import { cacheLimit } from "../../../../workers/controller/platform/isolate-memory.ts";
 import { LargeCluster } from "../../../harness/controller/large-cluster.ts";

@@ -9,8 +9,8 @@ import { ApplyingLog } from "../../../../src/controller/engine/metadata/applying
 import {
   type DecodedBatch,
   DecodedBatchCache,
-} from "../../../../src/controller/requests/queries/decoded-batch-cache.ts";
-import { CommittedLog } from "../../../../src/controller/requests/queries/read-log.ts";
+} from "../../../../src/controller/requests/reads/queries/decoded-batch-cache.ts";
+import { CommittedLog } from "../../../../src/controller/requests/reads/queries/read-log.ts";
 import { encodeRecord } from "../../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import type { StoredLog } from "../../../../src/raft/storage/raft-log.ts";

@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { isPause, PAUSE } from "../../../../src/base/steps.ts";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
-import { CommittedLog } from "../../../../src/controller/requests/queries/read-log.ts";
+import { CommittedLog } from "../../../../src/controller/requests/reads/queries/read-log.ts";
 import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { markedPartitions } from "../../../support/marked-partitions.ts";
 

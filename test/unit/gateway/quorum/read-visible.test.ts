@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";
 import { complete } from "../../../../src/base/steps.ts";
 import type { ApiReply } from "../../../../src/controller/node/call-table.ts";
-import { takeVisiblePage } from "../../../../src/controller/requests/queries/paging.ts";
+import { takeVisiblePage } from "../../../../src/controller/requests/reads/queries/paging.ts";
 import { readVisible } from "../../../../workers/gateway/quorum/read-visible.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 

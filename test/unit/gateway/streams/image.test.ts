@@ -2,7 +2,7 @@
 
 import { beforeEach, expect, test, vi } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
-import { Past } from "../../../../src/controller/requests/queries/history/past.ts";
+import { Past } from "../../../../src/controller/requests/reads/queries/history/past.ts";
 import { Links } from "../../../../workers/gateway/routing/presentation.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 

@@ -11,7 +11,7 @@ import type {
   WatchFilter,
 } from "../../../../client/quorate-client.ts";
 import { Prng } from "../../../../src/base/prng.ts";
-import { PageCache } from "../../../../src/controller/requests/queries/watch/page-cache.ts";
+import { PageCache } from "../../../../src/controller/requests/reads/queries/watch/page-cache.ts";
 import { RandomChanges } from "../../../harness/random-changes.ts";
 import { imageAt, selectedBy, sortedLines } from "../../../harness/watched-image.ts";
 import { isLongRun } from "../../../layers.ts";

@@ -9,8 +9,8 @@ import { Prng } from "../../../../src/base/prng.ts";
 import { complete, mapSteps } from "../../../../src/base/steps.ts";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
 import type { Page } from "../../../../src/controller/call-data/api.ts";
-import type { ReadContext } from "../../../../src/controller/requests/queries/read-entry.ts";
-import { listReads } from "../../../../src/controller/requests/queries/read-lists.ts";
+import type { ReadContext } from "../../../../src/controller/requests/reads/queries/read-entry.ts";
+import { listReads } from "../../../../src/controller/requests/reads/queries/read-lists.ts";
 import {
   AclOperation,
   PatternType,

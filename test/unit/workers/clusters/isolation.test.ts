@@ -1,13 +1,13 @@
 /** The clusters of one deployment share no secret, no Durable Object and no cache. */
 
 import { expect, test } from "vitest";
+import { listOf } from "../../../../workers/bindings/added-controllers.ts";
 import { clusterEnv } from "../../../../workers/bindings/cluster-env.ts";
 import { controllerProperties } from "../../../../workers/bindings/cluster-properties.ts";
 import { deployedIds, localController } from "../../../../workers/bindings/controller-stub.ts";
 import type { Env } from "../../../../workers/bindings/env.ts";
 import { hostFaultsOf } from "../../../../workers/bindings/host-faults.ts";
 import { learnVoters } from "../../../../workers/bindings/voter-view.ts";
-import { listOf } from "../../../../workers/controller/parking/added-controllers.ts";
 import { accessOf } from "../../../../workers/gateway/auth/access.ts";
 import { firstTokenSecret } from "../../../../workers/gateway/auth/bootstrap.ts";
 import { controllerHostOf } from "../../../../workers/gateway/transport/controller-host.ts";

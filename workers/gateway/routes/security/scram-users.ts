@@ -3,7 +3,7 @@
 import { decodeBase64 } from "hono/utils/encode";
 import * as v from "valibot";
 import type { ScramCredentialFacts } from "../../../../src/controller/call-data/read-result.ts";
-import { scramMechanismName } from "../../../../src/controller/requests/queries/item-json.ts";
+import { scramMechanismName } from "../../../../src/controller/requests/reads/queries/item-json.ts";
 import { MAX_ITERATIONS, MIN_ITERATIONS } from "../../../../src/protocol/sasl/scram-proofs.ts";
 import type { Pbkdf2 } from "../../auth/password-hash.ts";
 import {

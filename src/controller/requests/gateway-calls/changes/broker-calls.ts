@@ -20,7 +20,7 @@ import {
 import { idsOfBrokersAhead } from "../../../active/brokers-ahead.ts";
 import type { ApiFailure } from "../../../call-data/api.ts";
 import { ApiRefusal } from "../../../call-data/api-refusal.ts";
-import { alterCluster } from "../../queries/read-permissions.ts";
+import { alterCluster } from "../../reads/queries/read-permissions.ts";
 import { CHANGE_TIMEOUT_MS, changeCall, withReply } from "./gateway-change.ts";
 
 export const brokerCalls = {

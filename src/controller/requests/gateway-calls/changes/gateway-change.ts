@@ -32,12 +32,12 @@ import { notControllerReply, refusedWhenAborted } from "../../../quorum/not-cont
 import { type HttpResponder, type Responder, replyToGateway } from "../../../quorum/responder.ts";
 import type { Caller } from "../../authorization/caller.ts";
 import type { Batch } from "../../dispatch/batch-outcome.ts";
+import { type CallEntry, CHANGE_SENDER, type Send } from "../../dispatch/call-entry.ts";
 import type { HttpSender, Request, Turn } from "../../dispatch/request.ts";
 import type { RequestDispatcher } from "../../dispatch/request-dispatcher.ts";
 import { causeOf, type HandlerParts } from "../../kafka/handlers/handler.ts";
-import type { RequiredAction } from "../../queries/read-entry.ts";
-import { permissionDenial } from "../../queries/read-permissions.ts";
-import { type CallEntry, CHANGE_SENDER, type Send } from "../call-entry.ts";
+import type { RequiredAction } from "../../reads/queries/read-entry.ts";
+import { permissionDenial } from "../../reads/queries/read-permissions.ts";
 import { replayStoredResponse } from "./idempotent-changes.ts";
 import { fromEnvelope, toEnvelope } from "./stored-reply.ts";
 

@@ -39,7 +39,7 @@ import { replyToGateway } from "../../../quorum/responder.ts";
 import type { Caller } from "../../authorization/caller.ts";
 import { callerTopicPermissions } from "../../authorization/caller-topic-permissions.ts";
 import type { Turn } from "../../dispatch/request.ts";
-import { etagOf } from "../../queries/etag.ts";
+import { etagOf } from "../../reads/queries/etag.ts";
 import { FailedPrecondition } from "./stored-reply.ts";
 
 /** A change with an idempotency key, after the check of the permission for its API. */

@@ -12,8 +12,12 @@ import { APACHE_ADVICE } from "../../../../state/operations/operation.ts";
 import type { OperationStatus } from "../../../../state/operations/operation-status.ts";
 import { REQUESTED_CHANGE, type RequestedChange } from "../../../call-data/operations.ts";
 import type { Caller } from "../../authorization/caller.ts";
-import { mayDescribe, resolvingTopics, visibleOperation } from "../../queries/read-operations.ts";
-import { alterCluster } from "../../queries/read-permissions.ts";
+import {
+  mayDescribe,
+  resolvingTopics,
+  visibleOperation,
+} from "../../reads/queries/read-operations.ts";
+import { alterCluster } from "../../reads/queries/read-permissions.ts";
 import { changeCall, withReply } from "./gateway-change.ts";
 
 /** What the requests are called in the audit log. */

@@ -5,7 +5,7 @@ import {
   POLICY_ADVICE,
   POLICY_CHANGE,
 } from "../../../../state/policies/decide-policy-change.ts";
-import { alterCluster } from "../../queries/read-permissions.ts";
+import { alterCluster } from "../../reads/queries/read-permissions.ts";
 import { changeCall } from "./gateway-change.ts";
 
 /** What the requests are called in the audit log. */

@@ -15,9 +15,9 @@ import type { ResponseRecords } from "../../../active/commit-pipeline.ts";
 import type { Precondition, TaggedResource } from "../../../call-data/api.ts";
 import { type ResponseSender, replyToGateway } from "../../../quorum/responder.ts";
 import type { Turn } from "../../dispatch/request.ts";
-import { etagOf, topicEtag } from "../../queries/etag.ts";
-import { configsOf, etagOfConfigs } from "../../queries/read-configs.ts";
-import { preconditionDenial } from "../../queries/read-permissions.ts";
+import { etagOf, topicEtag } from "../../reads/queries/etag.ts";
+import { configsOf, etagOfConfigs } from "../../reads/queries/read-configs.ts";
+import { preconditionDenial } from "../../reads/queries/read-permissions.ts";
 import { CHANGE_TIMEOUT_MS } from "./gateway-change.ts";
 import { FailedPrecondition } from "./stored-reply.ts";
 

@@ -7,7 +7,7 @@ import { causeRecord } from "../../../../protocol/batch-cause.ts";
 import { errorFields, responseOnly } from "../../../../state/model/decision.ts";
 import { choosing } from "../../../active/leadership-choice.ts";
 import { notControllerMessage } from "../../../quorum/not-controller.ts";
-import { alterCluster } from "../../queries/read-permissions.ts";
+import { alterCluster } from "../../reads/queries/read-permissions.ts";
 import { changeCall } from "./gateway-change.ts";
 
 /** The response when the requested voter leads, or when we have resigned in its favour. */

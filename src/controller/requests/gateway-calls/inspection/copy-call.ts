@@ -12,8 +12,8 @@ import type { ApiFailure } from "../../../call-data/api.ts";
 import { ApiRefusal } from "../../../call-data/api-refusal.ts";
 import { COPY_RANGE, type CopyChunk } from "../../../call-data/restore.ts";
 import { bootstrapEndpointsOf } from "../../../quorum/hosted-quorum.ts";
+import { gatewayCall, SENDER, type Send } from "../../dispatch/call-entry.ts";
 import { ownerOfIdentity } from "../../dispatch/request.ts";
-import { gatewayCall, SENDER, type Send } from "../call-entry.ts";
 import { denialWithoutLeader, type MemberParts } from "./member-state.ts";
 import type { SnapshotParts } from "./snapshot-calls.ts";
 

@@ -25,8 +25,8 @@ import type { ApiAuthentication } from "../../authorization/api-authentication.t
 import { onCluster } from "../../authorization/authorization.ts";
 import { isBrokerPrincipal } from "../../authorization/broker-principal.ts";
 import type { Caller } from "../../authorization/caller.ts";
-import { permissionDenial } from "../../queries/read-permissions.ts";
-import { gatewayCall, SENDER, type Send } from "../call-entry.ts";
+import { gatewayCall, SENDER, type Send } from "../../dispatch/call-entry.ts";
+import { permissionDenial } from "../../reads/queries/read-permissions.ts";
 
 export interface MemberParts {
   readonly settings: Settings;

@@ -17,10 +17,10 @@ import type { Scheduler } from "../../../engine/scheduling/scheduler.ts";
 import type { StorageTasks } from "../../../storage/storage-tasks.ts";
 import type { ApiAuthentication } from "../../authorization/api-authentication.ts";
 import { onCluster } from "../../authorization/authorization.ts";
+import { gatewayCall, SENDER_OR_GATEWAY, type Send } from "../../dispatch/call-entry.ts";
 import { ownerOfIdentity } from "../../dispatch/request.ts";
-import { permissionDenial } from "../../queries/read-permissions.ts";
-import { gatewayCall, SENDER_OR_GATEWAY, type Send } from "../call-entry.ts";
-import type { ReadSource } from "../reads/read-source.ts";
+import { permissionDenial } from "../../reads/queries/read-permissions.ts";
+import type { ReadSource } from "../../reads/read-source.ts";
 
 /**
  * The permission for each action. Reading needs CLUSTER_ACTION, because a snapshot contains

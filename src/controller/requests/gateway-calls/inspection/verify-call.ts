@@ -12,8 +12,8 @@ import { notControllerReply } from "../../../quorum/not-controller.ts";
 import type { Verification } from "../../../repair/verification/verification.ts";
 import type { ApiAuthentication } from "../../authorization/api-authentication.ts";
 import { onCluster } from "../../authorization/authorization.ts";
-import { permissionDenial } from "../../queries/read-permissions.ts";
-import { gatewayCall, SENDER, type Send } from "../call-entry.ts";
+import { gatewayCall, SENDER, type Send } from "../../dispatch/call-entry.ts";
+import { permissionDenial } from "../../reads/queries/read-permissions.ts";
 
 interface VerifyParts {
   readonly scheduler: Scheduler;
