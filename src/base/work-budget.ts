@@ -61,6 +61,7 @@ export class WorkBudget {
   readonly units: number;
   #spent = 0;
   #limit: number;
+  #hasTakenHalf = false;
 
   constructor(units: number = DEFAULT_UNITS) {
     this.units = units;
@@ -71,6 +72,17 @@ export class WorkBudget {
   reset(): void {
     this.#spent = 0;
     this.#limit = this.units;
+    this.#hasTakenHalf = false;
+  }
+
+  /**
+   * Whether a step that takes up to half the budget may start now. The first one of an event always
+   * may, so that a flood of requests cannot starve such steps. Further ones have to fit.
+   */
+  admitHalf(): boolean {
+    if (this.#hasTakenHalf && this.#spent > this.units / 2) return false;
+    this.#hasTakenHalf = true;
+    return true;
   }
 
   /** Leaves at least half of the budget for the rest of the event, whatever it has spent so far. */

@@ -21,7 +21,6 @@ export interface BulkStore
     | "get"
     | "getAll"
     | "lastWriteOffset"
-    | "windowEnd"
     | "prune"
     | "scrub"
     | "oldestOffset"
@@ -29,6 +28,8 @@ export interface BulkStore
     | "wasOutdated"
   > {
   scan(range: KeyRange, atOffset: number, limit: number, onDeleted?: OnDeleted): Row[];
+  /** Like `VersionedStore.windowEnd`, for a window of this many versions. */
+  windowEnd?(range: KeyRange, versions: number): RowKey;
   /** End (exclusive) of the log that is completely in the table. */
   readonly endOffset: number;
   /**

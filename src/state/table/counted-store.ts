@@ -8,6 +8,7 @@ import { firstRowIn } from "./row-scans.ts";
 import { chunksFrom, isGrowing } from "./rows/growing-rows.ts";
 import { type KeyRange, KeyRanges, type RowKey } from "./rows/row-key.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
+import { VERSIONS_PER_WINDOW } from "./write-behind-store.ts";
 
 /** The fewest rows to write at a time, however small the budget is. */
 const MIN_FLUSHED_ROWS = 32;
@@ -53,6 +54,10 @@ export class CountedStore implements VersionedStore {
     return this.#store.isFull === true;
   }
 
+  get searchedVersions(): number {
+    return this.#store.searchedVersions ?? 0;
+  }
+
   get memoryBytes(): number {
     return this.#store.memoryBytes ?? 0;
   }
@@ -71,8 +76,9 @@ export class CountedStore implements VersionedStore {
   }
 
   windowEnd(range: KeyRange): RowKey {
+    const searched = this.searchedVersions;
     const end = this.#store.windowEnd?.(range) ?? range.end;
-    if (end < range.end) this.#budget.spend(WorkCost.WINDOW);
+    this.#countSearch(searched);
     return end;
   }
 
@@ -103,10 +109,10 @@ export class CountedStore implements VersionedStore {
 
   scanFirst(range: KeyRange, atOffset: number): Row | RowKey | null {
     const before = this.#store.scannedDeletions ?? 0;
+    const searched = this.searchedVersions;
     const first = firstRowIn(this.#store, range, atOffset);
-    const isWindow = typeof first === "string";
-    if (isWindow) this.#budget.spend(WorkCost.WINDOW);
-    this.#countScan(range, 1, isWindow || first === null ? [] : [first], before);
+    this.#countSearch(searched);
+    this.#countScan(range, 1, typeof first === "string" || first === null ? [] : [first], before);
     return first;
   }
 
@@ -144,6 +150,11 @@ export class CountedStore implements VersionedStore {
   scrub(start: RowKey): RowKey | null {
     this.#budget.spend(WorkCost.WINDOW);
     return this.#store.scrub?.(start) ?? null;
+  }
+
+  #countSearch(versionsBefore: number): void {
+    const versions = this.searchedVersions - versionsBefore;
+    this.#budget.spend((WorkCost.WINDOW * versions) / VERSIONS_PER_WINDOW);
   }
 
   #countScan(range: KeyRange, limit: number, rows: readonly Row[], deletionsBefore: number): void {

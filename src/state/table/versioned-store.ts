@@ -44,6 +44,9 @@ export interface VersionedStore {
    */
   readonly scannedDeletions?: number;
 
+  /** An upper bound of the versions that were read so far to find the ends of windows. */
+  readonly searchedVersions?: number;
+
   /**
    * Only for stores that buffer rows: true when `writeDue` should be called at the next
    * opportunity.

@@ -18,6 +18,8 @@ export class CountingSql extends NodeSql {
    * them as rows.
    */
   indexRowsWritten = 0;
+  /** The rows that searches for the end of a window have stepped over. Null like `versionsRead`. */
+  versionsSearched: number | null = null;
 
   /**
    * An independent copy. It is a file without flushes, because SQLite limits a named database in
@@ -47,6 +49,12 @@ export class CountingSql extends NodeSql {
     const rows = super.all(statement, ...params);
     this.statements += 1;
     this.rowsRead += rows.length;
+    if (this.versionsSearched !== null && statement.includes("SELECT large FROM")) {
+      const table = /FROM (\w+) WHERE key > /.exec(statement)?.[1];
+      const window = `SELECT 1 FROM ${table} WHERE key > ? AND key < ? LIMIT ? + 1`;
+      const [counted] = super.all(`SELECT count(*) AS count FROM (${window})`, ...params.slice(-3));
+      this.versionsSearched += Number(counted?.count);
+    }
     const packed = rows[0]?.packed;
     if (this.versionsRead !== null && packed instanceof Uint8Array)
       this.versionsRead += unpackVersions(packed, (_, bytes) => bytes).length;

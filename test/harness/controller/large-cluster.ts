@@ -38,9 +38,10 @@ export interface Cost {
   events: number;
   /** The largest share of the work budget, in units. */
   work: number;
-  /** The maximum for one event; the same for `rowsRead`. */
+  /** The maximum for one event; the same for `rowsRead` and `versionsSearched`. */
   statements: number;
   rowsRead: number;
+  versionsSearched: number;
   /** The number of records in each written batch, without its cause. */
   readonly batches: number[];
   largestBatchBytes: number;
@@ -400,13 +401,15 @@ export class LargeCluster {
 
   /** Runs a turn of the controller in a transaction and measures its cost. */
   #turn<T>(run: () => T): T {
-    const { statements, rowsRead } = this.#sql;
+    const { statements, rowsRead, versionsSearched } = this.#sql;
     const result = this.#sql.transactionSync(run);
     const cost = this.#cost;
     cost.events += 1;
     cost.work = Math.max(cost.work, this.#node?.parts?.budget.spent ?? 0);
     cost.statements = Math.max(cost.statements, this.#sql.statements - statements);
     cost.rowsRead = Math.max(cost.rowsRead, this.#sql.rowsRead - rowsRead);
+    const searched = (this.#sql.versionsSearched ?? 0) - (versionsSearched ?? 0);
+    cost.versionsSearched = Math.max(cost.versionsSearched, searched);
     return result;
   }
 }
@@ -422,6 +425,7 @@ function emptyCost(): Cost {
     work: 0,
     statements: 0,
     rowsRead: 0,
+    versionsSearched: 0,
     batches: [],
     largestBatchBytes: 0,
   };

@@ -19,8 +19,8 @@ export const WORK_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/controller/engine/metadata/applying-log.ts",
-        find: "while (this.hasWork && !this.#budget.isSpent) this.#step();",
-        replace: "while (this.hasWork) this.#step();",
+        find: "while (this.hasWork && !this.#budget.isSpent) {",
+        replace: "while (this.hasWork) {",
       },
     ],
   },

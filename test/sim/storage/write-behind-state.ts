@@ -111,6 +111,10 @@ export class WriteBehindState implements VersionedStore {
     return this.#isInspected ? range.end : this.#store.windowEnd(range);
   }
 
+  get searchedVersions(): number {
+    return this.#store.searchedVersions;
+  }
+
   get isFull(): boolean {
     return this.#store.isFull;
   }

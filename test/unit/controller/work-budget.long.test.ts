@@ -13,7 +13,8 @@ import { oldestReadableOffset } from "../../../src/controller/requests/reads/que
 import type { MetadataRead } from "../../../src/controller/requests/reads/read-table.ts";
 import type { ApiName } from "../../../src/protocol/apis.ts";
 import { filterOf } from "../../../src/state/acls/acl-filter.ts";
-import { LargeCluster } from "../../harness/controller/large-cluster.ts";
+import { VERSIONS_PER_WINDOW } from "../../../src/state/table/write-behind-store.ts";
+import { type Cost, LargeCluster } from "../../harness/controller/large-cluster.ts";
 import { markedPartitions } from "../../support/marked-partitions.ts";
 import { aclFilter } from "../state/acls/acls.ts";
 import { aclsOf, LIVE_BROKER, REQUESTS } from "./budgeted-requests.ts";
@@ -104,6 +105,7 @@ const TASKS: Readonly<Record<TaskName, true>> = {
 };
 
 let cluster: LargeCluster;
+let costOfFailure: Cost;
 
 function expectBounded(run: () => void, rowsOfBatch = 0): void {
   cluster.heartbeat(LIVE_BROKER);
@@ -127,7 +129,9 @@ beforeAll(() => {
   });
   cluster.create(TOPICS, 1);
   cluster.create(1, 5000, "large");
-  cluster.run(60_000, []);
+  cluster.sql.versionsSearched = 0;
+  costOfFailure = cluster.measure(() => cluster.run(60_000, []));
+  cluster.sql.versionsSearched = null;
   cluster.register(LIVE_BROKER);
   cluster.heartbeat(LIVE_BROKER);
   for (const user of ["bob", "carol"]) cluster.call("createAcls", aclsOf(`User:${user}`));
@@ -137,6 +141,12 @@ beforeAll(() => {
 test("most topics have no leader", () => {
   const leaderless = markedPartitions(cluster.view(), "leaderless");
   expect(leaderless.length).toBeGreaterThan(TOPICS / 2);
+});
+
+test("while the brokers fail, no event steps over more rows than its budget pays for", () => {
+  const windows = (DEFAULT_UNITS + MAX_STEP) / WorkCost.WINDOW;
+  expect(costOfFailure.versionsSearched).toBeGreaterThan(0);
+  expect(costOfFailure.versionsSearched).toBeLessThanOrEqual(windows * VERSIONS_PER_WINDOW);
 });
 
 test("the parts of a count add up to the cluster", () => {

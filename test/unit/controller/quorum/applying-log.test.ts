@@ -68,3 +68,26 @@ test("the cluster counts include batches that replace truncated ones from before
   log.counter.onCommit(1);
   expect(log.counter.counts(view, 0)?.topics).toBe(1);
 });
+
+test("an event writes one part of a full buffer however much it has spent, and more only if they fit", () => {
+  const budget = new WorkBudget(2000);
+  let parts = 0;
+  const writeDue = () => {
+    budget.spend(600);
+    return ++parts;
+  };
+  const full = Object.assign(store, { isFull: true, isWriteDue: true, writeDue });
+  const log = new ApplyingLog(inner, full, { budget });
+  append(log, "a", TOPIC_A);
+  log.onDeadline(0);
+  budget.reserveHalf();
+  log.apply();
+  expect([parts, budget.spent]).toEqual([2, 1200]);
+
+  budget.reset();
+  budget.spend(2000);
+  log.onDeadline(0);
+  budget.reserveHalf();
+  log.apply();
+  expect(parts).toBe(3);
+});

@@ -90,6 +90,25 @@ test("deleted rows count against the work budget in the scan that steps over the
   expect((units[0] ?? 0) - (units[1] ?? 0)).toBeCloseTo((KEYS - 3) * WorkCost.DELETED_ROW);
 });
 
+test.each([
+  { deleted: 0, versions: 16 },
+  { deleted: 100, versions: 16 + 1024 },
+])("a search behind $deleted deleted rows reads and pays for $versions versions", (expected) => {
+  const table = new SqlVersionedStore(new NodeSql());
+  const rows = Array.from({ length: 3000 }, (_, index) => ({
+    key: `k${1000 + index}`,
+    value: index < expected.deleted ? null : VALUE,
+  }));
+  table.putAll(0, rows);
+  const windowEnd = vi.spyOn(table, "windowEnd");
+  const budget = new WorkBudget();
+  const store = new CountedStore(new WriteBehindStore(table), budget);
+  expect(store.scanFirst({ start: "k", end: "l" }, 0)).toMatchObject(rows[expected.deleted]!);
+  expect(windowEnd.mock.calls.reduce((sum, [, count]) => sum + count!, 0)).toBe(expected.versions);
+  const scanCost = WorkCost.SCAN + WorkCost.READ_ROW + WorkCost.DELETED_ROW * expected.deleted;
+  expect(budget.spent).toBeCloseTo(scanCost + (WorkCost.WINDOW * expected.versions) / 1024, 1);
+});
+
 test("scans find the rows that are written into such runs, or return with a truncation", async () => {
   const index = fc.nat({ max: KEYS });
   const step = fc.record({
