@@ -272,6 +272,7 @@ export class QuorumState {
 
   transitionToLeader(role: Omit<Leader, "kind">): void {
     assert(this.#role.kind === "candidate", `Cannot become leader from ${this.#role.kind}`);
+    assert(this.hasVotedFor(this.#self), "Cannot become leader without its own stored vote");
     this.#save({ ...this.#election, leaderId: this.#self.id });
     this.#enter({ kind: "leader", ...role }, "election-won");
   }
@@ -317,6 +318,9 @@ export class QuorumState {
 
   /** Stores the election. The floor is kept, because it outlasts epochs and votes. */
   #save(change: ElectionState): void {
+    assert(change.leaderEpoch >= this.epoch, "Cannot store an earlier epoch");
+    const isVoteFree = change.leaderEpoch > this.epoch || this.votedId === -1;
+    assert(isVoteFree || change.votedId === this.votedId, "Cannot change the vote of an epoch");
     const election = { ...change, floor: this.#election.floor };
     this.#store.save(election);
     this.#election = election;

@@ -74,6 +74,10 @@ export class RaftOutbox {
   readonly #calls = new Map<number, Call>();
   #lastCorrelationId = 0;
 
+  get hasCalls(): boolean {
+    return this.#calls.size > 0;
+  }
+
   /** Queues a call to a voter and returns its correlation id. */
   send<N extends PeerApi>(to: number, api: N, body: RequestInit<N>, timeoutMs: number): number {
     const correlationId = this.#open({ api, to });

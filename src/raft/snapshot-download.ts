@@ -4,13 +4,13 @@
  * log with it.
  */
 
+import { assert } from "../base/assert.ts";
 import { DamageError } from "../base/damage-error.ts";
 import { ErrorCode } from "../base/error-code.ts";
 import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { METADATA_TOPIC } from "../base/uuid.ts";
 import type { ResponseOf } from "../protocol/apis.ts";
 import type { Core, SnapshotDownload } from "./core.ts";
-import type { SnapshotId } from "./storage/snapshot-store.ts";
 
 type Chunk = ResponseOf<"fetchSnapshot">["topics"][number]["partitions"][number];
 
@@ -64,7 +64,7 @@ export function storeChunk(core: Core, chunk: Chunk): boolean {
     core.abortDownload();
     return false;
   }
-  if (isComplete === true) install(core, download.id);
+  if (isComplete === true) install(core, download);
   return true;
 }
 
@@ -83,7 +83,8 @@ function append({ id, writer }: SnapshotDownload, chunk: Chunk): boolean {
   return true;
 }
 
-function install(core: Core, id: SnapshotId): void {
+function install(core: Core, { id, leaderEpoch }: SnapshotDownload): void {
+  assert(leaderEpoch === core.quorumState.epoch, "Cannot install another leader's snapshot");
   core.download = null;
   core.log.reset(id);
   core.acknowledgedEndOffset = id.endOffset;

@@ -74,6 +74,7 @@ export function changeVoters(core: Core, change: VoterChange): Refusal | null {
       "The active controller cannot remove itself. Retry when another voter leads.",
     );
   }
+  assert(Math.abs(next.length - core.voters.voters.length) <= 1, "Cannot change several voters");
   const role = core.quorumState.role as Leader;
   const { kind, voter } = change;
   if (kind === "add")

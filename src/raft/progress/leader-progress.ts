@@ -3,6 +3,7 @@
  * id.
  */
 
+import { assert } from "../../base/assert.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { isReplicaOf, type ReplicaKey, type Voter } from "../membership/voter-set.ts";
@@ -197,6 +198,7 @@ export function updateProgress(
   leaderEndOffset: number,
   nowMs: number,
 ): void {
+  assert(fetchOffset <= leaderEndOffset, "A prefix of the leader's log cannot be longer than it");
   // The offset decreases if the replica has lost its log (KAFKA-12181).
   progress.endOffset = fetchOffset;
   progress.sentEndOffset = fetchOffset;

@@ -3,6 +3,8 @@
  * to the next.
  */
 
+import { assert } from "../../base/assert.ts";
+
 export class ReadBarrierIds {
   #newest = 0;
   /** The newest barrier that voters were asked to confirm. */
@@ -44,6 +46,8 @@ export class ReadBarrierIds {
 
   /** A majority has confirmed all barriers up to `id`. */
   onCompleted(id: number): void {
+    assert(id > this.#completed, "Read barriers complete in order");
+    assert(id <= this.#newest, "Cannot complete a read barrier that does not exist yet");
     this.#completed = id;
   }
 

@@ -42,6 +42,11 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
         find: "this.hasVotedFor(candidate) || (this.votedId === -1 && this.leaderId === -1),",
         replace: "true,",
       },
+      {
+        file: "src/raft/quorum-state.ts",
+        find: "isVoteFree || change.votedId === this.votedId,",
+        replace: "true,",
+      },
     ],
   },
   {

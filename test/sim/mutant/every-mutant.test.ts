@@ -6,10 +6,12 @@ import { HTTP_CHECKS } from "../http/checks/names.ts";
 import { OLDER_BUILD } from "../tool/older-build.ts";
 import { everyInvariant } from "../world/every-invariant.ts";
 import { everyMutant } from "./every-mutant.ts";
+import { WITHOUT_ASSERTIONS } from "./without-assertions.ts";
 
 const patches = everyMutant
   .flatMap(({ name, patches: own }) => own.map((patch) => ({ name, ...patch })))
-  .concat(OLDER_BUILD.map((patch) => ({ name: "older build", ...patch })));
+  .concat(OLDER_BUILD.map((patch) => ({ name: "older build", ...patch })))
+  .concat(WITHOUT_ASSERTIONS.map((patch) => ({ name: "a build without assertions", ...patch })));
 
 test.each(patches)("the text that $name replaces occurs once in $file", ({ file, find }) => {
   const source = readFileSync(new URL(`../../../${file}`, import.meta.url), "utf8");

@@ -13,7 +13,7 @@ export interface Mutant {
   readonly patches: readonly Patch[];
   /**
    * The invariant that must detect the bug: seeds in which another invariant breaks first do not
-   * count.
+   * count. Such a bug runs `WITHOUT_ASSERTIONS`.
    */
   readonly detectedBy?: string;
   /**

@@ -3,6 +3,7 @@
 import { drawPlan } from "../features.ts";
 import type { HttpPlan } from "../http/plan.ts";
 import { everyMutant } from "../mutant/every-mutant.ts";
+import { WITHOUT_ASSERTIONS } from "../mutant/without-assertions.ts";
 import type { Plan } from "../plan.ts";
 import { type Run, simulate } from "../simulate.ts";
 import type { Build } from "../world/controller-instance.ts";
@@ -54,7 +55,7 @@ async function buildsFor(mutant: string | null): Promise<Builds> {
 function patchesOf(mutant: string): readonly Patch[] {
   const found = everyMutant.find(({ name }) => name === mutant);
   if (found === undefined) throw new Error(`Unknown planted bug ${mutant}`);
-  return found.patches;
+  return [...found.patches, ...(found.detectedBy === undefined ? [] : WITHOUT_ASSERTIONS)];
 }
 
 function load(name: string, patches: readonly Patch[]): Promise<Build> {

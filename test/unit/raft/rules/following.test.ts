@@ -5,9 +5,16 @@ import { concatBytes } from "../../../../src/base/concat-bytes.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
 import { encodeBatch } from "../../../../src/protocol/record-batch.ts";
+import { MAX_BATCH_BYTES } from "../../../../src/raft/storage/raft-log.ts";
 import { MemoryLog } from "../../../support/memory-log.ts";
 import { votersBatch } from "../../regress/voters-batch.ts";
-import { DIRECTORY, type FetchedInit, fetchResponse, votersOf } from "../lone-replica.ts";
+import {
+  DIRECTORY,
+  dataBatch,
+  type FetchedInit,
+  fetchResponse,
+  votersOf,
+} from "../lone-replica.ts";
 import { ApplyingLog, fetchedPosition, follower, leader, records, Scenario } from "./scenario.ts";
 
 const IN_EPOCH_4 = { stored: { leaderEpoch: 4 } };
@@ -69,6 +76,23 @@ test.each<[string, FetchedInit]>([
 ])("a response with %s changes nothing, and the fetch is retried", (_, fields) => {
   const voter = follower(IN_EPOCH_4);
   voter.answerFetch({ highWatermark: 5n, ...fields });
+  expectIgnored(voter);
+});
+
+test("a divergence inside a batch changes nothing, and the fetch is retried", () => {
+  const voter = follower(IN_EPOCH_4);
+  voter.answerFetch({ records: dataBatch(5, 4, 3) });
+  expect(voter.sent()).toEqual(["fetch from 3 at 8"]);
+  voter.answerFetch(diverging(4, 6));
+  expect(voter.msUntil("fetch from 3")).toBe(20);
+  expect(position(voter)).toEqual({ end: 8, epoch: 4, committed: -1 });
+});
+
+test("a batch that is too large for the log changes nothing, and the fetch is retried", () => {
+  const voter = follower(IN_EPOCH_4);
+  const header = { baseOffset: 5, leaderEpoch: 4, timestampMs: 5, control: false };
+  const record = { key: null, value: new Uint8Array(MAX_BATCH_BYTES) };
+  voter.answerFetch({ records: encodeBatch({ ...header, records: [record] }) });
   expectIgnored(voter);
 });
 
