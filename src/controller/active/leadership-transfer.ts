@@ -37,18 +37,11 @@ export class LeadershipTransfer {
     readonly successor: Voter;
     readonly deadlineMs: number;
     readonly responder: Responder | null;
-    readonly onResigned: () => void;
+    readonly response: object | undefined;
   } | null = null;
 
   constructor(parts: TransferParts) {
     this.#parts = parts;
-  }
-
-  /**
-   * Returns REQUEST_TIMED_OUT if the voter is too far behind to pause changes for it, or else null.
-   */
-  lagRefusal(successor: Voter, nowMs: number): Refusal | null {
-    return this.#parts.replica.keepsUp(successor, nowMs) ? null : behind(successor);
   }
 
   /**
@@ -65,17 +58,12 @@ export class LeadershipTransfer {
 
   /**
    * Starts a transfer. Call it from a queued change, so that no other change or transfer is in
-   * progress. If it fails, `responder` gets the error. On success we call `onResigned`, which by
-   * default sends NOT_CONTROLLER, so that the sender retries its request at the new leader.
-   * `responder` is null if nobody has asked for the transfer.
+   * progress. If it fails, `responder` gets the error. On success it gets `response`, or by
+   * default NOT_CONTROLLER, so that the sender retries its request at the new leader. `responder`
+   * is null if nobody has asked for the transfer.
    */
-  begin(
-    successor: Voter,
-    nowMs: number,
-    responder: Responder | null,
-    onResigned = () => referToNextLeader(responder),
-  ): void {
-    this.#pending = { successor, deadlineMs: nowMs + TIMEOUT_MS, responder, onResigned };
+  begin(successor: Voter, nowMs: number, responder: Responder | null, response?: object): void {
+    this.#pending = { successor, deadlineMs: nowMs + TIMEOUT_MS, responder, response };
     this.#parts.scheduler.holdChanges(true);
   }
 
@@ -83,12 +71,13 @@ export class LeadershipTransfer {
   settle(nowMs: number): void {
     if (this.#pending === null) return;
     const { replica, metadata } = this.#parts;
-    const { successor, deadlineMs, responder, onResigned } = this.#pending;
+    const { successor, deadlineMs, responder, response } = this.#pending;
     const reached = Math.min(this.#progressOf(successor)?.endOffset ?? -1, replica.highWatermark);
     if (reached >= metadata.log.endOffset) {
       replica.resign(nowMs, successor.id);
       this.#end();
-      onResigned();
+      if (response === undefined) referToNextLeader(responder);
+      else responder?.respond(response, null);
     } else if (nowMs >= deadlineMs) {
       this.#end();
       responder?.respond(errorFields(behind(successor)), null);
@@ -120,7 +109,8 @@ function referToNextLeader(responder: Responder | null): void {
   responder?.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1), true);
 }
 
-function behind({ id }: Voter): Refusal {
+/** The refusal if a voter is too far behind to take over. */
+export function behind({ id }: Voter): Refusal {
   const message = `Controller ${id} has not caught up with the leader. Check that it runs, and retry.`;
   return new Refusal(ErrorCode.REQUEST_TIMED_OUT, message);
 }

@@ -1,15 +1,8 @@
-/**
- * The permission that each Kafka API requires (KIP-11, KIP-500), checked before its handler runs.
- */
+/** Checks the permission that a Kafka API requires (KIP-11, KIP-500) before its handler runs. */
 
 import { ErrorCode } from "../../../base/error-code.ts";
 import { Refusal } from "../../../base/refusal.ts";
-import {
-  AclOperation,
-  CLUSTER_NAME,
-  nameOf,
-  ResourceType,
-} from "../../../protocol/acl-vocabulary.ts";
+import { AclOperation, CLUSTER_NAME, ResourceType } from "../../../protocol/acl-vocabulary.ts";
 import { APIS, type ApiName } from "../../../protocol/apis.ts";
 import { isBrokerPrincipal } from "./broker-principal.ts";
 import type { Caller } from "./caller.ts";
@@ -18,80 +11,32 @@ const { CLUSTER_ACTION, ALTER, ALTER_CONFIGS, DESCRIBE } = AclOperation;
 
 /**
  * What an API requires:
- * - An ACL operation on the cluster.
+ * - An ACL operation on the cluster. CLUSTER_ACTION marks the APIs of brokers and controllers.
  * - "per-resource", if its handler checks the permission for each resource in the request.
  * - "none", if it needs no ACL.
  */
-type RequiredOperation = number | "per-resource" | "none";
-
-/** The type requires an entry for every API, so a new API cannot be forgotten. */
-const REQUIRED_OPERATIONS: { readonly [N in ApiName]: RequiredOperation } = {
-  fetch: CLUSTER_ACTION,
-  fetchSnapshot: CLUSTER_ACTION,
-  vote: CLUSTER_ACTION,
-  beginQuorumEpoch: CLUSTER_ACTION,
-  endQuorumEpoch: CLUSTER_ACTION,
-  updateRaftVoter: CLUSTER_ACTION,
-  envelope: CLUSTER_ACTION,
-  alterPartition: CLUSTER_ACTION,
-  brokerRegistration: CLUSTER_ACTION,
-  brokerHeartbeat: CLUSTER_ACTION,
-  controllerRegistration: CLUSTER_ACTION,
-  allocateProducerIds: CLUSTER_ACTION,
-  assignReplicasToDirs: CLUSTER_ACTION,
-  updateFeatures: ALTER,
-  unregisterBroker: ALTER,
-  unregisterController: ALTER,
-  addRaftVoter: ALTER,
-  removeRaftVoter: ALTER,
-  electLeaders: ALTER,
-  alterPartitionReassignments: ALTER,
-  createAcls: ALTER,
-  deleteAcls: ALTER,
-  alterUserScramCredentials: ALTER,
-  describeCluster: ALTER,
-  alterClientQuotas: ALTER_CONFIGS,
-  describeQuorum: DESCRIBE,
-  listPartitionReassignments: DESCRIBE,
-  describeAcls: DESCRIBE,
-  createTopics: "per-resource",
-  deleteTopics: "per-resource",
-  createPartitions: "per-resource",
-  describeConfigs: "per-resource",
-  alterConfigs: "per-resource",
-  incrementalAlterConfigs: "per-resource",
-  describeUserScramCredentials: "per-resource",
-  // Owners and renewers of a token need no ACL. For the tokens of others the handlers check the
-  // permission.
-  createDelegationToken: "none",
-  renewDelegationToken: "none",
-  expireDelegationToken: "none",
-  describeDelegationToken: "none",
-  apiVersions: "none",
-  saslHandshake: "none",
-  saslAuthenticate: "none",
-};
-
-/** True for the APIs that only brokers and controllers use. */
-export function isBrokerApi(api: ApiName): boolean {
-  return REQUIRED_OPERATIONS[api] === CLUSTER_ACTION;
-}
+export type ApiPermission = keyof typeof AclOperation | "per-resource" | "none";
 
 /** Why the caller must not use the API at all, or null. */
-export function authorizationRefusal(api: ApiName, caller: Caller): Refusal | null {
+export function authorizationRefusal(
+  api: ApiName,
+  permission: ApiPermission,
+  caller: Caller,
+): Refusal | null {
   // Kafka's tools start with DescribeCluster, even through a bridge, which has a broker's token.
   // The response only lists endpoints that a broker can read in the log anyway.
   const isBrokerLookup = api === "describeCluster" && isBrokerPrincipal(caller.principal);
-  const operation = isBrokerLookup ? DESCRIBE : REQUIRED_OPERATIONS[api];
+  const operation = isBrokerLookup ? "DESCRIBE" : permission;
   if (operation === "none") return null;
   if (!caller.isAuthorizerReady) {
     // A broker retries after this error, whereas CLUSTER_AUTHORIZATION_FAILED would shut it down.
     return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, "The ACLs are not known yet.");
   }
-  if (operation === "per-resource" || caller.authorize(onCluster(operation))) return null;
+  if (operation === "per-resource" || caller.authorize(onCluster(AclOperation[operation])))
+    return null;
   // Over HTTP we need no message, because the gateway names the permission that its route requires.
   if (caller.kind !== "connection") return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
-  const message = `Request ${APIS[api].name} needs ${nameOf(AclOperation, operation)} permission.`;
+  const message = `Request ${APIS[api].name} needs ${operation} permission.`;
   return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
 }
 

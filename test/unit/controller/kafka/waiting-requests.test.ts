@@ -3,7 +3,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { complete } from "../../../../src/base/steps.ts";
-import { CONFIG_HANDLERS } from "../../../../src/controller/requests/kafka/handlers/config-handlers.ts";
+import { CONFIG_APIS } from "../../../../src/controller/requests/kafka/handlers/config-handlers.ts";
 import { KafkaConnection } from "../../../../src/controller/requests/kafka/kafka-connection.ts";
 import { clusterWithBroker, creation } from "./requests.ts";
 
@@ -20,7 +20,7 @@ test.each(["alterConfigs", "incrementalAlterConfigs"] as const)(
       validateOnly: false,
     };
     const context = { caller: { authorize }, responder: { respond } };
-    complete(CONFIG_HANDLERS[api](parts, request, context as never)!);
+    complete(CONFIG_APIS[api].handle(parts, request, context as never)!);
     expect(respond.mock.calls).toMatchObject([
       [{ responses: [{ errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED }] }, null],
     ]);

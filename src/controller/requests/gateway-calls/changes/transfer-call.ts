@@ -4,17 +4,15 @@ import { ErrorCode } from "../../../../base/error-code.ts";
 import { Refusal } from "../../../../base/refusal.ts";
 import { int32 } from "../../../../limits/call-input.ts";
 import { causeRecord } from "../../../../protocol/batch-cause.ts";
-import { errorFields, responseOnly } from "../../../../state/model/decision.ts";
+import { type Decision, errorFields } from "../../../../state/model/decision.ts";
 import { choosing } from "../../../active/leadership-choice.ts";
-import { notControllerMessage } from "../../../quorum/not-controller.ts";
+import { behind } from "../../../active/leadership-transfer.ts";
+import { respondWith } from "../../kafka/handlers/voter-handlers.ts";
 import { alterCluster } from "../../reads/queries/read-permissions.ts";
 import { changeCall } from "./gateway-change.ts";
 
 /** The response when the requested voter leads, or when we have resigned in its favour. */
-const DONE: { errorCode: number; errorMessage: string | null } = {
-  errorCode: ErrorCode.NONE,
-  errorMessage: null,
-};
+const DONE = errorFields(null);
 
 export const transferCalls = {
   /**
@@ -29,25 +27,22 @@ export const transferCalls = {
     resources: ({ controllerId }) => [`Controller:${controllerId}`],
     permission: alterCluster,
     isChange: false,
-    decide({ controllerId: id }, { parts, active, cause, responder, nowMs }) {
+    decide({ controllerId: id }, turn): Decision<typeof DONE> | null {
+      const { parts, active, cause, responder, nowMs } = turn;
       const successor = parts.replica.voters().find((voter) => voter.id === id);
-      if (successor === undefined || id === parts.settings.controllerId) {
+      const isLeader = successor?.id === parts.settings.controllerId;
+      if (isLeader) active.transfer.isLeaderChosen = true;
+      if (successor === undefined || isLeader) {
         const notFound = new Refusal(ErrorCode.VOTER_NOT_FOUND, `Controller ${id} is not a voter.`);
-        const response: typeof DONE = successor === undefined ? errorFields(notFound) : DONE;
-        if (successor !== undefined) active.transfer.isLeaderChosen = true;
-        return { ...responseOnly(response), deadlineMs: 0 };
-      }
-      const lag = active.transfer.lagRefusal(successor, nowMs);
-      if (lag === null) {
+        respondWith(active, isLeader ? null : notFound, turn);
+      } else if (!parts.replica.keepsUp(successor, nowMs)) {
+        respondWith(active, behind(successor), turn);
+      } else {
         // Make the successor fetch one more record. In an idle cluster, a voter that has just
         // stopped would otherwise look caught up.
         active.pipeline.append({ records: [causeRecord(choosing(id, cause))], atomic: true });
-        active.transfer.begin(successor, nowMs, responder, () => responder.respond(DONE, null));
-      } else if (active.isNew(nowMs)) {
-        // We were only just elected, and may not know the voter's progress yet. Have the gateway
-        // retry.
-        responder.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1), true);
-      } else responder.respond(errorFields(lag), null);
+        active.transfer.begin(successor, nowMs, responder, DONE);
+      }
       return null;
     },
     underApache: {

@@ -1,6 +1,7 @@
 /** Handlers for client quotas, SCRAM credentials and delegation tokens. */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
+import { SeededSet } from "../../../../base/seeded-keys.ts";
 import { AclOperation } from "../../../../protocol/acl-vocabulary.ts";
 import { decideAlterUserScramCredentials } from "../../../../state/credentials/decide-alter-user-scram-credentials.ts";
 import { decideCreateDelegationToken } from "../../../../state/credentials/decide-create-delegation-token.ts";
@@ -16,33 +17,68 @@ import type { Settings } from "../../../config/settings.ts";
 import type { QuorumClock } from "../../../quorum/peers/quorum-clock.ts";
 import { onCluster } from "../../authorization/authorization.ts";
 import { voterCredentialRefusal } from "../../authorization/voter-rights.ts";
-import {
-  type Handlers,
-  LINEARIZABLE,
-  localRead,
-  mutation,
-  type RequestContext,
-} from "./handler.ts";
+import { quotaOf, userOf } from "../../dispatch/resource-names.ts";
+import type { Declarations } from "./declaration.ts";
+import { localRead, mutation, type RequestContext } from "./handler.ts";
 
-export const CLIENT_HANDLERS = {
-  alterClientQuotas: mutation(
-    (view, request) => decideAlterClientQuotas(request, view),
-    LINEARIZABLE,
-  ),
-  alterUserScramCredentials: mutation(
-    (view, request, { caller }, { settings }) =>
+export const CLIENT_APIS = {
+  alterClientQuotas: {
+    permission: "ALTER_CONFIGS",
+    lane: "client",
+    resources: ({ entries }) => entries.map(({ entity }) => quotaOf(entity)),
+    batch: { recordTypes: ["clientQuota"], results: ({ entries }) => entries },
+    errorBody: ({ entries }, error) => ({
+      entries: entries.map(({ entity }) => ({ entity, ...error })),
+    }),
+    hasGenericErrorText: true,
+    handle: mutation((view, request) => decideAlterClientQuotas(request, view)),
+  },
+  alterUserScramCredentials: {
+    permission: "ALTER",
+    lane: "client",
+    resources: ({ deletions, upsertions }) => [...deletions, ...upsertions].map(userOf),
+    batch: {
+      recordTypes: ["userScramCredential", "removeUserScramCredential"],
+      results: ({ results }) => results,
+    },
+    errorBody({ deletions, upsertions }, error) {
+      const users = new SeededSet([...deletions, ...upsertions].map(({ name }) => name));
+      return { results: [...users].sort().map((user) => ({ user, ...error })) };
+    },
+    handle: mutation((view, request, { caller }, { settings }) =>
       decideAlterUserScramCredentials(request, view, (user) =>
         voterCredentialRefusal(settings.config, caller, user),
       ),
-    LINEARIZABLE,
-  ),
-  describeUserScramCredentials: localRead((view, request, { caller }) => {
-    if (caller.authorize(onCluster(AclOperation.DESCRIBE)))
-      return describeUserScramCredentials(request, view);
-    return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage: null };
-  }),
-  createDelegationToken: mutation(
-    (view, request, context, { settings, clock, prng }) =>
+    ),
+  },
+  describeUserScramCredentials: {
+    permission: "per-resource",
+    lane: "read",
+    handle: localRead((view, request, { caller }) => {
+      if (caller.authorize(onCluster(AclOperation.DESCRIBE)))
+        return describeUserScramCredentials(request, view);
+      return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage: null };
+    }),
+  },
+  // A token's owner and renewers need no ACL. For other callers, the handlers check the ACLs.
+  createDelegationToken: {
+    permission: "none",
+    lane: "client",
+    resources: ({ ownerPrincipalName: name }) => (name === null ? [] : [userOf({ name })]),
+    // Kafka responds with the anonymous principal when it has not determined the requester.
+    errorBody: (_request, { errorCode }, version) => ({
+      errorCode,
+      principalType: "User",
+      principalName: "ANONYMOUS",
+      ...(version >= 3 && {
+        tokenRequesterPrincipalType: "User",
+        tokenRequesterPrincipalName: "ANONYMOUS",
+      }),
+      issueTimestampMs: -1n,
+      expiryTimestampMs: -1n,
+      maxTimestampMs: -1n,
+    }),
+    handle: mutation((view, request, context, { settings, clock, prng }) =>
       decideCreateDelegationToken(request, view, {
         ...tokenContext(settings, clock, context),
         prng,
@@ -53,29 +89,39 @@ export const CLIENT_HANDLERS = {
         maxRenewersBytes: settings.config.delegationMaxRenewersBytes,
         authorize: (action) => context.caller.authorize(action),
       }),
-    LINEARIZABLE,
-  ),
-  renewDelegationToken: mutation(
-    (view, request, context, { settings, clock }) =>
+    ),
+  },
+  renewDelegationToken: {
+    permission: "none",
+    lane: "client",
+    resources: (_request, tokenId) => [`DelegationToken:${tokenId}`],
+    handle: mutation((view, request, context, { settings, clock }) =>
       decideRenewDelegationToken(request, view, {
         ...tokenContext(settings, clock, context),
         expiryTimeMs: settings.config.delegationTokenExpiryTimeMs,
       }),
-    LINEARIZABLE,
-  ),
-  expireDelegationToken: mutation(
-    (view, request, context, { settings, clock }) =>
+    ),
+  },
+  expireDelegationToken: {
+    permission: "none",
+    lane: "client",
+    resources: (_request, tokenId) => [`DelegationToken:${tokenId}`],
+    handle: mutation((view, request, context, { settings, clock }) =>
       decideExpireDelegationToken(request, view, tokenContext(settings, clock, context)),
-    LINEARIZABLE,
-  ),
-  describeDelegationToken: localRead((view, request, context, { settings, clock }) =>
-    describeDelegationTokens(request, view, {
-      ...tokenContext(settings, clock, context),
-      version: context.version,
-      authorize: (action) => context.caller.authorize(action),
-    }),
-  ),
-} satisfies Handlers;
+    ),
+  },
+  describeDelegationToken: {
+    permission: "none",
+    lane: "read",
+    handle: localRead((view, request, context, { settings, clock }) =>
+      describeDelegationTokens(request, view, {
+        ...tokenContext(settings, clock, context),
+        version: context.version,
+        authorize: (action) => context.caller.authorize(action),
+      }),
+    ),
+  },
+} satisfies Declarations;
 
 function tokenContext(
   { tokenHmacs }: Settings,

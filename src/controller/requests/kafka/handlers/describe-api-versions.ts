@@ -4,16 +4,15 @@
  */
 
 import { ErrorCode } from "../../../../base/error-code.ts";
-import {
-  APIS,
-  type ApiName,
-  type RequestOf,
-  type ResponseInit,
-} from "../../../../protocol/apis.ts";
+import { APIS, type RequestOf, type ResponseInit } from "../../../../protocol/apis.ts";
 import { CONTROLLER_CALL, CONTROLLER_SOFTWARE_NAME } from "../../../../protocol/controller-call.ts";
 import { SUPPORTED_FEATURES } from "../../../../state/features/features.ts";
 
 const SOFTWARE_NAME = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
+
+const API_KEYS = Object.values(APIS)
+  .map(({ key, request: { minVersion, maxVersion } }) => ({ apiKey: key, minVersion, maxVersion }))
+  .sort((a, b) => a.apiKey - b.apiKey);
 
 /** The finalized feature levels at the high watermark that this controller knows. */
 interface FinalizedFeatures {
@@ -37,17 +36,12 @@ export function unsupportedApiVersions(): ResponseInit<"apiVersions"> {
 export function describeApiVersions(
   request: RequestOf<"apiVersions">,
   version: number,
-  served: readonly ApiName[],
   finalized: FinalizedFeatures,
 ): ResponseInit<"apiVersions"> {
   if (!isValid(request, version)) return { errorCode: ErrorCode.INVALID_REQUEST };
-  const apiKeys = served.map((name) => {
-    const { key, request: schema } = APIS[name];
-    return { apiKey: key, minVersion: schema.minVersion, maxVersion: schema.maxVersion };
-  });
   const isController = request.clientSoftwareName === CONTROLLER_SOFTWARE_NAME;
   return {
-    apiKeys: isController ? [...apiKeys, CONTROLLER_CALL] : apiKeys,
+    apiKeys: isController ? [...API_KEYS, CONTROLLER_CALL] : API_KEYS,
     // Clients below version 4 cannot parse a range that begins at 0.
     supportedFeatures: SUPPORTED_FEATURES.filter(
       ({ minVersion }) => version >= 4 || minVersion > 0,

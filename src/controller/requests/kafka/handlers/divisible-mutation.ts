@@ -13,7 +13,7 @@ import type { DivisibleApi } from "../../../../protocol/request-frame.ts";
 import { type Decision, responseOnly } from "../../../../state/model/decision.ts";
 import type { MetadataView } from "../../../../state/model/metadata-view.ts";
 import type { DecisionScope } from "../../../active/decision-scope.ts";
-import { type Handler, inParts, mutation, type RequestContext } from "./handler.ts";
+import { type Handler, inParts, nodeMutation, type RequestContext } from "./handler.ts";
 
 /** Entries of a response that belong to one directory or topic. */
 interface Group {
@@ -29,7 +29,7 @@ const MAX_ENTRIES = 1_000_000;
 type PartResponse = { readonly errorCode?: number | undefined };
 
 /**
- * Like `mutation`, but decides each part on the state that the previous part has left. Other
+ * Like `nodeMutation`, but decides each part on the state that the previous part has left. Other
  * changes may run in between. We respond when the last part is committed. `groupsName` is the
  * response field whose entries are merged.
  */
@@ -42,7 +42,7 @@ export function divisibleMutation<N extends DivisibleApi>(
     scope: DecisionScope,
   ) => Decision<PartResponse>,
 ): Handler<N> {
-  return mutation<N>((view, request, context, scope) => {
+  return nodeMutation<N>((view, request, context, scope) => {
     const { moreParts } = context;
     if (moreParts === undefined) return decide(view, request, context, scope);
     return inParts(scope, context, decidingParts(moreParts));

@@ -7,13 +7,8 @@ import { minIsrWarningFor, staticMinIsr } from "../../../../state/features/clust
 import { decideUpdateFeatures } from "../../../../state/features/decide-update-features.ts";
 import { KRAFT_FEATURE, KRAFT_VERSION } from "../../../../state/features/features.ts";
 import { identifyStaticVoters } from "../../../quorum/membership/quorum-upgrade.ts";
-import {
-  type Handler,
-  type HandlerParts,
-  type Handlers,
-  LINEARIZABLE,
-  mutation,
-} from "./handler.ts";
+import type { Declarations } from "./declaration.ts";
+import { type Handler, type HandlerParts, mutation } from "./handler.ts";
 
 /** Like an Apache controller, we ignore the request's own timeout, and use this instead. */
 const TIMEOUT_MS = 60_000;
@@ -62,17 +57,25 @@ function updating(
     if (upgrade !== null && typeof upgrade !== "string" && decision.records.length > 0)
       replica.upgradeVoters(upgrade, scheduler.nowMs);
     return decision;
-  }, LINEARIZABLE);
+  });
 }
 
-export const FEATURE_HANDLERS = {
-  updateFeatures,
-  unregisterController: mutation(
-    (view, request, _context, { settings, voters }) =>
+export const FEATURE_APIS = {
+  updateFeatures: {
+    permission: "ALTER",
+    lane: "client",
+    resources: ({ featureUpdates }) => featureUpdates.map(({ feature }) => `Feature:${feature}`),
+    handle: updateFeatures,
+  },
+  unregisterController: {
+    permission: "ALTER",
+    lane: "client",
+    resources: ({ controllerId }) => [`Controller:${controllerId}`],
+    handle: mutation((view, request, _context, { settings, voters }) =>
       decideUnregisterController(request, view, {
         activeId: settings.controllerId,
         voterIds: voters().map(({ id }) => id),
       }),
-    LINEARIZABLE,
-  ),
-} satisfies Handlers;
+    ),
+  },
+} satisfies Declarations;

@@ -21,7 +21,9 @@ import {
   callerTopicPermissions,
   isTopicHidden,
 } from "../../authorization/caller-topic-permissions.ts";
-import { type Handlers, LINEARIZABLE, mutation, type RequestContext } from "./handler.ts";
+import { topic } from "../../dispatch/resource-names.ts";
+import type { Declarations } from "./declaration.ts";
+import { mutation, type RequestContext } from "./handler.ts";
 
 /**
  * Decides within the mutation quota of the caller. From version `strictSince`, a topic that exceeds
@@ -70,9 +72,14 @@ function quotaOf(
 /** The first versions whose clients know THROTTLING_QUOTA_EXCEEDED. */
 const STRICT_SINCE = { createTopics: 6, deleteTopics: 5, createPartitions: 3 } as const;
 
-export const TOPIC_HANDLERS = {
-  createTopics: mutation(
-    (view, request, context, scope) =>
+export const TOPIC_APIS = {
+  createTopics: {
+    permission: "per-resource",
+    lane: "client",
+    resources: ({ topics }) => topics.map(({ name }) => topic(name)),
+    batch: { recordTypes: ["topic"], results: ({ topics }) => topics },
+    errorBody: ({ topics }, error) => ({ topics: topics.map(({ name }) => ({ name, ...error })) }),
+    handle: mutation((view, request, context, scope) =>
       withLimits(view, scope, context, STRICT_SINCE.createTopics, (quota, policies) =>
         decideCreateTopics(request, view, {
           prng: scope.prng,
@@ -92,10 +99,22 @@ export const TOPIC_HANDLERS = {
           policies,
         }),
       ),
-    LINEARIZABLE,
-  ),
-  deleteTopics: mutation(
-    (view, request, context, scope) =>
+    ),
+  },
+  deleteTopics: {
+    permission: "per-resource",
+    lane: "client",
+    resources: ({ topics, topicNames }) =>
+      [...topicNames, ...topics.map(({ name, topicId }) => name ?? topicId)].map(topic),
+    batch: { recordTypes: ["removeTopic"], results: ({ responses }) => responses },
+    // Each version has only one of the two lists.
+    errorBody: ({ topics, topicNames }, { errorCode }) => ({
+      responses: [
+        ...topicNames.map((name) => ({ name, errorCode })),
+        ...topics.map(({ name, topicId }) => ({ name, topicId, errorCode })),
+      ],
+    }),
+    handle: mutation((view, request, context, scope) =>
       withLimits(view, scope, context, STRICT_SINCE.deleteTopics, (quota, policies) =>
         decideDeleteTopics(request, view, {
           version: context.version,
@@ -105,10 +124,15 @@ export const TOPIC_HANDLERS = {
           policies,
         }),
       ),
-    LINEARIZABLE,
-  ),
-  createPartitions: mutation(
-    (view, request, context, scope) =>
+    ),
+  },
+  createPartitions: {
+    permission: "per-resource",
+    lane: "client",
+    resources: ({ topics }) => topics.map(({ name }) => topic(name)),
+    batch: { recordTypes: ["partition"], results: ({ results }) => results },
+    errorBody: ({ topics }, error) => ({ results: topics.map(({ name }) => ({ name, ...error })) }),
+    handle: mutation((view, request, context, scope) =>
       withLimits(view, scope, context, STRICT_SINCE.createPartitions, (quota, policies) =>
         decideCreatePartitions(request, view, {
           prng: scope.prng,
@@ -119,9 +143,9 @@ export const TOPIC_HANDLERS = {
           policies,
         }),
       ),
-    LINEARIZABLE,
-  ),
-} satisfies Handlers;
+    ),
+  },
+} satisfies Declarations;
 
 /**
  * Applies quorate.max.partitions. Refuses nothing until the controller has counted its partitions.

@@ -9,7 +9,7 @@ import { Refusal } from "../../../../base/refusal.ts";
 import { ZERO_UUID } from "../../../../base/uuid.ts";
 import { APIS, type RequestOf } from "../../../../protocol/apis.ts";
 import { causeRecord } from "../../../../protocol/batch-cause.ts";
-import { type Endpoint, endpointOn } from "../../../../raft/membership/voter-set.ts";
+import { type Endpoint, endpointOn, type Voter } from "../../../../raft/membership/voter-set.ts";
 import type { VoterChange } from "../../../../raft/voter-change.ts";
 import { errorFields, responseOnly } from "../../../../state/model/decision.ts";
 import type { ActiveController } from "../../../active/active-controller.ts";
@@ -24,7 +24,9 @@ import {
 import { refuseAsNotController } from "../../../quorum/not-controller.ts";
 import type { Responder } from "../../../quorum/responder.ts";
 import { voterChangeRefusal } from "../../authorization/voter-rights.ts";
-import { causeOf, type HandlerParts, type Handlers, type RequestContext } from "./handler.ts";
+import type { Turn } from "../../dispatch/request.ts";
+import type { Declarations } from "./declaration.ts";
+import { causeOf, type HandlerParts, type RequestContext } from "./handler.ts";
 
 interface ChangeRequest {
   readonly clusterId: string | null;
@@ -45,11 +47,28 @@ const REFUSAL_TIMEOUT_MS = 3000;
 const MAX_LISTENERS = 16;
 const MAX_NAME_LENGTH = 255;
 
-export const VOTER_HANDLERS = {
-  addRaftVoter: (parts, request, context) => handleChange(parts, "add", request, context),
-  removeRaftVoter: (parts, request, context) => handleChange(parts, "remove", request, context),
-  updateRaftVoter: handleUpdate,
-} satisfies Handlers;
+export const VOTER_APIS = {
+  addRaftVoter: {
+    permission: "ALTER",
+    lane: "client",
+    resources: ({ voterId }) => [`Controller:${voterId}`],
+    hasGenericErrorText: true,
+    handle: (parts, request, context) => handleChange(parts, "add", request, context),
+  },
+  removeRaftVoter: {
+    permission: "ALTER",
+    lane: "client",
+    resources: ({ voterId }) => [`Controller:${voterId}`],
+    hasGenericErrorText: true,
+    handle: (parts, request, context) => handleChange(parts, "remove", request, context),
+  },
+  updateRaftVoter: {
+    permission: "CLUSTER_ACTION",
+    lane: "client",
+    resources: null,
+    handle: handleUpdate,
+  },
+} satisfies Declarations;
 
 function handleUpdate(
   parts: HandlerParts,
@@ -96,27 +115,12 @@ function handleChange(
     refuseAsNotController(replica, responder);
     return;
   }
-  if (parts.settings.config.hasFixedVoters) {
-    respondWith(active, FIXED_VOTERS, context);
+  const plan = planChange(parts, kind, request, context);
+  if (plan instanceof Refusal) {
+    respondWith(active, plan, context);
     return;
   }
-  const { voterId: id, voterDirectoryId: directoryId, listeners = [] } = request;
-  const endpoints = listeners.map(({ name, host, port }) => ({ name, host, port }));
-  const given = { kind, voter: { id, directoryId, endpoints } };
-  const change = isFromGateway(context) ? completedChange(parts, given, context.nowMs) : given;
-  if (change instanceof Refusal) {
-    respondWith(active, change, context);
-    return;
-  }
-  const next =
-    voterChangeRefusal(parts.settings.config, caller) ??
-    validateChange(parts, change, request) ??
-    hostedQuorumRefusal(parts, kind, context) ??
-    plannedVoters(parts, change, context.nowMs);
-  if (next instanceof Refusal) {
-    respondWith(active, next, context);
-    return;
-  }
+  const { change, next } = plan;
   const voters = replica.voters();
   confirmVoters(parts, change, next, (silence) => {
     // Queue the append as a task, so that it cannot fall between the steps of another decision.
@@ -129,6 +133,27 @@ function handleChange(
     };
     scheduler.enqueue({ lane: "client", owner: caller.principal, run });
   });
+}
+
+/** The change that a request asks for and the voters after it, or why it is refused. */
+function planChange(
+  parts: HandlerParts,
+  kind: VoterChange["kind"],
+  request: ChangeRequest,
+  context: RequestContext,
+): { readonly change: VoterChange; readonly next: readonly Voter[] } | Refusal {
+  if (parts.settings.config.hasFixedVoters) return FIXED_VOTERS;
+  const { voterId: id, voterDirectoryId: directoryId, listeners = [] } = request;
+  const endpoints = listeners.map(({ name, host, port }) => ({ name, host, port }));
+  const given = { kind, voter: { id, directoryId, endpoints } };
+  const change = isFromGateway(context) ? completedChange(parts, given, context.nowMs) : given;
+  if (change instanceof Refusal) return change;
+  const next =
+    voterChangeRefusal(parts.settings.config, context.caller) ??
+    validateChange(parts, change, request) ??
+    hostedQuorumRefusal(parts, kind, context) ??
+    plannedVoters(parts, change, context.nowMs);
+  return next instanceof Refusal ? next : { change, next };
 }
 
 /**
@@ -188,16 +213,19 @@ function append(
 }
 
 /**
- * Sends a refusal. A final refusal goes through the commit pipeline. A temporary one
- * (REQUEST_TIMED_OUT) is sent at once, because the quorum may be unable to commit. If we were only
- * just elected, we make the client retry instead, since our predecessor may have handed over so
- * that we can remove it.
+ * Responds without changing anything. A final response goes through the commit pipeline. A
+ * temporary refusal (REQUEST_TIMED_OUT) is sent at once, because the quorum may be unable to
+ * commit. If we were only just elected, we make the client retry instead, since we may not know the
+ * voters' progress yet, and our predecessor may have handed over so that we can remove it.
  */
-function respondWith(active: ActiveController, refusal: Refusal, context: RequestContext): void {
-  const { responder, responseRecords, nowMs } = context;
+export function respondWith(
+  active: ActiveController,
+  refusal: Refusal | null,
+  { responder, responseRecords, nowMs }: Turn & Pick<RequestContext, "responseRecords">,
+): void {
   const options = { deadlineMs: nowMs + REFUSAL_TIMEOUT_MS, linearizable: true, responseRecords };
   const response = errorFields(refusal);
-  if (refusal.errorCode !== ErrorCode.REQUEST_TIMED_OUT)
+  if (refusal?.errorCode !== ErrorCode.REQUEST_TIMED_OUT)
     active.pipeline.write(responseOnly(response), responder, options);
   else if (active.isNew(nowMs))
     responder.refuse(ErrorCode.NOT_CONTROLLER, refusal.message ?? "", true);
