@@ -5,7 +5,7 @@
  */
 
 import { cleanUpOnExit } from "../harness/exit-cleanup.ts";
-import { checkWritable, writeProfiles, writeRun } from "./json.ts";
+import { checkWritable, writeLogs, writeProfiles, writeRun } from "./json.ts";
 import { type Options, readOptions, USAGE } from "./options.ts";
 import { isFullSize } from "./plan.ts";
 import { Recorder } from "./recorder.ts";
@@ -48,11 +48,12 @@ async function main(options: Options): Promise<void> {
 }
 
 function report({ cases, plan, jsonPath }: Options, recorder: Recorder): void {
-  const { samples, missing, profiles } = recorder;
+  const { samples, missing, profiles, logs } = recorder;
   const rows = cases.flatMap((one) => rowsOf(one, plan, samples));
   console.log(tableText(rows));
   for (const what of missing) console.log(`\nNot measured: ${what}`);
   for (const path of writeProfiles(jsonPath, profiles))
     console.log(`\nA CPU profile of the active controller is in ${path}`);
+  for (const path of writeLogs(jsonPath, logs)) console.log(`Kept after a failure: ${path}`);
   writeRun(jsonPath, recorder, { isFullSize: isFullSize(plan), plan, rows });
 }

@@ -69,6 +69,15 @@ export function writeProfiles(
   });
 }
 
+/** Writes each log next to the JSON file, and returns the file names. */
+export function writeLogs(runPath: string, logs: ReadonlyMap<string, string>): readonly string[] {
+  return [...logs].map(([name, text]) => {
+    const path = `${runPath.replace(/\.json$/, "")}-${name}.log`;
+    writeFileSync(path, `${text}\n`);
+    return path;
+  });
+}
+
 /** Writes the samples so far, with the build and the machine. */
 export function writeRun(
   path: string,

@@ -32,7 +32,7 @@ export interface PageRow {
   /** By default the label. A function computes the values from those of several metrics. */
   readonly metric?: string | ((valuesOf: ValuesOf) => readonly number[]);
   readonly unit: Unit;
-  /** A single value is enough. No such row may feed the README. */
+  /** One value is enough: it sums up the run, or the page says why it is measured only once. */
   readonly isSingle?: boolean;
   /** The side for which this row has no meaning. */
   readonly without?: SideName;

@@ -30,7 +30,7 @@ export interface Plan {
   readonly stability: { readonly states: readonly string[]; readonly topics: number };
   /** The cluster of `most-partitions`. */
   readonly largest: { readonly partitions: number; readonly brokers: number };
-  /** Restricts `applications` to these faults, each of which then occurs in every round. */
+  /** Restricts `applications` to these faults. */
   readonly faults?: readonly string[];
   /** Restricts `applications` to these kinds of controllers. */
   readonly controllers?: readonly string[];

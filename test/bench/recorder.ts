@@ -10,6 +10,8 @@ export class Recorder {
   readonly missing: string[] = [];
   /** Profiles of the active controller, by case. */
   readonly profiles = new Map<string, CpuProfile>();
+  /** Logs that explain a failure, by name. */
+  readonly logs = new Map<string, string>();
 
   get elapsedMs(): number {
     return Date.now() - this.startedAt.getTime();

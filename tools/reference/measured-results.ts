@@ -3,9 +3,8 @@
 import { table, withParagraphAfter } from "./markdown.ts";
 
 const MARKER = "<!-- `npm run generate` copies this table from docs/reference/performance.md. -->";
-const HEADINGS = ["Measurement", "Self-hosted Quorate", "Quorate's Worker", "Apache"];
+const HEADINGS = ["Measurement", "Quorate's Worker", "Self-hosted Quorate", "Apache"];
 const NOT_MEASURED = "–";
-const FAN_OUT = "A new topic reaches the last of 30 waiting brokers, with 100,000 partitions";
 
 /** Throws if `readme` lacks the marker, or `performancePage` one of the rows or its range. */
 export function withMeasuredResults(readme: string, performancePage: string): string {
@@ -14,73 +13,54 @@ export function withMeasuredResults(readme: string, performancePage: string): st
 }
 
 function rowsOf(page: string): string[][] {
-  // The performance page has the same order of columns, but some of its tables lack the Worker.
-  const withWorker = (label: string) => mediansOf(page, label);
-  const withoutWorker = (label: string) =>
-    mediansOf(page, label).slice(0, 2).toSpliced(1, 0, NOT_MEASURED);
-  const withBothLingers = (label: string) => {
-    const medians = mediansOf(page, label);
-    return [...medians.slice(0, 2), medians.slice(2).join(" / ")];
+  // A mean sums up nine restarts, so it has no range. The last column is etcd's.
+  const acrossRegions = (call: string) => cellsOf(page, `${call}, mean`).slice(0, 3);
+  // The other tables begin with self-hosted Quorate, and some of them lack the Worker.
+  const withWorker = (label: string) => {
+    const [selfHosted = "", worker = "", ...apache] = mediansOf(page, label);
+    return [worker, selfHosted, apache.join(" / ")];
   };
-  const reported = withWorker("An HTTP broker crashes, and its supervisor reports it");
-  const unreported = withWorker("An HTTP broker crashes, without a supervisor");
+  const withoutWorker = (label: string) => [NOT_MEASURED, ...mediansOf(page, label).slice(0, 2)];
   return [
     [
-      "Time to register a broker (Apache with / without its linger)",
-      ...withBothLingers("A broker registers"),
+      "Time to register a broker, with controllers in three simulated regions",
+      ...acrossRegions("A broker registers"),
     ],
     [
-      "Time until a waiting broker has fetched a new topic (Apache with / without its linger)",
-      ...withBothLingers("A new topic reaches a waiting broker"),
+      "Time until a broker has fetched a new topic, in the same regions",
+      ...acrossRegions("A new topic reaches a waiting broker"),
     ],
     [
-      "The same for the last of 30 waiting brokers, with 100,000 partitions",
-      ...withBothLingers(FAN_OUT),
-    ],
-    [
-      "Time to register a broker, in Kafka's protocol",
-      ...withBothLingers("A broker registers, in Kafka's protocol"),
-    ],
-    [
-      "Time until a waiting broker has fetched a new topic, in Kafka's protocol",
-      ...withBothLingers("A new topic reaches a waiting broker, in Kafka's protocol"),
-    ],
-    [
-      "The same for the last of 30 waiting brokers, with 100,000 partitions",
-      ...withBothLingers(`${FAN_OUT}, in Kafka's protocol`),
+      "Time to register a broker, without any distance (Apache with / without its linger)",
+      ...withWorker("A broker registers"),
     ],
     [
       "Longest wait of any producer after a broker crash",
       ...withWorker("A broker crashes (`kill -9`)"),
     ],
     [
-      "Longest wait of a writer after an HTTP broker crashes, with / without a supervisor",
-      ...reported.map((wait, index) => `${wait} / ${unreported[index]}`),
-      NOT_MEASURED,
-    ],
-    [
-      "Topics created per second by one Admin client, through a broker",
-      ...withWorker("1 Admin client"),
+      "Time to restart all controllers, with two million partitions",
+      ...withoutWorker("Restart of all controllers"),
     ],
     [
       "Topics created per second by 384 clients that call the controller directly (Apache wins)",
       ...withoutWorker("Writes per second of 384 clients, at 1 ms"),
     ],
-    [
-      "Time to restart all controllers, with two million partitions",
-      ...withoutWorker("Restart of all controllers"),
-    ],
-    ["Memory of the leader, with two million partitions", ...withoutWorker("Memory of the leader")],
   ];
 }
 
-/** The cells after the label of the row, without their ranges. */
-function mediansOf(page: string, label: string): string[] {
+/** The cells after the label of the row. */
+function cellsOf(page: string, label: string): string[] {
   const row = page.split("\n").find((line) => line.startsWith(`| ${label} |`));
   if (row === undefined) throw new Error(`The performance page has no row "${label}".`);
   const cells = row.split("|").slice(2, -1);
-  return cells.map((cell) => {
-    const [median = "", range] = cell.trim().split(" (");
+  return cells.map((cell) => cell.trim());
+}
+
+/** The same cells without their ranges. */
+function mediansOf(page: string, label: string): string[] {
+  return cellsOf(page, label).map((cell) => {
+    const [median = "", range] = cell.split(" (");
     if (range !== undefined || median === NOT_MEASURED) return median;
     throw new Error(
       `The README quotes only medians of several rounds, but "${label}" has no range.`,

@@ -25,8 +25,6 @@ export const FAULT_LABELS = {
 };
 export type FaultName = keyof typeof FAULT_LABELS;
 export const FAULT_NAMES = Object.keys(FAULT_LABELS) as FaultName[];
-/** The README quotes this fault. The others occur once, because a recovery takes half a minute. */
-export const REPEATED: FaultName = "crash";
 
 export const WAIT_NAMES = ["producer", "consumer", "offset commit", "transaction"] as const;
 export type WaitName = (typeof WAIT_NAMES)[number];
@@ -77,7 +75,6 @@ export const APPLICATIONS_TABLE: PageTable = {
       label: FAULT_LABELS[fault],
       metric: faultMetric(fault, "producer, ms"),
       unit: SECONDS,
-      isSingle: fault !== REPEATED,
     })),
     {
       label: "Longest extra wait of a consumer, offset commit or transaction",

@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SideName } from "../../harness/sample.ts";
 import { StockCluster } from "../../harness/stock/stock-cluster.ts";
+import { Evidence } from "../applications/evidence.ts";
 import { FAULTS } from "../applications/faults.ts";
 import {
   CLUSTER,
@@ -19,7 +20,6 @@ import {
   faultMetric,
   LOST_MESSAGES,
   REBALANCES,
-  REPEATED,
   WAIT_NAMES,
 } from "../applications/results.ts";
 import type { Plan } from "../plan.ts";
@@ -58,7 +58,14 @@ export const applications: Case = {
       if (side === "apache" && !against.includes("apache")) continue;
       if (plan.controllers?.includes(controllers) === false) continue;
       const cluster = new StockCluster({ ...CLUSTER, controllers });
-      await recorder.attempt(`applications, ${side}`, () => measure(cluster, side, measuring));
+      const evidence = new Evidence();
+      await recorder.attempt(`applications, ${side}`, () =>
+        measure(cluster, side, evidence, measuring).catch((error: Error) => {
+          evidence.fail(error.message);
+          throw error;
+        }),
+      );
+      evidence.keep(controllers, cluster, recorder.logs);
       await cluster.close();
     }
   },
@@ -70,13 +77,13 @@ function goalOf(fault: FaultName): RowSpec["goal"] {
 }
 
 function roundsOf(fault: FaultName, { faults, rounds }: Plan): number {
-  if (faults !== undefined) return faults.includes(fault) ? rounds : 0;
-  return fault === REPEATED ? rounds : 1;
+  return faults === undefined || faults.includes(fault) ? rounds : 0;
 }
 
 async function measure(
   cluster: StockCluster,
   side: SideName,
+  evidence: Evidence,
   { samples, recorder, plan }: Measuring,
 ): Promise<void> {
   const add = (metric: string, value: number, round = 0): void => {
@@ -88,14 +95,19 @@ async function measure(
   recorder.progress(`${side} has started`);
   const takeWaits = async (): Promise<Felt> => {
     const felt = await clients.takeWaits();
-    for (const failure of felt.failures) recorder.progress(`${side}: ${failure}`);
+    for (const failure of felt.failures) {
+      recorder.progress(`${side}: ${failure}`);
+      evidence.fail(failure);
+    }
     add(FAILURES, felt.failures.length);
     add(REBALANCES, felt.rebalances);
     return felt;
   };
   for (const fault of Object.keys(FAULTS) as FaultName[]) {
     for (let round = 0; round < roundsOf(fault, plan); round++) {
+      evidence.note("the cluster recovers");
       await calmDown(cluster, takeWaits);
+      evidence.note(`${fault} begins, in round ${round + 1}`);
       const startMs = Date.now();
       const { longestMs, wrongFencings } = await suffer(cluster, fault, takeWaits);
       for (const name of WAIT_NAMES) add(faultMetric(fault, `${name}, ms`), longestMs[name], round);
@@ -107,7 +119,9 @@ async function measure(
       recorder.progress(`${side}, ${fault}: ${waits} ms (${wrongFencings})`);
     }
   }
-  add(LOST_MESSAGES, await clients.countLost());
+  const lost = await clients.countLost();
+  if (lost > 0) evidence.fail(`${lost} acknowledged messages are lost`);
+  add(LOST_MESSAGES, lost);
 }
 
 /** Recovers from the previous fault, whose waits must not count for the next one. */

@@ -13,11 +13,11 @@
  *   creates a topic with one replica on each of them, and is timed until the last one has it.
  * - One client makes one request at a time, on an open connection to the active controller or its
  *   gateway. It removes the broker and the topic again, so that the cluster does not grow.
- * - One system runs at a time, with three controllers that flush to the same disk. All use loopback
- *   without TLS or a simulated delay. Only the Worker checks an access token, and only its
- *   controllers share one thread. Apache has the JVM flags of its start script.
- * - Every system first gets the same number of these requests from several clients, and then one
- *   round that does not count. The value of a round is the median of its requests.
+ * - Each system has three controllers that flush to the same disk. All use loopback without TLS or
+ *   a simulated delay. Only the Worker checks an access token, and only its controllers share one
+ *   thread. Apache has the JVM flags of its start script.
+ * - Every system first gets the same number of these requests from several clients. The systems
+ *   then take turns, while the others are idle. The value of a round is the median of its requests.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -33,6 +33,7 @@ import {
   inKafkaProtocol,
   REGISTRATION,
 } from "../broker-calls/results.ts";
+import { type Contender, takeTurns } from "../broker-calls/turns.ts";
 import { short } from "../table.ts";
 import type { Case, Measuring, RowSpec } from "./case.ts";
 
@@ -101,7 +102,10 @@ const SMOKE: readonly Stage[] = [
 const WARM_UP_CLIENTS = 16;
 /** Lets the followers catch up, and the broker send its next fetch. */
 const PAUSE_MS = 20;
-const TIMEOUT_MS = 1_200_000;
+/** The share of requests that begin each turn and do not count, because the system was idle. */
+const LEAD_IN = 0.2;
+/** A JVM goes on compiling after its turn, which would slow down the next system. */
+const REST_MS = 2000;
 
 let lastSerial = 1000;
 
@@ -118,44 +122,76 @@ export const brokerCalls: Case = {
   async alone(measuring) {
     // A system takes longer to warm up than to measure, so each one serves all rounds.
     if (measuring.round > 0) return;
-    const { against, recorder } = measuring;
+    const { against, recorder, plan } = measuring;
+    const stages = plan.smoke ? SMOKE : FULL;
+    await using cleanup = new AsyncDisposableStack();
+    const contenders: Contender[] = [];
     for (const system of SYSTEMS) {
       const { side, peer, start } = system;
       if (peer !== undefined && !against.includes(peer)) continue;
-      const what = `broker-calls, ${side}`;
-      await recorder.attempt(what, () =>
-        start((controllers) =>
-          recorder.attempt(what, () => measure(controllers, system, measuring), TIMEOUT_MS),
-        ),
-      );
+      await recorder.attempt(`broker-calls, ${side}`, async () => {
+        contenders.push(contenderOf(await keepRunning(start, cleanup), system, stages, measuring));
+      });
     }
+    await takeTurns(contenders, { stages: stages.length, rounds: plan.rounds }, recorder);
   },
 };
 
-async function measure(
+/** Starts the controllers, and stops them when `cleanup` is disposed. */
+async function keepRunning(start: WithControllers, cleanup: AsyncDisposableStack) {
+  const started = Promise.withResolvers<Controllers>();
+  const released = Promise.withResolvers<void>();
+  const stopped = start((controllers) => {
+    started.resolve(controllers);
+    return released.promise;
+  });
+  stopped.catch(started.reject);
+  return cleanup.adopt(await started.promise, () => {
+    released.resolve();
+    return stopped;
+  });
+}
+
+function contenderOf(
   controllers: Controllers,
   { side, rowsOf }: System,
+  stages: readonly Stage[],
   { samples, recorder, plan }: Measuring,
-): Promise<void> {
+): Contender {
   const fleet = new Fleet(controllers);
-  for (const { size, warmUp, count, metrics } of plan.smoke ? SMOKE : FULL) {
-    recorder.progress(`${side} warms up with ${size.brokers} brokers`);
-    await fleet.growTo(size);
-    const client = () => mediansOf(controllers, fleet, warmUp / WARM_UP_CLIENTS, 0);
-    await Promise.all(Array.from({ length: WARM_UP_CLIENTS }, client));
-    for (let round = -1; round < plan.rounds; round++) {
-      const medians = await mediansOf(controllers, fleet, count, PAUSE_MS);
-      for (const [name, call] of metrics) {
-        const value = medians[call];
-        const stage = round < 0 ? "warm-up" : `round ${round + 1}`;
-        for (const metric of rowsOf(name)) {
-          recorder.progress(`${side}, ${stage}, ${metric}: ${short(value)}`);
-          if (round >= 0)
-            samples.add({ case: "broker-calls", metric, side, round, value, unit: "ms" });
-        }
-      }
+  // Brokers wait only during their system's turn, because their fetches cost the client CPU time.
+  const inTurn = async (size: ClusterSize, work: () => Promise<unknown>): Promise<void> => {
+    try {
+      await fleet.growTo(size);
+      await work();
+    } finally {
+      fleet.stopWaiting();
     }
-  }
+    if (!plan.smoke) await sleep(REST_MS);
+  };
+  return {
+    name: side,
+    warmUp(stage) {
+      const { size, warmUp } = stages[stage]!;
+      recorder.progress(`${side} warms up with ${size.brokers} brokers`);
+      const client = () => mediansOf(controllers, fleet, warmUp / WARM_UP_CLIENTS, 0);
+      return inTurn(size, () => Promise.all(Array.from({ length: WARM_UP_CLIENTS }, client)));
+    },
+    measure(stage, round) {
+      const { size, count, metrics } = stages[stage]!;
+      return inTurn(size, async () => {
+        await mediansOf(controllers, fleet, count * LEAD_IN, PAUSE_MS);
+        const medians = await mediansOf(controllers, fleet, count, PAUSE_MS);
+        for (const [name, call] of metrics) {
+          const value = medians[call];
+          for (const metric of rowsOf(name)) {
+            recorder.progress(`${side}, round ${round + 1}, ${metric}: ${short(value)}`);
+            samples.add({ case: "broker-calls", metric, side, round, value, unit: "ms" });
+          }
+        }
+      });
+    },
+  };
 }
 
 /** Registers `count` brokers, and creates as many topics, on a new connection. */

@@ -3,13 +3,10 @@
  * it also writes them below their markers on the performance page, and updates the README.
  */
 
-import { readFileSync, writeFileSync } from "node:fs";
-import { withMeasuredResults } from "../../../tools/reference/measured-results.ts";
+import { readFileSync } from "node:fs";
 import type { Run } from "../json.ts";
-import { resultsOf, withResults } from "./page.ts";
-
-const PAGE = new URL("../../../docs/reference/performance.md", import.meta.url);
-const README = new URL("../../../README.md", import.meta.url);
+import { resultsOf } from "./page.ts";
+import { publish } from "./publish.ts";
 
 try {
   const paths = process.argv.slice(2);
@@ -21,10 +18,7 @@ try {
     for (const what of missing) console.error(`Not measured in ${path}: ${what}`);
   if (results.objections.length > 0)
     throw new Error(`\nNothing was written:\n  ${results.objections.join("\n  ")}`);
-  const page = withResults(readFileSync(PAGE, "utf8"), results);
-  const readme = withMeasuredResults(readFileSync(README, "utf8"), page);
-  writeFileSync(PAGE, page);
-  writeFileSync(README, readme);
+  publish(results);
 } catch (error) {
   console.error((error as Error).message);
   process.exitCode = 1;

@@ -7,11 +7,12 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { withMeasuredResults } from "../../../tools/reference/measured-results.ts";
 import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
-import type { Sample, SideName } from "../../harness/sample.ts";
+import { ON_PLATFORM, type Sample, type SideName } from "../../harness/sample.ts";
 import { FAULT_NAMES, faultMetric, WAIT_NAMES } from "../applications/results.ts";
-import { FAN_OUT, FETCH, inKafkaProtocol, REGISTRATION } from "../broker-calls/results.ts";
+import { FETCH, REGISTRATION } from "../broker-calls/results.ts";
 import { networkMetric } from "../network/results.ts";
 import type { PageTable } from "../page-table.ts";
+import { REGIONS_SECTION, REGIONS_TABLE } from "../regions/results.ts";
 import { markerOf, ORIGIN, type RunFile, resultsOf, withResults } from "./page.ts";
 import { PAGE_TABLES } from "./tables.ts";
 
@@ -56,6 +57,7 @@ function runOf(spec: PageTable, values = [900, 500, 600]): RunFile {
 
 const RUNS = PAGE_TABLES.map((spec) => runOf(spec));
 const tableOf = (id: string) => PAGE_TABLES.find((spec) => spec.case === id)!;
+const REGIONS = runOf(REGIONS_TABLE, [600]);
 const ADMIN = runOf(tableOf("admin-client"));
 
 function changed(id: string, change: Partial<RunFile>): RunFile[] {
@@ -84,84 +86,64 @@ test("the performance page has a marker for every table", () => {
   expect(NAMES.filter((name) => !PAGE.includes(`\n\n${markerOf(name)}\n\n`))).toEqual([]);
 });
 
-test("the README gets twelve rows with the medians of the right systems", () => {
-  const sides = ["quorate", "quorate, miniflare", "quorate, bridges", "apache", "apache, linger 0"];
-  const runs = RUNS.map((run) => ({
-    ...run,
-    samples: run.samples
-      .filter(({ metric, side }) => side !== "quorate, miniflare" || !metric.includes("protocol"))
-      .map((one) => ({ ...one, value: one.value + 10 * sides.indexOf(one.side) })),
-  }));
-  const readme = withMeasuredResults(README, withResults(PAGE, resultsOf(runs)));
-  const rows = readme.split("\n\n").find((text) => text.startsWith("| Measurement |"));
-  expect(
-    rows
-      ?.split("\n")
-      .slice(2)
-      .map((row) => row.slice(row.indexOf(" | ") + 1)),
-  ).toEqual([
-    "| 600 ms | 610 ms | 630 ms / 640 ms |",
-    "| 600 ms | 610 ms | 630 ms / 640 ms |",
-    "| 600 ms | 610 ms | 630 ms / 640 ms |",
-    "| 600 ms | – | 630 ms / 640 ms |",
-    "| 600 ms | – | 630 ms / 640 ms |",
-    "| 600 ms | – | 630 ms / 640 ms |",
-    "| 0.60 s | 0.62 s | 0.63 s |",
-    "| 0.60 s / 0.60 s | 0.61 s / 0.61 s | – |",
-    "| 600 | 620 | 630 |",
-    "| 600 | – | 630 |",
-    "| 0.60 s | – | 0.63 s |",
-    "| 600 MB | – | 630 MB |",
+/** The rows of the README's table, after these runs and one across regions. */
+function readmeRows(runs: readonly RunFile[], regions: RunFile): string[][] {
+  const page = withResults(
+    withResults(PAGE, resultsOf(runs)),
+    resultsOf([regions], REGIONS_SECTION),
+  );
+  const paragraphs = withMeasuredResults(README, page).split("\n\n");
+  const rows = paragraphs.find((text) => text.startsWith("| Measurement |"))!.split("\n");
+  return rows.slice(2).map((row) => row.slice(2, -2).split(" | "));
+}
+
+function withValues(run: RunFile, valueFor: (sample: Sample) => number): RunFile {
+  return { ...run, samples: run.samples.map((one) => ({ ...one, value: valueFor(one) })) };
+}
+
+test("the README gets six rows with the figures of the right systems", () => {
+  const sides = [
+    ...["quorate", "quorate, miniflare", "quorate, bridges", "apache", "apache, linger 0"],
+    ON_PLATFORM,
+  ];
+  const bySide = (run: RunFile) =>
+    withValues(run, (one) => one.value + 10 * sides.indexOf(one.side));
+  const rows = readmeRows(RUNS.map(bySide), bySide(REGIONS));
+  expect(rows.map((row) => row.slice(1))).toEqual([
+    ["650 ms", "600 ms", "640 ms"],
+    ["650 ms", "600 ms", "640 ms"],
+    ["610 ms", "600 ms", "630 ms / 640 ms"],
+    ["0.62 s", "0.60 s", "0.63 s"],
+    ["–", "0.60 s", "0.63 s"],
+    ["–", "600", "630"],
   ]);
 });
 
 test("each figure of the README comes from the row that its label describes", () => {
   const figures: Record<string, number> = {
-    "A broker registers": 11,
-    "A new topic reaches a waiting broker": 12,
-    [FAN_OUT]: 21,
-    [inKafkaProtocol(REGISTRATION)]: 22,
-    [inKafkaProtocol(FETCH)]: 23,
-    [inKafkaProtocol(FAN_OUT)]: 24,
-    [faultMetric("crash", "producer, ms")]: 13_000,
-    "An HTTP broker crashes, and its supervisor reports it": 14_000,
-    "An HTTP broker crashes, without a supervisor": 15_000,
-    "1 client, topics/s": 16,
-    [networkMetric("384 clients", 1)]: 17,
-    "Restart of all controllers": 18_000,
-    "Memory of the leader": 19,
+    [`${REGISTRATION}, mean`]: 11,
+    [`${FETCH}, mean`]: 12,
+    [REGISTRATION]: 13,
+    [faultMetric("crash", "producer, ms")]: 14_000,
+    "Restart of all controllers": 15_000,
+    [networkMetric("384 clients", 1)]: 16,
   };
-  const runs = RUNS.map((run) => ({
-    ...run,
-    samples: run.samples.map((one) => ({ ...one, value: figures[one.metric] ?? 0 })),
-  }));
-  const readme = withMeasuredResults(README, withResults(PAGE, resultsOf(runs)));
-  const rows = readme.split("\n\n").find((text) => text.startsWith("| Measurement |"));
-  expect(
-    rows
-      ?.split("\n")
-      .slice(2)
-      .map((row) => row.slice(2).split(" | ", 2).join(": ")),
-  ).toEqual([
-    "Time to register a broker (Apache with / without its linger): 11 ms",
-    "Time until a waiting broker has fetched a new topic (Apache with / without its linger): 12 ms",
-    "The same for the last of 30 waiting brokers, with 100,000 partitions: 21 ms",
-    "Time to register a broker, in Kafka's protocol: 22 ms",
-    "Time until a waiting broker has fetched a new topic, in Kafka's protocol: 23 ms",
-    "The same for the last of 30 waiting brokers, with 100,000 partitions: 24 ms",
-    "Longest wait of any producer after a broker crash: 13 s",
-    "Longest wait of a writer after an HTTP broker crashes, with / without a supervisor: 14 s / 15 s",
-    "Topics created per second by one Admin client, through a broker: 16",
-    "Topics created per second by 384 clients that call the controller directly (Apache wins): 17",
-    "Time to restart all controllers, with two million partitions: 18 s",
-    "Memory of the leader, with two million partitions: 19 MB",
+  const byMetric = (run: RunFile) => withValues(run, (one) => figures[one.metric] ?? 0);
+  const rows = readmeRows(RUNS.map(byMetric), byMetric(REGIONS));
+  expect(rows.map(([label, , selfHosted]) => `${label}: ${selfHosted}`)).toEqual([
+    "Time to register a broker, with controllers in three simulated regions: 11 ms",
+    "Time until a broker has fetched a new topic, in the same regions: 12 ms",
+    "Time to register a broker, without any distance (Apache with / without its linger): 13 ms",
+    "Longest wait of any producer after a broker crash: 14 s",
+    "Time to restart all controllers, with two million partitions: 15 s",
+    "Topics created per second by 384 clients that call the controller directly (Apache wins): 16",
   ]);
 });
 
 test("the README refuses a figure from a single round", () => {
-  const runs = changed("admin-client", runOf(tableOf("admin-client"), [65]));
-  expect(() => withMeasuredResults(README, withResults(PAGE, resultsOf(runs)))).toThrow(
-    'The README quotes only medians of several rounds, but "1 Admin client" has no range.',
+  const runs = changed("broker-calls", runOf(tableOf("broker-calls"), [65]));
+  expect(() => readmeRows(runs, REGIONS)).toThrow(
+    'The README quotes only medians of several rounds, but "A broker registers" has no range.',
   );
 });
 
@@ -268,13 +250,22 @@ test("two rounds are too few", () => {
   ]);
 });
 
-test("one round is enough for a fault that occurs once, and etcd needs no figure for brokers", () => {
-  const isUnmeasured = ({ case: id, metric, side, round }: Sample): boolean =>
-    (id === "applications" && round > 0 && metric !== faultMetric("crash", "producer, ms")) ||
-    (side === "etcd" && metric.includes("broker"));
+test("a fault of applications needs three rounds too", () => {
+  const frozen = faultMetric("shortFreeze", "producer, ms");
+  const samples = runOf(tableOf("applications")).samples.filter(
+    ({ metric, side, round }) => metric !== frozen || side !== "quorate" || round === 0,
+  );
+  expect(resultsOf(changed("applications", { samples })).objections).toEqual([
+    'applications.json: applications has 1 of 3 rounds for "A broker is frozen for 5 s" in the column "Self-hosted Quorate".',
+  ]);
+});
+
+test("etcd needs no figure for brokers", () => {
   const runs = RUNS.map((run) => ({
     ...run,
-    samples: run.samples.filter((one) => !isUnmeasured(one)),
+    samples: run.samples.filter(
+      ({ side, metric }) => side !== "etcd" || !metric.includes("broker"),
+    ),
   }));
   expect(resultsOf(runs).objections).toEqual([]);
 });

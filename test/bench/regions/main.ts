@@ -4,10 +4,11 @@
  * method.
  */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { cleanUpOnExit } from "../../harness/exit-cleanup.ts";
-import { resultsOf, withResults } from "../document/page.ts";
+import { resultsOf } from "../document/page.ts";
+import { publish } from "../document/publish.ts";
 import { checkWritable, defaultJsonPath, type Run, writeRun } from "../json.ts";
 import { pageTableText } from "../page-table.ts";
 import { Recorder } from "../recorder.ts";
@@ -18,7 +19,6 @@ import { REGIONS_SECTION, REGIONS_TABLE, ratioLines } from "./results.ts";
 import type { System } from "./system.ts";
 import { startWorker } from "./worker-system.ts";
 
-const PAGE = new URL("../../../docs/reference/performance.md", import.meta.url);
 const START_TIMEOUT_MS = 300_000;
 
 const { values: options } = parseArgs({
@@ -62,6 +62,6 @@ function writePage(path: string): readonly string[] {
   const run = JSON.parse(readFileSync(path, "utf8")) as Run;
   const results = resultsOf([{ ...run, path }], REGIONS_SECTION);
   if (results.objections.length > 0) return ["The page was not written.", ...results.objections];
-  writeFileSync(PAGE, withResults(readFileSync(PAGE, "utf8"), results));
+  publish(results);
   return [];
 }
