@@ -7,7 +7,7 @@ import { CLUSTER } from "../../workers/gateway/routing/cluster-path.ts";
 import type { Route } from "../../workers/gateway/routing/route.ts";
 import { apiDocument, endpointsOf, type Schema, typeOf } from "../openapi-types.ts";
 import { anchorOf } from "../site/links.ts";
-import { clientMethods } from "./client-methods-page.ts";
+import { clientMethods } from "./client-method-list.ts";
 import { prose, table } from "./markdown.ts";
 
 type Operation = ReturnType<typeof endpointsOf>[number];

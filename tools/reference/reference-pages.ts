@@ -2,7 +2,6 @@
 
 import { readFileSync } from "node:fs";
 import { documentFile } from "./api-pages.ts";
-import { clientMethodsPage } from "./client-methods-page.ts";
 import { limitsPage } from "./limits-page.ts";
 import { withMeasuredResults } from "./measured-results.ts";
 import { metricsReferencePage } from "./metrics-page.ts";
@@ -19,7 +18,6 @@ export function referencePages(): Readonly<Record<string, string>> {
     "reference/limits.md": limitsPage(),
     "reference/metrics.md": metricsReferencePage(),
     "reference/openapi.json": documentFile(),
-    "reference/client-methods.md": clientMethodsPage(),
     "../README.md": withMeasuredResults(textOf("../README.md"), textOf("reference/performance.md")),
   };
 }
