@@ -15,7 +15,7 @@ scp() (
   target=${!#}
   host=${target%%:*}
   MACHINE=$MACHINES/${host#root@}
-  cp "${@:2:$#-2}" "$MACHINE${target#*:}" || exit
+  cp -r "$2" "$MACHINE${target#*:}" || exit
   if [[ $target == *.properties ]]; then on_machine <"$2" >"$MACHINE${target#*:}"; fi
 )
 
@@ -31,6 +31,7 @@ journalctl() { cat "$MACHINE/journal"; }
 systemctl() {
   case "$*" in
   "start quorate-controller" | "enable --now quorate-controller")
+    if [ -f "$MACHINE/pid" ] && [ ! -s "$MACHINE/status" ]; then return; fi
     local command=$(sed -n "s#^ExecStart=#$MACHINES#p" "$MACHINE/etc/systemd/system/quorate-controller.service" | on_machine)
     rm -f "$MACHINE/status"
     (

@@ -5,6 +5,7 @@
 
 import { expect, test } from "vitest";
 import { examplesOf } from "./guide-shell.ts";
+import { procedureOf } from "./procedures/procedure.ts";
 import { newWorkstation } from "./workstation.ts";
 
 test("every command of the guide for three machines works", async () => {
@@ -42,8 +43,8 @@ test("the self-hosted steps add, remove, replace and move a voter", async () => 
   const principal = "User:CN=controller-3003";
   await shell.run(`sed -i -e 's/^super.users=/&${principal};/' \\
     -e 's/^quorate.voter.principals=/&3003=${principal};/' controller.template`);
-  for (const section of ["Configure", "Rolling upgrade"])
-    await runSection("docs/operating/machines.md", section);
+  await procedureOf(shell, "machines", "Rolling upgrade").run("render");
+  await runSection("docs/operating/machines.md", "Rolling upgrade");
   const configure = (host: string) =>
     shell.run(`issue controller-3003 ${host}
       sed "s/@ID@/3003/; s/@HOST@/${host}/; s/keystore.pem/controller-3003.pem/

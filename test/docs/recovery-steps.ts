@@ -8,11 +8,10 @@ export const RECOVERY_PAGE = "docs/operating/recovery.md";
 /** The letters that the page gives to its cases. */
 const CASES = {
   cloudflare: "A",
-  oneLeft: "B",
-  noneLeft: "C",
-  containers: "D",
-  service: "E",
-  npmStart: "F",
+  machines: "B",
+  containers: "C",
+  service: "D",
+  npmStart: "E",
 } as const;
 
 export type RecoveryCase = keyof typeof CASES;

@@ -36,7 +36,6 @@ test("each self-hosted procedure repairs the failure that it describes", async (
   const findDisk = (n: number) =>
     `on ${n} 'rm -rf ${METADATA} && mv /var/lib/quorate/lost ${METADATA} && ${START}'`;
 
-  await repair("Set up the shell");
   await cause(loseDisk(3001));
   const replacement = "Replace a lost controller";
   await check(
@@ -71,14 +70,15 @@ test("each self-hosted procedure repairs the failure that it describes", async (
     loseDisk(3002),
     "until quorate status | grep 'No active controller'; do :; done",
   );
-  await runRecovery("oneLeft", [1, 3, 4, 5, 6, 7], {
+  await runRecovery("machines", [1, 3, 4, 5, 6, 7], {
     5: "1 of 3 voters were read. No broker has such a change.",
     6: "It is the leader now.",
   });
   await repair("A former voter returns", findDisk(3002));
   expect(await shell.run("quorate token list")).toContain("User:before");
   await cause(loseDisk(3000), loseDisk(3001), loseDisk(3002));
-  await runRecovery("noneLeft", [3, 4, 5, 6, 7], { 5: "0 of 3 voters were read." });
+  await runRecovery("machines", [3, 4, 5, 6, 7], { 5: "0 of 3 voters were read." });
+  await shell.run("fresh 3002 && quorate voter add 3002 && healthy");
   await expect.poll(() => shell.run("quorate status")).toMatch(/^11 +active /m);
   await broker?.kill();
   await repair("All addresses have changed");

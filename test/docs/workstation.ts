@@ -22,12 +22,10 @@ const GUIDE = "docs/operating/machines.md";
 const NETWORKS: Readonly<Record<string, number>> = { c: 1, d: 2, b: 3 };
 
 function withAddresses(text: string): string {
-  return text
-    .replaceAll(/([bcd])(?:300)?(\$?\w)\.example\.com/g, (_, name, id: string) => {
-      const lastDigit = id.startsWith("$") ? `$((${id} % 10))` : id;
-      return `127.0.0.${NETWORKS[name]}${lastDigit}`;
-    })
-    .replaceAll("DNS:", "IP:");
+  return text.replaceAll(/([bcd])(?:300)?(\$?\w)\.example\.com/g, (_, name, id: string) => {
+    const lastDigit = id.startsWith("$") ? `$((${id} % 10))` : id;
+    return `127.0.0.${NETWORKS[name]}${lastDigit}`;
+  });
 }
 
 export type Workstation = Awaited<ReturnType<typeof newWorkstation>>;

@@ -28,7 +28,10 @@ export async function onMachines(workstation: Workstation): Promise<DrillHost> {
         `each 'on $n "systemctl stop quorate-controller && rm -r /var/lib/quorate/metadata"'`,
       );
     },
-    recover: () => runRecovery("noneLeft", [4, 5, 6, 7], { 5: "0 of 3 voters were read." }),
+    async recover() {
+      await runRecovery("machines", [4, 5, 6, 7], { 5: "0 of 3 voters were read." });
+      await shell.run("fresh 3002 && quorate voter add 3002");
+    },
   };
 }
 

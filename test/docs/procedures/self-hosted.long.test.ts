@@ -40,7 +40,8 @@ test(
 
     const change = procedureOf(shell, "tls", "Change the authority");
     await shell.run(`mv ca.crt old.crt &&
-      openssl req -x509 $KEY -subj /${change.code("CN=")} -keyout ca.key -out ca.crt`);
+      openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc \\
+        -subj /${change.code("CN=")} -keyout ca.key -out ca.crt`);
     const trust = (files: string) =>
       shell.run(`cat ${files} >trusted.crt && NODE_EXTRA_CA_CERTS=$PWD/trusted.crt &&
         each 'put $n trusted.crt /etc/quorate/ca.crt'`);
@@ -68,10 +69,9 @@ test.each([
 ])(
   "of two quorums, the operator keeps the $kept one with all its changes",
   async ({ kept, keptId, otherIds, change }) => {
-    const { shell, systemctl, runSection, urlOf, poll } = await startMachines();
+    const { shell, systemctl, urlOf, poll } = await startMachines();
     const makeChange = (side: string, id: number) =>
       poll(`quorate acl allow User:${side} --monitor --url ${urlOf(id)}`).toContain("DESCRIBE");
-    await runSection("docs/operating/recovery.md", "Set up the shell");
     // Stopping the other side stands in for a broken network.
     await systemctl("stop", 3000, 3001, 3002);
     await shell.run(`on 3000 "quorate recover --config $CONFIG --accept unverified --execute"`);
