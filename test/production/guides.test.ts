@@ -29,7 +29,7 @@ test("the documented commands deploy, create a cluster and join a stock broker, 
   const shell = new GuideShell(onTestFinished, { NODE_NO_WARNINGS: "1" });
   await shell.run(`cd ${cwd}; quorate() { ${process.execPath} ${MAIN} "$@"; }`);
 
-  const [writeSecret = "", ...deployment] = commandsOf("README.md", "Deploy to Cloudflare");
+  const [, writeSecret = "", ...deployment] = commandsOf("README.md", "Deploy to Cloudflare");
   const creation = [
     ...commandsOf(GUIDE, "Create a cluster"),
     ...commandsOf("docs/operating/cloudflare-production.md", "Secure the tokens"),
