@@ -30,6 +30,14 @@ const PROPERTIES = {
   "metadata.max.retention.ms": "-1",
 };
 
+export const READ_ORDERS = {
+  resource_type: "TOPIC",
+  resource_name: "orders",
+  pattern_type: "LITERAL",
+  principal: "User:alice",
+  operation: "READ",
+} as const;
+
 export interface SampleRun {
   readonly kind: FolderKind;
   /** The root of a checkout. */
@@ -143,15 +151,9 @@ export async function fillFolder({ client, owner }: Running): Promise<void> {
   await client.topics.create({ topic_name: "orders", partitions_count: 2, configs });
   await client.scramUsers.set("alice", "SCRAM-SHA-256", { password: "test" });
   await client.accessTokens.create({ principal: "User:alice" });
-  await client.acls.create({
-    resource_type: "TOPIC",
-    resource_name: "orders",
-    pattern_type: "LITERAL",
-    principal: "User:alice",
-    host: "*",
-    operation: "READ",
-    permission: "ALLOW",
-  });
+  await client.acls.create({ ...READ_ORDERS, host: "*", permission: "ALLOW" });
+  // Java prints this address as 0:0:0:0:0:0:0:1.
+  await client.acls.create({ ...READ_ORDERS, host: "::1", permission: "DENY" });
   if (owner === null) return;
   const properties = { "num.partitions": "3", "default.replication.factor": "2" };
   await owner.cluster.create({ name: "own", size: 1, regions: ["apac"], properties });
