@@ -286,4 +286,8 @@ export interface LogRecordData {
     readonly sourceEpoch: number;
     readonly endOffset: number;
   };
+  readonly KEPT_PROPERTIES_RECORD: {
+    readonly properties: readonly { readonly name: string; readonly value: string | null }[];
+    readonly removalTimestamp: number;
+  };
 }

@@ -5,6 +5,7 @@ import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { once } from "../../src/base/once.ts";
 import { withoutPauses } from "../../src/base/steps.ts";
+import { keptRecord } from "../../src/controller/config/kept-properties.ts";
 import { highestEpochIn } from "../../src/controller/migration/restore/renumbering.ts";
 import type { MetadataRecord } from "../../src/protocol/metadata-record.ts";
 import type { EpochEnd } from "../../src/raft/storage/raft-log.ts";
@@ -48,7 +49,11 @@ export function writeFirstSnapshot(
   added: readonly MetadataRecord[],
 ): FirstSnapshot {
   const { store, view, id, timestampMs } = replayed;
-  applyBatch(store, { lastOffset: view.offset, records: [...unregistrations(view), ...added] });
+  const records = [...unregistrations(view), ...added];
+  // The target gets the kept properties from the plan, because its own take precedence.
+  if (Object.keys(view.keptProperties().values).length > 0)
+    records.push(keptRecord({ values: {}, removalMs: 0 }));
+  applyBatch(store, { lastOffset: view.offset, records });
   writeChunks(path, encode(replayed));
   const hash = createHash("sha256");
   for (const { bytes } of fileChunks(path)) hash.update(bytes);

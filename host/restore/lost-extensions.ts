@@ -6,9 +6,8 @@
 import { NewerFormatError } from "../../src/base/malformed-error.ts";
 import { listed } from "../../src/base/name-list.ts";
 import { complete, withoutPauses } from "../../src/base/steps.ts";
-import { isExtensionRecord } from "../../src/protocol/extension-record.ts";
 import { gapRecord } from "../../src/protocol/log-gap.ts";
-import { decodeRecord } from "../../src/protocol/metadata-record.ts";
+import { recordTypeOf } from "../../src/protocol/metadata-record.ts";
 import { readRecords } from "../../src/protocol/record-batch.ts";
 import { compareEnds } from "../../src/raft/storage/raft-log.ts";
 import { applyBatch } from "../../src/state/metadata-writer.ts";
@@ -53,8 +52,8 @@ export function withExtensions(
 }
 
 /**
- * Handles a copy whose extension records could not be rescued. Returns the plan's lines about the
- * loss, and a risk if an older copy has topic policies that are now missing.
+ * Handles a copy whose extension records could not be rescued. That is always a risk, because even
+ * an older copy cannot tell what was set after it.
  *
  * It also takes over the older copy's log gaps, the offsets that earlier restores skipped. This is
  * safe because a gap, unlike a token or a policy, cannot have been removed since.
@@ -67,10 +66,10 @@ export function keepGapsAndNameLosses(
   if (!omitsExtensions(used)) return { lines: [], risks: [] };
   const earlier = firstComplete(earlierCopies(used, copies), workspace);
   const range = `${earlier === null ? "before" : `between offset ${earlier.used.end.endOffset} and`} offset ${used.snapshot?.id.endOffset}`;
-  const lines = [
-    `Lost: any access token or topic policy that was set ${range}. The snapshot of a broker omits them, and no other source reaches its log.`,
-  ];
-  if (earlier === null) return { lines, risks: [] };
+  const message = `Any access token, topic policy or kept property that was set ${range} is lost. The snapshot of a broker omits them, and no other source reaches its log. Pass a newer backup, or set them again after the recovery.`;
+  const risks: Risk[] = [{ name: "unprotected", message }];
+  const lines: string[] = [];
+  if (earlier === null) return { lines, risks };
   applyBatch(store, {
     lastOffset: view.offset,
     records: earlier.replayed.view.logGaps().map(gapRecord),
@@ -83,9 +82,8 @@ export function keepGapsAndNameLosses(
     lines.push(`Lost: the access tokens of ${listed(principals)}, which ${path} has.`);
   const kept = new Set(policyNames(view));
   const lost = policyNames(earlier.replayed.view).filter((name) => !kept.has(name));
-  if (lost.length === 0) return { lines, risks: [] };
-  const message = `The selected copy lacks topic policies that ${path} has: ${lost.join(", ")}. Set them again after the recovery.`;
-  return { lines, risks: [{ name: "unprotected", message }] };
+  if (lost.length > 0) lines.push(`Lost: the topic policies ${listed(lost)}, which ${path} has.`);
+  return { lines, risks };
 }
 
 /** Warns that the tokens and policies that an export drops can return through `withExtensions`. */
@@ -99,13 +97,13 @@ export function exportAdvice(view: MetadataView): string[] {
 
 /**
  * Whether the snapshot may lack extension records. Snapshots that a broker fetched from us have
- * them.
+ * them, and only those contain a NoOpRecord.
  */
 function omitsExtensions({ kind, snapshot }: MetadataCopy): boolean {
   if (kind !== "kafka" || snapshot === null) return false;
   for (const batch of snapshot.batches()) {
     const records = batch.control ? [] : readRecords(batch);
-    if (records.some(({ value }) => isExtensionRecord(decodeRecord(value)))) return false;
+    if (records.some(({ value }) => recordTypeOf(value) === "noOp")) return false;
   }
   return true;
 }

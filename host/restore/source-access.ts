@@ -6,6 +6,7 @@ import { listed } from "../../src/base/name-list.ts";
 import { withoutPauses } from "../../src/base/steps.ts";
 import { FIRST_TOKEN_DESCRIPTION } from "../../src/controller/active/activation.ts";
 import { ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
+import { hasAuthorizer, type PropertyValues } from "../../src/controller/config/kept-properties.ts";
 import { isBrokerPrincipal } from "../../src/controller/requests/authorization/broker-principal.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { readRecords } from "../../src/protocol/record-batch.ts";
@@ -25,9 +26,10 @@ export function authorizerOf(
   view: MetadataView,
   selected: MetadataCopy,
   copies: readonly MetadataCopy[],
+  properties: PropertyValues = {},
 ): SourceAuthorizer {
-  if (copies.some(({ hasAuthorizer }) => hasAuthorizer)) return "yes";
-  const without = copies.filter(({ hasAuthorizer }) => hasAuthorizer === false);
+  if (hasAuthorizer(properties) || copies.some((copy) => copy.hasAuthorizer)) return "yes";
+  const without = copies.filter((copy) => copy.hasAuthorizer === false);
   // An older copy cannot rule out an authorizer, because one may have been turned on since.
   if (without.some(({ isRunning, end }) => isRunning || compareEnds(end, selected.end) >= 0))
     return "no";
@@ -91,6 +93,11 @@ function otherAdministrators(tokens: readonly AccessTokenState[]): string[] {
   const candidates = first === undefined ? permanent : [first];
   if (candidates.some(isAdministrators)) return [];
   return candidates.map(({ principal }) => principal).filter((one) => !isBrokerPrincipal(one));
+}
+
+/** True of every cluster that requires tokens, but also of every restored one. */
+export function hasAdministrator(view: MetadataView): boolean {
+  return [...withoutPauses(view.accessTokens())].some(isAdministrators);
 }
 
 function isAdministrators({ principal }: AccessTokenState): boolean {

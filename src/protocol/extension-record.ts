@@ -11,6 +11,7 @@ import { MalformedError, NewerFormatError } from "../base/malformed-error.ts";
 import { decodeFrom, encodeInto } from "./codec.ts";
 import { brokerMaintenanceRecord } from "./records/brokers.ts";
 import { forgetAnswersRecord, rememberedAnswerRecord } from "./records/idempotency.ts";
+import { keptPropertiesRecord } from "./records/kept-properties.ts";
 import { logGapRecord } from "./records/log-gap.ts";
 import { operationRecord, operationTargetsRecord } from "./records/operations.ts";
 import {
@@ -34,6 +35,7 @@ export const EXTENSION_RECORDS = {
   removeTopicPolicy: { key: 12, schema: removeTopicPolicyRecord },
   topicExemption: { key: 13, schema: topicExemptionRecord },
   logGap: { key: 14, schema: logGapRecord },
+  keptProperties: { key: 15, schema: keptPropertiesRecord },
 } as const;
 
 interface ExtensionType {
@@ -62,6 +64,8 @@ export type ExtensionRecord = {
 /** NoOpRecord with the field for an extension record. Its tag is far above those of Kafka. */
 export const carrierRecord = schema("NoOpRecord", "0", "0+", {
   own: bytes("0+", { nullable: "0+", tag: 1000, default: null }),
+  /** Builds without this tag skip the record, whereas an unknown key in `own` stops them. */
+  skippable: bytes("0+", { nullable: "0+", tag: 1200, default: null }),
 });
 
 const BY_KEY: ReadonlyMap<number, ExtensionRecordName> = new Map(

@@ -134,7 +134,8 @@ export function encodeRecord(record: NewRecord): Uint8Array {
     if (isExtensionRecord(record)) {
       writer.uvarint(RECORDS.noOp.key);
       writer.uvarint(CARRIER_VERSION);
-      encodeInto(writer, carrierRecord, CARRIER_VERSION, { own: encodeExtensionRecord(record) });
+      const tag = record.type === "keptProperties" ? "skippable" : "own";
+      encodeInto(writer, carrierRecord, CARRIER_VERSION, { [tag]: encodeExtensionRecord(record) });
       return;
     }
     writer.uvarint(RECORDS[record.type].key);
@@ -161,8 +162,9 @@ export function decodeRecord(value: Uint8Array): MetadataRecord {
     throw new MalformedError(`${reader.remaining} bytes follow a ${type} record`);
   }
   if (type !== "noOp") return { type, version, data } as MetadataRecord;
-  const { own } = data as Decoded<typeof carrierRecord>;
-  return own === null ? { type, version, data: {} } : decodeExtensionRecord(own);
+  const { own, skippable } = data as Decoded<typeof carrierRecord>;
+  const carried = own ?? skippable;
+  return carried === null ? { type, version, data: {} } : decodeExtensionRecord(carried);
 }
 
 /** The type of an encoded record as Kafka sees it, without decoding its fields. */

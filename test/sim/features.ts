@@ -6,6 +6,7 @@
 import { Prng } from "../../src/base/prng.ts";
 import { withDamage } from "./damage/damage-plan.ts";
 import { withDoubleFault } from "./damage/double-fault-plan.ts";
+import { withDeployments } from "./deployments/deployments.ts";
 import { withReplacedDisks, withReturningDisks, withSiteOutage } from "./disks/disk-plan.ts";
 import { withFencingRules } from "./fencing/fencing-plan.ts";
 import { withUnevenTopics } from "./min-isr/min-isr-plan.ts";
@@ -51,6 +52,7 @@ const FEATURES = {
   restores: { percent: 20, add: withRestores },
   unevenTopics: { percent: 30, add: withUnevenTopics },
   preferredLeaders: { percent: 20, needsPeers: true, add: withPreferredLeaders },
+  deployments: { percent: 20, add: withDeployments },
 } satisfies Record<string, Feature>;
 
 export type FeatureName = keyof typeof FEATURES;

@@ -95,6 +95,8 @@ export interface Plan {
   readonly hasOperations?: boolean;
   /** Scripts reserve brokers for maintenance, and restart them. */
   readonly hasMaintenance?: boolean;
+  /** The hosts keep properties in the log, and get new ones (`deployments/`). */
+  readonly hasDeployments?: boolean;
   /** A client sets topic policies. */
   readonly hasPolicies?: boolean;
   /** Absent when no change has an idempotency key. */

@@ -100,6 +100,7 @@ function runFaulty(world: World): void {
   world.diskOperator.start();
   world.voterAdministrator.start();
   world.lulls.start();
+  world.deployments.start();
   for (const fault of plan.faults) {
     scheduler.at(startMs + fault.atMs, () => {
       if (world.allowsFaults) world.faults.inject(fault);

@@ -90,6 +90,11 @@ export const OWN_RECORDS_OF_EACH_TYPE: readonly ExtensionRecord[] = [
     version: 0,
     data: { sourceEndOffset: 50n, sourceEpoch: 2, endOffset: 2n ** 40n },
   },
+  {
+    type: "keptProperties",
+    version: 0,
+    data: { properties: [{ name: "delete.topic.enable", value: "false" }], removalTimestamp: 1n },
+  },
   { type: "removeAccessToken", version: 0, data: { tokenId: "AbCdEfGhIjK_" } },
   {
     type: "rememberedAnswer",

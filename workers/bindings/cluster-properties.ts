@@ -1,10 +1,9 @@
 // Combines a cluster's properties from the deployment's variables and the registry's record.
 
-import { withKeptValues } from "../../src/controller/config/kept-properties.ts";
 import { DEFAULT_CLUSTER, SCOPE } from "./cluster-record.ts";
 import type { Env } from "./env.ts";
 import { hostOf, isCloudflare, isDev } from "./host.ts";
-import { keptProperties, ownProperties } from "./kept-values.ts";
+import { ownProperties } from "./kept-values.ts";
 import { parseVariable, readVariable } from "./variables.ts";
 
 const SECRET_KEY = "delegation.token.secret.key";
@@ -16,15 +15,14 @@ const SECRET_KEY = "delegation.token.secret.key";
 const CLOUDFLARE_DEFAULTS = { "quorate.broker.silence.hold.ms": "900000" };
 
 /**
- * The properties that the operator has set for the deployment and for the cluster of `env`, and
- * those that the cluster keeps. Throws a `VariableError` if CONTROLLER_PROPERTIES is invalid.
+ * The properties that the operator has set for the deployment and for the cluster of `env`.
+ * Throws a `VariableError` if CONTROLLER_PROPERTIES is invalid.
  */
 export function configuredProperties(env: Env): Record<string, string> {
   // A local host has checked its properties before it started.
   if (!isCloudflare(env)) return { ...(env.CONTROLLER_PROPERTIES as object) };
   const record = env[SCOPE]?.record ?? { properties: {} };
-  const named = { ...readVariable(env, "CONTROLLER_PROPERTIES"), ...ownProperties(record) };
-  return withKeptValues(named, keptProperties(record));
+  return { ...readVariable(env, "CONTROLLER_PROPERTIES"), ...ownProperties(record) };
 }
 
 /** The Kafka properties of a controller, including secrets. Throws like `configuredProperties`. */

@@ -5,9 +5,9 @@
 import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 
 export interface KeptValue {
-  /** Null after the operator has removed the property, so that an older note cannot revive it. */
+  /** Null if the operator has removed the property. */
   readonly value: string | null;
-  /** When it was first seen. It is 0 for a value from the source of a restore. */
+  /** When it was noted. It is 0 for a value from the source of a restore. */
   readonly namedMs: number;
 }
 
@@ -49,9 +49,9 @@ export interface ClusterRecord {
   /** The region nearest to the request that created the cluster. Absent if that is unknown. */
   readonly origin?: string | undefined;
   readonly jurisdiction: (typeof JURISDICTIONS)[number] | null;
-  /** The cluster's own properties, and copies of `kept`. `ownProperties` tells them apart. */
+  /** Read them with `ownProperties`. */
   readonly properties: Readonly<Record<string, string>>;
-  /** Absent until a deployment or a restore has named one of the kept properties. */
+  /** See `kept-values.ts`. */
   readonly kept?: KeptValues;
   /** The IDs of the controllers that were added later, including any that were removed again. */
   readonly addedIds: readonly number[];
@@ -164,6 +164,5 @@ export interface RegistryCopyRpc extends Pick<RegistryRpc, "lookUp"> {
 
 /** The RPC method by which a Durable Object of a cluster gets its record. */
 export interface RecordRpc {
-  /** Returns the values that the object keeps, which the registry may have missed. */
-  configure(record: ClusterRecord): Promise<KeptValues | undefined>;
+  configure(record: ClusterRecord): Promise<void>;
 }

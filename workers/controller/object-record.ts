@@ -1,6 +1,8 @@
 // Each Durable Object keeps a copy of its cluster's record from the registry. It can therefore
 // start with the right settings even while the registry is down.
 
+import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
+import { AUTHORIZER } from "../../src/controller/config/kept-properties.ts";
 import { clusterEnv } from "../bindings/cluster-env.ts";
 import { type ClusterRecord, isServing, RECORD_KEY } from "../bindings/cluster-record.ts";
 import type { GatewayReply } from "../bindings/controller-rpc.ts";
@@ -8,9 +10,15 @@ import { clusterKeyOfName, controllerIdOfName } from "../bindings/controller-stu
 import type { Env } from "../bindings/env.ts";
 import { isCloudflare } from "../bindings/host.ts";
 import { forgetHostFaults } from "../bindings/host-faults.ts";
-import { effectiveProperties, keepNewer } from "../bindings/kept-values.ts";
+import { notesOf, withNotes } from "../bindings/kept-values.ts";
 import { EXPECTED_RESTART } from "../bindings/lifecycle.ts";
-import { loadRecord } from "./kept-record.ts";
+
+function loadRecord({ kv }: DurableObjectStorage): ClusterRecord | undefined {
+  const record = kv.get<ClusterRecord>(RECORD_KEY);
+  // This is all that the first release has stored about its deployment's properties.
+  const values = kv.get("had-authorizer") ? { [AUTHORIZER]: STANDARD_AUTHORIZER } : {};
+  return record && withNotes(record, notesOf(values, 1));
+}
 
 /**
  * Returns the `env` for this object's controller. Returns null if the controller must not run,
@@ -21,7 +29,7 @@ export function objectEnv(ctx: DurableObjectState, env: Env): Env | null {
   // database may be damaged, and the controller must be the first to read it so that it reports the
   // damage.
   if (!isCloudflare(env)) return env;
-  const record = loadRecord(ctx.storage, env);
+  const record = loadRecord(ctx.storage);
   return record !== undefined && isServing(record, Date.now()) ? clusterEnv(env, record) : null;
 }
 
@@ -53,15 +61,15 @@ export async function storeRecord(
   ctx: DurableObjectState,
   record: ClusterRecord,
   hasStarted: boolean,
-  env: Env,
 ): Promise<void> {
   const { storage, id } = ctx;
   if (record.key !== clusterKeyOfName(id.name))
     throw new Error("Cannot store the record: it is of another cluster");
   const stored = loadRecord(storage);
   if (stored !== undefined && stored.version >= record.version) return;
-  const merged = keepNewer(record, stored?.kept ?? {});
-  const textOf = (one: ClusterRecord): string => JSON.stringify(effectiveProperties(one, env));
+  // An earlier release has noted values here that the registry may have missed.
+  const merged = withNotes(record, stored?.kept);
+  const textOf = (one: ClusterRecord): string => JSON.stringify([one.properties, one.kept]);
   const isSame = stored !== undefined && textOf(stored) === textOf(merged);
   await ctx.blockConcurrencyWhile(async () => {
     if (record.state === "purged") await storage.deleteAll();

@@ -3,7 +3,9 @@
 
 import type { ControllerNode, NodeFactory } from "../../src/controller/node/node-event.ts";
 import type { NodeOptions } from "../../src/controller/node/part-event.ts";
+import { SCOPE } from "../bindings/cluster-record.ts";
 import { hostOf, isCloudflare, listenerCheckerOf, localStorageOf } from "../bindings/host.ts";
+import { keptByRecord } from "../bindings/kept-values.ts";
 import type { ControllerContext } from "./platform/controller-context.ts";
 import { durableSql } from "./platform/durable-sql.ts";
 import { MAX_DATABASE_BYTES } from "./platform/sql-limits.ts";
@@ -33,6 +35,7 @@ export function startNode(
     seed: crypto.getRandomValues(new Uint8Array(16)),
     secretSeed: crypto.getRandomValues(new Uint8Array(32)),
     document: host.kind === "machine" ? host.document : undefined,
+    kept: host.kind === "machine" ? undefined : keptByRecord(env[SCOPE]?.record ?? {}),
     checksListeners: listenerCheckerOf(env) !== undefined,
     faultCounts: faults.counts,
     damage: faults.takeDamage(),

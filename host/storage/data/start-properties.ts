@@ -1,7 +1,8 @@
-// The properties of `quorate start`. A data folder keeps the values of `KEPT_PROPERTIES`, and a
-// start refuses settings that would lock out the brokers or the administrator.
+// The properties of `quorate start`, which refuses those that would lock out the brokers or the
+// administrator. For that, and to protect the HTTP API, it must know the kept properties before the
+// controllers run. The folder therefore has a copy, which each start names to them.
 
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   ADMIN_PRINCIPAL,
@@ -10,13 +11,13 @@ import {
 import { controllerConfig } from "../../../src/controller/config/controller-config.ts";
 import {
   AUTHORIZER,
+  KEPT_NAMES,
   KEPT_PROPERTIES,
   omittedValues,
   type PropertyValues,
   parseSettings,
   settingsOf,
   valuesToKeep,
-  withKeptValues,
 } from "../../../src/controller/config/kept-properties.ts";
 import { ANONYMOUS } from "../../../src/state/model/principal.ts";
 import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
@@ -24,16 +25,14 @@ import { reportIgnoredProperties } from "../../output/ignored-properties.ts";
 import { localProperties } from "../secrets/local-access.ts";
 import { writeDurableFile } from "../secrets/private-files.ts";
 
-/** Has a line `name=value` for each kept value. Release 40df7dbd refuses to start without them. */
+/** Has a line `name=value` for each kept value. */
 const FILE = "protection";
 /** The line that confirms the kept `super.users`. */
 const RESTRICT_ANONYMOUS = "--restrict-anonymous";
 /** Unlike a deployment, `quorate start` requires no tokens by default, so it keeps that too. */
 const NAMES = [...KEPT_PROPERTIES, AUTHENTICATION_REQUIRED];
-/**
- * The file has no line for these settings, because release 40df7dbd would read it as the opposite.
- */
-const OFF = [`${AUTHORIZER}=`, `${AUTHENTICATION_REQUIRED}=false`];
+/** This is never kept, because it also turns off the local token. */
+const OFF = `${AUTHENTICATION_REQUIRED}=false`;
 
 interface PropertyOptions {
   readonly properties?: PropertyValues;
@@ -46,7 +45,7 @@ export interface StartProperties {
   readonly properties: PropertyValues;
   /** Stores the values. Call it before a controller runs with them, so that a crash loses none. */
   keep(): void;
-  /** Undoes `keep` after a failed start, because the controllers may have rejected the values. */
+  /** After a failed start, stops requiring tokens if that was new, since there may be none. */
   revert(): void;
 }
 
@@ -68,10 +67,13 @@ export function startProperties(
   const path = join(data, FILE);
   const before = existsSync(path) ? readFileSync(path, "utf8") : null;
   const kept = keptInFolder(data) ?? {};
-  const omitted = settingsOf(omittedValues(kept, named));
-  if (omitted.length > 0)
-    print(`Keeping ${omitted.join(", ")}. To change a value, pass another with --property.`);
-  const properties = withKeptValues(named, kept);
+  const omitted = omittedValues(kept, named);
+  const names = Object.keys(omitted).join();
+  if (names !== "")
+    print(
+      `Keeping ${settingsOf(omitted).join(", ")}. To change a value, pass another with --property.`,
+    );
+  const properties = { ...omitted, ...named, ...(names !== "" && { [KEPT_NAMES]: names }) };
   const config = controllerConfig(localProperties(properties));
   const isRestricted = config.authorizerEnabled && !config.superUsers.has(ANONYMOUS);
   if (isRestricted && processes) {
@@ -94,7 +96,11 @@ export function startProperties(
     properties,
     keep: () => keepInFolder(data, properties, isRestricted),
     revert: () =>
-      before === null ? rmSync(path, { force: true }) : writeDurableFile(path, before),
+      keepInFolder(
+        data,
+        { ...valuesToKeep(properties), ...valuesToKeep(kept, [AUTHENTICATION_REQUIRED]) },
+        isRestricted,
+      ),
   };
 }
 
@@ -108,7 +114,7 @@ export function keptInFolder(data: string): PropertyValues | undefined {
 
 export function keepInFolder(data: string, properties: PropertyValues, isRestricted = false): void {
   const lines = settingsOf(valuesToKeep(properties, NAMES))
-    .filter((line) => !OFF.includes(line.toLowerCase()))
+    .filter((line) => line.toLowerCase() !== OFF)
     // A list of super users may span several lines.
     .map((line) => line.replace(/[\r\n]/g, " "));
   if (isRestricted) lines.push(RESTRICT_ANONYMOUS);

@@ -1,5 +1,6 @@
 /** The reply to `status`, which every controller gives at once. */
 
+import type { KeptProperties } from "../../state/model/metadata-view.ts";
 import type { ControllerEndpoint } from "./controller-facts.ts";
 import type { Fault } from "./faults.ts";
 import type { FormatDocument } from "./format-document.ts";
@@ -24,14 +25,16 @@ export interface ControllerStatus {
    * records within the fetch timeout.
    */
   readonly isCaughtUp: boolean;
-  /** Absent while the controller is parked, because its properties may change before it wakes. */
+  /** Absent unless the controller knows it. A parked one may get other properties when it wakes. */
   readonly protection?: Protection;
+  /** What its log stores, if it knows that. */
+  readonly kept?: KeptProperties;
 }
 
 /** The properties of access control with which a controller runs. */
 export interface Protection {
   readonly hasAuthorizer: boolean;
   readonly requiresToken: boolean;
-  /** Its values of `KEPT_PROPERTIES`. Release 40df7dbd does not send them. */
+  /** Its values of `KEPT_PROPERTIES`. */
   readonly properties?: Readonly<Record<string, string>>;
 }

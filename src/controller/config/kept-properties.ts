@@ -1,19 +1,21 @@
 /**
  * The properties that a cluster keeps until someone names another value, so that leaving one out
- * never removes a protection. The hosts store them, and backups carry them. A controller that reads
+ * never removes a protection. The log stores them (`property-keeper.ts`). A controller that reads
  * Apache's properties file follows that file instead.
  */
+
+import type { NewExtensionRecord } from "../../protocol/extension-record.ts";
+import type { KeptProperties } from "../../state/model/metadata-view.ts";
 
 export type PropertyValues = Readonly<Record<string, string>>;
 
 export const AUTHORIZER = "authorizer.class.name";
 export const SUPER_USERS = "super.users";
-const ALLOW_EVERYONE = "allow.everyone.if.no.acl.found";
+/** Whoever names the authorizer has named all three, so deleting a line ends its grant. */
+export const AUTHORIZER_GROUP = [AUTHORIZER, SUPER_USERS, "allow.everyone.if.no.acl.found"];
 
 export const KEPT_PROPERTIES: readonly string[] = [
-  AUTHORIZER,
-  SUPER_USERS,
-  ALLOW_EVERYONE,
+  ...AUTHORIZER_GROUP,
   "delete.topic.enable",
   "default.replication.factor",
   "metadata.max.retention.ms",
@@ -21,36 +23,57 @@ export const KEPT_PROPERTIES: readonly string[] = [
   "quorate.history.records",
 ];
 
-/** The property in which a host tells its controllers which of their values nobody has named. */
+/** The property that tells `quorate doctor` which values nobody names now. */
 export const KEPT_NAMES = "quorate.kept.properties";
 
+type Values = KeptProperties["values"];
+
+/** What a host knows about the kept properties, apart from the values that it names. */
+export interface KeptByHost {
+  /** From a restore or an earlier release. They count where the log has no value. */
+  readonly imported?: PropertyValues;
+  /** When each property was removed from the cluster. */
+  readonly removals?: Readonly<Record<string, number>>;
+}
+
 /** Picks the values that a cluster keeps, in a fixed order. */
-export function valuesToKeep(properties: PropertyValues, names = KEPT_PROPERTIES): PropertyValues {
+export function valuesToKeep(properties: Values, names = KEPT_PROPERTIES): PropertyValues {
   return Object.fromEntries(
-    names.flatMap((name) => (name in properties ? [[name, String(properties[name]).trim()]] : [])),
+    names.flatMap((name) =>
+      properties[name] == null ? [] : [[name, String(properties[name]).trim()]],
+    ),
   );
+}
+
+/** Adds the defaults that `named` implies. */
+function withImplied(named: PropertyValues): Values {
+  const implied = AUTHORIZER in named ? AUTHORIZER_GROUP : [];
+  return { ...Object.fromEntries(implied.map((name) => [name, null])), ...named };
 }
 
 /** The kept values that apply, because `named` leaves them out. */
 export function omittedValues(kept: PropertyValues, named: PropertyValues): PropertyValues {
-  return Object.fromEntries(Object.entries(kept).filter(([name]) => !(name in named)));
+  return Object.fromEntries(Object.entries(kept).filter(([name]) => !(name in withImplied(named))));
 }
 
-/** Adds the kept values that `named` leaves out, and lists their names in `KEPT_NAMES`. */
-export function withKeptValues(named: PropertyValues, kept: PropertyValues): PropertyValues {
-  const omitted = omittedValues(kept, named);
-  const names = Object.keys(omitted).join();
-  return names === "" ? named : { ...omitted, ...named, [KEPT_NAMES]: names };
+/** What a cluster keeps once it has accepted the properties of a host. */
+export function nextKept(
+  stored: KeptProperties,
+  named: PropertyValues,
+  { imported, removals = {} }: KeptByHost,
+): KeptProperties {
+  const removed = Object.entries(removals).filter(([, ms]) => ms > stored.removalMs);
+  const defaults = Object.fromEntries(removed.map(([name]) => [name, null]));
+  const values = { ...imported, ...stored.values, ...defaults, ...withImplied(named) };
+  return { values, removalMs: Math.max(stored.removalMs, ...Object.values(removals)) };
 }
 
-/** Whoever deletes this property from a file may expect that to end the access that it grants. */
-export function keptWarnings(properties: PropertyValues): string[] {
-  const isKept = properties[KEPT_NAMES]?.split(",").includes(ALLOW_EVERYONE);
-  if (!isKept || !hasAuthorizer(properties) || properties[ALLOW_EVERYONE]?.toLowerCase() !== "true")
-    return [];
-  return [
-    `The cluster keeps ${ALLOW_EVERYONE}=true, which its properties no longer name. Set it to false, or to true if every client should have access to resources without ACLs.`,
-  ];
+export function keptRecord({ values, removalMs }: KeptProperties) {
+  const properties = Object.keys(values)
+    .sort()
+    .map((name) => ({ name, value: values[name] ?? null }));
+  const data = { properties, removalTimestamp: BigInt(removalMs) };
+  return { type: "keptProperties", version: 0, data } satisfies NewExtensionRecord;
 }
 
 export function hasAuthorizer(properties: PropertyValues): boolean {

@@ -1,4 +1,4 @@
-/** The identity and configuration of a formatted controller, which are fixed while it runs. */
+/** The identity and configuration of a formatted controller. */
 
 import type { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
 import type { FormatDocument } from "../call-data/format-document.ts";
@@ -9,7 +9,8 @@ export interface Settings {
   readonly controllerId: number;
   readonly document: FormatDocument;
   readonly membership: Membership;
-  readonly config: ControllerConfig;
+  /** `PropertyKeeper` replaces it when a kept property changes, so do not hold on to those. */
+  config: ControllerConfig;
   /** Null when delegation tokens are switched off. */
   readonly tokenHmacs: TokenHmacs | null;
 }

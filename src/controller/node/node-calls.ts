@@ -146,8 +146,11 @@ export const nodeCalls = {
 };
 
 function statusOf(node: CalledNode, nowMs: number): ControllerStatus {
-  const { controllerId, config, faults } = node;
+  const { controllerId, faults } = node;
   const state = node.state();
+  const parts = state.kind === "open" ? state.parts : null;
+  const { config } = parts?.settings ?? node;
+  const kept = parts?.keeper?.stored;
   const closed: ControllerStatus = {
     controllerId,
     document: state.document,
@@ -160,11 +163,15 @@ function statusOf(node: CalledNode, nowMs: number): ControllerStatus {
     voters: voterEndpoints(state),
     isVoter: false,
     isCaughtUp: false,
-    protection: {
-      hasAuthorizer: config.authorizerEnabled,
-      requiresToken: config.httpAuthenticationRequired,
-      properties: valuesToKeep(Object.fromEntries(config.properties)),
-    },
+    ...(kept && { kept }),
+    ...(kept !== null &&
+      state.kind !== "recovering" && {
+        protection: {
+          hasAuthorizer: config.authorizerEnabled,
+          requiresToken: config.httpAuthenticationRequired,
+          properties: valuesToKeep(Object.fromEntries(config.properties)),
+        },
+      }),
   };
   if (state.kind !== "open") return closed;
   const { replica, log, ownMembership, apacheLeader } = state.parts;

@@ -48,6 +48,7 @@ export function createContext(
     checksListeners: options.checksListeners === true,
     regionRanks: options.regionRanks,
     config,
+    kept: options.kept,
     outbox,
     events,
     faults,

@@ -17,6 +17,7 @@ import type { FormatDocument } from "../call-data/format-document.ts";
 import type { ParkedState } from "../call-data/parked.ts";
 import type { RelayedCallEffect } from "../call-data/relayed-call.ts";
 import type { RestoreOrigin } from "../call-data/restore.ts";
+import type { KeptByHost } from "../config/kept-properties.ts";
 import type { LogFields } from "../engine/reporting/event-lines.ts";
 import type { QuorumChange } from "../engine/reporting/event-log.ts";
 import type { PeerSoftware } from "../quorum/apache-peers.ts";
@@ -168,6 +169,8 @@ export interface NodeOptions {
    * The configuration, by the names of Kafka's server.properties. Missing ones have their defaults.
    */
   properties?: Readonly<Record<string, string>>;
+  /** Absent if the controller follows `properties` alone, and keeps none in the log. */
+  kept?: KeptByHost | undefined;
   /**
    * For a controller that was formatted on its own, the copy of the format document that the host
    * keeps outside the database. The node uses it to format an empty database, and to know who it is

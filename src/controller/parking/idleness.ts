@@ -104,6 +104,7 @@ export function parkedStateOf({ settings, replica, log, metadata }: ControllerPa
       faults: [],
       isVoter: replica.isVoter,
       isCaughtUp: true,
+      kept: metadata.view().keptProperties(),
     },
     cluster: { what: "cluster", ...readCluster(metadata.view(), context) },
   };

@@ -147,6 +147,7 @@ const RECORD_VERSIONS: { readonly [N in RecordName]: Versions } = {
   removeTopicPolicy: SINCE_ALWAYS,
   topicExemption: SINCE_ALWAYS,
   logGap: SINCE_ALWAYS,
+  keptProperties: SINCE_ALWAYS,
   rememberedAnswer: SINCE_ALWAYS,
   forgetAnswers: SINCE_ALWAYS,
   zkMigrationState: NEVER,

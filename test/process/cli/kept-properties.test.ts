@@ -2,7 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { type StartOptions, start } from "../../../host/local/start.ts";
@@ -43,10 +43,25 @@ test("a plain start keeps the protections, and doctor shows them", async () => {
   const { data, kafkaPort, controllerIds } = copy.options;
   await execute(file, { data, kafkaPort, controllerIds });
   const restored = { ...PROTECTIONS, "default.replication.factor": "3" };
-  const { "authorizer.class.name": _, ...withoutAuthorizer } = restored;
+  const { "authorizer.class.name": _, "super.users": __, ...withoutAuthorizer } = restored;
   expect(await copy.run()).toEqual([restored]);
   await copy.run({ properties: { "authorizer.class.name": "" } });
   expect(await copy.run()).toEqual([withoutAuthorizer]);
+});
+
+test("a start that names the authorizer without allow.everyone.if.no.acl.found closes the cluster", async () => {
+  const { run } = await newFolder();
+  const open = { ...PROTECTIONS, "allow.everyone.if.no.acl.found": "true" };
+  await run({ properties: open });
+  expect(await run()).toEqual([open]);
+  expect(await run({ properties: PROTECTIONS })).toEqual([PROTECTIONS]);
+});
+
+test("the log keeps the protections if the folder has lost its copy of them", async () => {
+  const { options, run } = await newFolder();
+  await run({ properties: PROTECTIONS });
+  rmSync(join(options.data, "protection"));
+  expect(await run()).toEqual([PROTECTIONS]);
 });
 
 test("a value that the controllers reject is not kept", async () => {

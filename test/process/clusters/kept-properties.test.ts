@@ -39,7 +39,7 @@ test("the protections stay until a deployment names another value, or an update 
   expect(await protections()).toEqual([PROTECTIONS]);
 
   await redeploy({ "authorizer.class.name": "", "default.replication.factor": "3" });
-  const { "authorizer.class.name": _, ...others } = PROTECTIONS;
+  const { "authorizer.class.name": _, "super.users": ___, ...others } = PROTECTIONS;
   const changed = { ...others, "default.replication.factor": "3" };
   expect(await protections()).toEqual([changed]);
 
@@ -64,16 +64,12 @@ test("a new voter gets the protections of a deployment that the registry never s
   await expect.poll(protections, POLL).toEqual([PROTECTIONS, PROTECTIONS]);
 });
 
-test("a cluster gets the protections of a deployment during which nobody used it", async () => {
-  const { redeploy, protections } = await deployed({});
-  await (await redeploy(PROTECTIONS)).owner.registry.list().all();
-  await redeploy({});
-  await expect.poll(protections, POLL).toEqual([PROTECTIONS]);
-});
-
-test("a rollback ends a deployment that would lock the administrator out", async () => {
-  const { redeploy, protections } = await deployed(PROTECTIONS);
-  await (await redeploy({ "super.users": "User:other" })).owner.registry.get("default");
+test("a deployment that would lock the administrator out changes nothing", async () => {
+  const { redeploy, protections, client } = await deployed(PROTECTIONS);
+  await redeploy({ "super.users": "User:other" });
+  expect(await protections()).toEqual([PROTECTIONS]);
+  const { voters } = (await client().quorum.diagnostics()).value;
+  expect(voters[0]?.probe?.configuration_warnings.join()).toContain("Invalid super.users");
   await redeploy({});
   expect(await protections()).toEqual([PROTECTIONS]);
 });

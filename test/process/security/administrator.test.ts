@@ -137,5 +137,5 @@ test("quorate start refuses to lock out local brokers, and drops no protection b
   expect(keptInFolder(options.data)).toEqual(strict);
   await startWith({ "quorate.http.authentication.required": "false", "authorizer.class.name": "" });
   await startWith({});
-  expect(keptInFolder(options.data)).toEqual({ "super.users": "User:admin" });
+  expect(keptInFolder(options.data)).toEqual({ "authorizer.class.name": "" });
 });

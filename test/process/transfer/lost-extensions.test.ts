@@ -6,7 +6,9 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { firstTokenRecord } from "../../../src/controller/active/activation.ts";
 import { snapshotName } from "../../../src/controller/call-data/snapshots.ts";
+import { keptRecord } from "../../../src/controller/config/kept-properties.ts";
 import { encodeRecord, type NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";
@@ -99,14 +101,28 @@ test.each([
 ])("the policies of a backup that %s are named, and stop the recovery", async (_, end, epoch) => {
   const backup = backupAt(end, epoch);
   const { lines, error } = await planOf([cleanedBroker(OF_KAFKA), backup]);
-  expect(lines).toContain(
-    `Risk unprotected: The selected copy lacks topic policies that ${backup} has: keep. Set them again after the recovery.`,
-  );
+  expect(lines).toContain(`Lost: the topic policies keep, which ${backup} has.`);
   expect(error).toMatch(/--accept unprotected$/);
 });
 
-test("without a backup the plan says that policies may be lost", async () => {
-  expect(await policyLines(cleanedBroker(OF_KAFKA))).toEqual([
-    "Lost: any access token or topic policy that was set before offset 457. The snapshot of a broker omits them, and no other source reaches its log.",
+test("without a backup, the tokens and policies that may be lost stop the recovery", async () => {
+  const { lines, error } = await planOf([cleanedBroker(OF_KAFKA)]);
+  expect(lines.filter((line) => line.includes("topic polic"))).toEqual([
+    "Risk unprotected: Any access token, topic policy or kept property that was set before offset 457 is lost. The snapshot of a broker omits them, and no other source reaches its log. Pass a newer backup, or set them again after the recovery.",
   ]);
+  expect(error).toMatch(/--accept unprotected$/);
+});
+
+test("the log of a broker has the kept properties", async () => {
+  const record = keptRecord({ values: { "delete.topic.enable": "false" }, removalMs: 0 });
+  const { lines } = await planOf([kafkaDirectory(11, { tail: [[record]] })]);
+  expect(lines).toContain("Properties: delete.topic.enable=false");
+});
+
+test("a recovery from brokers asks before it serves an administrator's cluster without tokens", async () => {
+  const token = { tokenId: "AbCdEfGhIjK_", principal: "User:admin", secretHash: "00".repeat(32) };
+  const { lines } = await planOf([kafkaDirectory(11, { tail: [[firstTokenRecord(token, 1)]] })]);
+  expect(lines.join("\n")).toContain(
+    "Risk unprotected: The source may have required access tokens",
+  );
 });

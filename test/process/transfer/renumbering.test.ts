@@ -175,6 +175,7 @@ test("a lost position stays lost after a recovery from the snapshot of a broker,
   const recovered = new LiveGateway();
   const { client } = liveClient(recovered);
   const sources = [brokerDirectoryOf(await backUp(restored)), withGap];
-  await execute(sources, { client, recovery: { clientOf: () => client } });
+  const accept = ["unverified", "source-running", "unprotected"] as const;
+  await execute(sources, { client, accept, recovery: { clientOf: () => client } });
   expect((await recovered.get(`/topics?at_offset=${lostOffset}`)).body.error_code).toBe(41001);
 });

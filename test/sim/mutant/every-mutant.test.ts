@@ -25,8 +25,8 @@ test("planted bugs have unique names", () => {
 
 test("every invariant has a planted bug that it must detect", () => {
   const named = new Set(everyMutant.flatMap(({ detectedBy }) => detectedBy ?? []));
-  // The simulated storage and the files in `damage/`, `fencing/`, `messages/`, `parking/`,
-  // `preference/` and `restore/` check these rules themselves.
+  // The simulated storage and the files in `damage/`, `deployments/`, `fencing/`, `messages/`,
+  // `parking/`, `preference/` and `restore/` check these rules themselves.
   const rules = [
     "reads-verified",
     "live-broker-stays",
@@ -47,6 +47,8 @@ test("every invariant has a planted bug that it must detect", () => {
     "preferred-voter-leads",
     "handovers-are-rare",
     "newer-metadata-kept",
+    "protections-are-kept",
+    "deployment-takes-effect",
   ];
   const names = [...everyInvariant().map(({ name }) => name), ...rules, ...HTTP_CHECKS];
   expect([...named].sort()).toEqual(names.sort());

@@ -1,5 +1,6 @@
 /** All planted bugs. */
 
+import { withDeployments } from "../deployments/deployments.ts";
 import { withReplacedDisks } from "../disks/disk-plan.ts";
 import { withFencingRules } from "../fencing/fencing-plan.ts";
 import { withUnevenTopics } from "../min-isr/min-isr-plan.ts";
@@ -11,6 +12,7 @@ import { withVoterChanges } from "../voters/voter-plan.ts";
 import { ADMINISTRATION_MUTANTS } from "./administration.ts";
 import { ATTACK_MUTANTS } from "./attacks.ts";
 import { DAMAGE_MUTANTS } from "./damage.ts";
+import { DEPLOYMENT_MUTANTS } from "./deployments.ts";
 import { DISK_MUTANTS } from "./disks.ts";
 import { DOUBLE_FAULT_MUTANTS } from "./double-faults.ts";
 import { ELECTION_MUTANTS } from "./elections.ts";
@@ -42,6 +44,7 @@ export const everyMutant: readonly Mutant[] = [
   ...VOTER_MUTANTS.map((mutant) => ({ ...mutant, favour: withVoterChanges })),
   ...PARKING_MUTANTS.map((mutant) => ({ ...mutant, favour: withParking })),
   ...PREFERENCE_MUTANTS.map((mutant) => ({ ...mutant, favour: withPreferredLeaders })),
+  ...DEPLOYMENT_MUTANTS.map((mutant) => ({ ...mutant, favour: withDeployments })),
   ...FENCING_MUTANTS.map((mutant) => ({ favour: withFencingRules, ...mutant })),
   ...METADATA_MUTANTS,
   ...DISK_MUTANTS.map((mutant) => ({ favour: withReplacedDisks, ...mutant })),

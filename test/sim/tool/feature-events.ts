@@ -56,4 +56,5 @@ export const FEATURE_EVENTS: Readonly<Record<FeatureName, readonly string[]>> = 
     "messages lost: too-many-failures",
   ],
   preferredLeaders: named("preference", ["returns after the faults", "a voter keeps failing"]),
+  deployments: named("deployment", ["missed", "new values", "rollback", "omission"]),
 };

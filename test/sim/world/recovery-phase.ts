@@ -57,6 +57,7 @@ export function runRecovery(world: World): void {
   runUntil(world, SETTLED_WITHIN_MS + extraMs, () => isSettled(world), null);
   awaitPreferredLeader(world);
   checkIdle(world);
+  world.deployments.checkInForce();
   runFencing(world);
   runParking(world);
   runFailingVoter(world);
@@ -85,6 +86,7 @@ function heal(world: World): void {
   world.lulls.end();
   world.network.heal();
   world.damage.end();
+  world.deployments.finish();
   world.faults.endControllerFaults();
   for (const broker of world.brokers) {
     broker.resume();

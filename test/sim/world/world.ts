@@ -23,6 +23,7 @@ import { PolicyAuthor } from "../clients/policy-author.ts";
 import { ReplicaMover } from "../clients/replica-mover.ts";
 import { TopicPoller } from "../clients/topic-poller.ts";
 import { DamageInjector } from "../damage/damage-injector.ts";
+import { Deployments } from "../deployments/deployments.ts";
 import { DiskOperator } from "../disks/disk-operator.ts";
 import { ListenerHosts } from "../fencing/listener-hosts.ts";
 import { Lulls } from "../parking/lulls.ts";
@@ -105,6 +106,7 @@ export class World {
   readonly watcher: TopicPoller;
   readonly voterAdministrator: VoterAdministrator;
   readonly parking = new ParkingHosts(this);
+  readonly deployments = new Deployments(this);
   readonly listenerHosts = new ListenerHosts(this);
   readonly lulls: Lulls;
   /** Open Kafka connections by id. */
@@ -348,6 +350,7 @@ export class World {
     if (instance !== host.instance) return null;
     const view = viewOf(this, instance, changes);
     if (view === null) return null;
+    this.deployments.observe(instance);
     if (this.checker.afterTransaction(view)) {
       this.#compareViews(host, instance);
       this.#isolateNewLeader(host.id);

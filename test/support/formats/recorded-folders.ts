@@ -50,7 +50,9 @@ export function unpackFolder(revision: string, kind: FolderKind, data: string): 
 
 /** The result of `readContents` with the build that has written the folder. */
 export function recordedContents(revision: string, kind: FolderKind): unknown {
-  return JSON.parse(readFileSync(pathOf(revision, kind, "json"), "utf8"));
+  // Earlier builds also had the kept properties in the list of clusters.
+  const text = readFileSync(pathOf(revision, kind, "json"), "utf8");
+  return JSON.parse(text, (name, value) => (name === "kept_properties" ? undefined : value));
 }
 
 /** Runs the checkout of a revision, and writes its fixtures. Throws if they exist. */

@@ -22,7 +22,7 @@ const KAFKA_PORTS = { "quorate-start": 9593, "metadata-directory": 9596, "npm-st
 const TURN_PORT = 9592;
 const START_MS = 90_000;
 const BOOTSTRAP_TOKEN = "the-bootstrap-token-of-a-sample-folder";
-const PROPERTIES = {
+export const PROPERTIES = {
   "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:admin;User:ANONYMOUS",
   "delete.topic.enable": "false",
@@ -175,7 +175,10 @@ export async function readContents({ client, owner }: Running): Promise<unknown>
     ),
     retention: (await client.topicConfigs.get("orders", "retention.ms")).value.value,
     brokerEpoch: (await client.brokers.get(1)).value.broker_epoch,
-    acls: await client.acls.search().all(),
+    // The API promises no order.
+    acls: (await client.acls.search().all()).sort((a, b) =>
+      b.permission.localeCompare(a.permission),
+    ),
     users: await client.scramUsers.list().all(),
     // Each `npm start` adds a token for the console.
     tokens: tokens.filter((token) => token.expiration_timestamp_ms === null),

@@ -28,9 +28,10 @@ describe.each(BY_NAME)("%s", (type, record) => {
     const body = reader.take(reader.remaining);
     expect(decode(noOpRecord, 0, body)).toEqual({});
     // One tagged field: the tag of extension records, and the size.
+    const tag = type === "keptProperties" ? 1200 : 1000;
     const fields = new ByteReader(body);
     const value = encodeExtensionRecord(record);
-    expect([fields.uvarint(), fields.uvarint()]).toEqual([1, 1000]);
+    expect([fields.uvarint(), fields.uvarint()]).toEqual([1, tag]);
     expect(fields.uvarint()).toBe(fields.remaining);
     expect(body.subarray(body.length - value.length)).toEqual(value);
   });

@@ -36,20 +36,12 @@ export class ProbedCalls implements GatewayCalls {
   readonly #context: ControllerContext;
   readonly #calls: GatewayCalls;
   readonly #peers: Relay;
-  readonly #warnings: readonly string[];
   #shared: { readonly result: Promise<Measurements>; untilMs: number } | null = null;
 
-  /** `warnings` are about the properties with which the controller has started. */
-  constructor(
-    context: ControllerContext,
-    calls: GatewayCalls,
-    peers: Relay,
-    warnings: readonly string[],
-  ) {
+  constructor(context: ControllerContext, calls: GatewayCalls, peers: Relay) {
     this.#context = context;
     this.#calls = calls;
     this.#peers = peers;
-    this.#warnings = warnings;
   }
 
   api(call: ApiRequest): Promise<GatewayReply> {
@@ -93,8 +85,7 @@ export class ProbedCalls implements GatewayCalls {
     isolateId ??= crypto.randomUUID();
     const host = hostOf(this.#context.env);
     const networkWarnings = host.kind === "machine" ? host.networkWarnings : null;
-    const configurationWarnings = this.#warnings;
-    return { isolateId, location, roundTrips, flushMs, networkWarnings, configurationWarnings };
+    return { isolateId, location, roundTrips, flushMs, networkWarnings };
   }
 
   /**

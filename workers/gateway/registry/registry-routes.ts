@@ -5,7 +5,11 @@
  */
 
 import * as v from "valibot";
-import { omittedValues } from "../../../src/controller/config/kept-properties.ts";
+import {
+  nextKept,
+  omittedValues,
+  valuesToKeep,
+} from "../../../src/controller/config/kept-properties.ts";
 import { clusterEnv, registryOf } from "../../bindings/cluster-env.ts";
 import {
   CLUSTER_NAME_PATTERN,
@@ -15,9 +19,10 @@ import {
   type RegistryChange,
 } from "../../bindings/cluster-record.ts";
 import type { Env } from "../../bindings/env.ts";
-import { keptProperties, namedProperties, ownProperties } from "../../bindings/kept-values.ts";
+import { keptByRecord, ownProperties } from "../../bindings/kept-values.ts";
 import { HINTS, MAX_CONTROLLERS } from "../../bindings/placement.ts";
 import { realTimers, withDeadline } from "../../bindings/timers.ts";
+import { parseVariable } from "../../bindings/variables.ts";
 import { unauthenticated } from "../auth/bearer.ts";
 import { newestBackup } from "../backup/stored-backups.ts";
 import { bindingError, checkClass } from "../http/binding-error.ts";
@@ -49,6 +54,7 @@ import { unknownNameMessage } from "./name-advice.ts";
 const CLUSTERS = "/registry/clusters";
 const CLUSTER = `${CLUSTERS}/{cluster_name}`;
 const BUCKET_TIMEOUT_MS = 3000;
+const STATUS_TIMEOUT_MS = 1000;
 
 export const clusterName = v.pipe(
   v.string("must be a string"),
@@ -172,7 +178,6 @@ function recordJson(
   addedRegions: ReadonlyMap<number, string | null> = new Map(),
 ) {
   const { name, key, state, jurisdiction, dueMs } = record;
-  const named = namedProperties(record, context.env as Env);
   return {
     kind: "RegisteredCluster" as const,
     name,
@@ -183,7 +188,6 @@ function recordJson(
     regions: regionsOf(record, addedRegions),
     jurisdiction,
     properties: ownProperties(record),
-    kept_properties: omittedValues(keptProperties(record), named),
     created_timestamp_ms: record.createdMs,
     expiry_timestamp_ms: state === "active" ? dueMs : null,
     purge_timestamp_ms: state === "deleted" ? dueMs : null,
@@ -209,7 +213,25 @@ async function respond(context: GatewayContext, name: string, change: RegistryCh
   const lost = await findLostStorage(context, record);
   // The caller expects controllers that a restore can fill.
   if (change.kind === "register" && lost.storage_error !== undefined) throw new LostStorageError();
-  return context.json({ ...recordJson(context, record), ...lost });
+  const kept = change.kind === "update" && (await findKept(context, record));
+  return context.json({ ...recordJson(context, record), ...lost, ...kept });
+}
+
+/** Asks the voters, which does not wake them, and takes the newest log. */
+async function findKept(context: GatewayContext, record: ClusterRecord) {
+  const env = context.env as Env;
+  const transport = transportOf(clusterEnv(env, record), context.get("waitUntil"));
+  const ask = (id: number) =>
+    withDeadline(realTimers, STATUS_TIMEOUT_MS, transport.call(id, { kind: "status" })).catch(
+      () => null,
+    );
+  const [newest] = (await Promise.all(record.state === "active" ? transport.ids().map(ask) : []))
+    .flatMap((reply) => (reply?.kind === "status" && reply.status.kept ? reply.status : []))
+    .sort((a, b) => b.epoch - a.epoch || b.logEndOffset - a.logEndOffset);
+  if (newest?.kept === undefined) return {};
+  const named = { ...parseVariable(env, "CONTROLLER_PROPERTIES").value, ...ownProperties(record) };
+  const { values } = nextKept(newest.kept, {}, keptByRecord(record));
+  return { kept_properties: omittedValues(valuesToKeep(values), named) };
 }
 
 /** A loss is returned as data, because the operator needs the cluster's settings to recover it. */
@@ -284,14 +306,15 @@ const get = route({
     const registry = registryOf(context.env as Env);
     const record = await registry.find(name).catch(noResponse);
     if (record === null) throw notFound(unknownNameMessage(name));
-    const [lost, backup, regions] = await Promise.all([
+    const [lost, backup, regions, kept] = await Promise.all([
       findLostStorage(context, record),
       findNewestBackup(context.env as Env, record),
       findAddedRegions(context.env as Env, record),
+      findKept(context, record),
     ]);
     // A controller without its storage would report the default region for its ID.
     const described = recordJson(context, record, lost.storage_error ? undefined : regions);
-    return context.json({ ...described, ...lost, ...backup });
+    return context.json({ ...described, ...lost, ...backup, ...kept });
   },
 });
 

@@ -43,7 +43,7 @@ const Probe = v.strictObject({
   ),
   configuration_warnings: described(
     v.array(v.string()),
-    "Warnings about the controller's properties, such as a kept value that grants access.",
+    "Warnings about the controller's properties, such as a value that the cluster does not accept.",
   ),
   properties: described(
     v.nullable(v.array(Property)),

@@ -25,7 +25,7 @@ const RegisteredCluster = v.strictObject({
   kept_properties: v.optional(
     described(
       v.record(v.string(), v.string()),
-      "The values that the cluster keeps from an earlier deployment or from a restore, because neither `properties` nor the deployment names another.",
+      "The values that the cluster keeps from an earlier deployment or from a restore, because neither `properties` nor the deployment names another. Only the controllers know them, so the field is absent unless you describe or update one cluster, and a voter responds.",
     ),
   ),
   created_timestamp_ms: int,

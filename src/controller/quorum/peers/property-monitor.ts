@@ -38,20 +38,18 @@ const FINGERPRINT_BYTES = 2;
 
 /**
  * Attaches the digests to all messages of `peerMessages`, and raises and clears the fault
- * `properties-differ`.
+ * `properties-differ`. It leaves out `keptNames`, on which the log makes the voters agree.
  */
-export function monitorProperties({
-  settings,
-  replica,
-  faults,
-  peerMessages,
-}: PropertyMonitorParts): void {
+export function monitorProperties(
+  { settings, replica, faults, peerMessages }: PropertyMonitorParts,
+  keptNames: readonly string[],
+): void {
   const { controllerId, document, config, membership } = settings;
   // A controller that takes its voters from the log does not compare controller.quorum.voters. The
   // others may still have that property from before an upgrade to a dynamic quorum.
   const learnsVoters = membership.bootstrapVoters.length === 0;
   const values = [...protectiveProperties(config)].filter(
-    ([name]) => !learnsVoters || name !== "controller.quorum.voters",
+    ([name]) => !keptNames.includes(name) && (!learnsVoters || name !== "controller.quorum.voters"),
   );
   const digests = Object.fromEntries(values.map(([name, value]) => [name, digestOf(value)]));
   const secret = config.delegationTokenSecretKey;

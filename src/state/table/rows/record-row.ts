@@ -15,6 +15,7 @@ import type {
   AclState,
   ClientQuotaState,
   DelegationTokenState,
+  KeptProperties,
   ScramCredentialState,
   StoredResponse,
 } from "../../model/metadata-view.ts";
@@ -96,6 +97,12 @@ export function policyOrExemptionOf(record: MetadataRecord): TopicPolicy | Topic
 export function logGapOf(record: MetadataRecord): LogGap {
   const { sourceEndOffset, sourceEpoch, endOffset } = dataOf(record, "logGap");
   return { sourceEndOffset: Number(sourceEndOffset), sourceEpoch, endOffset: Number(endOffset) };
+}
+
+export function keptPropertiesOf(record: MetadataRecord): KeptProperties {
+  const { properties, removalTimestamp } = dataOf(record, "keptProperties");
+  const values = Object.fromEntries(properties.map(({ name, value }) => [name, value]));
+  return { values, removalMs: Number(removalTimestamp) };
 }
 
 export function targetsOf(record: MetadataRecord): readonly Target[] {

@@ -58,27 +58,27 @@ test("a clock that is ahead of the gateway's has a positive offset", async () =>
 });
 
 /** Adds to each probe what the host of a controller would. */
-function addMeasurements(gateway: LiveGateway, configurationWarnings: string[] = []): void {
+function addMeasurements(gateway: LiveGateway, propertyProblem: string | null = null): void {
   const probe = {
     isolateId: "",
     location: null,
     roundTrips: [],
     flushMs: 0,
     networkWarnings: null,
-    configurationWarnings,
     receivedMs: 0,
     repliedMs: 0,
   };
-  gateway.intercept = (call, request) => ("probe" in request ? { ...call(), probe } : call());
+  gateway.intercept = (call, request) =>
+    "probe" in request ? { ...call(), probe, propertyProblem } : call();
 }
 
 test("a controller's warning about its properties reaches the report", async () => {
   const gateway = LiveGateway.formatted();
-  const configurationWarnings = ["The cluster keeps allow.everyone.if.no.acl.found=true."];
-  addMeasurements(gateway, configurationWarnings);
+  const problem = "Invalid super.users=User:other";
+  addMeasurements(gateway, problem);
   const { diagnostics } = reportOf(await collect(gateway));
   expect(diagnostics?.voters.map((voter) => voter.probe?.configuration_warnings)).toEqual(
-    Array(3).fill(configurationWarnings),
+    Array(3).fill([problem]),
   );
 });
 

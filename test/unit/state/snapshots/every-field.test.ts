@@ -47,6 +47,7 @@ const STORED: ByType<object> = {
   topicPolicy: {},
   topicExemption: {},
   logGap: {},
+  keptProperties: {},
   rememberedAnswer: { expirationTimestamp: 1n },
 };
 

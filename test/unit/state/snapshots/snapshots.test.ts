@@ -160,7 +160,7 @@ test("the rows of a recorded log change only together with STATE_LAYOUT", () => 
       hash.update(key).update(value);
   }
   expect({ layout: STATE_LAYOUT, rows: hash.digest("hex").slice(0, 16) }).toEqual({
-    layout: 10,
+    layout: 11,
     rows: "b768dcde75dd9611",
   });
 });

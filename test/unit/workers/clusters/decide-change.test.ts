@@ -115,7 +115,7 @@ test.each([
   (expiresInMs, dueMs) => {
     const record = { ...EXPIRING, properties: { "num.partitions": "2" } };
     const updated = decide(record, { kind: "update", settings: { expiresInMs } });
-    expect(updated).toEqual({ ...record, dueMs });
+    expect(updated).toEqual({ ...record, dueMs, kept: {} });
   },
 );
 

@@ -2,8 +2,12 @@
 
 import { expect, test } from "vitest";
 import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
-import { configuredProperties } from "../../../../workers/bindings/cluster-properties.ts";
-import { type ClusterRecord, RECORD_KEY } from "../../../../workers/bindings/cluster-record.ts";
+import {
+  type ClusterRecord,
+  RECORD_KEY,
+  SCOPE,
+} from "../../../../workers/bindings/cluster-record.ts";
+import { keptByRecord } from "../../../../workers/bindings/kept-values.ts";
 import { objectEnv, storeRecord } from "../../../../workers/controller/object-record.ts";
 import { ObjectState } from "../object-state.ts";
 import { registered } from "./records.ts";
@@ -13,10 +17,10 @@ const RECORD = { ...registered("a"), version: 5 };
 async function runningController() {
   const { ctx, calls } = new ObjectState(`${RECORD.key}/controller-1`);
   expect(objectEnv(ctx, {})).toBeNull();
-  await storeRecord(ctx, RECORD, false, {});
+  await storeRecord(ctx, RECORD, false);
   calls.length = 0;
   const send = (changes: Partial<ClusterRecord>) =>
-    storeRecord(ctx, { ...RECORD, version: 6, ...changes }, true, {});
+    storeRecord(ctx, { ...RECORD, version: 6, ...changes }, true);
   return { calls, send, canRun: () => objectEnv(ctx, {}) !== null };
 }
 
@@ -56,15 +60,11 @@ test("the purge of another cluster with the same name removes nothing", async ()
   expect(calls).toEqual([]);
 });
 
-test("an authorizer of release 40df7dbd survives an update that omits it, until one names another value", () => {
+test("a controller imports the authorizer of the first release, also after a delivery without it", async () => {
   const { ctx, values } = new ObjectState(`${RECORD.key}/controller-1`);
   values.set(RECORD_KEY, RECORD).set("had-authorizer", true);
-  const startWith = (CONTROLLER_PROPERTIES: Record<string, string>) =>
-    configuredProperties(objectEnv(ctx, { CONTROLLER_PROPERTIES })!);
-  expect(startWith({})).toMatchObject({
+  await storeRecord(ctx, { ...RECORD, version: 6 }, false);
+  expect(keptByRecord(objectEnv(ctx, {})![SCOPE]!.record!).imported).toEqual({
     "authorizer.class.name": STANDARD_AUTHORIZER,
-    "super.users": "User:admin",
   });
-  startWith({ "authorizer.class.name": "" });
-  expect(startWith({})).toMatchObject({ "authorizer.class.name": "" });
 });

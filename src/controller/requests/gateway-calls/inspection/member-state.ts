@@ -7,6 +7,7 @@ import * as v from "valibot";
 import { AclOperation } from "../../../../protocol/acl-vocabulary.ts";
 import type { RepairStatus, RoleStatus, VoterStatus } from "../../../../raft/replica-views.ts";
 import { allows, decidingRule } from "../../../../state/acls/standard-authorizer.ts";
+import type { PropertyKeeper } from "../../../active/property-keeper.ts";
 import type { ApiFailure } from "../../../call-data/api.ts";
 import { ApiRefusal } from "../../../call-data/api-refusal.ts";
 import type { MemberState } from "../../../call-data/controller-facts.ts";
@@ -48,6 +49,8 @@ interface MemberReply {
   readonly history?: HistoryReach;
   /** Like `history`. Null unless the sender may also describe the cluster's configs. */
   readonly properties?: readonly ChangedProperty[] | null;
+  /** Like `history`. Why the cluster does not keep the properties that the host names. */
+  readonly propertyProblem?: string | null | undefined;
 }
 
 export const memberCalls = {
@@ -57,7 +60,10 @@ export const memberCalls = {
     servedBy: "member",
     reportsFaults: true,
     execute(
-      parts: MemberParts & { readonly storageTasks: StorageTasks },
+      parts: MemberParts & {
+        readonly storageTasks: StorageTasks;
+        readonly keeper: PropertyKeeper | undefined;
+      },
       { sender, probe },
       reply: Send<MemberReply>,
     ) {
@@ -69,7 +75,13 @@ export const memberCalls = {
         if (!isProbed || caller instanceof ApiRefusal) return reply(member);
         const mayRead = caller.authorize(onCluster(AclOperation.DESCRIBE_CONFIGS), { quiet: true });
         const properties = mayRead ? changedProperties(parts.settings.config.properties) : null;
-        reply({ ...member, history: parts.storageTasks.historyReach(nowMs), properties });
+        const history = parts.storageTasks.historyReach(nowMs);
+        reply({
+          ...member,
+          history,
+          properties,
+          propertyProblem: mayRead ? parts.keeper?.problem : null,
+        });
       });
     },
   }),

@@ -156,6 +156,7 @@ const SUBJECTS: Subjects = {
   removeTopicPolicy: none,
   topicExemption: none,
   logGap: none,
+  keptProperties: none,
   rememberedAnswer: none,
   forgetAnswers: none,
 };
