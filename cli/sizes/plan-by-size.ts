@@ -4,7 +4,7 @@
 import type { MetadataItemPartition } from "../../client/generated/types.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { isHeld } from "../../src/state/configs/held-value.ts";
-import { MIN_ISR_CONFIG } from "../../src/state/partitions/min-isr.ts";
+import { MIN_INSYNC_REPLICAS } from "../../src/state/features/cluster-min-isr.ts";
 import { isInScope } from "../../src/state/planning/goal-rules.ts";
 import type { Scope } from "../../src/state/planning/plan.ts";
 import type { ClusterSizes } from "./cluster-sizes.ts";
@@ -67,7 +67,7 @@ async function readMetadata(client: QuorateClient) {
     if (item.type === "BROKER") racks.set(item.broker_id, item.rack);
     if (item.type === "PARTITION") partitions.push(item);
     if (item.type !== "CONFIG" || item.resource_type !== "TOPIC") continue;
-    if (item.name === MIN_ISR_CONFIG && !isHeld(item.name, item.value))
+    if (item.name === MIN_INSYNC_REPLICAS && !isHeld(item.name, item.value))
       ownMinIsrs.set(item.resource_name, Number(item.value));
   }
   return { racks, partitions, ownMinIsrs };

@@ -47,7 +47,8 @@ test("the preferred voter leads again after each of its restarts, without a fenc
   }
 
   await cluster.untilMonitored();
-  expect((await quorum()).preferred_leader_id).toBe(1);
+  // On a busy machine, an ordinary election can follow the last handover.
+  await expect.poll(quorum, WAIT).toMatchObject({ leader_id: 1, preferred_leader_id: 1 });
   expect([cluster.events("broker-fenced"), failures]).toEqual([[], []]);
   expect((await cluster.traffic.takeWaits()).failedSends).toEqual([]);
   expect(await cluster.traffic.countLost()).toBe(0);

@@ -9,8 +9,8 @@ import type { Uuid } from "../../base/uuid.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { withCause } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
+import { MIN_INSYNC_REPLICAS } from "../../state/features/cluster-min-isr.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
-import { MIN_ISR_CONFIG } from "../../state/partitions/min-isr.ts";
 import { decideHold } from "../../state/partitions/min-isr-hold.ts";
 import type { PipelineParts } from "./commit-pipeline.ts";
 import type { DecisionScope } from "./decision-scope.ts";
@@ -52,7 +52,7 @@ export class MinIsrHolds {
   /** To be called with all records that this leader appends. */
   onAppended(records: readonly NewRecord[]): void {
     for (const { type, data } of records) {
-      if (type === "config" && data.name === MIN_ISR_CONFIG) this.#lookAtAll();
+      if (type === "config" && data.name === MIN_INSYNC_REPLICAS) this.#lookAtAll();
       if (type !== "partitionChange" && type !== "partition") continue;
       const { topicId = "", addingReplicas } = data;
       if (addingReplicas?.length || this.#watched.has(topicId)) this.#lookAt(topicId);

@@ -7,17 +7,17 @@
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { heldMinIsr, ownTopicConfigs } from "../configs/held-value.ts";
-import { clusterMinIsr, SAFE_MIN_ISR } from "../features/cluster-min-isr.ts";
+import { clusterMinIsr, MIN_INSYNC_REPLICAS, SAFE_MIN_ISR } from "../features/cluster-min-isr.ts";
 import { ConfigResource, type MetadataView, type PartitionAt } from "../model/metadata-view.ts";
 import { COMMANDS } from "../model/operator-commands.ts";
-import { MIN_ISR_CONFIG, parseMinIsr } from "../partitions/min-isr.ts";
+import { parseMinIsr } from "../partitions/min-isr.ts";
 import { originalCount } from "../partitions/min-isr-hold.ts";
 
-export const ASSUMED_MIN_ISR_NOTE = `Topics without ${MIN_ISR_CONFIG} were checked against ${SAFE_MIN_ISR}, because the controllers cannot read the brokers' properties files. Set the real value with ${COMMANDS.setMinIsr("<n>")}.`;
+export const ASSUMED_MIN_ISR_NOTE = `Topics without ${MIN_INSYNC_REPLICAS} were checked against ${SAFE_MIN_ISR}, because the controllers cannot read the brokers' properties files. Set the real value with ${COMMANDS.setMinIsr("<n>")}.`;
 
 /** The value for all brokers, from the metadata or the controller's properties; null if unknown. */
 export function knownMinIsrDefault(view: MetadataView): string | null {
-  return clusterMinIsr(view) ?? view.node.properties.get(MIN_ISR_CONFIG) ?? null;
+  return clusterMinIsr(view) ?? view.node.properties.get(MIN_INSYNC_REPLICAS) ?? null;
 }
 
 /** Caches the config of the last topic, for a pass over partitions topic by topic. */
@@ -44,7 +44,7 @@ export class LeaderMinIsr {
     const { replicas } = partition;
     if (this.#last?.topicId !== topicId) {
       const name = this.#view.topicById(topicId)?.name ?? "";
-      const own = ownTopicConfigs(this.#view, name).get(MIN_ISR_CONFIG);
+      const own = ownTopicConfigs(this.#view, name).get(MIN_INSYNC_REPLICAS);
       this.#last = { topicId, own, isHeld: heldMinIsr(this.#view, name) !== null };
     }
     const { own, isHeld } = this.#last;
@@ -57,7 +57,7 @@ export class LeaderMinIsr {
     let value = this.#byBroker.get(brokerId);
     if (value === undefined) {
       const configs = this.#view.configs(ConfigResource.BROKER, String(brokerId));
-      value = parseMinIsr(configs.get(MIN_ISR_CONFIG) ?? this.#default);
+      value = parseMinIsr(configs.get(MIN_INSYNC_REPLICAS) ?? this.#default);
       this.#byBroker.set(brokerId, value);
     }
     return value;

@@ -15,6 +15,7 @@ import type { Uuid } from "../../base/uuid.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { inheritedTopicConfig } from "../configs/effective-config.ts";
 import { heldMinIsr, heldText, ownTopicConfigs } from "../configs/held-value.ts";
+import { MIN_INSYNC_REPLICAS } from "../features/cluster-min-isr.ts";
 import {
   ConfigResource,
   type MetadataView,
@@ -22,7 +23,7 @@ import {
   type PartitionState,
 } from "../model/metadata-view.ts";
 import { leftIsrEpoch } from "../model/survivors.ts";
-import { chosenMinIsr, MIN_ISR_CONFIG, parseMinIsr } from "./min-isr.ts";
+import { chosenMinIsr, parseMinIsr } from "./min-isr.ts";
 import { partitionAfter } from "./partition-after.ts";
 import type { PartitionChange } from "./partition-change.ts";
 import { onlyOfTopic } from "./partition-steps.ts";
@@ -101,7 +102,9 @@ export function* decideHold(
 
 /** Whether the copy of a partition with this many replicas calls for a hold of its topic. */
 export function needsHold(view: MetadataView, topic: string, replicaCount: number): boolean {
-  return replicaCount < inheritedMinIsr(view) && !ownTopicConfigs(view, topic).has(MIN_ISR_CONFIG);
+  return (
+    replicaCount < inheritedMinIsr(view) && !ownTopicConfigs(view, topic).has(MIN_INSYNC_REPLICAS)
+  );
 }
 
 /** Predicts what a copy would do to producers. Caches the last topic, for a pass topic by topic. */
@@ -135,7 +138,7 @@ export function heldTopics(view: MetadataView): string[] {
 export function holdRecord(topic: string, minIsr: number | null): NewRecord {
   const value = minIsr === null ? null : heldText(minIsr);
   const resource = { resourceType: ConfigResource.TOPIC, resourceName: topic };
-  return { type: "config", version: 0, data: { ...resource, name: MIN_ISR_CONFIG, value } };
+  return { type: "config", version: 0, data: { ...resource, name: MIN_INSYNC_REPLICAS, value } };
 }
 
 /**
@@ -185,5 +188,5 @@ function* findingNeeds(view: MetadataView, topicId: Uuid, changed: Changed): Ste
 }
 
 function inheritedMinIsr(view: MetadataView): number {
-  return parseMinIsr(inheritedTopicConfig(view, MIN_ISR_CONFIG));
+  return parseMinIsr(inheritedTopicConfig(view, MIN_INSYNC_REPLICAS));
 }

@@ -7,6 +7,7 @@ import { isPause, PAUSE } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { effectiveTopicConfig, inheritedTopicConfig } from "../configs/effective-config.ts";
 import { ownTopicConfigs } from "../configs/held-value.ts";
+import { MIN_INSYNC_REPLICAS } from "../features/cluster-min-isr.ts";
 import {
   FIRST_PARTITION,
   type MetadataView,
@@ -18,8 +19,6 @@ import {
 import { isUnderReplicated } from "../model/partition-mark.ts";
 import { isBefore } from "./partition-steps.ts";
 
-export const MIN_ISR_CONFIG = "min.insync.replicas";
-
 /** Neither applies to an offline partition, or to one whose replicas are all in sync. */
 export type MinIsrState = "at-min-isr" | "under-min-isr";
 
@@ -28,13 +27,13 @@ export type MinIsrCounts = Record<MinIsrState, number>;
 /** The topic's min.insync.replicas, before brokers cap it at the number of replicas. */
 export function configuredMinIsr(view: MetadataView, topicId: Uuid): number {
   const name = view.topicById(topicId)?.name ?? "";
-  return parseMinIsr(effectiveTopicConfig(view, name, MIN_ISR_CONFIG));
+  return parseMinIsr(effectiveTopicConfig(view, name, MIN_INSYNC_REPLICAS));
 }
 
 /** The value that users have chosen for the topic, which applies again after a hold. */
 export function chosenMinIsr(view: MetadataView, topicId: Uuid): number {
-  const own = ownTopicConfigs(view, view.topicById(topicId)?.name ?? "").get(MIN_ISR_CONFIG);
-  return parseMinIsr(own ?? inheritedTopicConfig(view, MIN_ISR_CONFIG));
+  const own = ownTopicConfigs(view, view.topicById(topicId)?.name ?? "").get(MIN_INSYNC_REPLICAS);
+  return parseMinIsr(own ?? inheritedTopicConfig(view, MIN_INSYNC_REPLICAS));
 }
 
 export function parseMinIsr(text: string): number {

@@ -105,7 +105,11 @@ export const MIN_ISR_MUTANTS: readonly Mutant[] = [
     detectedBy: "minimums-as-set",
     description: "a hold replaces the topic's own min.insync.replicas",
     patches: [
-      { file: HOLD, find: " && !ownTopicConfigs(view, topic).has(MIN_ISR_CONFIG)", replace: "" },
+      {
+        file: HOLD,
+        find: " && !ownTopicConfigs(view, topic).has(MIN_INSYNC_REPLICAS)",
+        replace: "",
+      },
     ],
   },
   {

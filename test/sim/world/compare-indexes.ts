@@ -72,7 +72,16 @@ export function wrongIndexes(view: MetadataView, store: VersionedStore): string[
     storedPages(store, BROKER_KEYS, view.offset),
     wantedPages(partitions),
   );
-  compare("the topics with unclean elections", view.uncleanTopics(""), wantedUnclean(view));
+  compare(
+    "the topics with unclean elections",
+    view.uncleanTopics(""),
+    topicsWith(view, "unclean.leader.election.enable", /^true$/i),
+  );
+  compare(
+    "the held topics",
+    [...withoutPauses(view.searchHeldTopics())].map(({ name }) => name),
+    topicsWith(view, "min.insync.replicas", /^0[1-9]/),
+  );
   const acls = [...view.acls()];
   compare(
     "the ACLs by id",
@@ -130,10 +139,10 @@ function* everyPartition(view: MetadataView): Iterable<PartitionAt> {
   for (const { topicId } of view.topics("", ALL)) yield* view.partitions(topicId);
 }
 
-function* wantedUnclean(view: MetadataView): Iterable<string> {
+function* topicsWith(view: MetadataView, config: string, pattern: RegExp): Iterable<string> {
   const configs = [...withoutPauses(view.configsOfType(TOPIC_CONFIGS))];
   for (const { resourceName, name, value } of configs) {
-    if (name === "unclean.leader.election.enable" && /^true$/i.test(value)) yield resourceName;
+    if (name === config && pattern.test(value)) yield resourceName;
   }
 }
 
