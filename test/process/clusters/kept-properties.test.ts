@@ -60,7 +60,8 @@ test("a new voter gets the protections of a deployment that the registry never s
   await redeploy(PROTECTIONS, REGISTRY_DOWN);
   expect(await protections()).toEqual([PROTECTIONS]);
   await redeploy({});
-  await client().quorum.addVoter({ controller_id: 4, port: 9096 });
+  // The request is refused until the new controller has caught up.
+  await expect.poll(() => client().quorum.addVoter({ controller_id: 4, port: 9096 })).toBeDefined();
   await expect.poll(protections, POLL).toEqual([PROTECTIONS, PROTECTIONS]);
 });
 
