@@ -22,19 +22,16 @@ jobs:
       matrix:
         part: [check, kafka, browser, docs, production]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # The upgrade test builds an earlier revision.
           fetch-depth: 0
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-      - uses: actions/cache@v4
+      - uses: ./.github/actions/setup-java
+      - uses: actions/cache@v6
         if: matrix.part != 'check'
         with:
           path: .kafka/libs-*
@@ -50,8 +47,8 @@ jobs:
       matrix:
         os: [ubuntu-24.04, macos-15]
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm

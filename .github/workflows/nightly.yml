@@ -39,19 +39,16 @@ jobs:
           - release:timing
           - release:token-expiry
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # The upgrade test builds an earlier revision.
           fetch-depth: 0
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-      - uses: actions/cache@v4
+      - uses: ./.github/actions/setup-java
+      - uses: actions/cache@v6
         with:
           path: .kafka/libs-*
           key: kafka-${{ matrix.part }}-${{ hashFiles('test/harness/kafka/releases.ts', 'test/harness/kafka/apache-tests/pom.xml') }}
@@ -70,8 +67,8 @@ jobs:
           - test/sim/runs/http-seeds.long.test.ts
           - test/sim/runs/mutants.long.test.ts
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
@@ -87,8 +84,8 @@ jobs:
       matrix:
         world: ["", --http]
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm

@@ -23,8 +23,8 @@ jobs:
     outputs:
       upload: ${{ steps.upload.outcome }}
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
@@ -32,7 +32,7 @@ jobs:
       # This fails in a repository without Pages, such as a fork.
       - id: pages
         if: vars.PUBLISH_SITE == 'true' && github.ref == 'refs/heads/main'
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       # The pages of the HTTP API are generated from the routes of the gateway.
       - run: npm ci --no-audit --no-fund
       - run: npm run site
@@ -40,7 +40,7 @@ jobs:
           QUORATE_SITE_BASE: ${{ steps.pages.outputs.base_path }}/
       - id: upload
         if: steps.pages.outcome == 'success'
-        uses: actions/upload-pages-artifact@v4
+        uses: actions/upload-pages-artifact@v5
         with:
           path: tools/site/dist/site
 
@@ -57,4 +57,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

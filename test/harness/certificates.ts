@@ -3,6 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { jdkProgram } from "./kafka/jvm.ts";
 
 export interface CertificateOptions {
   /** In the form of openssl, such as "/O=Example/CN=a". Default: the name as the common name. */
@@ -127,5 +128,8 @@ export function openssl(args: readonly string[], input = ""): string {
 /** The same for Java's keytool. Each call starts a JVM. */
 export function keytool(args: readonly string[]): string {
   const quickStart = ["-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"];
-  return execFileSync("keytool", [...quickStart, ...args], { encoding: "utf8", stdio: "pipe" });
+  return execFileSync(jdkProgram("keytool"), [...quickStart, ...args], {
+    encoding: "utf8",
+    stdio: "pipe",
+  });
 }

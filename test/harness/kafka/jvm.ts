@@ -39,6 +39,7 @@ let version: string | undefined;
 
 /** Starts a Java program as a child process that ends with this one. */
 export function startJava(program: JavaProgram): ChildProcess {
+  javaVersion();
   setHandlers();
   const args = [...QUICK_START, ...(program.flags ?? []), "-cp", program.classpath];
   const [file, before] = guardedJava();
@@ -85,18 +86,24 @@ export function javaVersion(): string {
   const found = /version "([^"]+)"/.exec(result.stderr ?? "")?.[1];
   const need = `Install a JDK ${MIN_JAVA} or newer (with javac), on the PATH or at JAVA_HOME.`;
   if (found === undefined) {
-    throw new Error(`Cannot run Apache Kafka: the program "${javaPath()}" was not found. ${need}`);
+    throw new Error(`Cannot run Java: the program "${javaPath()}" was not found. ${need}`);
   }
   if (Number.parseInt(found, 10) < MIN_JAVA) {
-    throw new Error(`Cannot run Apache Kafka: "${javaPath()}" is version ${found}. ${need}`);
+    throw new Error(`Cannot run Java: "${javaPath()}" is version ${found}. ${need}`);
   }
   version = found;
   return found;
 }
 
-function javaPath(): string {
+/** The path of a program of the JDK. Throws like `javaVersion`. */
+export function jdkProgram(name: "java" | "keytool"): string {
+  javaVersion();
+  return javaPath(name);
+}
+
+function javaPath(name = "java"): string {
   const home = process.env.JAVA_HOME;
-  return home === undefined || home === "" ? "java" : join(home, "bin/java");
+  return home === undefined || home === "" ? name : join(home, "bin", name);
 }
 
 /**

@@ -2,7 +2,7 @@
  * The downloaded Apache Kafka releases: one folder of jars for each release. A folder with its
  * final name is complete: it is filled and checked under another name and then renamed.
  */
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
@@ -17,6 +17,8 @@ import {
 import { join } from "node:path";
 import { javaVersion } from "./jvm.ts";
 import { withLock } from "./lock.ts";
+
+const MIN_MAVEN = "3.10";
 
 /** A release whose jars are on this machine. */
 export interface Release {
@@ -74,7 +76,7 @@ export async function toolRelease(): Promise<Release> {
  * already.
  */
 export async function usableVersions(wanted: readonly string[]): Promise<string[]> {
-  if (await hasMaven()) return [...wanted];
+  if (mavenVersion() !== undefined) return [...wanted];
   const home = homeRelease();
   return wanted.filter(
     (version) =>
@@ -140,12 +142,7 @@ function isWhole(libs: string, version: string): boolean {
 
 async function fetchInto(libs: string, version: string): Promise<void> {
   javaVersion();
-  if (!(await hasMaven())) {
-    throw new Error(
-      `Cannot fetch Apache Kafka ${version}: the program "mvn" was not found. ` +
-        `Install Maven 3.10 or newer, or set KAFKA_HOME to an unpacked Kafka ${version} distribution.`,
-    );
-  }
+  requireMaven(`Or set KAFKA_HOME to an unpacked Kafka ${version} distribution.`);
   const work = mkdtempSync(join(cacheFolder(), `fetching-${version}-`));
   try {
     const jars = join(work, "libs");
@@ -190,6 +187,8 @@ export function pomOf(artifacts: readonly string[]): string {
 
 /** Copies the dependencies of the pom.xml in `work` to the folder `jars`. */
 export function runMaven(work: string, jars: string, version: string): Promise<void> {
+  javaVersion();
+  requireMaven();
   const args = ["-q", "-B", "-f", join(work, "pom.xml"), "dependency:copy-dependencies"];
   args.push(`-DoutputDirectory=${jars}`, "-DincludeScope=runtime");
   return new Promise((resolve, reject) => {
@@ -211,10 +210,16 @@ export function runMaven(work: string, jars: string, version: string): Promise<v
   });
 }
 
-function hasMaven(): Promise<boolean> {
-  return new Promise((resolve) => {
-    const child = spawn("mvn", ["-version"], { stdio: "ignore" });
-    child.on("error", () => resolve(false));
-    child.on("close", (code) => resolve(code === 0));
-  });
+function mavenVersion(): string | undefined {
+  const { stdout } = spawnSync("mvn", ["-B", "-version"], { encoding: "utf8" });
+  return /Apache Maven (\S+)/.exec(stdout ?? "")?.[1];
+}
+
+/** Throws a clear message if Maven is missing or too old. */
+export function requireMaven(alternative = ""): void {
+  const found = mavenVersion();
+  if (found !== undefined && found.localeCompare(MIN_MAVEN, "en", { numeric: true }) >= 0) return;
+  const problem = found === undefined ? "was not found, or does not start" : `is version ${found}`;
+  const need = `Install Maven ${MIN_MAVEN} or newer. ${alternative}`;
+  throw new Error(`Cannot download Java libraries: "mvn" ${problem}. ${need.trim()}`);
 }

@@ -5,6 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { javaPattern } from "../../../host/network/tls/java-pattern.ts";
+import { jdkProgram } from "../../harness/kafka/jvm.ts";
 import { testFolder } from "../../support/command.ts";
 
 const PROPERTIES = `Lower Upper Alpha Digit Alnum XDigit Punct Graph Print Blank Space Cntrl ASCII
@@ -32,9 +33,9 @@ test("translated patterns have the matches that Java finds", () => {
   const source = join(testFolder(), "Matches.java");
   writeFileSync(source, MARK_MATCHES);
   const input = [TEXT, ...PATTERNS].join("\0");
-  const marked = String(execFileSync("java", ["-XX:TieredStopAtLevel=1", source], { input })).split(
-    "\0",
-  );
+  const marked = String(
+    execFileSync(jdkProgram("java"), ["-XX:TieredStopAtLevel=1", source], { input }),
+  ).split("\0");
   const differing = PATTERNS.filter(
     (one, index) => TEXT.replace(javaPattern(one), "<$&>") !== marked[index],
   );

@@ -5,6 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Authority, keytool, pkcs12Store } from "../../harness/certificates.ts";
+import { jdkProgram } from "../../harness/kafka/jvm.ts";
 import { SUBJECTS } from "../../support/certificate-subjects.ts";
 import { testFolder } from "../../support/command.ts";
 import { exchange, openTls, startedFront, tlsClient } from "../../support/started-front.ts";
@@ -78,6 +79,6 @@ test("Java prints the subjects that the unit tests expect", () => {
   );
   const source = join(folder, "Subjects.java");
   writeFileSync(source, PRINT_SUBJECTS);
-  const printed = execFileSync("java", ["-XX:TieredStopAtLevel=1", source, ...paths]);
+  const printed = execFileSync(jdkProgram("java"), ["-XX:TieredStopAtLevel=1", source, ...paths]);
   expect(String(printed)).toBe(SUBJECTS.map(([, name]) => `${name}\n`).join(""));
 });

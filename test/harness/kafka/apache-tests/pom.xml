@@ -1,4 +1,5 @@
-<!-- The integration tests of Apache Kafka, and the libraries that they and the hooks need. -->
+<!-- The integration tests of Apache Kafka, and the libraries that they and the hooks need.
+     The libraries have the versions in that release's gradle/dependencies.gradle, for which Apache wrote the tests. -->
 <project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>local</groupId>
