@@ -7,7 +7,7 @@ import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { promisify, stripVTControlCharacters } from "node:util";
+import { parseEnv, promisify, stripVTControlCharacters } from "node:util";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { freePortRange, freePorts } from "../../host/ports.ts";
@@ -123,25 +123,37 @@ test("Quorate runs below a path of the same Worker without printing errors, and 
 });
 
 test.each([4, 5])("a Worker on Hono %i serves the console, the API and a bridge", async (major) => {
-  const config = `hono-${major}.toml`;
-  const wrangler = readFileSync(join(cwd, "wrangler.toml"), "utf8");
-  writeFileSync(join(cwd, config), wrangler.replace("src/index.ts", "src/hono.ts"));
-  const version = await run(`npm install --silent hono@${major} && npm ls --depth 0 hono`);
+  const [install, start] = commandsWith("npm install hono").split("\n");
+  const version = await run(
+    `${install}${major === 4 ? "@4" : ""} --silent && npm ls --depth 0 hono`,
+  );
+  onTestFinished(async () => void (await run("npm uninstall hono")));
   expect(version).toContain(` hono@${major}.`);
   await run(`${commandsWith("quorate dev").split("\n")[0]}\nnpx wrangler types`);
   expect(await run(`${TSC} --skipLibCheck worker-configuration.d.ts src/hono.ts`)).toBe("");
 
   const [port, inspectorPort] = await freePorts(2);
   const options = `--ip 127.0.0.1 --port ${port} --inspector-port ${inspectorPort}`;
-  await serve(`npx wrangler dev -c ${config} ${options} --persist-to data-${major}`, "Ready on");
+  await serve(`${start} ${options} --persist-to data-${major}`, "Ready on");
   const url = `http://127.0.0.1:${port}/quorate`;
   expect(await (await fetch(new URL("/", url))).text()).toBe("Hello");
   expect(await (await fetch(`${url}/`)).text()).toContain("<title>Quorate</title>");
-  const owner = new QuorateClient({ url, token: (await run("cut -d = -f 2 .dev.vars")).trim() });
+  const { BOOTSTRAP_TOKEN } = parseEnv(readFileSync(join(cwd, ".dev.vars"), "utf8"));
+  const owner = new QuorateClient({ url, token: BOOTSTRAP_TOKEN });
   const { value } = await owner.cluster.create({ controller_ids: [1] });
   const token = value.access_token!;
   expect(await new QuorateClient({ url, token }).topics.list().all()).toEqual([]);
   expect((await connectAsBridge(url, "default", token)).readyState).toBe(WebSocket.OPEN);
+});
+
+test("the bootstrap token is private, is generated once, and keeps a project's other secrets", async () => {
+  const add = commandsWith("quorate dev").split("\n")[0];
+  const mode = await run(`cd $(mktemp -d -p ..); ${add}; ls -l .dev.vars`);
+  expect(mode).toMatch(/^-rw-------/);
+  const file = await run(
+    `cd $(mktemp -d -p ..); printf A=1 >.dev.vars; ${add}; ${add}; cat .dev.vars`,
+  );
+  expect(file).toMatch(/^A=1\nBOOTSTRAP_TOKEN=\w{64}\n$/);
 });
 
 test("the recipe for Miniflare creates a cluster", async () => {
