@@ -27,5 +27,6 @@ export function withAccountLimit(error: HttpError, cause: unknown): HttpError {
   const sentence = accountLimitOf(cause);
   if (sentence === null) return error;
   const headers = { ...error.headers, ...reasonHeader("account-limit") };
-  return new HttpError(error.status, error.errorCode, `${sentence} ${error.message}`, headers);
+  const message = `${sentence} ${error.message}`;
+  return new HttpError(error.status, error.errorCode, message, headers, error.errorName);
 }

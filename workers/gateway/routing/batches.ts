@@ -28,10 +28,7 @@ export function failuresJson<P extends Place>(results: readonly EntryResult<P>[]
   requireAnyAccepted(results);
   return results
     .filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
-    .map((result) => {
-      const { error_code, message } = errorJson(result);
-      return { ...result.place, error_code, message };
-    });
+    .map((result) => ({ ...result.place, ...errorJson(result) }));
 }
 
 /** Every entry of a batch, with its error or with nulls. Throws if all of them have failed. */

@@ -11,7 +11,8 @@ export function withPermission(error: unknown, { permission, secondPermission }:
   if (!(error instanceof KafkaDenial)) return error;
   if (permission === null || permission === "token") return error;
   const required = [permission, secondPermission ?? []].flat().map(permissionText).join(" and ");
-  return new HttpError(403, error.errorCode, `Not authorized: ${required} is required.`);
+  const message = `Not authorized: ${required} is required.`;
+  return new HttpError(403, error.errorCode, message, {}, error.errorName);
 }
 
 function permissionText({ operation, resourceType }: RoutePermission): string {

@@ -43,11 +43,13 @@ export function list<
   });
 }
 
+export const kafkaErrorName = v.pipe(v.string(), v.description("The Kafka name of the error."));
+
 const RefusedEntry = v.strictObject({
   index: v.optional(v.pipe(int, v.description("The position of an ACL in the request."))),
   topic_name: v.optional(v.string()),
   partition_id: v.optional(int),
-  error: v.pipe(v.string(), v.description("The Kafka name of the error.")),
+  error: kafkaErrorName,
   error_code: int,
   message: v.string(),
 });
@@ -59,6 +61,14 @@ export const COMMON_SCHEMAS = {
   RefusedEntry,
   Error: v.strictObject({
     error_code: v.pipe(int, v.description("The HTTP status or a more specific five-digit code.")),
+    error: v.optional(
+      v.pipe(
+        v.string(),
+        v.description(
+          "The Kafka name of the error, such as TOPIC_ALREADY_EXISTS. Errors that only the HTTP API has, such as a malformed request, have none.",
+        ),
+      ),
+    ),
     message: v.pipe(v.string(), v.description("The reason and the allowed values.")),
     failures: v.optional(
       v.pipe(

@@ -1,7 +1,7 @@
 /** Response schemas of ACLs, SCRAM credentials and client quotas. */
 
 import * as v from "valibot";
-import { int, item, list } from "./common-schemas.ts";
+import { int, item, kafkaErrorName, list } from "./common-schemas.ts";
 
 const KafkaAcl = v.strictObject({
   kind: v.literal("KafkaAcl"),
@@ -37,6 +37,7 @@ export const SECURITY_SCHEMAS = {
     failures: v.array(
       v.strictObject({
         index: v.pipe(int, v.description("The index of the entry in the request.")),
+        error: kafkaErrorName,
         error_code: int,
         message: v.string(),
       }),

@@ -2,7 +2,16 @@
 
 import * as v from "valibot";
 import { DISK_PROBLEMS } from "../../../src/state/partitions/replica-problems.ts";
-import { authorizedOperations, count, ids, int, item, list, related } from "./common-schemas.ts";
+import {
+  authorizedOperations,
+  count,
+  ids,
+  int,
+  item,
+  kafkaErrorName,
+  list,
+  related,
+} from "./common-schemas.ts";
 
 const KafkaTopic = item("KafkaTopic", {
   topic_name: v.string(),
@@ -166,7 +175,12 @@ export const TOPIC_SCHEMAS = {
   KafkaClusterConfigList: list("KafkaClusterConfigList", KafkaClusterConfig),
   TopicConfigFailures: v.strictObject({
     failures: v.array(
-      v.strictObject({ topic_name: v.string(), error_code: int, message: v.string() }),
+      v.strictObject({
+        topic_name: v.string(),
+        error: kafkaErrorName,
+        error_code: int,
+        message: v.string(),
+      }),
     ),
   }),
   KafkaElectionResultList: list(

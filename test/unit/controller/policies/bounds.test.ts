@@ -79,7 +79,10 @@ test("no reassignment or operation lowers the replication factor below the minim
     { goal: "assignments", assignments: partitions },
   ]) {
     const { status, body } = await cluster.gateway.ask("POST", "/operations", goal);
-    expect([status, body]).toEqual([400, { error_code: 40002, message }]);
+    expect([status, body]).toEqual([
+      400,
+      { error_code: 40002, error: "POLICY_VIOLATION", message },
+    ]);
   }
   expect(cluster.reassign("a.x", BROKER_IDS.toReversed())).toEqual(["ok"]);
 });
@@ -93,7 +96,11 @@ test("a list of moves does not take an operation past the minimum of the replica
   ];
   const goal = { goal: "replication-factor", topic_name: "a.x", replication_factor: 2 };
   for (const assignments of [[], moveOf("deleted", [11, 12]), moveOf("a.x", [11, 12])])
-    expect(await start({ ...goal, assignments })).toEqual({ error_code: 40002, message });
+    expect(await start({ ...goal, assignments })).toEqual({
+      error_code: 40002,
+      error: "POLICY_VIOLATION",
+      message,
+    });
 });
 
 test("a list of assignments cannot continue under another goal, whose factors are not checked", async () => {
@@ -111,7 +118,11 @@ test("a list of assignments cannot continue under another goal, whose factors ar
   const { status, body } = await part("rebalance", 1, [11]);
   expect([status, body]).toEqual([
     400,
-    { error_code: 40002, message: "The operation with this id has the goal assignments." },
+    {
+      error_code: 40002,
+      error: "INVALID_REQUEST",
+      message: "The operation with this id has the goal assignments.",
+    },
   ]);
   expect(own.view.operation()).toMatchObject({ targetPages: 1, awaitsTargets: true });
 });

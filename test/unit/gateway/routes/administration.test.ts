@@ -109,11 +109,14 @@ test("invalid ACLs are refused, in a batch each on its own", async () => {
   const message = "The only valid name for the CLUSTER resource is kafka-cluster";
   const batch = await gateway.ask("POST", "/acls:batch", { data: [ACL, wrong] });
   expect(batch.status).toBe(207);
-  expect(batch.body).toEqual({ failures: [{ index: 1, error_code: 40002, message }] });
+  expect(batch.body).toEqual({
+    failures: [{ index: 1, error: "INVALID_REQUEST", error_code: 40002, message }],
+  });
   const none = await gateway.ask("POST", "/acls:batch", { data: [wrong] });
   expect(none.status).toBe(400);
   expect(none.body).toEqual({
     error_code: 40002,
+    error: "INVALID_REQUEST",
     message: `Entry 0: ${message}`,
     failures: [{ index: 0, error: "INVALID_REQUEST", error_code: 40002, message }],
   });
@@ -130,6 +133,7 @@ test("requests for ACLs fail without an authorizer", async () => {
   const open = LiveGateway.formatted();
   const refused = {
     error_code: 40002,
+    error: "SECURITY_DISABLED",
     message:
       "No Authorizer is configured, and access tokens are not required, so ACLs are turned off. Set quorate.http.authentication.required=true to restrict HTTP clients. Set authorizer.class.name and super.users to restrict Kafka clients.",
   };

@@ -111,6 +111,7 @@ test("a batch that is denied entirely names the missing permission", async () =>
     403,
     {
       error_code: 40301,
+      error: "TOPIC_AUTHORIZATION_FAILED",
       message: "Not authorized: ALTER_CONFIGS permission on the topic is required.",
     },
   ]);

@@ -129,6 +129,7 @@ test("the configs of all topics are listed in pages and altered topic by topic",
     failures: [
       {
         topic_name: "absent",
+        error: "UNKNOWN_TOPIC_OR_PARTITION",
         error_code: 40403,
         message: "The topic 'absent' does not exist.",
       },

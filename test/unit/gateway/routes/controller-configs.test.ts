@@ -109,7 +109,10 @@ test.each(OF_APACHE)(
     expect(shared.alter("2", name, "7", true)).toBe(message);
     expect(shared.replace("2", [{ name, value: "7" }])).toBe(message);
     const answer = await shared.gateway.ask("PUT", `/brokers/2/configs/${name}`, { value: "7" });
-    expect([answer.status, answer.body]).toEqual([400, { error_code: 40002, message }]);
+    expect([answer.status, answer.body]).toEqual([
+      400,
+      { error_code: 40002, error: "INVALID_CONFIG", message },
+    ]);
     expect(shared.stored("2")).toEqual([]);
 
     expect(shared.alter("11", name, "7")).toBeNull();

@@ -80,7 +80,10 @@ test.each([
       await gateway.ask("PUT", `${path}/${name}`, { value }),
       await gateway.ask("POST", `${path}:alter`, { data: [{ name, value }], validate_only: true }),
     ]) {
-      expect([status, body]).toEqual([400, { error_code: 40002, message }]);
+      expect([status, body]).toEqual([
+        400,
+        { error_code: 40002, error: "INVALID_CONFIG", message },
+      ]);
     }
     expect((await gateway.get(path)).body.data).toEqual([]);
   },

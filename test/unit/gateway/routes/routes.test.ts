@@ -173,6 +173,7 @@ test("a topic is validated, created, described and deleted", async () => {
   expect((await gateway.get("/topics/orders")).body).toEqual(created.body);
   expect((await gateway.ask("POST", "/topics", asked)).body).toEqual({
     error_code: 40002,
+    error: "TOPIC_ALREADY_EXISTS",
     message: "Topic 'orders' already exists.",
   });
 
