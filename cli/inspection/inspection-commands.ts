@@ -65,7 +65,7 @@ export function addInspectionCommands(program: Command): void {
       momentOf,
     )
     .option("--type <types>", "only records of these types, separated by commas", addNames)
-    .option("--topic <name>", "only records about this topic")
+    .option("--topic <name>", "only records about this topic, or its ACLs, policies and defaults")
     .option("--broker <id>", "only records about this broker", brokerIdOf)
     .option("--principal <name>", "only changes made by this principal, such as User:alice")
     .action(run(printLog));

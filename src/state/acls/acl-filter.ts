@@ -97,7 +97,10 @@ export function matchesFilter(acl: AclState, filter: AclFilter): boolean {
   );
 }
 
-function matchesPattern(acl: AclState, { resourceType, resourceName, patternType }: AclFilter) {
+export function matchesPattern(
+  acl: AclPattern,
+  { resourceType, resourceName, patternType }: Pick<AclFilter, keyof AclPattern>,
+): boolean {
   const hasResourceType = resourceType === ResourceType.ANY || resourceType === acl.resourceType;
   const hasPatternType = patternType === PatternType.ANY || patternType === acl.patternType;
   const hasName = resourceName === null || resourceName === acl.resourceName;
@@ -107,7 +110,7 @@ function matchesPattern(acl: AclState, { resourceType, resourceName, patternType
 }
 
 /** Whether the wildcard or the prefix of an ACL includes a resource with this name. */
-function covers(acl: AclState, resourceName: string): boolean {
+function covers(acl: AclPattern, resourceName: string): boolean {
   if (acl.patternType === PatternType.LITERAL) return acl.resourceName === WILDCARD;
   return resourceName.startsWith(acl.resourceName);
 }

@@ -1,10 +1,20 @@
 /**
- * Matches log records by topic and broker, also those that contain only a topic id or only the
- * changed fields.
+ * Matches log records by topic and broker. An operator who filters the log concludes that nothing
+ * else has happened, so a record matches if it can affect the topic or broker, even without naming
+ * it. A filter reveals nothing, because whoever may use it may also read the whole log.
  */
 
+import { complete } from "../../../../base/steps.ts";
+import { PatternType, ResourceType } from "../../../../protocol/acl-vocabulary.ts";
 import type { Json } from "../../../../protocol/json-form.ts";
-import { ConfigResource, type MetadataView } from "../../../../state/model/metadata-view.ts";
+import { matchesPattern } from "../../../../state/acls/acl-filter.ts";
+import { TOPIC_CONFIGS } from "../../../../state/configs/topic-config.ts";
+import {
+  type AclPattern,
+  ConfigResource,
+  type MetadataView,
+} from "../../../../state/model/metadata-view.ts";
+import { readingPolicies, type Selection, selects } from "../../../../state/policies/policy-set.ts";
 import type { LogRecordJson } from "../../../call-data/log-record.ts";
 
 /** The state before and after the batch that contains a record. */
@@ -15,14 +25,56 @@ export interface StateAroundBatch {
 
 type Data = { readonly [name: string]: Json };
 
-export function concernsTopic(record: LogRecordJson, topic: string): boolean {
+/** Undoes the records before it, so no filter may hide it. */
+const ABORT = "ABORT_TRANSACTION_RECORD";
+
+/** If the state no longer tells which ACL or policy was removed, the record matches. */
+export function concernsTopic(
+  record: LogRecordJson,
+  topic: string,
+  state: StateAroundBatch,
+): boolean {
   const data = dataOf(record);
-  if (record.type === "CONFIG_RECORD") {
-    return data.resourceType === ConfigResource.TOPIC && data.resourceName === topic;
+  const policyBefore = () =>
+    complete(readingPolicies(state.before())).policies.find(({ name }) => name === data.name);
+  switch (record.type) {
+    case "CONFIG_RECORD":
+      return data.resourceType === ConfigResource.BROKER
+        ? inherits(topic, String(data.name), state)
+        : data.resourceType === ConfigResource.TOPIC && data.resourceName === topic;
+    case "ACCESS_CONTROL_ENTRY_RECORD":
+      return appliesTo(data as AclPattern, topic);
+    case "REMOVE_ACCESS_CONTROL_ENTRY_RECORD":
+      return record.removedAcl === undefined || appliesTo(record.removedAcl, topic);
+    case "TOPIC_POLICY_RECORD":
+      // The record may also replace a policy with another pattern.
+      return (
+        selects(data as Selection, topic) || selects(policyBefore() ?? (data as Selection), topic)
+      );
+    case "REMOVE_TOPIC_POLICY_RECORD": {
+      const removed = policyBefore();
+      return removed === undefined || selects(removed, topic);
+    }
+    case "CLEAR_ELR_RECORD":
+      // An empty name stands for all topics.
+      return data.topicName === topic || data.topicName === "";
+    default:
+      return record.topicName === topic || record.type === ABORT;
   }
-  // An empty name stands for all topics.
-  if (record.type === "CLEAR_ELR_RECORD") return data.topicName === topic || data.topicName === "";
-  return record.topicName === topic;
+}
+
+function appliesTo(acl: AclPattern, topic: string): boolean {
+  const resource = { resourceType: ResourceType.TOPIC, resourceName: topic };
+  return matchesPattern(acl, { ...resource, patternType: PatternType.MATCH });
+}
+
+/** Whether the topic exists, and takes a default from this config of the brokers. */
+function inherits(topic: string, brokerConfig: string, state: StateAroundBatch): boolean {
+  const config = TOPIC_CONFIGS.find(({ synonyms }) =>
+    synonyms.some(({ name }) => name === brokerConfig),
+  );
+  if (config === undefined || state.after().topicByName(topic) === null) return false;
+  return !state.after().configs(ConfigResource.TOPIC, topic).has(config.name);
 }
 
 const PARTITION_RECORDS: readonly string[] = ["PARTITION_RECORD", "PARTITION_CHANGE_RECORD"];
@@ -39,6 +91,8 @@ export function concernsBroker(
     const isNamed = data.resourceName === String(brokerId) || data.resourceName === "";
     return data.resourceType === ConfigResource.BROKER && isNamed;
   }
+  if (record.type === ABORT || record.affectedPrincipal === `Broker:${brokerId}`) return true;
+  if (record.type === "OPERATION_RECORD") return includes(data.brokerIds, brokerId);
   if (!PARTITION_RECORDS.includes(record.type)) {
     // FenceBrokerRecord and UnfenceBrokerRecord have the field `id`.
     return data.brokerId === brokerId || (record.type.includes("BROKER") && data.id === brokerId);

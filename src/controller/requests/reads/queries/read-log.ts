@@ -224,13 +224,9 @@ export class CommittedLog {
     // index.
     const isIdle = unnamed.type === "NO_OP_RECORD" && batch.baseOffset === batch.lastOffset;
     if (isIdle && unnamed.cause === undefined && this.#skipped(filter) !== undefined) return null;
-    const record = this.#withTopicName(this.#withVoterChange(unnamed), batch);
     const state = () => this.#stateAround(batch);
+    const record = withOwner(this.#withTopicName(this.#withVoterChange(unnamed), batch), state);
     if (filter !== undefined && !matches(record, filter, state())) return null;
-    const acl = removedAcl(record, state);
-    if (acl !== undefined) return { ...record, affectedPrincipal: acl.principal, removedAcl: acl };
-    const principal = affectedPrincipal(record, state);
-    if (principal !== undefined) return { ...record, affectedPrincipal: principal };
     return emptiesLastReplica(record, state) ? { ...record, emptiesLastReplica: true } : record;
   }
 
@@ -350,10 +346,18 @@ export class CommittedLog {
   }
 }
 
+/** Adds whose token or ACL the record changes, and the ACL that it removes. */
+function withOwner(record: LogRecordJson, state: () => StateAroundBatch): LogRecordJson {
+  const acl = removedAcl(record, state);
+  if (acl !== undefined) return { ...record, affectedPrincipal: acl.principal, removedAcl: acl };
+  const principal = affectedPrincipal(record, state);
+  return principal === undefined ? record : { ...record, affectedPrincipal: principal };
+}
+
 function matches(record: LogRecordJson, filter: LogFilter, state: StateAroundBatch): boolean {
   const { topic, brokerId } = filter;
   return (
-    (topic === null || concernsTopic(record, topic)) &&
+    (topic === null || concernsTopic(record, topic, state)) &&
     (brokerId === null || concernsBroker(record, brokerId, state))
   );
 }

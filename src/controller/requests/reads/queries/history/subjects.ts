@@ -23,6 +23,7 @@ import {
   RowKeys,
 } from "../../../../../state/table/rows/row-key.ts";
 import type { ImageItem, MetadataChange } from "../../../../call-data/read-result.ts";
+import { bareBroker } from "../item-json.ts";
 import { withoutSecret } from "../read-image.ts";
 
 interface Entry {
@@ -30,10 +31,10 @@ interface Entry {
   readonly id: string | number;
   readonly item: ImageItem;
   /**
-   * Data that the item hides from clients, such as a password. Changing it still counts as a
-   * change.
+   * What is compared instead of the item. A new password is a change although the item hides it,
+   * while a field that clients never see is not.
    */
-  readonly secret?: unknown;
+  readonly compared?: unknown;
 }
 
 export interface Subject {
@@ -71,9 +72,9 @@ export function* changesOf(
   const before = byId(views.before);
   const after = byId(views.after);
   yield* countSteps(Math.floor(WorkCost.PARTITION * (before.size + after.size)));
+  const textOf = (entry: Entry | undefined) => JSON.stringify(entry?.compared ?? entry?.item);
   const isChanged = (id: Entry["id"]) =>
-    before.has(id) !== after.has(id) ||
-    JSON.stringify(before.get(id)) !== JSON.stringify(after.get(id));
+    before.has(id) !== after.has(id) || textOf(before.get(id)) !== textOf(after.get(id));
   return [...new Set([...before.keys(), ...after.keys()])].filter(isChanged).map((id) => ({
     offset,
     before: before.get(id)?.item ?? null,
@@ -125,7 +126,9 @@ export function brokerSubject(brokerId: number | null): Subject {
     rows: brokerId === null ? KeyRanges.brokers : onlyKey(RowKeys.broker(brokerId)),
     entries: (view) =>
       (brokerId === null ? view.brokers() : [view.broker(brokerId)]).flatMap((broker) =>
-        broker === null ? [] : { id: broker.brokerId, item: { kind: "broker", broker } },
+        broker === null
+          ? []
+          : { id: broker.brokerId, item: { kind: "broker", broker }, compared: bareBroker(broker) },
       ),
   };
 }
@@ -151,7 +154,7 @@ export function configSubject(
         const value = configs.get(name);
         if (value === undefined) return [];
         const setting = withoutSecret(resourceType, { resourceName, name, value });
-        return { id: name, item: { kind: "config", type, setting }, secret: value };
+        return { id: name, item: { kind: "config", type, setting }, compared: value };
       });
     },
   };
@@ -174,7 +177,7 @@ export function rowSubject<K extends ImageItem["kind"], T>(
       const state = find(view) ?? null;
       if (state === null) return [];
       const item = { kind, ...fieldsOf(state) } as Extract<ImageItem, { kind: K }>;
-      return [{ id: key, item, secret: state }];
+      return [{ id: key, item, compared: state }];
     },
   };
 }
