@@ -1,4 +1,4 @@
-/** The systemd unit in "Write a broker", whose command reports a crash of examples/broker. */
+/** The systemd unit of examples/broker, whose command reports a crash. */
 
 import { test } from "vitest";
 import { deploy } from "../harness/deployment/deployment.ts";

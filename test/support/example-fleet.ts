@@ -117,16 +117,16 @@ export class ExampleFleet {
     this.#expect(code).toBe(signal === "SIGTERM" ? 0 : null);
   }
 
-  /** Runs the `ExecStopPost` of the guide's systemd unit with this token. Returns the response. */
+  /** Runs the `ExecStopPost` of the example's systemd unit with this token. Returns the response. */
   async reportCrash(id: number, token: string): Promise<unknown> {
-    const guide = readFileSync(join(ROOT, "docs/getting-started/write-a-broker.md"), "utf8");
+    const unit = readFileSync(join(ROOT, "examples/broker/broker@.service"), "utf8");
     const variables: Record<string, string | undefined> = {
       CLUSTER_URL: `${this.#env.QUORATE_URL}/kafka/v3/clusters/${await this.client.cluster.id()}`,
       INVOCATION_ID: this.#incarnationIds.get(id),
     };
     writeFileSync(join(this.#folder, `${id}.header`), `Authorization: Bearer ${token}\n`);
     const command = /^ExecStopPost=-(.*?[^\\])$/ms
-      .exec(guide)![1]!
+      .exec(unit)![1]!
       .replaceAll("/etc/broker", this.#folder)
       .replaceAll("%i", String(id))
       .replaceAll(/\$\{(\w+)\}/g, (_, name) => variables[name]!);
