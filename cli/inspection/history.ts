@@ -4,19 +4,18 @@
 import { verdictOf } from "../../client/http/verdict.ts";
 import type {
   HistoryEntry,
-  KafkaPartition,
+  KafkaBroker,
   MetadataItem,
   QuorateClient,
 } from "../../client/quorate-client.ts";
 import { isUnrecorded, requestReason } from "../../client/sentences/causes.ts";
 import { changeLine, NOT_COMPARED } from "../../client/sentences/changes.ts";
-import { unregisteredSentences } from "../../client/sentences/disks.ts";
 import {
   explainChoice,
   explainHistory,
   explainLeader,
   type HistoryStep,
-  nextStepOf,
+  nextStepsOf,
 } from "../../client/sentences/history.ts";
 import { joiningNodes, voterSetText } from "../../client/sentences/voters.ts";
 import { counted, idList, idSet } from "../../client/sentences/words.ts";
@@ -60,8 +59,8 @@ export async function explainPartition(
     ...(at === undefined ? [] : [`As of ${asOf}`]),
     `${topic}/${index}: leader ${leader < 0 ? "none" : leader}; replicas ${idList(replicas)}; ISR ${idList(isr)}; leader epoch ${epoch}`,
     explainLeader(entries).text,
-    ...[explainChoice(entries), nextStepOf(partition)].flatMap((text) => text?.split("\n") ?? []),
-    ...(await unregisteredLines(client, partition, atOffset)),
+    ...[explainChoice(entries) ?? []].flat(),
+    ...nextStepsOf(partition, await visibleBrokers(client, atOffset)),
     ...(entries.some(({ batch }) => isUnrecorded(batch?.cause)) ? [NO_CAUSES] : []),
     ...(rows.length === 0 ? [] : ["", ...tableLines(["OFFSET", "TIME", "CHANGE"], rows)]),
   ];
@@ -79,17 +78,15 @@ function endingWith(text: string, output: Output): Output {
     : { ...output, lines: [...output.lines, text] };
 }
 
-async function unregisteredLines(
+async function visibleBrokers(
   client: QuorateClient,
-  partition: KafkaPartition,
   atOffset: number,
-): Promise<string[]> {
-  if (partition.leader_id >= 0 && partition.isr.length === partition.replica_ids.length) return [];
+): Promise<KafkaBroker[] | undefined> {
   try {
-    return unregisteredSentences(partition, await client.brokers.list({ atOffset }).all());
+    return await client.brokers.list({ atOffset }).all();
   } catch (error) {
     // The list of brokers needs a permission that the rest of the explanation does not.
-    if (verdictOf(error) === 403) return [];
+    if (verdictOf(error) === 403) return undefined;
     throw error;
   }
 }

@@ -118,7 +118,11 @@ function viewOf(item: MetadataItem): ItemView {
           listeners: item.listeners.map(({ host, port }) => `${host}:${port}`),
           epoch: item.broker_epoch,
         },
-        { "log directories": item.log_dirs },
+        {
+          "log directories": item.log_dirs,
+          "shutting down": item.is_in_controlled_shutdown || null,
+          features: item.features.map((one) => `${one.name} ${one.min_version}-${one.max_version}`),
+        },
       ];
     case "CONTROLLER":
       return [`controller ${item.controller_id}`, { incarnation: item.incarnation_id }];

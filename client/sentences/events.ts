@@ -29,7 +29,7 @@ export interface LogEvent {
   readonly topic: string | null;
   /** What has happened to `topic`; null without a topic, and for changes of its partitions. */
   readonly topicAction: "created" | "deleted" | "configured" | null;
-  /** Some of the partitions with the most important change. */
+  /** Up to eight of the changed partitions, beginning with the most important kind of change. */
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
   /** The number of partition changes, of which `partitions` is a sample. */
   readonly partitionChanges: number;
@@ -43,6 +43,7 @@ const PARTS_OF_TOPIC = /^(PARTITION|CONFIG)_RECORD$/;
 /** Shorter runs of similar batches stay separate events. */
 const MIN_FOLDED_BATCHES = 10;
 const MAX_FOLDED_GAP_MS = 2000;
+const MAX_PARTITIONS = 8;
 
 /** A batch, with what is derived from it. */
 interface Described {
@@ -247,11 +248,14 @@ function topicActionOf({ groups, topic }: BatchSummary): LogEvent["topicAction"]
 }
 
 function partitionsOf({ groups }: BatchSummary): LogEvent["partitions"] {
-  const samples =
-    PARTITION_EFFECTS.map((effect) => groups.get(effect)).find(Boolean)?.samples ?? [];
-  return samples
-    .flatMap(({ topic_name: topic, data }) =>
-      topic === undefined ? [] : { topic, partition: Number(data.partitionId) },
-    )
-    .sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition);
+  const all = PARTITION_EFFECTS.flatMap((effect) =>
+    (groups.get(effect)?.samples ?? [])
+      .flatMap(({ topic_name: topic, data }) =>
+        topic === undefined ? [] : { topic, partition: Number(data.partitionId) },
+      )
+      .sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition),
+  );
+  // A run of batches can change a partition more than once.
+  const distinct = new Map(all.map((one) => [`${one.topic}/${one.partition}`, one]));
+  return [...distinct.values()].slice(0, MAX_PARTITIONS);
 }

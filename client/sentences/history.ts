@@ -6,6 +6,7 @@
 
 import type {
   HistoryEntry,
+  KafkaBroker,
   KafkaPartition,
   MetadataChange,
   MetadataItem,
@@ -20,7 +21,7 @@ import {
   requestReason,
 } from "./causes.ts";
 import { describeChange, fieldsText, itemOf } from "./changes.ts";
-import { offlineRemedy, replicaDiskSentences } from "./disks.ts";
+import { offlineRemedy, replicaDiskSentences, unregisteredSentences } from "./disks.ts";
 import { brokerList, capitalized, idList, type Severity } from "./words.ts";
 
 type Partition = Extract<MetadataItem, { type: "PARTITION" }>;
@@ -118,11 +119,35 @@ export function explainChoice(entries: readonly HistoryEntry[]): string | null {
   return `${chosen} the first ${order} that was ${isFirstInSync ? "active and in sync" : "active, in sync and not in maintenance"}.`;
 }
 
-/** What has to happen until a partition is healthy, in one or more lines; null if it is. */
-export function nextStepOf(
-  partition: Parameters<typeof offlineRemedy>[0] &
-    Pick<KafkaPartition, "leader_id" | "replica_ids" | "isr" | "adding_replicas">,
-): string | null {
+/**
+ * What has to happen until a partition is healthy, one line for each step. Without the registered
+ * `brokers`, it cannot say which of them are down.
+ */
+export function nextStepsOf(partition: KafkaPartition, brokers?: readonly KafkaBroker[]): string[] {
+  const step = nextStepOf(partition)?.split("\n") ?? [];
+  const missing = without(partition.replica_ids, partition.isr);
+  const isOffline = partition.leader_id < 0;
+  if (brokers === undefined || (missing.length === 0 && !isOffline)) return step;
+  const unregistered = unregisteredSentences(partition, brokers);
+  // The remedy for an offline partition already says which brokers to start, and in which order.
+  if (isOffline) return [...step, ...unregistered];
+  const inactive = brokers.filter(({ broker_id: id }) => missing.includes(id)).flatMap(restartStep);
+  return [...unregistered, ...inactive, ...step];
+}
+
+/** A broker cannot join an ISR while it is fenced or shutting down. */
+function restartStep(broker: KafkaBroker): string[] {
+  const { broker_id: id, is_fenced, is_in_controlled_shutdown } = broker;
+  if (is_fenced)
+    return [
+      `Broker ${id} is fenced. Start it, or if it is running, run \`quorate broker describe ${id}\`.`,
+    ];
+  return is_in_controlled_shutdown
+    ? [`Broker ${id} is shutting down. Start it again when it has stopped.`]
+    : [];
+}
+
+function nextStepOf(partition: KafkaPartition): string | null {
   const { leader_id: leader, replica_ids: replicas, isr, adding_replicas: adding } = partition;
   const disks = replicaDiskSentences(partition);
   if (leader < 0) return [...disks, offlineRemedy(partition)].join(" ");
@@ -139,7 +164,7 @@ export function nextStepOf(
   const missing = without(replicas, isr);
   return missing.length === 0
     ? null
-    : `The leader adds ${brokerList(missing)} to the ISR once replication has caught up.`;
+    : `The leader adds ${brokerList(missing)} to the ISR once ${missing.length === 1 ? "it is active and has" : "they are active and have"} caught up.`;
 }
 
 export const FENCING_FORGOTTEN = "The history does not go back far enough to tell.";

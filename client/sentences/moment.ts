@@ -52,7 +52,8 @@ export function parseMoment(input: string, context: MomentContext): Moment {
   if (/^(now|just now|live)$/i.test(text)) return {};
   const [, offset] = OFFSET.exec(text) ?? [];
   if (offset !== undefined) return { offset: Number(offset) };
-  const [, count, unit] = AGE.exec(text) ?? [];
+  // A single "M" could mean months.
+  const [, count, unit] = AGE.exec(/\d ?M\b/.test(text) ? text : text.toLowerCase()) ?? [];
   const timestampMs =
     unit === undefined
       ? timestampOf(text, context)

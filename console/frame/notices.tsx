@@ -14,26 +14,29 @@ import { idList } from "../../client/sentences/words.ts";
 import { Heading, Table, Verdict } from "../parts/layout.tsx";
 import { Prose } from "../parts/prose.tsx";
 import { State, Time } from "../parts/text.tsx";
-import { atOffset, here, href, navigate } from "../state/location.ts";
+import { atOffset, here, href, navigate, param, path } from "../state/location.ts";
 import { historyStart, nearestBatch, olderStates, shownBatch } from "../state/moment.ts";
-import { useQuery } from "../state/query.ts";
+import { oldestLoadMs, useQuery } from "../state/query.ts";
 import { accountLimit, newestOffset } from "../state/session.ts";
-import { faults, follower, lastAvailableMs, members, outage } from "../state/voters.ts";
+import { faults, follower, members, outage } from "../state/voters.ts";
 
 export function PausedNotice() {
   return (
     <div class="paused-notice">
       <Verdict tone="warning" title="Paused. This page does not show the current state.">
-        <p>
-          {lastAvailableMs.value !== null && (
-            <>
-              It was last current at <Time ms={lastAvailableMs.value} isFull />.{" "}
-            </>
-          )}
-          An idle tab sends no requests. Press any key or move the pointer to continue.
-        </p>
+        <LoadTime />
+        <p>An idle tab sends no requests. Press any key or move the pointer to continue.</p>
       </Verdict>
     </div>
+  );
+}
+
+function LoadTime() {
+  if (!Number.isFinite(oldestLoadMs.value)) return null;
+  return (
+    <p>
+      The oldest grey values were loaded at <Time ms={oldestLoadMs.value} isFull />.
+    </p>
   );
 }
 
@@ -114,11 +117,7 @@ export function OutageNotice() {
               <Prose text={text} />
             </p>
           ))}
-        {lastAvailableMs.value !== null && (
-          <p>
-            Grey values are as of <Time ms={lastAvailableMs.value} isFull />.
-          </p>
-        )}
+        <LoadTime />
       </Verdict>
       {data.length > 0 && (
         <Table
@@ -191,9 +190,11 @@ export function MomentGuard({ children }: { children: ComponentChildren }) {
       </Heading>
     );
   }
+  // A comparison that names its end does not show the moment of the time bar.
+  const showsMoment = !(path.value.startsWith("/compare") && param("to"));
   return (
     <>
-      {at !== undefined && <PastNotice at={at} isLoading={isLoading} kept={batch} />}
+      {at !== undefined && showsMoment && <PastNotice at={at} isLoading={isLoading} kept={batch} />}
       {children}
     </>
   );
@@ -208,7 +209,7 @@ function PastNotice({
   isLoading: boolean;
   kept: KafkaLogBatch | null;
 }) {
-  const batch = shownBatch.value;
+  const batch = isLoading ? null : shownBatch.value;
   // A time that is too old leads to the start of the history, so say that this is what is shown.
   const startMs =
     kept !== null && at === historyStart(kept) ? kept.history_start_timestamp_ms : null;

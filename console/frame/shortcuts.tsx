@@ -86,7 +86,7 @@ export function Settings() {
               Sign out
             </button>
           )}
-          <button type="button" onClick={closeSettings}>
+          <button type="button" autofocus onClick={closeSettings}>
             Close
           </button>
         </div>

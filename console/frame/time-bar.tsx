@@ -3,7 +3,7 @@
  * rather than time, so idle hours take up no room.
  */
 
-import { useLayoutEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { verdictOf } from "../../client/http/verdict.ts";
 import { duration, grouped } from "../../client/sentences/words.ts";
 import { Refusal, Select, submitting } from "../parts/fields.tsx";
@@ -26,7 +26,7 @@ import {
   travelProblem,
   zoneName,
 } from "../state/moment.ts";
-import { isQuorumDown, type Read, useQuery } from "../state/query.ts";
+import { hasFailedReload, isQuorumDown, type Read, useQuery } from "../state/query.ts";
 import { api, newestOffset } from "../state/session.ts";
 import { isPaused, isStale, polledMs } from "../state/voters.ts";
 
@@ -79,6 +79,9 @@ export function TimeBar() {
     travelProblem.value = null;
   };
   useLayoutEffect(clearProblem, [path.value, atOffset.value, isQuorumDown.value]);
+  // What was typed must not stay beside another moment.
+  const form = useRef<HTMLFormElement>(null);
+  useLayoutEffect(() => form.current?.reset(), [path.value, atOffset.value]);
   return (
     <footer>
       <Refusal reason={travelProblem.value} />
@@ -122,7 +125,7 @@ export function TimeBar() {
             ]}
           />
         )}
-        <form onSubmit={submitting((field) => goTo(field("moment")))}>
+        <form ref={form} onSubmit={submitting((field) => goTo(field("moment")))}>
           <input
             name="moment"
             aria-label="Go to an offset or a time"
@@ -153,10 +156,10 @@ function Position() {
       </div>
     );
   }
-  if (isStale.value || isQuorumDown.value)
+  if (isStale.value || isQuorumDown.value || hasFailedReload.value)
     return (
       <div class="position">
-        <State tone={isStale.value ? "warning" : "critical"}>
+        <State tone={isQuorumDown.value && !isPaused.value ? "critical" : "warning"}>
           {isPaused.value ? "Paused. Press any key." : "Not live"}
         </State>
       </div>

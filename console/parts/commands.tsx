@@ -33,14 +33,14 @@ function hasToken(isForDeployment: boolean): boolean {
 export function curlAt(
   method: string,
   url: string,
-  body?: unknown,
+  json?: string,
   isForDeployment = false,
 ): string {
   return [
     `curl ${method === "GET" ? "" : `-X ${method} `}${quoted(url)}`,
     hasToken(isForDeployment) &&
       `-H "Authorization: Bearer $${isForDeployment ? "BOOTSTRAP" : "QUORATE"}_TOKEN"`,
-    body !== undefined && `-H 'Content-Type: application/json' -d ${quoted(JSON.stringify(body))}`,
+    json !== undefined && `-H 'Content-Type: application/json' -d ${quoted(json)}`,
   ]
     .filter(Boolean)
     .join(" \\\n  ");
@@ -49,7 +49,7 @@ export function curlAt(
 /** Builds a curl command for a path relative to the cluster, such as "/topics". */
 export function curl(method: string, path: string, body?: unknown): string {
   const cluster = clusterPath(clusterId.value ?? "").slice("/kafka".length);
-  return curlAt(method, baseUrl + cluster + path, body);
+  return curlAt(method, baseUrl + cluster + path, JSON.stringify(body));
 }
 
 /** A topic's path in the API, relative to the cluster. */

@@ -7,6 +7,7 @@ import { noteOf } from "../../client/sentences/record-phrases.ts";
 import { counted, grouped } from "../../client/sentences/words.ts";
 import { here, href, integerParam, logHref, navigate, topicPath } from "../state/location.ts";
 import type { EventPage } from "../state/log-window.ts";
+import { oldestOffset } from "../state/moment.ts";
 import { PAGE_ROWS, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
 import { Loaded } from "./loaded.tsx";
@@ -43,7 +44,7 @@ export function EventList({ page: { events, isOldestPartial } }: { page: EventPa
 }
 
 function EventRow({ event, isPartial }: { event: LogEvent; isPartial: boolean }) {
-  const { firstOffset, lastOffset, partitions, partitionChanges } = event;
+  const { firstOffset, lastOffset } = event;
   const isOpen = useComputed(() => integerParam("open") === firstOffset).value;
   return (
     <li>
@@ -60,17 +61,7 @@ function EventRow({ event, isPartial }: { event: LogEvent; isPartial: boolean })
             </span>
           )}
         </p>
-        {partitions.length > 1 && (
-          <p class="related">
-            <span class="muted">Explain:</span>
-            {partitions.map((one) => (
-              <PartitionLink key={`${one.topic}/${one.partition}`} {...one} />
-            ))}
-            {partitionChanges > partitions.length && (
-              <span class="muted">and {grouped(partitionChanges - partitions.length)} more</span>
-            )}
-          </p>
-        )}
+        {event.partitionChanges > 1 && <ExplainLinks event={event} />}
       </div>
       <div class="actions">
         {!isPartial && <TravelLinks path="/" from={firstOffset - 1} to={lastOffset} />}
@@ -88,15 +79,28 @@ function EventRow({ event, isPartial }: { event: LogEvent; isPartial: boolean })
   );
 }
 
+/** Links to the partitions as this event has left them, unless that state is no longer kept. */
+export function ExplainLinks({ event }: { event: LogEvent }) {
+  const { firstOffset, lastOffset, partitions, partitionChanges } = event;
+  if (partitions.length === 0 || firstOffset <= oldestOffset.value) return null;
+  return (
+    <p class="related">
+      <span class="muted">Explain:</span>
+      {partitions.map((one) => (
+        <PartitionLink key={`${one.topic}/${one.partition}`} {...one} at={lastOffset} />
+      ))}
+      {partitionChanges > partitions.length && (
+        <a href={href("/compare", { from: firstOffset - 1, to: lastOffset, type: "PARTITION" })}>
+          and {grouped(partitionChanges - partitions.length)} more
+        </a>
+      )}
+    </p>
+  );
+}
+
 /** The text, with links on the broker, topic and partition that the event is about. */
 function Sentence({
-  event: {
-    text,
-    brokerId,
-    topic,
-    topicAction,
-    partitions: [first],
-  },
+  event: { text, brokerId, topic, topicAction, partitions, lastOffset },
 }: {
   event: LogEvent;
 }) {
@@ -111,11 +115,8 @@ function Sentence({
               {part}
             </a>
           );
-        return first && part === `${first.topic}/${first.partition}` ? (
-          <PartitionLink key={part} {...first} />
-        ) : (
-          part
-        );
+        const named = partitions.find((one) => part === `${one.topic}/${one.partition}`);
+        return named ? <PartitionLink key={part} {...named} at={lastOffset} /> : part;
       })}
     </>
   );

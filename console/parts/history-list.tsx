@@ -8,7 +8,7 @@ import { whenActive } from "../state/activity.ts";
 import { here, href, integerParam, path } from "../state/location.ts";
 import { MAX_ROWS, type Query, type Read, type Rows, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
-import { Section } from "./layout.tsx";
+import { focusLastRow, Section } from "./layout.tsx";
 import { Loaded } from "./loaded.tsx";
 import { BrokerLink, EventColumns, Mark, Time, TravelLinks } from "./text.tsx";
 
@@ -71,7 +71,11 @@ export function HistorySection({ query }: { query: Query<History> }) {
               </ol>
               {hasMore && rows.length < MAX_ROWS && (
                 <p class="more">
-                  <a class="button" href={here({ steps: rows.length + PAGE_STEPS })}>
+                  <a
+                    class="button"
+                    href={here({ steps: rows.length + PAGE_STEPS })}
+                    onClick={focusLastRow}
+                  >
                     Show older changes
                   </a>
                 </p>

@@ -114,6 +114,17 @@ export function Table<T>({ rows, columns, keyOf, isWide }: TableProps<T>) {
   );
 }
 
+/**
+ * For a link that extends the list before its paragraph. The new rows push the link off the screen,
+ * so the focus moves to the row after which they appear.
+ */
+export function focusLastRow({ currentTarget }: Event): void {
+  const list = (currentTarget as Element).parentElement?.previousElementSibling;
+  const row = list?.querySelector<HTMLElement>("tbody > :last-child, :scope > li:last-child");
+  row?.setAttribute("tabindex", "-1");
+  row?.focus({ preventScroll: true });
+}
+
 /** The "Show more" footer of a list. `advice` says how to find rows beyond the limit. */
 export function More({ hasMore, advice }: { hasMore: boolean; advice: string }) {
   if (!hasMore) return null;
@@ -121,7 +132,7 @@ export function More({ hasMore, advice }: { hasMore: boolean; advice: string }) 
   return (
     <p class="row more">
       {rows < MAX_ROWS && (
-        <a class="button" href={here({ rows: rows + PAGE_ROWS })}>
+        <a class="button" href={here({ rows: rows + PAGE_ROWS })} onClick={focusLastRow}>
           Show {PAGE_ROWS} more
         </a>
       )}

@@ -76,9 +76,16 @@ export function BrokerLink({ id }: { id: number }) {
   return <a href={href(`/brokers/${id}`)}>broker {id}</a>;
 }
 
-export function PartitionLink({ topic, partition }: { topic: string; partition: number }) {
+interface PartitionLinkProps {
+  topic: string;
+  partition: number;
+  /** The offset of the change to explain. By default, the link keeps the moment of this page. */
+  at?: number;
+}
+
+export function PartitionLink({ topic, partition, at = -1 }: PartitionLinkProps) {
   return (
-    <a href={href(topicPath(topic, partition))}>
+    <a href={href(topicPath(topic, partition), at < oldestOffset.value ? {} : { at })}>
       {topic}/{partition}
     </a>
   );

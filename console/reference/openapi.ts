@@ -100,18 +100,17 @@ export function exampleTextOf({ content = {} }: Body): string | undefined {
   return typeof example === "string" ? example : JSON.stringify(example, null, 2);
 }
 
-/** Example values, by field or parameter name. Apart from the UUIDs, they fit the demo cluster. */
+/**
+ * Example values that fit the demo cluster, by field or parameter name. Epochs, offsets and
+ * generated IDs differ in every cluster, so they become placeholders.
+ */
 const VALUES: Readonly<Record<string, unknown>> = {
   topic_name: "orders",
-  topic_id: "zdKvEI4lRsWZmUEvvq0fsQ",
-  directory_id: "MkU3OEVBNTcwNTJENDM2Qg",
-  incarnation_id: "zdKvEI4lRsWZmUEvvq0fsQ",
   resource_name: "orders",
   broker_id: 11,
   broker_ids: [13],
   rack: "zone-a",
   rate_bytes_per_second: 104_857_600,
-  controller_id: 1,
   controllers: [{ id: 1, host: "127.0.0.1", port: 9093 }],
   partition_id: 0,
   replicas: [11, 12, 13],
@@ -134,6 +133,11 @@ const CONFIG_NAMES = {
   groups: "consumer.session.timeout.ms",
   "client-metrics": "interval.ms",
 };
+
+/** Their controller must not be a voter, so none that the console knows would do. */
+const FOR_OTHER_CONTROLLER = ["addVoter", "unregisterController"];
+/** Marks the placeholder for a number, which has no quotes in JSON. */
+const NUMBER = "#";
 
 /** Bodies that need more than their required fields to be useful. */
 const BODIES: Readonly<Record<string, object>> = {
@@ -160,24 +164,26 @@ const BODIES: Readonly<Record<string, object>> = {
 export function exampleOf(
   operation: Operation,
   known: Readonly<Record<string, unknown>>,
-): { path: string; body: unknown; placeholders: string[] } {
+): { path: string; json: string | undefined; placeholders: string[] } {
   const config = Object.entries(CONFIG_NAMES).find(([part]) => operation.path.includes(part))?.[1];
-  const values = { ...VALUES, name: config, ...known };
+  const values: Record<string, unknown> = { ...VALUES, name: config, ...known };
+  if (FOR_OTHER_CONTROLLER.includes(operation.operationId)) values.controller_id = undefined;
   const query = new URLSearchParams();
   const placeholders: string[] = [];
   let { path } = operation;
   for (const { name, schema, required, in: place } of operation.parameters) {
     if (!required && name !== "resource_name" && name !== "rack") continue;
-    const text = String(exampleValue(name, schema, values, placeholders));
+    const text = String(exampleValue(name, schema, values, placeholders)).replace(NUMBER, "");
     if (place === "path") path = path.replace(`{${name}}`, encodeURIComponent(text));
     else query.set(name, text);
   }
   const schema = schemaOf(operation.requestBody);
+  const body =
+    BODIES[operation.operationId] ?? (schema && exampleValue("", schema, values, placeholders));
   return {
     path: query.size === 0 ? path : `${path}?${query}`,
-    body:
-      BODIES[operation.operationId] ?? (schema && exampleValue("", schema, values, placeholders)),
-    placeholders,
+    json: JSON.stringify(body)?.replaceAll(new RegExp(`"${NUMBER}(\\w+)"`, "g"), "$1"),
+    placeholders: [...new Set(placeholders)],
   };
 }
 
@@ -192,10 +198,9 @@ function exampleValue(
   if (variant !== undefined) return exampleValue(name, variant, values, placeholders);
   if (items !== undefined) return [exampleValue(name, items, values, placeholders)];
   if (schema.enum !== undefined) return schema.enum[0];
-  if (schema.type === "integer") return Math.max(schema.minimum ?? 0, 0);
   if (properties === undefined) {
     placeholders.push(name.toUpperCase());
-    return name.toUpperCase();
+    return (schema.type === "integer" ? NUMBER : "") + name.toUpperCase();
   }
   const fields = Object.entries(properties).filter(
     ([field]) => required.includes(field) || field === "value",

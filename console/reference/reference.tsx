@@ -50,6 +50,8 @@ export function ReferenceScreen() {
 function Operations({ reference }: { reference: Reference }) {
   const words = (param("q") ?? "").toLowerCase().split(/\s+/);
   const opened = param("operation");
+  // The browser has looked for the fragment before the sections existed.
+  useEffect(() => document.getElementById(location.hash.slice(1))?.scrollIntoView(), []);
   const all = operationsOf(reference);
   const matching = all.filter(({ method, path, summary, operationId, tags, parameters }) => {
     const text = [
@@ -145,7 +147,7 @@ function Details({ operation }: { operation: Operation }) {
     if (document.activeElement?.tagName !== "INPUT")
       element.current?.parentElement?.scrollIntoView({ block: "nearest" });
   }, []);
-  const offset = Math.max(0, newestOffset.peek());
+  const offset = newestOffset.peek() < 0 ? undefined : newestOffset.peek();
   const controller = useQuery([phase.value], loadControllerId, {
     reloadOn: "never",
     isAlwaysLive: true,
@@ -154,7 +156,7 @@ function Details({ operation }: { operation: Operation }) {
   // A restore needs the bootstrap token too, but fills the cluster that its URL names.
   const url = isForDeployment && !operation.path.includes("/restores/") ? deploymentUrl : baseUrl;
   const example = exampleOf(operation, {
-    ...(controller.value !== undefined && { controller_id: controller.value }),
+    controller_id: controller.value,
     cluster_id: clusterId.value === null ? undefined : clusterParameter(clusterId.value),
     from: offset,
     to: offset,
@@ -175,10 +177,10 @@ function Details({ operation }: { operation: Operation }) {
       <Command
         label={
           example.placeholders.length > 0
-            ? `Replace ${example.placeholders.join(" and ")}, and run`
+            ? `Replace ${new Intl.ListFormat("en-GB").format(example.placeholders)}, and run`
             : "Run"
         }
-        text={curlAt(method, url + example.path, example.body, isForDeployment)}
+        text={curlAt(method, url + example.path, example.json, isForDeployment)}
       />
       {operation["x-codeSamples"]?.map(({ source }) => (
         <p key={source} class="command-label">

@@ -48,7 +48,7 @@ function matches(broker: KafkaBroker, search: string): boolean {
   const number = parseBrokerId(search);
   if (number !== undefined) return number === id || search === rack || search === String(port);
   const cells = [
-    rack === null ? "none" : `rack ${rack}`,
+    ...(rack === null ? ["none", "no rack"] : [`rack ${rack}`]),
     addressText(broker),
     ...listenerTexts(broker),
     brokerStateWithDisks(broker),

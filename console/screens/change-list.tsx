@@ -6,6 +6,7 @@ import { brokerState, grouped } from "../../client/sentences/words.ts";
 import { More, Section } from "../parts/layout.tsx";
 import { healthOf } from "../parts/partition-table.tsx";
 import { State, type Tone } from "../parts/text.tsx";
+import { firstByName } from "../state/differences.ts";
 import { href, topicPath } from "../state/location.ts";
 import { rowLimit } from "../state/query.ts";
 
@@ -22,8 +23,6 @@ export const ITEM_TITLES: Readonly<Record<MetadataItem["type"], string>> = {
   CONTROLLER: "Controllers",
   PRODUCER_IDS: "Producer ids",
 };
-
-const byName = new Intl.Collator("en", { numeric: true }).compare;
 
 function pathOf(item: MetadataItem): string | null {
   if (item.type === "PARTITION") return topicPath(item.topic_name, item.partition_id);
@@ -42,7 +41,13 @@ function toneOf({ after }: MetadataChange, field: string): Tone {
   return field === (tone === "critical" ? "leader" : "ISR") ? tone : "info";
 }
 
-export function ChangeList({ changes }: { changes: readonly MetadataChange[] }) {
+interface ChangeListProps {
+  changes: readonly MetadataChange[];
+  from: number;
+  to: number;
+}
+
+export function ChangeList({ changes, from, to }: ChangeListProps) {
   const byType = Map.groupBy(changes, (change): string => itemOf(change).type);
   return (
     <>
@@ -52,14 +57,16 @@ export function ChangeList({ changes }: { changes: readonly MetadataChange[] }) 
         const counts = [...Map.groupBy(all, ({ change }) => change)].map(
           ([kind, same]) => `${grouped(same.length)} ${kind.toLowerCase()}`,
         );
-        const shown = all
-          .slice(0, rowLimit())
-          .sort((a, b) => byName(describeChange(a).name, describeChange(b).name));
+        const shown = firstByName(all, rowLimit());
         return (
           <Section key={type} title={title} aside={counts.join(", ")}>
             <ul class="changes">
               {shown.map((change) => (
-                <Change key={JSON.stringify(change)} change={change} />
+                <Change
+                  key={JSON.stringify(change)}
+                  change={change}
+                  at={change.after ? to : from}
+                />
               ))}
             </ul>
             <More hasMore={all.length > shown.length} advice="Filter by name to find others." />
@@ -70,14 +77,15 @@ export function ChangeList({ changes }: { changes: readonly MetadataChange[] }) 
   );
 }
 
-function Change({ change }: { change: MetadataChange }) {
+/** `at` is the offset at which the link shows the item. */
+function Change({ change, at }: { change: MetadataChange; at: number }) {
   const { name, fields } = describeChange(change);
   const path = pathOf(itemOf(change));
   const kind = change.change.toLowerCase();
   return (
     <li>
       <span class={`tag ${kind}`}>{kind}</span>
-      <span class="name">{path === null ? name : <a href={href(path)}>{name}</a>}</span>
+      <span class="name">{path === null ? name : <a href={href(path, { at })}>{name}</a>}</span>
       <dl>
         {fields.map(({ name: field, before, after }) => (
           <div key={field} data-field={field}>

@@ -57,8 +57,10 @@ export function Totals({ from, to }: Range) {
       </span>,
     ];
   });
+  const failed = sides.find(({ error }) => error !== undefined);
   return (
     <div class="more" aria-busy={sides.some(({ isLoading }) => isLoading)}>
+      {failed && <Loaded query={failed}>{() => null}</Loaded>}
       <Facts facts={Object.fromEntries(facts)} />
     </div>
   );

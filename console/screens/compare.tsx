@@ -7,7 +7,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { sleep } from "../../client/http/backoff.ts";
 import { verdictOf } from "../../client/http/verdict.ts";
 import type { KafkaLogBatch, MetadataChange, MetadataItem } from "../../client/quorate-client.ts";
-import { describeChange, NOT_COMPARED } from "../../client/sentences/changes.ts";
+import { NOT_COMPARED } from "../../client/sentences/changes.ts";
 import { counted, grouped } from "../../client/sentences/words.ts";
 import { Command, Commands, curl, quorate, Setup } from "../parts/commands.tsx";
 import { Refusal, Search, Select, submitting } from "../parts/fields.tsx";
@@ -17,7 +17,7 @@ import { SnapshotTable, useSnapshots } from "../parts/snapshots.tsx";
 import { Time } from "../parts/text.tsx";
 import { whenActive } from "../state/activity.ts";
 import { clusterTimeMs } from "../state/clock.ts";
-import { contains } from "../state/input.ts";
+import { matchesSearch } from "../state/differences.ts";
 import { atOffset, here, href, integerParam, logHref, navigate, param } from "../state/location.ts";
 import {
   dateTime,
@@ -28,7 +28,7 @@ import {
   olderStates,
   zoneName,
 } from "../state/moment.ts";
-import { type Read, useQuery } from "../state/query.ts";
+import { isQuorumDown, type Read, useQuery } from "../state/query.ts";
 import { api, newestOffset } from "../state/session.ts";
 import { ChangeList, ITEM_TITLES } from "./change-list.tsx";
 import { Incidents, Totals } from "./compare-summary.tsx";
@@ -87,7 +87,7 @@ async function compare(
   const start = param("from");
   const end = param("to") ?? String(at ?? "now");
   const type = param("type");
-  const earlier = start === undefined ? undefined : momentOf(start);
+  const earlier = start === undefined ? undefined : momentOf(start, "start");
   const last = findEnd(end);
   const hourBefore = async (): Promise<KafkaLogBatch> => {
     const endMs = end === "now" ? clusterTimeMs() : (await last).timestamp_ms;
@@ -172,7 +172,8 @@ function RangeForm() {
   // Put offsets in the URL rather than "1h ago", so that the link shows the same range later.
   const select = async (start: string, end: string): Promise<void> => {
     try {
-      const from = start === "" ? undefined : (await findMoment(momentOf(start))).at_offset;
+      const from =
+        start === "" ? undefined : (await findMoment(momentOf(start, "start"))).at_offset;
       const to = (await findEnd(end)).at_offset;
       setProblem(null);
       const moment = end === "now" ? { at: undefined } : {};
@@ -186,6 +187,8 @@ function RangeForm() {
     form.current?.reset();
     setProblem(null);
   }, [param("from"), param("to")]);
+  // The problem may have been the outage.
+  useLayoutEffect(() => setProblem(null), [isQuorumDown.value]);
   const end = String(atOffset.value ?? "now");
   return (
     <form
@@ -338,8 +341,7 @@ function Filters() {
 
 function Result({ from, to, changes, examined, total, progress }: Comparison) {
   const text = param("q")?.trim() ?? "";
-  const shown =
-    text === "" ? changes : changes.filter((change) => contains(describeChange(change).name, text));
+  const shown = text === "" ? changes : changes.filter((change) => matchesSearch(change, text));
   const isFiltered = text !== "" || param("type") !== undefined;
   const omitsPartitions =
     param("type") === undefined &&
@@ -391,7 +393,7 @@ function Result({ from, to, changes, examined, total, progress }: Comparison) {
         </Empty>
       )}
       <Incidents from={Math.min(from.at_offset, to.at_offset)} to={lastOffset} />
-      <ChangeList changes={shown} />
+      <ChangeList changes={shown} from={from.at_offset} to={to.at_offset} />
       <Commands
         tasks={{
           "List all differences": [

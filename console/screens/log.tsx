@@ -8,7 +8,7 @@ import { Refusal, Search, Select } from "../parts/fields.tsx";
 import { Empty, Heading, Tabs } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { topicNameOf, topicNameProblem } from "../state/input.ts";
-import { here, href, integerParam, navigate, param } from "../state/location.ts";
+import { here, href, integerParam, navigate, param, showTop } from "../state/location.ts";
 import { type EventPage, endOffsetOf, useEvents } from "../state/log-window.ts";
 import { zoneName } from "../state/moment.ts";
 import { PAGE_ROWS, useQuery } from "../state/query.ts";
@@ -110,7 +110,7 @@ function Events(props: ViewProps) {
   });
   const resume = (): void => {
     navigate(here({ open: undefined }), "replace");
-    scrollTo(0, 0);
+    showTop();
   };
   return (
     <Loaded query={query}>
@@ -177,7 +177,7 @@ function PageEnd({
         </p>
       ) : (
         <p class="more">
-          <a class="button" href={here({ before: olderOffset })} onClick={() => scrollTo(0, 0)}>
+          <a class="button" href={here({ before: olderOffset })} onClick={showTop}>
             Older
           </a>
         </p>

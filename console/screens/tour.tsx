@@ -6,11 +6,12 @@ import { useMemo } from "preact/hooks";
 import type { KafkaSnapshotList } from "../../client/quorate-client.ts";
 import type { LogEvent } from "../../client/sentences/events.ts";
 import { JoinCommands } from "../parts/broker-state.tsx";
-import { Command, curl, demoCommand, quorate, Setup } from "../parts/commands.tsx";
+import { Command, curl, quorate, Setup } from "../parts/commands.tsx";
+import { ExplainLinks } from "../parts/event-list.tsx";
 import { Empty, Heading } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { SnapshotTable, useSnapshots } from "../parts/snapshots.tsx";
-import { PartitionLink, Time, TravelLinks } from "../parts/text.tsx";
+import { Time, TravelLinks } from "../parts/text.tsx";
 import { quickCounts } from "../state/counts.ts";
 import { atOffset, baseUrl, hasRegistry, href, logHref } from "../state/location.ts";
 import { endOffsetOf, useEvents } from "../state/log-window.ts";
@@ -111,24 +112,14 @@ function stepsOf(events: readonly LogEvent[], state: TourState): Step[] {
       title: "Lose a broker",
       about:
         "After the session timeout the controller fences the broker and elects leaders from the ISRs. Partitions without another replica go offline.",
-      commands: (
-        <Command
-          label="End a real broker with kill -9. In the demo, run"
-          text="quorate demo silence 12"
-        />
-      ),
+      commands: <DemoCommand label="End a real broker with kill -9" action="silence" />,
       result: seen(fenced),
     },
     {
       title: "Bring it back",
       about:
         "The broker is unfenced and rejoins its ISRs. The next leader balance returns its leaderships.",
-      commands: (
-        <Command
-          label="Start a real broker again. In the demo, run"
-          text="quorate demo revive 12"
-        />
-      ),
+      commands: <DemoCommand label="Start a real broker again" action="revive" />,
       result: seen(fenced && joined.find(({ firstOffset }) => firstOffset > fenced.lastOffset)),
     },
     {
@@ -139,6 +130,16 @@ function stepsOf(events: readonly LogEvent[], state: TourState): Step[] {
       result: seen(transfer),
     },
   ];
+}
+
+/** The command finds the demo of `npm start` by itself, but not that of `quorate start`. */
+function DemoCommand({ label, action }: { label: string; action: "silence" | "revive" }) {
+  return (
+    <Command
+      label={`${label}. In the demo, run${hasRegistry ? "" : " this, with the demo's --data if it has one"}`}
+      text={`quorate demo ${action} 12`}
+    />
+  );
 }
 
 function TransferCommand() {
@@ -152,20 +153,23 @@ function TransferCommand() {
   );
 }
 
-function snapshotSteps(list: KafkaSnapshotList | undefined): Step[] {
+function snapshotSteps(events: readonly LogEvent[], list: KafkaSnapshotList | undefined): Step[] {
   const count = list?.data.length ?? 0;
+  // Without new records, the controller would return the same snapshot again.
+  const needsChange = (events[0]?.lastOffset ?? 0) < (list?.data[0]?.end_offset ?? 0);
   return [
     {
       title: "Compare two snapshots",
       about:
         "A snapshot holds the complete metadata at one offset. A new broker loads it instead of all earlier records.",
-      commands: (
+      commands: needsChange ? (
+        <DemoCommand
+          label="The second snapshot needs a change. Stop a broker, and wait here until it is fenced"
+          action="silence"
+        />
+      ) : (
         <Command
-          label={
-            count === 0
-              ? "Create the first snapshot"
-              : "One snapshot exists. Change something, for example silence a broker, then create another"
-          }
+          label={`Create the ${count === 0 ? "first" : "second"} snapshot`}
           text={curl("POST", "/snapshots")}
         />
       ),
@@ -178,8 +182,8 @@ function snapshotSteps(list: KafkaSnapshotList | undefined): Step[] {
       commands: (
         <>
           <Command
-            label="Stop the demo with Ctrl-C. In that terminal, start it again with a tiny retention, and with any other options that you gave it. The retention lasts until you delete .quorate-demo"
-            text={`${hasRegistry ? demoCommand() : `quorate start --demo --http-port ${location.port}`} --property metadata.max.retention.bytes=1`}
+            label="Stop the demo with Ctrl-C. Run the same command again, and add this option for a tiny retention. It lasts until you delete the demo's data folder"
+            text="--property metadata.max.retention.bytes=1"
           />
           <Command
             label="Each controller has its own snapshots, so create one on the new leader"
@@ -211,7 +215,6 @@ function remembered(steps: Step[], kept: Signal<string>): Step[] {
 }
 
 function Seen({ event }: { event: LogEvent }) {
-  const [partition] = event.partitions;
   return (
     <>
       <p>
@@ -220,12 +223,8 @@ function Seen({ event }: { event: LogEvent }) {
       <p class="related">
         <a href={logHref(event.lastOffset, { open: event.firstOffset })}>Records</a>
         <TravelLinks path="/" from={event.firstOffset - 1} to={event.lastOffset} />
-        {partition && (
-          <span>
-            Explain: <PartitionLink {...partition} />
-          </span>
-        )}
       </p>
+      <ExplainLinks event={event} />
     </>
   );
 }
@@ -270,7 +269,7 @@ function Steps({ state }: { state: TourState }) {
         const logStart = snapshots.value?.log_start_offset ?? 0;
         const inLog = events.filter(({ firstOffset }) => firstOffset >= logStart);
         const steps = remembered(
-          [...stepsOf(inLog, state), ...snapshotSteps(snapshots.value)],
+          [...stepsOf(inLog, state), ...snapshotSteps(inLog, snapshots.value)],
           kept,
         );
         const next = steps.find(({ result }) => !result);

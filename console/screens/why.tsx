@@ -1,8 +1,7 @@
 /** The screen for one partition, which explains why it has its leader and lists its history. */
 
 import type { HistoryEntry, KafkaPartition } from "../../client/quorate-client.ts";
-import { unregisteredSentences } from "../../client/sentences/disks.ts";
-import { explainChoice, explainLeader, nextStepOf } from "../../client/sentences/history.ts";
+import { explainChoice, explainLeader, nextStepsOf } from "../../client/sentences/history.ts";
 import { idSet } from "../../client/sentences/words.ts";
 import {
   Commands,
@@ -89,8 +88,12 @@ function LeaderVerdict({
 }) {
   const [tone] = healthOf(partition);
   const { text, step } = explainLeader(entries);
+  const isHealthy = tone === "info";
+  const brokers = useQuery([isHealthy], async (read) =>
+    isHealthy ? undefined : api().brokers.list(read).all(),
+  );
   return (
-    <Verdict tone={tone === "info" ? "good" : tone} title={text}>
+    <Verdict tone={isHealthy ? "good" : tone} title={text}>
       <p>
         {step?.timestampMs && (
           <>
@@ -99,14 +102,13 @@ function LeaderVerdict({
         )}
         {explainChoice(entries)}
       </p>
-      {nextStepOf(partition)
-        ?.split("\n")
-        .map((line) => (
+      <div aria-busy={brokers.isLoading}>
+        {nextStepsOf(partition, brokers.value).map((line) => (
           <p key={line}>
             <Prose text={line} />
           </p>
         ))}
-      {tone !== "info" && <UnregisteredReplicas partition={partition} />}
+      </div>
     </Verdict>
   );
 }
@@ -140,15 +142,5 @@ function PartitionCommands({ partition }: { partition: KafkaPartition }) {
         "Reassign (edit the replicas)": [curl("PUT", `${path}/reassignment`, { replicas })],
       }}
     />
-  );
-}
-
-function UnregisteredReplicas({ partition }: { partition: KafkaPartition }) {
-  const { value: brokers } = useQuery([], (read) => api().brokers.list(read).all());
-  const sentences = brokers ? unregisteredSentences(partition, brokers) : [];
-  return sentences.length === 0 ? null : (
-    <p>
-      <Prose text={sentences.join(" ")} />
-    </p>
   );
 }

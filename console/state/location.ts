@@ -76,7 +76,11 @@ export function navigate(target: string, mode: "push" | "replace" = "push"): voi
   const before = location.pathname;
   history[`${mode}State`](null, "", target);
   url.value = new URL(location.href);
-  if (location.pathname === before) return;
+  if (location.pathname !== before) showTop();
+}
+
+/** Scrolls to the top of the screen, and takes the focus along. */
+export function showTop(): void {
   scrollTo(0, 0);
   document.querySelector("main")?.focus({ preventScroll: true });
 }
@@ -87,12 +91,14 @@ export function interceptLinks(): void {
     url.value = new URL(location.href);
   });
   addEventListener("click", (event) => {
-    const target = (event.target as Element)
-      .closest("a[href^='/']:not([target])")
-      ?.getAttribute("href");
+    const link = (event.target as Element).closest("a[href^='/']:not([target])");
+    const target = link?.getAttribute("href");
     if (!target || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
     event.preventDefault();
+    const before = atOffset.value;
     navigate(target);
+    // The notice about the past, and the screen's verdict, are at the top.
+    if (atOffset.value !== before && link?.closest("main")) showTop();
   });
 }
 

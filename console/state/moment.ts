@@ -35,15 +35,19 @@ export function dateTime(timestampMs: number): string {
   return new Date(timestampMs - shiftMs).toISOString().slice(0, 19).replace("T", " ");
 }
 
-/** Reads what the user has typed, in the zone and on the day that the page shows. */
-export function momentOf(text: string): Moment {
-  return parseMoment(text, {
+/**
+ * Reads what the user has typed, in the zone and on the day that the page shows. A time includes
+ * the events that are displayed with it, so the `start` of a range lies just before them, and any
+ * other moment just after them.
+ */
+export function momentOf(text: string, side?: "start"): Moment {
+  const moment = parseMoment(text, {
     nowMs: clusterTimeMs(),
     zone: isLocalTime.value ? undefined : "UTC",
     dayMs: shownBatch.value?.timestamp_ms,
-    // This includes the events that are displayed with the time that was typed.
-    roundsUp: true,
+    roundsUp: side === undefined,
   });
+  return side && moment.timestampMs ? { timestampMs: moment.timestampMs - 1 } : moment;
 }
 
 /** Like `nearestBatch`, but throws for an offset that the log has not reached. */

@@ -4,12 +4,13 @@
  * the tab is hidden or idle.
  */
 
-import { signal } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { ApiResponse } from "../../client/http/api-response.ts";
 import { sleep } from "../../client/http/backoff.ts";
 import { isTemporary } from "../../client/http/verdict.ts";
 import { whenActive } from "./activity.ts";
+import { clusterTimeMs } from "./clock.ts";
 import { atOffset, integerParam } from "./location.ts";
 import { newestOffset } from "./session.ts";
 
@@ -44,6 +45,31 @@ type Load<T> = (read: Read, show: (value: T) => void, previous?: T) => Promise<T
  */
 export const isQuorumDown = signal(false);
 
+/** Rises after each outage or pause. Until a live query has loaded again, its value is outdated. */
+export const interruptions = signal(0);
+
+interface Result<T> {
+  readonly key?: string;
+  readonly value?: T | undefined;
+  readonly error?: unknown;
+  /** When the load of `value` began, and the number of interruptions before it. */
+  readonly loaded?: { readonly timeMs: number; readonly interruptions: number };
+}
+
+/** The results on the screen that claim to show the present. */
+const liveResults = signal<readonly Result<unknown>[]>([]);
+
+/** When the oldest live value on the screen was loaded; infinite if there is none. */
+export const oldestLoadMs = computed(() =>
+  Math.min(...liveResults.value.flatMap(({ loaded }) => loaded?.timeMs ?? [])),
+);
+export const hasOutdatedValue = computed(() =>
+  liveResults.value.some(({ loaded }) => loaded?.interruptions !== interruptions.value),
+);
+export const hasFailedReload = computed(() =>
+  liveResults.value.some(({ error }) => error !== undefined),
+);
+
 const PAUSE_MS = 250;
 const RETRY_MS = 1000;
 export const PAGE_ROWS = 100;
@@ -57,14 +83,22 @@ export function useQuery<T>(
 ): Query<T> {
   const at = options.isAlwaysLive ? undefined : atOffset.value;
   const key = JSON.stringify([at, inputs]);
-  const [state, setState] = useState<{ key?: string; value?: T | undefined; error?: unknown }>({});
+  const [state, setState] = useState<Result<T>>({});
   useLayoutEffect(() => {
     const stop = new AbortController();
-    void keepLoaded(load, { atOffset: at, signal: stop.signal }, options, (value, error) => {
-      if (!stop.signal.aborted) setState({ key, value, error });
+    void keepLoaded(load, { atOffset: at, signal: stop.signal }, options, (result) => {
+      if (!stop.signal.aborted) setState({ ...result, key });
     });
     return () => stop.abort();
   }, [key]);
+  const isLive = at === undefined && options.reloadOn !== "never" && !options.isAlwaysLive;
+  useLayoutEffect(() => {
+    if (!isLive || state.value === undefined) return;
+    liveResults.value = [...liveResults.peek(), state];
+    return () => {
+      liveResults.value = liveResults.peek().filter((one) => one !== state);
+    };
+  }, [state, isLive]);
   const isLoading = state.key !== key;
   return { value: state.value, error: isLoading ? undefined : state.error, isLoading };
 }
@@ -73,27 +107,35 @@ async function keepLoaded<T>(
   load: Load<T>,
   read: Read,
   { reloadOn = "commit", pauseMs = PAUSE_MS }: QueryOptions,
-  publish: (value: T | undefined, error?: unknown) => void,
+  publish: (result: Result<T>) => void,
 ): Promise<void> {
+  let shown: Result<T> = {};
   let value: T | undefined;
   await whenActive(read.signal);
   while (!read.signal.aborted) {
     const loadedOffset = newestOffset.peek();
+    const loaded = { timeMs: clusterTimeMs(), interruptions: interruptions.peek() };
+    const show = (next: T): void => {
+      shown = { value: next, loaded };
+      publish(shown);
+    };
     let isDue = reloadOn === "timer";
     try {
-      value = await load(read, publish, value);
-      publish(value);
+      value = await load(read, show, value);
+      show(value);
       if (read.atOffset !== undefined || reloadOn === "never") return;
       await sleep(pauseMs, read.signal);
     } catch (error) {
       isDue = isTemporary(error);
-      if (!isDue) value = undefined;
-      publish(value, error);
+      if (!isDue) [shown, value] = [{}, undefined];
+      publish({ ...shown, error });
       await sleep(RETRY_MS, read.signal);
     }
     await whenActive(
       read.signal,
-      () => !isQuorumDown.value && (isDue || newestOffset.value > loadedOffset),
+      () =>
+        !isQuorumDown.value &&
+        (isDue || newestOffset.value > loadedOffset || interruptions.value > loaded.interruptions),
     );
   }
 }

@@ -10,10 +10,9 @@ import {
   type NamedFault,
 } from "../../client/sentences/faults.ts";
 import { isIdle, nowMs, whenActive } from "./activity.ts";
-import { clusterTimeMs } from "./clock.ts";
 import { atOffset, path } from "./location.ts";
 import { isLogFollowed } from "./log-end.ts";
-import { isQuorumDown } from "./query.ts";
+import { hasOutdatedValue, interruptions, isQuorumDown } from "./query.ts";
 import { accountLimit, api, noteAccountLimit, noteOffset } from "./session.ts";
 
 const FAST_POLL_MS = 1000;
@@ -27,8 +26,6 @@ export const faults = signal<readonly NamedFault[]>([]);
 export const membersError = signal<unknown>(undefined);
 const isUnreachable = signal(false);
 const isLost = signal(false);
-/** When the quorum last had a leader; null if this tab has not seen one. */
-export const lastAvailableMs = signal<number | null>(null);
 
 /** When the last poll ended, with any result; null before the first one. */
 export const polledMs = signal<number | null>(null);
@@ -36,11 +33,12 @@ export const polledMs = signal<number | null>(null);
 /** Whether the live view has stopped because the tab is idle. */
 export const isPaused = computed(() => isIdle.value && atOffset.value === undefined);
 
-/** Whether the live view is paused, or has had no response since it came back into use. */
+const isPollOld = computed(() => nowMs.value - (polledMs.value ?? nowMs.value) > STALE_AFTER_MS);
+
+/** Whether the live view is paused, or has not loaded everything again after a pause or outage. */
 export const isStale = computed(() => {
-  const ageMs = nowMs.value - (polledMs.value ?? nowMs.value);
-  const isOld = ageMs > STALE_AFTER_MS && atOffset.value === undefined && outage.value === null;
-  return isPaused.value || isOld;
+  const isOld = isPollOld.value || hasOutdatedValue.value;
+  return isPaused.value || (isOld && atOffset.value === undefined && outage.value === null);
 });
 
 /** The read replica's state if `quorate follow` serves this console, and otherwise undefined. */
@@ -79,9 +77,9 @@ async function poll(signal: AbortSignal): Promise<void> {
   for (await whenActive(signal); !signal.aborted; await whenActive(signal)) {
     await loadMembers(signal);
     if (signal.aborted) return;
-    polledMs.value = Date.now();
     isQuorumDown.value = outage.value !== null;
-    if (outage.value === null) lastAvailableMs.value = clusterTimeMs();
+    if (isQuorumDown.value || isPollOld.value) interruptions.value += 1;
+    polledMs.value = Date.now();
     await sleep(path.value === "/" || isQuorumDown.value ? FAST_POLL_MS : SLOW_POLL_MS, signal);
   }
 }

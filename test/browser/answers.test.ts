@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 afterAll(() => quorum?.close());
 
-test("an idle page turns grey, says when it was last current, and sends nothing until it is used", async () => {
+test("an idle page turns grey, says when it was loaded, and sends nothing until it is used", async () => {
   const page = await browser.open(quorum.url, {}, (opened) => opened.clock.install());
   await page.getByText("The cluster is healthy.").waitFor();
   await page.clock.fastForward("31:00");
@@ -33,7 +33,8 @@ test("an idle page turns grey, says when it was last current, and sends nothing 
     .poll(() => texts(page, ".verdict p"))
     .toEqual([
       "Paused. This page does not show the current state.",
-      expect.stringMatching(/^It was last current at [\d :-]{19} UTC\. An idle tab sends no/),
+      expect.stringMatching(/^The oldest grey values were loaded at [\d :-]{19} UTC\.$/),
+      expect.stringMatching(/^An idle tab sends no requests/),
     ]);
   expect(await page.textContent("main")).not.toContain("just now");
   expect(await page.locator(".now").evaluate((one) => getComputedStyle(one).filter)).toBe(
@@ -60,10 +61,8 @@ test("an idle page turns grey, says when it was last current, and sends nothing 
 
 test("an event says how many partitions it leaves out, and that its records are not filtered", async () => {
   const page = await browser.open(`${quorum.url}/log`);
-  expect(await texts(eventRow(page, FENCED), ".related .muted")).toEqual([
-    "Explain:",
-    "and 12 more",
-  ]);
+  await activate(eventRow(page, FENCED).getByRole("link", { name: "and 12 more" }));
+  expect(await page.textContent(".statement")).toMatch(/^20 matching differences in /);
   await show(page, "/log?topic=orders");
   await activate(page.locator(".events > li").first().getByText("Records"));
   const count = await page.locator(".opened .records > li").count();
@@ -73,11 +72,22 @@ test("an event says how many partitions it leaves out, and that its records are 
   await expectAccessible(page, "filtered-records");
 });
 
+test("a comparison from and to the time that the Log shows for a fencing contains that fencing", async () => {
+  const page = await browser.open(`${quorum.url}/log`);
+  const time = await eventRow(page, FENCED).locator("time").getAttribute("title");
+  await show(page, "/compare");
+  for (const name of ["from", "to"]) await page.fill(`[name=${name}]`, time!);
+  await page.keyboard.press("Enter");
+  await page.waitForURL(/from=/);
+  await expect.poll(() => texts(page, ".changes .name")).toContain("broker 12");
+});
+
 test("a link from Compare leads to its fencing, also from an earlier moment", async () => {
   const to = await quorum.newestOffset();
   const page = await browser.open(
     `${quorum.url}/compare?at=${healthyOffset}&from=${healthyOffset}&to=${to}`,
   );
+  expect(await page.locator(".past-notice").count()).toBe(0);
   await activate(eventRow(page, FENCED).getByText("Show in the log"));
   expect((await texts(page, ".sentence"))[0]).toContain(FENCED);
   await show(page, `/log?at=${healthyOffset}&before=${to}`);
@@ -115,6 +125,36 @@ test("Why finds the last election behind more than a page of other changes", asy
     .poll(() => texts(page, ".statement"))
     .toEqual([`Broker 13 took over from broker 12, because ${FENCED}.`]);
   expect(await page.locator(".history > li").count()).toBe(20);
+  expect(await texts(page, ".verdict p")).toContain(
+    "Broker 12 is fenced. Start it, or if it is running, run quorate broker describe 12.",
+  );
+  await expectAccessible(page, "why-fenced");
+  const last = await page.locator(".history > li").last().elementHandle();
+  await page.getByText("Show older changes").click();
+  await expect.poll(() => page.locator(".history > li").count()).toBeGreaterThan(20);
+  expect(await last!.evaluate((row) => row === document.activeElement)).toBe(true);
+});
+
+test("the links of an older event and of Compare explain that change, not the latest", async () => {
+  const [fencing] = await quorum.client.history.ofBroker(12).all();
+  const page = await browser.open(`${quorum.url}/log?topic=orders`);
+  const newestChange = async () => (await texts(page, ".history .change"))[0];
+  await expectAccessible(page, "explain");
+  await activate(eventRow(page, FENCED).getByRole("link", { name: "orders/3" }));
+  expect(await newestChange()).toMatch(/^leader 12 → 13/);
+  await show(page, `/compare?from=${healthyOffset}&to=${fencing!.offset}`);
+  await activate(page.getByRole("link", { name: "orders/3" }));
+  expect(await newestChange()).toMatch(/^leader 12 → 13/);
+});
+
+test("State before scrolls to the notice, and the time bar drops its text when the moment changes", async () => {
+  const page = await browser.open(`${quorum.url}/`, { viewport: { width: 1280, height: 400 } });
+  await page.fill("[name=moment]", "left over");
+  await page.locator(".events > li").last().hover();
+  expect(await page.evaluate(() => scrollY)).toBeGreaterThan(0);
+  await activate(page.locator(".events > li").last().getByText("State before"));
+  expect(await page.evaluate(() => scrollY)).toBe(0);
+  expect(await page.inputValue("[name=moment]")).toBe("");
 });
 
 test("Why shows the command for an offline partition as code", async () => {

@@ -64,6 +64,20 @@ test("Brokers finds what its table shows", async () => {
   }
 });
 
+test("Brokers finds the group without a rack by its heading", async () => {
+  const listeners = [{ name: "PLAINTEXT", host: "kafka.example.com", port: 9092 }];
+  await quorum.client.brokers.register({ broker_id: 21, listeners });
+  const page = await browser.open(`${quorum.url}/brokers?q=No rack`);
+  expect(await texts(page, "[data-label=Broker]")).toEqual(["broker 21"]);
+  await quorum.client.brokers.unregister(21);
+});
+
+test("a link to a section of the API reference shows that section", async () => {
+  const page = await browser.open(`${quorum.url}/docs#Security`);
+  const top = async () => (await page.locator("#Security").boundingBox())!.y;
+  await expect.poll(top).toBeLessThan(page.viewportSize()!.height);
+});
+
 test("Topics refuses a search that no topic or partition can match", async () => {
   const page = await browser.open(`${quorum.url}/topics`);
   for (const [text, reason] of Object.entries({

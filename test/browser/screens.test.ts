@@ -351,6 +351,10 @@ test("the gateway accepts the example of every operation that needs no secret or
     from: healthyOffset,
     to: healthyOffset,
   };
+  const filled = (text: string) =>
+    text
+      .replaceAll(/\b(TOPIC|DIRECTORY|INCARNATION)_ID\b/g, "zdKvEI4lRsWZmUEvvq0fsQ")
+      .replaceAll(/(?<=":)[A-Z_]+|CONTROLLER_ID|(?<=parts\/)\w+/g, "1");
   const invalid: string[] = [];
   for (const operation of operationsOf(
     dereferenced((await quorum.client.gateway.openApi()).value),
@@ -361,11 +365,11 @@ test("the gateway accepts the example of every operation that needs no secret or
       /token_id|snapshot_name|heartbeats|:unregister|:delete/.test(operation.path)
     )
       continue;
-    const { path, body } = exampleOf(operation, known);
-    const response = await fetch(quorum.url + path, {
+    const { path, json } = exampleOf(operation, known);
+    const response = await fetch(quorum.url + filled(path), {
       method,
       headers: { "Content-Type": "application/json" },
-      body: JSON.stringify(body),
+      body: json === undefined ? null : filled(json),
     });
     if (response.status === 400) invalid.push(`${operationId}: ${await response.text()}`);
     else await response.body?.cancel();

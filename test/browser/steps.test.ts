@@ -26,6 +26,8 @@ test("the commands of the sign-in page and the API screen work, and the printed 
   await signIn.fill("[name=token]", token);
   await signIn.keyboard.press("Enter");
   await signIn.getByText("The quorum is ready.").waitFor();
+  await signIn.keyboard.press("?");
+  expect(await signIn.textContent("dialog :focus")).toBe("Close");
 
   const at = (await new QuorateClient({ url, token }).log.batch()).value.newest_offset;
   const shared = await browser.open(`${url}/log?at=${at}`);

@@ -13,7 +13,8 @@ const browser = checkedBrowser();
 test("the tour works to its end, is not advanced by a restart, and stays done after a reload", async () => {
   const cwd = project(3);
   const ports = [`--http-port=${await freeTriple()}`, `--kafka-port=${await freeTriple()}`];
-  const first = await npmStart(["--demo", ...ports], cwd);
+  const options = ["--demo", ...ports];
+  const first = await npmStart(options, cwd);
   const link = first.link.replace("/#", "/tour#");
   const page = await browser.open(link);
   const [setup] = await commandsIn(page);
@@ -27,14 +28,25 @@ test("the tour works to its end, is not advanced by a restart, and stays done af
     await ticked(title);
   }
 
+  const snapshots = step("Compare two snapshots");
+  for (const label of [
+    "the first snapshot",
+    "wait here until it is fenced",
+    "the second snapshot",
+  ]) {
+    await snapshots.locator(".command-label", { hasText: new RegExp(`${label}(:|\\.)`) }).waitFor();
+    await follow("Compare two snapshots");
+  }
+  await ticked("Compare two snapshots");
+
   await expectAccessible(page, "tour-local");
-  const [restart] = await commandsIn(step("Clean the log"));
+  const [retention] = await commandsIn(step("Clean the log"));
   first.child.kill("SIGINT");
   await once(first.child, "exit");
-  await npmStart(restart!.replace("npm start -- ", "").split(" "), cwd);
+  await npmStart([...options, ...retention!.split(" ")], cwd);
   await page.reload();
   await loaded(page);
-  await page.getByText("6 of 9 steps done").waitFor();
+  await page.getByText("7 of 9 steps done").waitFor();
   await step("Replace the active controller").locator("code").waitFor();
   await follow("Replace the active controller");
   await ticked("Replace the active controller");

@@ -1,31 +1,17 @@
 /**
  * `quorate status`, `quorate doctor` and the console on one cluster. Its controllers run in virtual
- * time, so a broker is stuck without a wait of 30 s. The types of the gateway conflict with those
- * of the DOM, so this folder belongs to the main tsconfig.json.
+ * time, so a broker is stuck without a wait of 30 s.
  */
 
-import { extname } from "node:path";
 import type { Route } from "playwright-core";
-import { afterAll, expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { CHECK_NAMES, type Report } from "../../../cli/doctor/report.ts";
 import { readStatus } from "../../../cli/inspection/status.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
-import { consoleJson } from "../../../tools/build/console.ts";
-import { launchChromium } from "../../harness/chromium.ts";
 import { MemoryBucket } from "../../support/memory-bucket.ts";
 import { RestartCluster } from "../../unit/client/restart-cluster.ts";
-import { LiveGateway } from "../../unit/gateway/live-gateway.ts";
+import { CONSOLE_URL, pageOf } from "./console-page.ts";
 
-const browser = await launchChromium();
-afterAll(() => browser.close());
-
-const FILES: Readonly<Record<string, string>> = JSON.parse(await consoleJson());
-const MEDIA_TYPES: Readonly<Record<string, string>> = {
-  "": "text/html",
-  ".js": "text/javascript",
-  ".css": "text/css",
-  ".svg": "image/svg+xml",
-};
 const SETUP_CHECKS = CHECK_NAMES.filter((name) => name !== "quorum" && name !== "partitions");
 
 /** The exit status and the words for each verdict. */
@@ -139,17 +125,6 @@ async function createMonitorToken({ gateway }: RestartCluster): Promise<string> 
   return gateway.makeToken("User:monitor");
 }
 
-async function respond({ gateway }: { gateway: LiveGateway }, route: Route): Promise<void> {
-  const request = route.request();
-  const { pathname } = new URL(request.url());
-  const file = FILES[pathname];
-  if (file !== undefined)
-    return route.fulfill({ body: file, contentType: MEDIA_TYPES[extname(pathname)] ?? "" });
-  const response = await gateway.raw(request.url(), { headers: request.headers() });
-  const headers = Object.fromEntries(response.headers);
-  return route.fulfill({ status: response.status, headers, body: await response.text() });
-}
-
 test.each(CASES)("status, doctor and the console say $verdict for $name", async (row) => {
   const cluster = await RestartCluster.start();
   await cluster.client.quorum.transferLeadership(1);
@@ -171,10 +146,8 @@ test.each(CASES)("status, doctor and the console say $verdict for $name", async 
   const messages = failed.flatMap(({ findings }) => findings.map(({ message }) => message));
   expect(messages).toEqual(status.problems);
 
-  const page = await browser.newPage();
-  onTestFinished(() => page.close());
-  await page.route("**", (route) => respond(cluster, route));
-  await page.goto("http://127.0.0.1:8080/");
+  const page = await pageOf(cluster);
+  await page.goto(CONSOLE_URL);
   await expect.poll(() => page.locator(".statement").allInnerTexts()).toEqual([row.statement]);
   expect(await page.locator(".verdict").getAttribute("class")).toBe(expected.console);
 
@@ -187,10 +160,8 @@ test("the console names the brokers that a partition under min ISR waits for", a
     properties: { "broker.session.timeout.ms": "600000" },
   });
   cluster.setIsr("orders", 0, [11]);
-  const page = await browser.newPage();
-  onTestFinished(() => page.close());
-  await page.route("**", (route) => respond(cluster, route));
-  await page.goto("http://127.0.0.1:8080/");
+  const page = await pageOf(cluster);
+  await page.goto(CONSOLE_URL);
   await expect
     .poll(() => page.locator(".statement").allInnerTexts())
     .toEqual([
@@ -202,10 +173,8 @@ test("the console warns when scheduled backups have stopped", async () => {
   const host = new MemoryBucket().hostSince(Date.now() - 27 * 3_600_000);
   const cluster = await RestartCluster.start({ host });
   cluster.gateway.token = await createMonitorToken(cluster);
-  const page = await browser.newPage();
-  onTestFinished(() => page.close());
-  await page.route("**", (route) => respond(cluster, route));
-  await page.goto("http://127.0.0.1:8080/");
+  const page = await pageOf(cluster);
+  await page.goto(CONSOLE_URL);
   await expect
     .poll(() => page.locator(".statement").allInnerTexts())
     .toEqual(["No scheduled backup has succeeded for 27 h."]);
@@ -216,13 +185,12 @@ test("the console says what it cannot check, and names a limit of the account", 
   // The requests of the console advance the virtual time, in which no broker sends heartbeats.
   const properties = { "broker.session.timeout.ms": "2000000000" };
   const cluster = await RestartCluster.start({ controllers: [1], properties });
-  const page = await browser.newPage();
-  onTestFinished(() => page.close());
+  const page = await pageOf(cluster);
   let failure: [RegExp, Parameters<Route["fulfill"]>[0]] = [/readyz|metrics/, { status: 403 }];
   await page.route("**", (route) =>
-    failure[0].test(route.request().url()) ? route.fulfill(failure[1]) : respond(cluster, route),
+    failure[0].test(route.request().url()) ? route.fulfill(failure[1]) : route.fallback(),
   );
-  await page.goto("http://127.0.0.1:8080/");
+  await page.goto(CONSOLE_URL);
   const statements = () => page.locator(".statement").allInnerTexts();
   await expect.poll(statements).toEqual(["Cannot check whether changes can be committed."]);
   expect(await page.locator(".verdict").getAttribute("class")).toBe("verdict warning");
@@ -239,25 +207,6 @@ test("the console says what it cannot check, and names a limit of the account", 
   await expect.poll(statements).toEqual(["The cluster is healthy."]);
 });
 
-test("the console says that all storage is lost, also after a reload", async () => {
-  const cluster = {
-    gateway: Object.assign(LiveGateway.formatted(), { expectsStorage: () => true }),
-  };
-  const page = await browser.newPage();
-  onTestFinished(() => page.close());
-  await page.route("**", (route) => respond(cluster, route));
-  await page.goto("http://127.0.0.1:8080/");
-  const statements = () => page.locator(".statement").allInnerTexts();
-  await expect.poll(statements).toEqual(["The quorum is ready. No broker has registered."]);
-
-  const empty = new LiveGateway().cluster;
-  cluster.gateway.intercept = (_, request, id) => empty.api(id, request);
-  const lost = ["The cluster has lost the storage of all its controllers."];
-  await expect.poll(statements).toEqual(lost);
-  await page.reload();
-  await expect.poll(statements).toEqual(lost);
-});
-
 test("status and the console mark silent brokers during the hold, until they return", async () => {
   const properties = {
     "quorate.broker.silence.hold.ms": "900000",
@@ -270,12 +219,10 @@ test("status and the console mark silent brokers during the hold, until they ret
   expect(status).toContain("(brokers 12, 13; the hold lasts at most 15 min)\nNo broker is active.");
   expect(status).toMatch(/^11 +fenced.*\n12 +silent.*\n13 +silent/m);
 
-  const page = await browser.newPage();
-  onTestFinished(() => page.close());
-  await page.route("**", (route) => respond(cluster, route));
+  const page = await pageOf(cluster);
   // Each wait for new records would advance the virtual time by 20 s, and soon end the sessions.
   await page.route(/wait_ms=/, (route) => route.abort());
-  await page.goto("http://127.0.0.1:8080/");
+  await page.goto(CONSOLE_URL);
   const headline = () => page.locator(".statement").textContent();
   await expect.poll(headline).toBe("No broker is active. Broker 11 is fenced.");
   expect(await page.getByRole("row", { name: /^broker 1[23].*silent/ }).count()).toBe(2);
@@ -299,10 +246,8 @@ test("the console stays critical while it counts the partitions of a large clust
       configs,
     });
   await cluster.stop(13);
-  const page = await browser.newPage();
-  onTestFinished(() => page.close());
-  await page.route("**", (route) => respond(cluster, route));
-  await page.goto("http://127.0.0.1:8080/");
+  const page = await pageOf(cluster);
+  await page.goto(CONSOLE_URL);
   const verdictClass = () => page.locator(".verdict").getAttribute("class");
   await expect.poll(verdictClass).toBe("verdict critical");
 

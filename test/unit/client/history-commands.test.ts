@@ -86,6 +86,7 @@ test("quorate why names the failed broker as the cause of the new leader", async
     "orders/0: leader 102; replicas 101, 102; ISR 102; leader epoch 1
     Broker 102 took over from broker 101, because broker 101 went silent and was fenced.
     Broker 102 was chosen as the only replica in the ISR.
+    Broker 101 is fenced. Start it, or if it is running, run \`quorate broker describe 101\`.
     Leadership can return to the preferred replica, broker 101, once it is in the ISR again.
 
     OFFSET  TIME                      CHANGE

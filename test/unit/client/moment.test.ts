@@ -22,6 +22,8 @@ test.each([
   ["offset\u00a068 (2027-01-05 07:03:22 UTC)", 68],
   ["90s", "2027-01-05T07:58:30.000Z"],
   ["500 ms ago", "2027-01-05T07:59:59.500Z"],
+  ["1H ago", "2027-01-05T07:00:00.000Z"],
+  ["6 Minutes Ago", "2027-01-05T07:54:00.000Z"],
   ["6 min ago", "2027-01-05T07:54:00.000Z"],
   ["2 days ago", "2027-01-03T08:00:00.000Z"],
   ["7:03", "2027-01-05T07:03:00.000Z"],
@@ -45,6 +47,7 @@ test.each([
 test.each([
   ["", 'Cannot read "". Expected an offset'],
   ["68.", 'Cannot read "68.". Expected an offset'],
+  ["1M ago", 'Cannot read "1M ago". Expected an offset'],
   ["5w", 'Cannot read "5w". Expected an offset'],
   ["2026-02-31", "2026-02-31 00:00:00 does not exist in UTC."],
   ["2026-13-01 10:00", "2026-13-01 10:00:00 does not exist in UTC."],
