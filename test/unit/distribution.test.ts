@@ -81,12 +81,7 @@ test("on an older Node, the standalone bridge names the version that it needs", 
 
 test("the console's script contains the notices of its libraries", async () => {
   const served = Object.values<string>(JSON.parse(await consoleJson())).join("\n");
-  expect(noticesIn(served)).toEqual([
-    "@preact/signals",
-    "@preact/signals-core",
-    "eventsource-parser",
-    "preact",
-  ]);
+  expect(noticesIn(served)).toEqual(["@preact/signals", "@preact/signals-core", "preact"]);
 });
 
 test("the package contains NOTICE, and the top-level pages to which its guides link", () => {

@@ -20,6 +20,7 @@ export async function consoleJson(): Promise<string> {
     entryPoints: ["main.tsx", "styles/style.css", "icon.svg"].map((name) => join(SOURCES, name)),
     outdir: DIST,
     loader: { ".svg": "copy" },
+    alias: { "eventsource-parser": join(SOURCES, "no-event-streams.ts") },
     bundle: true,
     minify: true,
     write: false,
