@@ -102,13 +102,11 @@ function LeaderVerdict({
         )}
         {explainChoice(entries)}
       </p>
-      <div aria-busy={brokers.isLoading}>
-        {nextStepsOf(partition, brokers.value).map((line) => (
-          <p key={line}>
-            <Prose text={line} />
-          </p>
-        ))}
-      </div>
+      {nextStepsOf(partition, brokers.value).map((line) => (
+        <p key={line} aria-busy={brokers.isLoading}>
+          <Prose text={line} />
+        </p>
+      ))}
     </Verdict>
   );
 }

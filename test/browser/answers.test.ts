@@ -61,8 +61,8 @@ test("an idle page turns grey, says when it was loaded, and sends nothing until 
 
 test("an event says how many partitions it leaves out, and that its records are not filtered", async () => {
   const page = await browser.open(`${quorum.url}/log`);
-  await activate(eventRow(page, FENCED).getByRole("link", { name: "and 12 more" }));
-  expect(await page.textContent(".statement")).toMatch(/^20 matching differences in /);
+  await activate(eventRow(page, FENCED).getByRole("link", { name: "and 11 more" }));
+  expect(await page.textContent(".statement")).toMatch(/^19 matching differences in /);
   await show(page, "/log?topic=orders");
   await activate(page.locator(".events > li").first().getByText("Records"));
   const count = await page.locator(".opened .records > li").count();

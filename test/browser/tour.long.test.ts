@@ -28,15 +28,14 @@ test("the tour works to its end, is not advanced by a restart, and stays done af
     await ticked(title);
   }
 
-  const snapshots = step("Compare two snapshots");
-  for (const label of [
-    "the first snapshot",
-    "wait here until it is fenced",
-    "the second snapshot",
-  ]) {
-    await snapshots.locator(".command-label", { hasText: new RegExp(`${label}(:|\\.)`) }).waitFor();
-    await follow("Compare two snapshots");
-  }
+  // This step offers another command each time that one has taken effect.
+  await expect
+    .poll(async () => {
+      const commands = await commandsIn(step("Compare two snapshots"));
+      await run([setup!, ...commands], cwd);
+      return commands;
+    })
+    .toEqual([]);
   await ticked("Compare two snapshots");
 
   await expectAccessible(page, "tour-local");
