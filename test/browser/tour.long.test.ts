@@ -28,15 +28,17 @@ test("the tour works to its end, is not advanced by a restart, and stays done af
     await ticked(title);
   }
 
-  // This step offers another command each time that one has taken effect.
-  await expect
-    .poll(async () => {
-      const commands = await commandsIn(step("Compare two snapshots"));
+  // What a step with snapshots offers depends on the records and snapshots that exist by then.
+  const complete = async (title: string) => {
+    const followAgain = async () => {
+      const commands = (await commandsIn(step(title))).slice(-1);
       await run([setup!, ...commands], cwd);
       return commands;
-    })
-    .toEqual([]);
-  await ticked("Compare two snapshots");
+    };
+    await expect.poll(followAgain).toEqual([]);
+    await ticked(title);
+  };
+  await complete("Compare two snapshots");
 
   await expectAccessible(page, "tour-local");
   const [retention] = await commandsIn(step("Clean the log"));
@@ -45,12 +47,11 @@ test("the tour works to its end, is not advanced by a restart, and stays done af
   await npmStart([...options, ...retention!.split(" ")], cwd);
   await page.reload();
   await loaded(page);
-  await page.getByText("7 of 9 steps done").waitFor();
   await step("Replace the active controller").locator("code").waitFor();
   await follow("Replace the active controller");
   await ticked("Replace the active controller");
-  await follow("Clean the log");
-  await ticked("Clean the log");
+  await complete("Clean the log");
+  await page.getByText("9 of 9 steps done").waitFor();
 
   const done = await texts(page, ".tour .done h2");
   await page.reload();

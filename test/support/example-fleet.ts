@@ -117,7 +117,7 @@ export class ExampleFleet {
     this.#expect(code).toBe(signal === "SIGTERM" ? 0 : null);
   }
 
-  /** Runs the `ExecStopPost` of the example's systemd unit with this token. Returns the response. */
+  /** Runs the `ExecStopPost` of the example's unit with this token. Returns the response. */
   async reportCrash(id: number, token: string): Promise<unknown> {
     const unit = readFileSync(join(ROOT, "examples/broker/broker@.service"), "utf8");
     const variables: Record<string, string | undefined> = {
