@@ -2,7 +2,7 @@
 // `quorate dev` writes its URL and token to a private file, and other commands use them as
 // defaults.
 
-import { lstatSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, lstatSync, readFileSync, rmSync } from "node:fs";
 import { parseEnv } from "node:util";
 import { clusterPath, clusterUrl } from "../../client/http/cluster-path.ts";
 import { PATH_LINE } from "../../host/output/command-path.ts";
@@ -18,6 +18,8 @@ export const RUN_FOLDER = ".wrangler/quorate";
  * token to any URL.
  */
 export const ENV_FILE = `${RUN_FOLDER}/env`;
+/** Contains the path of the data folder, if the deployment runs the demo. */
+const DEMO_FILE = `${RUN_FOLDER}/demo`;
 /**
  * Unset the variables first. If one was already exported, assigning to it would export our value.
  */
@@ -41,8 +43,18 @@ export function publishDeployment({ url, token }: LocalDeployment, clusterId: st
   writeDurableFile(ENV_FILE, `${lines.join("\n")}\n`);
 }
 
+export function publishDemo(data: string): void {
+  writeDurableFile(DEMO_FILE, data);
+}
+
 export function withdrawDeployment(): void {
-  rmSync(ENV_FILE, { force: true });
+  for (const file of [ENV_FILE, DEMO_FILE]) rmSync(file, { force: true });
+}
+
+/** The data folder of the demo that `quorate dev` runs in the current folder; null without one. */
+export function localDemoData(): string | null {
+  const isRunning = localDeployment() !== null && existsSync(DEMO_FILE);
+  return isRunning ? readFileSync(DEMO_FILE, "utf8") : null;
 }
 
 /** Null unless this user runs `quorate dev` in the current folder now. */

@@ -1,4 +1,4 @@
-/** The whole tour under `npm start`, with each command in a new terminal. */
+/** The whole tour under `npm start` with `--data`, and with each command in a new terminal. */
 
 import { once } from "node:events";
 import { expect, test } from "vitest";
@@ -13,7 +13,7 @@ const browser = checkedBrowser();
 test("the tour works to its end, is not advanced by a restart, and stays done after a reload", async () => {
   const cwd = project(3);
   const ports = [`--http-port=${await freeTriple()}`, `--kafka-port=${await freeTriple()}`];
-  const options = ["--demo", ...ports];
+  const options = ["--demo", "--data=elsewhere", ...ports];
   const first = await npmStart(options, cwd);
   const link = first.link.replace("/#", "/tour#");
   const page = await browser.open(link);
