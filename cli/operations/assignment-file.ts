@@ -1,6 +1,6 @@
 // The JSON file of Apache Kafka's kafka-reassign-partitions.sh.
 
-import { existsSync } from "node:fs";
+import { existsSync, statSync, writeFileSync } from "node:fs";
 import * as v from "valibot";
 import type { StartOperationRequest } from "../../client/quorate-client.ts";
 import { readTextFile } from "../../host/storage/text-files.ts";
@@ -53,6 +53,19 @@ export function readAssignmentFile(path: string): AssignmentFile {
   });
   const withLogDirs = partitions.filter(({ log_dirs }) => log_dirs.some((one) => one !== "any"));
   return { assignments, withLogDirsCount: withLogDirs.length };
+}
+
+/** Throws instead of replacing a file of another kind, such as a backup or a token. */
+export function writeAssignmentFile(path: string, assignments: readonly Assignment[]): void {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  try {
+    if (stats?.isFile() && stats.size > 0) readAssignmentFile(path);
+  } catch {
+    throw usageError(
+      `${path} exists, and is not a plan. Choose another name. Nothing was changed.`,
+    );
+  }
+  writeFileSync(path, `${assignmentFile(assignments).lines.join("\n")}\n`);
 }
 
 /** The content of a file, as an object and with one line for each partition. */

@@ -1,7 +1,6 @@
 // Gets a plan for commands such as `broker decommission` and `rebalance`, checks it against the
 // brokers' disks, and prints it. `--save` writes the plan to a file, and `--execute` starts it.
 
-import { writeFileSync } from "node:fs";
 import type {
   KafkaReassignmentPlan,
   PlanGoal,
@@ -17,7 +16,7 @@ import { isJson, note, type Output, report } from "../command/output.ts";
 import { readSizes } from "../sizes/cluster-sizes.ts";
 import { isUnreplicatedCopy } from "../sizes/copies.ts";
 import { planBySize } from "../sizes/plan-by-size.ts";
-import { assignmentFile } from "./assignment-file.ts";
+import { writeAssignmentFile } from "./assignment-file.ts";
 import { findingLines, planLines } from "./operation-lines.ts";
 import { type PlanOptions, scopeOf } from "./operation-options.ts";
 import {
@@ -156,8 +155,10 @@ function savePlan({ moves: data, hiddenCount = 0 }: Proposal, path: string): voi
       ExitStatus.DENIED,
     );
   }
-  const { lines } = assignmentFile(data.map((move) => ({ ...move, replicas: move.to_replicas })));
-  writeFileSync(path, `${lines.join("\n")}\n`);
+  writeAssignmentFile(
+    path,
+    data.map((move) => ({ ...move, replicas: move.to_replicas })),
+  );
   report(
     `Saved ${counted(data.length, "partition")} to ${path}, for kafka-reassign-partitions.sh or \`quorate reassignment apply\`.`,
   );

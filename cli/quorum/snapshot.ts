@@ -1,6 +1,7 @@
 // `quorate snapshot`: lists, creates and downloads the snapshots of the active controller.
 
-import { rename, rm, writeFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
 import type { QuorateClient } from "../../client/quorate-client.ts";
@@ -98,7 +99,11 @@ export async function downloadSnapshot(
     await writeFile(partial, client.snapshots.download(snapshot.name), {
       mode: FILE_MODE,
       flag: "wx",
+      flush: true,
     });
+    // The name is only an offset and an epoch, which another cluster can have too.
+    if (existsSync(path) && !(await readFile(path)).equals(await readFile(partial)))
+      throw new Error(`${path} exists with other content. Choose another folder with --to.`);
     await rename(partial, path);
   } finally {
     await rm(partial, { force: true });

@@ -8,12 +8,16 @@ import { showProgress } from "../../host/output/progress.ts";
 import { readBackupFile } from "../../host/restore/sources/backup-file.ts";
 import { usageError } from "../command/exit-status.ts";
 import { changeOutput, type Output } from "../command/output.ts";
+import { requireReplaceable } from "./replaced-backup.ts";
 
 /** Someone who types `quorate backup list` does not expect a file named `list`, full of secrets. */
 const LIKELY_SUBCOMMAND =
   /^(list|ls|show|describe|status|create|save|download|delete|restore|verify|test|check|help)$/;
 
-/** Creates or replaces the file once the backup is complete and its checksums are right. */
+/**
+ * Creates the file once the backup is complete and its checksums are right. It replaces only an
+ * earlier backup of the same history.
+ */
 export async function saveBackup(client: QuorateClient, path: string): Promise<Output> {
   if (LIKELY_SUBCOMMAND.test(path)) {
     throw usageError(
@@ -34,9 +38,11 @@ export async function saveBackup(client: QuorateClient, path: string): Promise<O
     showProgress("Waiting for the snapshot");
     await pipeline(client.backups.download(), withProgress, file);
     showProgress("Checking the backup");
-    const { clusterId, end, snapshot } = readBackupFile(partial);
+    const backup = readBackupFile(partial);
+    const { clusterId, end, snapshot } = backup;
     let records = 0;
     for (const batch of snapshot?.batches() ?? []) records += batch.control ? 0 : batch.recordCount;
+    requireReplaceable(path, backup);
     renameSync(partial, path);
     return changeOutput(
       `Saved cluster ${clusterId} at end offset ${end.endOffset} to ${path}: ${records} records. The file contains secrets.`,

@@ -361,8 +361,13 @@ test("the backup job keeps the newest files", async () => {
     "backups",
     "--output=jsonpath={.spec.volumeName}",
   );
-  const [newest] = (await kubectl("logs", "job/second")).match(/quorate-\w+\.backup/) ?? [];
-  expect(readdirSync(join(folder.path, volume))).toEqual([newest]);
+  const [, removed] = (await kubectl("logs", "job/second")).match(/removed '(.*)'/) ?? [];
+  const names = readdirSync(join(folder.path, volume)).sort();
+  expect(names).toEqual([
+    expect.stringMatching(/^quorate-\d{8}T\d{6}Z\.backup$/),
+    "quorate-newest.backup",
+  ]);
+  expect(removed! < names[0]!).toBe(true);
 });
 
 test("after the loss of two volume claims the new pods wait, until the survivor is recovered and adds them", async () => {

@@ -27,7 +27,9 @@ spec:
                 - sh
                 - -ec
                 - |
-                  quorate backup "{{ include "quorate.name" . }}-$(date -u +%Y%m%dT%H%M%SZ).backup"
+                  # This fails if the cluster has lost what the file has, so that no good backup is deleted below.
+                  quorate backup {{ include "quorate.name" . }}-newest.backup
+                  cp {{ include "quorate.name" . }}-newest.backup "{{ include "quorate.name" . }}-$(date -u +%Y%m%dT%H%M%SZ).backup"
                   ls {{ include "quorate.name" . }}-????????T??????Z.backup | head -n -{{ int .Values.backup.count }} | xargs -r rm -v
               env:
                 {{- include "quorate.clientVariables" . | nindent 16 }}

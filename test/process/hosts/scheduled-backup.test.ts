@@ -96,6 +96,25 @@ test("a scheduled backup is skipped only if the newest one ends at the same offs
   }
 });
 
+test("the retention never deletes the last backup from before the cluster went back", async () => {
+  const { bucket, clientOf, trigger } = await deployWithBackups({ CONTROLLER_COUNT: "3" });
+  const { token } = await execute(kafkaDirectory(1), { client: clientOf(BOOTSTRAP_TOKEN) });
+  await trigger(1);
+  const { key } = (await bucket.list()).objects[0]!;
+  await bucket.put(key, "the lost changes", { customMetadata: { logEnd: `${2 ** 46}-1` } });
+  for (const hour of [2, 3, 4]) {
+    await clientOf(token).accessTokens.create({ principal: "User:alice" });
+    await trigger(hour);
+  }
+  const keys = (await bucket.list()).objects.map((object) => object.key);
+  expect(keys.map((one) => one.split("/20270101T")[1])).toEqual([
+    "010000Z.kept.backup",
+    "030000Z.backup",
+    "040000Z.backup",
+  ]);
+  expect(await (await bucket.get(keys[0]!))!.text()).toBe("the lost changes");
+});
+
 test("a parked cluster is backed up again once it has an authorizer, although its log is unchanged", async () => {
   const { url, owner, miniflare, create, untilParked } = await deploy();
   const bucket = (await miniflare.getR2Bucket("BACKUPS")) as unknown as R2Bucket;

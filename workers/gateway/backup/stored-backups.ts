@@ -43,6 +43,17 @@ export async function markUnchanged(
   }
 }
 
+/**
+ * Copies a backup to a key that the retention ignores, and returns that key. A bucket lock would
+ * refuse a second copy.
+ */
+export async function keepForever(bucket: R2Bucket, key: string): Promise<string> {
+  const keptKey = key.replace(/\.backup$/, ".kept.backup");
+  const object = (await bucket.head(keptKey)) === null ? await bucket.get(key) : null;
+  if (object !== null) await bucket.put(keptKey, object.body);
+  return keptKey;
+}
+
 /** Lists the keys of all of a cluster's backups, and of its dated markers, oldest first. */
 export async function storedKeys(bucket: R2Bucket, folder: string) {
   const keys = (await listAll(bucket, { prefix: `${folder}/` })).map(({ key }) => key);
