@@ -25,7 +25,7 @@ test("an owner regains a lost administrator token, and locks out thieves of an a
     "npx wrangler": "true",
   }).filter(({ section }) => section === "Lost or leaked tokens");
   const [setUp, printAgain, promote, backUp] = examples.splice(0, 4);
-  const replaceAccessToken = examples.splice(0, 3);
+  const replaceAccessToken = examples.splice(0, 1);
   const [prepare, replaceSecret, ...lockOut] = examples;
 
   await shell.checkLines(setUp!);
@@ -62,7 +62,7 @@ test("an owner regains a lost administrator token, and locks out thieves of an a
   expect((await thief.caller()).value.principal).toBe("User:admin");
 
   await shell.run(`export QUORATE_URL=${url} QUORATE_TOKEN=$(cat regained.token)`);
-  expect(lockOut).toHaveLength(3);
+  expect(lockOut).toHaveLength(2);
   for (const example of lockOut) await shell.checkLines(example);
   await expect(thief.topics.list().all()).rejects.toMatchObject({ status: 401 });
 });

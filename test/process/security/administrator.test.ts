@@ -59,6 +59,7 @@ test("a controller that restarts with other super users logs that, and only the 
 
 test("the administrator's token can be revoked only when another one of it never expires", () => {
   const admin = new HttpClient(guardedCluster({ workBudget: 5 }));
+  const other = admin.addAdministratorToken("an-hour-long", 3_600_000);
   const revokeAfter = (tokenId: string, principal: string, lifetimeMs: number | null): string => {
     admin.change({
       what: "create",
@@ -68,7 +69,7 @@ test("the administrator's token can be revoked only when another one of it never
       secretHash: hashOf("s"),
       description: "",
     });
-    return verdict(admin.change({ what: "revoke", tokenId: ADMIN.tokenId }));
+    return verdict(other.change({ what: "revoke", tokenId: ADMIN.tokenId }));
   };
   expect(revokeAfter("of-another--", "User:bob", null)).toBe("POLICY_VIOLATION");
   expect(revokeAfter("expiring----", "User:admin", 60_000)).toBe("POLICY_VIOLATION");

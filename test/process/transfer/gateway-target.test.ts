@@ -217,9 +217,9 @@ test("a repeated restore returns the administrator's token only until it is revo
   const path = kafkaDirectory(1);
   const { token } = await execute(path, { client });
   const { accessTokens } = clientOf(gateway, token);
-  await accessTokens.create({ principal: "User:admin" });
+  const { value: spare } = await accessTokens.create({ principal: "User:admin" });
   expect((await execute(path, { client })).token).toBe(token);
-  await accessTokens.revoke(String(token).slice(3, 15));
+  await clientOf(gateway, spare.access_token).accessTokens.revoke(String(token).slice(3, 15));
   expect((await execute(path, { client })).token).toBeNull();
 });
 

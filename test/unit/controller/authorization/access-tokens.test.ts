@@ -66,8 +66,8 @@ describe("the first access token", () => {
   it("the first access token stays revoked when another controller becomes active", () => {
     cluster = guardedCluster({ controllers: 3 });
     admin = new HttpClient(cluster);
-    admin.addAdministratorToken();
-    expect(admin.change({ what: "revoke", tokenId: ADMIN.tokenId }).kind).toBe("token-changed");
+    const spare = admin.addAdministratorToken();
+    expect(spare.change({ what: "revoke", tokenId: ADMIN.tokenId }).kind).toBe("token-changed");
     cluster.kill(admin.target);
     admin.target = cluster.leader();
     expect(admin.read(CLUSTER).kind).toBe("unauthenticated");
@@ -89,11 +89,21 @@ describe("the administrator's last token that does not expire", () => {
     ]);
   });
 
+  it("the one in use cannot revoke itself, because the others may be lost, unless it expires", () => {
+    const spare = admin.addAdministratorToken();
+    const brief = admin.addAdministratorToken("an-hour-long", 3_600_000);
+    expect([
+      verdict(admin.change(revocation(ADMIN.tokenId))),
+      verdict(spare.change(revocation(ADMIN.tokenId))),
+      verdict(brief.change(revocation(brief.sender.credentials!.tokenId))),
+    ]).toEqual(["POLICY_VIOLATION", "token-changed", "token-changed"]);
+  });
+
   it("it is kept if the revocation of the only other one is not committed yet", () => {
     cluster = guardedCluster({ controllers: 3 });
     admin = new HttpClient(cluster);
     admin.addAdministratorToken();
-    const { target, sender } = admin;
+    const { target, sender } = admin.addAdministratorToken("an-hour-long", 3_600_000);
     const replies = ["spare-token-", ADMIN.tokenId].map((tokenId) =>
       cluster.post(target, { kind: "change-token", sender, change: revocation(tokenId) }),
     );

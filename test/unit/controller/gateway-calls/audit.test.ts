@@ -173,8 +173,7 @@ describe("audited requests", () => {
 
   it("A change is audited with its response, after it is committed", () => {
     const three = guardedCluster({ controllers: 3 });
-    const root = new HttpClient(three);
-    root.addAdministratorToken();
+    const root = new HttpClient(three).addAdministratorToken();
     three.logged.length = 0;
     const change = { what: "revoke", tokenId: ADMIN.tokenId } as const;
     const request = { kind: "change-token", sender: root.sender, change } as const;

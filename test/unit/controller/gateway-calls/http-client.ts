@@ -125,10 +125,11 @@ export class HttpClient {
     return new HttpClient(this.#cluster, secret, this.target);
   }
 
-  /** Creates a second token of the administrator, without which the first cannot be revoked. */
-  addAdministratorToken(): void {
-    const token = { tokenId: "spare-token-", principal: "User:admin", secretHash: hashOf("spare") };
-    this.change({ what: "create", ...token, description: "", lifetimeMs: null });
+  /** Creates a second token of the administrator, and returns a client that uses it. */
+  addAdministratorToken(tokenId = "spare-token-", lifetimeMs: number | null = null): HttpClient {
+    const token = { tokenId, principal: "User:admin", secretHash: hashOf("spare") };
+    this.change({ what: "create", ...token, description: "", lifetimeMs });
+    return new HttpClient(this.#cluster, { tokenId, secret: "spare" }, this.target);
   }
 
   ask(request: ApiRequest): ApiReply {

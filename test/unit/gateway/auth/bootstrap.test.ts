@@ -135,8 +135,8 @@ test("a retried create is a conflict after the first access token was rotated", 
 
 test("a retried create is a conflict after the first access token was revoked", async () => {
   const gateway = await LiveGateway.secured();
-  await gateway.makeToken("User:admin");
   const tokenId = String(gateway.token).slice(3, 15);
+  gateway.token = await gateway.makeToken("User:admin");
   expect((await gateway.ask("DELETE", `/access-tokens/${tokenId}`)).status).toBe(204);
   const again = await create(gateway, BOOTSTRAP_TOKEN);
   expect([again.status, again.body.message]).toEqual([

@@ -215,7 +215,8 @@ const revoke = route({
   responses: { 204: { description: "Revoked.", schema: null } },
   errors: {
     ...UNKNOWN_TOKEN,
-    40002: "This is the administrator's last token that does not expire.",
+    40002:
+      "This is the administrator's last token that does not expire, or such a token was sent to revoke itself.",
   },
   permission: ALTER_CLUSTER,
   async handle(call) {
