@@ -6,6 +6,7 @@ import type { Command } from "commander";
 import { requireSupportedPlatform } from "../host/workerd/platform.ts";
 import { withConventions } from "./command/command-tree.ts";
 import { KafkaStyleCommand } from "./command/kafka-spellings.ts";
+import { refuseRepeatedOptions } from "./command/repeated-options.ts";
 import { withHelp } from "./help/help.ts";
 
 interface CommandModule {
@@ -175,5 +176,6 @@ export async function createProgram(args?: readonly string[]): Promise<Command> 
   for (const command of program.commands) {
     if (HOST_COMMANDS.includes(command.name())) command.hook("preAction", requireSupportedPlatform);
   }
+  refuseRepeatedOptions(program);
   return withConventions(withHelp(program));
 }

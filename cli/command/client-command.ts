@@ -7,11 +7,11 @@ import { gatewayClient } from "../../host/network/outbound/gateway-client.ts";
 import { explain } from "../../host/output/explain.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
 import { urlListOption, withClusterOption } from "./arguments.ts";
+import { fetchWithClock } from "./cluster-clock.ts";
 import { CONNECTION_OPTIONS } from "./command-tree.ts";
 import { CommandError, exitWithError, requestErrorOf } from "./exit-status.ts";
 import { localDeployment, localTokenFor } from "./local-deployment.ts";
 import { type Output, show } from "./output.ts";
-import { refuseRepeatedOptions } from "./repeated-options.ts";
 
 export interface GatewayOptions {
   /** One or more base URLs, separated by commas. */
@@ -37,9 +37,6 @@ export function addClientCommand(parent: Command, name: string, description: str
     const local = hasDefaultUrl(command) ? localDeployment() : null;
     if (local !== null) command.setOptionValue("url", local.url);
   });
-  parent.hook("preSubcommand", (_, chosen) => {
-    if (chosen === command) refuseRepeatedOptions(command);
-  });
   return withClusterOption(withTokenOptions(command)).optionsGroup("Options:");
 }
 
@@ -60,7 +57,7 @@ function hasDefaultUrl(command: Command): boolean {
 export function clientOf({ url, tokenFile }: GatewayOptions): QuorateClient {
   const token = accessTokenOf(tokenFile) ?? localTokenFor(url);
   const timeoutMs = TIMEOUT_MS + (url.includes(",") ? SEARCHES_MS : 0);
-  return gatewayClient({ url, token, timeoutMs, maxTries: MAX_TRIES });
+  return gatewayClient({ url, token, timeoutMs, maxTries: MAX_TRIES, fetch: fetchWithClock });
 }
 
 /**

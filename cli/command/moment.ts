@@ -4,18 +4,30 @@ import { InvalidArgumentError } from "commander";
 import { messageOf } from "../../client/http/quorate-error.ts";
 import type { KafkaLogBatch, QuorateClient } from "../../client/quorate-client.ts";
 import { type Moment, olderStatesText, parseMoment } from "../../client/sentences/moment.ts";
+import { clusterTimeMs } from "./cluster-clock.ts";
+import { usageError } from "./exit-status.ts";
 
 // biome-ignore lint/performance/noBarrelFile: the commands get everything about moments from here.
 export { MOMENT_FORMS, type Moment } from "../../client/sentences/moment.ts";
 
-/**
- * Parses a command's argument. A time without a zone is local time, as in the log of `npm start`.
- */
-export function momentOf(text: string): Moment {
+/** Checks the form of a command's argument. Its meaning depends on the cluster's clock. */
+export function momentTextOf(text: string): string {
   try {
-    return parseMoment(text, { nowMs: Date.now() });
+    parseMoment(text, { nowMs: Number.POSITIVE_INFINITY, dayMs: Date.now() });
+    return text;
   } catch (error) {
     throw new InvalidArgumentError(messageOf(error));
+  }
+}
+
+/** A time without a zone is local time, as in the log of `npm start`. */
+export async function momentOf(client: QuorateClient, text: string): Promise<Moment> {
+  // Any response tells the cluster's time.
+  await client.log.batch();
+  try {
+    return parseMoment(text, { nowMs: clusterTimeMs() });
+  } catch (error) {
+    throw usageError(messageOf(error));
   }
 }
 

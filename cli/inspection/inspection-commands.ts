@@ -17,8 +17,8 @@ import {
   firstOffsetFrom,
   logStartNotes,
   MOMENT_FORMS,
-  type Moment,
   momentOf,
+  momentTextOf,
 } from "../command/moment.ts";
 import { isJson, note, show, write } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
@@ -30,13 +30,13 @@ import { printWatch } from "./watch.ts";
 
 interface StatusOptions {
   readonly watch?: boolean;
-  readonly at?: Moment;
+  readonly at?: string;
 }
 
 interface LogOptions {
   readonly records?: boolean;
   readonly follow: boolean;
-  readonly from?: Moment;
+  readonly from?: string;
   readonly type?: string[];
   readonly topic?: string;
   readonly broker?: number;
@@ -54,7 +54,7 @@ export function addInspectionCommands(program: Command): void {
     .addOption(
       new Option("--watch", "refresh every second, with the latest events").conflicts("at"),
     )
-    .option("--at <moment>", `show an earlier state: ${MOMENT_FORMS}`, momentOf)
+    .option("--at <moment>", `show an earlier state: ${MOMENT_FORMS}`, momentTextOf)
     .action(run(printStatus));
   addClientCommand(program, "log", "print the metadata log as sentences, one event per line")
     .option("--records", "print the individual records instead of sentences")
@@ -62,7 +62,7 @@ export function addInspectionCommands(program: Command): void {
     .option(
       "--from <moment>",
       `where to begin: ${MOMENT_FORMS} (default: the start of the log, or its end with --follow)`,
-      momentOf,
+      momentTextOf,
     )
     .option("--type <types>", "only records of these types, separated by commas", addNames)
     .option("--topic <name>", "only records about this topic, or its ACLs, policies and defaults")
@@ -89,41 +89,45 @@ function addHistoryCommands(program: Command): void {
   )
     .argument("<topic>", `${TOPIC_OR_PARTITION}; \`voters\` for the quorum`)
     .argument("[partition]", "index of the partition", integerOf)
-    .option("--at <moment>", `explain an earlier state: ${MOMENT_FORMS}`, momentOf)
+    .option("--at <moment>", `explain an earlier state: ${MOMENT_FORMS}`, momentTextOf)
     .option("--limit <count>", "number of changes to print", integerOf, 10)
     .action(run(why));
   addClientCommand(program, "diff", "show how the metadata has changed between two points in time")
-    .argument("<from>", MOMENT_FORMS, momentOf)
-    .argument("[to]", "the point to compare with, in the same format (default: now)", momentOf)
+    .argument("<from>", MOMENT_FORMS, momentTextOf)
+    .argument("[to]", "the point to compare with, in the same format (default: now)", momentTextOf)
     .option("--type <types>", "only items of these types, such as topic,config", addNames)
     .action(run(printDiff));
 }
 
-function why(
+async function why(
   client: QuorateClient,
   name: string,
   index: number | undefined,
-  options: WhyOptions,
+  { at, ...others }: Omit<WhyOptions, "at"> & { readonly at?: string },
   command: Command,
 ) {
   const [topic, partition] = partitionOf(name, index);
-  if (partition !== undefined) return explainPartition(client, topic, partition, options);
-  if (topic !== "voters") command.error("error: name a topic and a partition, such as orders/0");
-  return explainVoters(client, options);
+  if (partition === undefined && topic !== "voters")
+    command.error("error: name a topic and a partition, such as orders/0");
+  const options = { ...others, ...(at !== undefined && { at: await momentOf(client, at) }) };
+  if (partition === undefined) return explainVoters(client, options);
+  return explainPartition(client, topic, partition, options);
 }
 
 async function printDiff(
   client: QuorateClient,
-  from: Moment,
-  to: Moment | undefined,
+  fromText: string,
+  toText: string | undefined,
   { type }: { readonly type?: string[] },
 ): Promise<void> {
-  for await (const line of diffLines(client, from, to ?? {}, { type, json: isJson() })) write(line);
+  const from = await momentOf(client, fromText);
+  const to = toText === undefined ? {} : await momentOf(client, toText);
+  for await (const line of diffLines(client, from, to, { type, json: isJson() })) write(line);
 }
 
 async function printStatus(client: QuorateClient, { watch, at }: StatusOptions): Promise<void> {
   if (watch === true) return refreshStatus(client);
-  if (at !== undefined) return show(await readPastStatus(client, at));
+  if (at !== undefined) return show(await readPastStatus(client, await momentOf(client, at)));
   const status = await readStatus(client);
   show(statusOutput(status));
   process.exitCode = EXIT_STATUS[status.health];
@@ -143,18 +147,16 @@ async function printLog(client: QuorateClient, options: LogOptions): Promise<voi
   void stopSignal().then(() => stop.abort());
   const { follow, records, topic, broker, principal } = options;
   if (principal !== undefined) checkPrincipal(principal);
-  const first = options.from && (await firstOffsetFrom(client, options.from));
+  const start = options.from === undefined ? undefined : await momentOf(client, options.from);
+  const first = start && (await firstOffsetFrom(client, start));
   const from =
-    records || options.from?.offset === undefined
-      ? first
-      : await batchStart(client, options.from.offset);
+    records || start?.offset === undefined ? first : await batchStart(client, start.offset);
   // The gateway refuses unknown types, and lists the valid ones.
   const types = options.type?.map((name) => name.toUpperCase() as LogRecordType);
   const json = isJson();
   const filter = { types, topic, broker, principal };
   const logOptions = { follow, records, json, from, ...filter, signal: stop.signal, note };
-  for (const text of await logStartNotes(client, options.from ?? (follow ? {} : undefined)))
-    note(text);
+  for (const text of await logStartNotes(client, start ?? (follow ? {} : undefined))) note(text);
   const checkTopic = async () => topic && (await noteUnknownTopic(client, topic, stop.signal));
   // Unless the log has no end, read it first, so that an invalid name gets only its error.
   const check = follow ? checkTopic() : null;

@@ -25,6 +25,7 @@ import { readStalledPartitions } from "../../client/sentences/min-isr.ts";
 import { copyText } from "../../client/sentences/read-replica.ts";
 import { joiningNodes } from "../../client/sentences/voters.ts";
 import { printable, tableLines } from "../../host/output/table.ts";
+import { clusterTimeMs } from "../command/cluster-clock.ts";
 import { type Moment, resolveMoment, timeText } from "../command/moment.ts";
 import { listOutput, type Output } from "../command/output.ts";
 
@@ -108,7 +109,7 @@ async function readStoredCluster(client: QuorateClient): Promise<Status> {
     outage,
     failedReads,
     faults: members && faultsOfMembers(members),
-    backupAgeMs: backupAgeOf(members, Date.now()),
+    backupAgeMs: backupAgeOf(members, clusterTimeMs()),
   });
   return { health, problems, responses, lines: await statusLines(client, responses, problems) };
 }

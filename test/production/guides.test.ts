@@ -42,7 +42,11 @@ test("the documented commands deploy, create a cluster and join a stock broker, 
     "quorate smoke-test --url $QUORATE_URL",
     creation[1],
   ]);
-  expect(commandsOf(GUIDE, "Deploy")).toEqual([writeSecret, deployment[0]]);
+  expect(commandsOf(GUIDE, "Deploy")).toEqual([
+    "unset BOOTSTRAP_TOKEN",
+    writeSecret,
+    deployment[0],
+  ]);
   await shell.run(writeSecret);
   const bootstrapToken = bootstrapTokenIn(join(cwd, "deployment.env"))!;
   const platform = await platformOf(context, { bootstrapToken });

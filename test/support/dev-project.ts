@@ -30,7 +30,11 @@ export async function startDev(options: readonly string[] = [], cwd = project(3)
   // A voter that replaces another one gets a further port.
   const [httpPort, kafkaPort] = [await freeTriple(), await freeTriple(6)];
   const ports = [`--http-port=${httpPort}`, `--kafka-port=${kafkaPort}`];
-  const args = [MAIN, "dev", ...ports, "--log=text", ...options];
+  const nameOf = (option: string) => option.split("=")[0];
+  const defaults = [...ports, "--log=text"].filter(
+    (one) => !options.map(nameOf).includes(nameOf(one)),
+  );
+  const args = [MAIN, "dev", ...defaults, ...options];
   const running = await runUntil(args, "Press Ctrl-C", { cwd, env: { ...OFFLINE, ...env } });
   const url = `http://127.0.0.1:${httpPort}`;
   const token = () =>

@@ -6,6 +6,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { shellIn } from "../../docs/guide-shell.ts";
 import { recoverySteps } from "../../docs/recovery-steps.ts";
 import { Namespace } from "../../harness/network/namespace.ts";
@@ -36,9 +37,10 @@ test("a Kafka port in use creates no cluster, and stops the start of an existing
 });
 
 test("with a revoked token the deployment keeps running, and the printed remedy works", async () => {
-  const { cwd, client, stop } = await startDev(["--property=num.partitions=4"]);
+  const { cwd, client, url: firstUrl, stop } = await startDev(["--property=num.partitions=4"]);
   const { value: own } = await client.accessTokens.create({ principal: "User:admin" });
-  await client.accessTokens.revoke((await client.caller()).value.token_id!);
+  const { accessTokens } = new QuorateClient({ url: firstUrl, token: own.access_token });
+  await accessTokens.revoke((await client.caller()).value.token_id!);
   await stop();
 
   const refused = await startDev([], cwd);
@@ -104,6 +106,11 @@ test("the steps of the guide recover a backup after the loss of the data folder"
   await shell.run("quorate acl allow User:bob --read-only");
   await shell.run("quorate backup metadata.backup");
   await lost.stop();
+  const logDirs = (suffix = "") =>
+    /^log\.dirs=.*/m.exec(
+      readFileSync(join(cwd, `.wrangler/state/server.properties${suffix}`), "utf8"),
+    )?.[0];
+  const original = logDirs();
   rmSync(join(cwd, ".wrangler/state"), { recursive: true });
 
   const empty = await startDev([`--kafka-port=${lost.kafkaPort}`], cwd);
@@ -112,8 +119,10 @@ test("the steps of the guide recover a backup after the loss of the data folder"
   const options = { replacements: { 8787: empty.httpPort }, outputs: { 5: "This was a dry run." } };
   for (const step of recoverySteps("npmStart", [3, 4, 5, 6, 7], options)) await shell.check(step);
   await empty.stop();
+  const interim = logDirs();
   const { client } = await startDev([], cwd);
   expect(await client.policies.list().all()).toMatchObject([{ policy_name: "kept" }]);
+  expect([logDirs(), logDirs(".1")]).toEqual([original, interim]);
 });
 
 test.each([4, 300])("a start on a disk of %i KiB says that it is full", async (sizeKib) => {

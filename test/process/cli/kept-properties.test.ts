@@ -20,7 +20,7 @@ async function newFolder() {
     const { baseUrl, accessToken, close } = await start({ ...options, ...more }, () => undefined);
     return protectionsOf(baseUrl, accessToken ?? undefined).finally(close);
   };
-  return { options, run, args: [...args, "--controller-ids=1"] };
+  return { options, run, args: args.with(-1, "--controller-ids=1") };
 }
 
 test("a plain start keeps the protections, and doctor shows them", async () => {

@@ -8,6 +8,7 @@ import {
   firstOffsetFrom,
   logStartNotes,
   momentOf,
+  momentTextOf,
   resolveMoment,
   timeText,
 } from "../../../cli/command/moment.ts";
@@ -209,25 +210,26 @@ test("quorate status names controller.quorum.voters if a static quorum restarts 
   );
 });
 
-test("a moment is an offset, a time, an age or now", () => {
-  expect(["42", "1970-01-01T00:01Z", "now"].map(momentOf)).toEqual([
+test("a moment is an offset, a time, an age or now", async () => {
+  const read = (text: string) => momentOf(live.client, momentTextOf(text));
+  expect(await Promise.all(["42", "1970-01-01T00:01Z", "now"].map(read))).toEqual([
     { offset: 42 },
     { timestampMs: 60_000 },
     {},
   ]);
   const beforeMs = Date.now();
-  const nowMs = (momentOf("2h").timestampMs ?? 0) + 7_200_000;
+  const nowMs = ((await read("2h")).timestampMs ?? 0) + 7_200_000;
   expect(beforeMs <= nowMs && nowMs <= Date.now()).toBe(true);
-  for (const text of ["", "-1", "5w"]) expect(() => momentOf(text)).toThrow("Expected an offset");
-  expect(() => momentOf("2026-02-31")).toThrow("2026-02-31 00:00:00 does not exist in local time.");
-  expect(() => momentOf("2999-01-01T00:00Z")).toThrow("is in the future");
+  for (const text of ["", "-1", "5w"]) expect(() => read(text)).toThrow("Expected an offset");
+  expect(() => read("2026-02-31")).toThrow("2026-02-31 00:00:00 does not exist in local time.");
+  await expect(read("2999-01-01T00:00Z")).rejects.toThrow("is in the future");
 });
 
 test("quorate log --from takes a time, and begins with the first record at or after it", async () => {
   const { client } = live;
   const { data } = (await client.log.read({ maxRecords: 1000 })).value;
   const timestampMs = data.find(({ offset }) => offset > live.healthy)?.timestamp_ms ?? 0;
-  const moments = [{ timestampMs }, { timestampMs: 0 }, momentOf("7"), momentOf("now")];
+  const moments = [{ timestampMs }, { timestampMs: 0 }, { offset: 7 }, {}];
   expect(await Promise.all(moments.map((moment) => firstOffsetFrom(client, moment)))).toEqual([
     data.find((record) => record.timestamp_ms >= timestampMs)?.offset,
     0,

@@ -104,6 +104,18 @@ test.each([
   expect([status, body.message]).toEqual([400, expect.stringContaining(reason)]);
 });
 
+test("an age counts back from the cluster's clock, even if this machine's clock is ahead", async () => {
+  const { timestamp_ms: clusterMs } = (await live.client.log.batch()).value;
+  const raw = live.gateway.raw.bind(live.gateway);
+  using _date = vi.spyOn(live.gateway, "raw").mockImplementation(async (...request) => {
+    const response = await raw(...request);
+    response.headers.set("date", new Date(clusterMs).toUTCString());
+    return response;
+  });
+  using _clock = vi.spyOn(Date, "now").mockReturnValue(clusterMs + 7_200_000);
+  expect(await logged("--from 1h --type topic_record")).toEqual(["topic orders was created"]);
+});
+
 test("a repeated list of types selects all of them", async () => {
   expect(await logged("--type topic_record --type register_broker_record")).toEqual([
     "broker 11 registered",
@@ -119,6 +131,10 @@ test.each([
     ["config", "set", "--topic", "a", "--topic", "b", "x=1"],
     "'--topic <name>' takes only one value",
   ],
+  [["cluster", "create", "--controller-ids=1", "--controller-ids=2"], "takes only one value"],
+  [["cluster", "create", "--regions=weur", "--regions=enam"], "takes only one value"],
+  [["start", "--controller-ids=1", "--controller-ids=2", "--unknown"], "takes only one value"],
+  [["restore", "file", "--controllers=1@a:1", "--controllers=2@b:1"], "takes only one value"],
   [["log", "--broker", "11,12"], "Expected the ID of one broker"],
 ])("%j is refused", async (words, reason) => {
   const program = await createProgram();
