@@ -21,8 +21,9 @@ replicas: 3
 firstNodeId: 3000
 # The number of controllers added later. Each pod becomes ready after you run `quorate voter add` for it.
 additionalReplicas: 0
-# Whether the controllers start a new cluster when all volumes are empty. By default they do until the first
-# upgrade that finds a ready pod. Tools that only render the chart, such as Argo CD, must set it to false.
+# Whether the controllers start a new cluster when all volumes are empty. By default they do only in the hour after
+# the installation, with true also in the hour after each upgrade, and with false never. Tools for which every
+# sync is an installation, such as Argo CD, must set it to false once the cluster runs.
 newCluster: null
 # The Kafka release of the oldest broker of a new cluster, such as "3.9". Default: 4.0, which needs
 # brokers of 4.0.1 or later.

@@ -2,6 +2,9 @@
  * A backup does not show which offsets the lost quorum went on to use. A restore or a recovery
  * therefore skips far ahead, and leaves a "gap" in the log (docs/internals/storage.md#renumbering).
  * The "source" is the log that it restored from.
+ *
+ * A container that has lost its volume starts a new cluster under the old ID. Its log begins with
+ * a gap of epochs instead of offsets, which tells it from the earlier cluster (`originRecord`).
  */
 
 import type { MetadataRecord } from "./metadata-record.ts";
@@ -29,16 +32,29 @@ export function gapRecord({ sourceEndOffset, sourceEpoch, endOffset }: LogGap): 
   };
 }
 
+/** The gap before a new cluster's log: all lower epochs belong to earlier clusters with its ID. */
+export function originRecord(firstEpoch: number): MetadataRecord {
+  return gapRecord({ sourceEndOffset: 0, sourceEpoch: firstEpoch - 1, endOffset: 0 });
+}
+
+/** Whether a gap is that of `originRecord`, and not that of a restore. */
+export function isOrigin({ endOffset }: LogGap): boolean {
+  return endOffset === 0;
+}
+
 /**
  * Checks whether a copy of the log, such as a broker's, dates from before a restore. If it ends
  * before the end of a gap, in the source's last epoch or later, this returns the end of that
  * source, and otherwise null. If the copy is longer than the source or in a later epoch, it has
- * records that the quorum has lost. `gaps` must be ascending.
+ * records that the quorum has lost. An earlier cluster's copy shares nothing, so its source is
+ * empty and has the epoch -1. `gaps` must be ascending.
  */
 export function sourceEndBefore(
   gaps: readonly LogGap[],
   copyEnd: { readonly endOffset: number; readonly epoch: number },
 ): { readonly endOffset: number; readonly epoch: number } | null {
+  const isForeign = (one: LogGap) => isOrigin(one) && copyEnd.epoch <= one.sourceEpoch;
+  if (copyEnd.endOffset > 0 && gaps.some(isForeign)) return { endOffset: 0, epoch: -1 };
   const gap = gaps.findLast(
     ({ sourceEpoch, endOffset }) => copyEnd.epoch >= sourceEpoch && copyEnd.endOffset < endOffset,
   );

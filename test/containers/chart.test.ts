@@ -262,8 +262,12 @@ test("a rolling update stops a pod only when the previous one is ready", async (
   await expect
     .poll(() => linesOf("kubectl.log").length, PATIENT)
     .toBeGreaterThanOrEqual(PODS.length);
-  // Any upgrade of a running cluster turns QUORATE_NEW_CLUSTER off, which restarts the pods.
-  expect(await helm("upgrade", "--reuse-values")).not.toContain("newCluster=false");
+  // The first upgrade makes the bootstrap token optional, which restarts the pods.
+  const deadline = () =>
+    kubectl("get", "configmap/quorate-new-cluster", "--output=jsonpath={.data.until}");
+  const installed = await deadline();
+  await helm("upgrade", "--reuse-values");
+  expect(await deadline()).toBe(installed);
   await kubectl("rollout", "status", "statefulset/quorate", "--timeout=20m");
   const steps = linesOf("kubectl.log").flatMap((line) => {
     const [name, uid, ready, deleted] = line.split(" ");

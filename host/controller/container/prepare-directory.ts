@@ -20,7 +20,8 @@ import { type FormatOptions, format } from "../format/format.ts";
 import { parseInitialControllers } from "../format/initial-controllers.ts";
 import { completeWhileStopped, whileStopped } from "../recovered-directory.ts";
 
-export interface DirectoryOptions extends Pick<FormatOptions, "releaseVersion"> {
+export interface DirectoryOptions
+  extends Pick<FormatOptions, "releaseVersion" | "standalone" | "feature" | "addScram"> {
   readonly clusterId?: string;
   /** `id@host:port,…`, each with or without a directory id. */
   readonly initialControllers?: string;
@@ -66,6 +67,8 @@ export async function prepareDirectory(
       clusterId,
       ignoreFormatted: true,
       ...(options.releaseVersion && { releaseVersion: options.releaseVersion }),
+      feature: options.feature ?? [],
+      addScram: options.addScram ?? [],
       ...membershipOptions(file, clusterId, options),
     },
     () => undefined,
@@ -78,11 +81,12 @@ export async function prepareDirectory(
 function membershipOptions(
   { node }: ControllerFile,
   clusterId: string,
-  { initialControllers, newCluster }: DirectoryOptions,
+  { initialControllers, standalone, newCluster }: DirectoryOptions,
 ): Partial<FormatOptions> {
   const asVoter = newCluster === "false" ? { recover: true } : { undecided: true };
   // With a new directory id, an observer cannot be mistaken for a former voter.
   const asObserver = { noInitialControllers: true };
+  if (standalone) return { ...asVoter, standalone };
   if (!initialControllers) return node.voters.length > 0 ? asVoter : asObserver;
   const voters = withDirectoryIds(initialControllers, clusterId);
   const isVoter = parseInitialControllers(voters).some(({ id }) => id === node.nodeId);

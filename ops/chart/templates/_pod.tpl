@@ -19,23 +19,6 @@ securityContext:
   capabilities: { drop: [ALL] }
 {{- end }}
 
-{{/*
-"true" if empty volumes may start a new cluster. By default, that ends for good at the first upgrade that finds a ready pod.
-.Release.IsInstall would not do, because an upgrade may have to repair an installation that has never started.
-*/}}
-{{- define "quorate.newCluster" -}}
-{{- if kindIs "bool" .Values.newCluster }}
-{{- .Values.newCluster }}
-{{- else }}
-{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "quorate.name" .) }}
-{{- $hasRun := gt (int (dig "status" "readyReplicas" 0 $installed)) 0 }}
-{{- range dig "spec" "template" "spec" "containers" list $installed }}
-{{- $hasRun = or $hasRun (has (dict "name" "QUORATE_NEW_CLUSTER" "value" "false") (.env | default list)) }}
-{{- end }}
-{{- not $hasRun }}
-{{- end }}
-{{- end }}
-
 {{/* The variables with which commands reach the HTTP API. */}}
 {{- define "quorate.clientVariables" -}}
 - name: QUORATE_URL

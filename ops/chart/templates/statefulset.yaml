@@ -11,7 +11,7 @@
 {{- if and .Values.tls.secret $isPlaintext }}
 {{- fail "tls.secret is set, but tls.enabled is false. Remove one of them." }}
 {{- end }}
-{{- $newCluster := include "quorate.newCluster" . }}
+{{- $mayBeNew := ne (toString .Values.newCluster) "false" }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -66,12 +66,17 @@ spec:
             - name: QUORATE_INITIAL_CONTROLLERS
               value: {{ include "quorate.voters" . }}
             - name: QUORATE_NEW_CLUSTER
-              value: {{ quote $newCluster }}
+              value: "false"
+            {{- if $mayBeNew }}
+            - name: QUORATE_NEW_CLUSTER_UNTIL
+              valueFrom:
+                configMapKeyRef: { name: {{ $name }}-new-cluster, key: until, optional: true }
+            {{- end }}
             - name: QUORATE_RELEASE_VERSION
               value: {{ .Values.releaseVersion | quote }}
             - name: BOOTSTRAP_TOKEN
               valueFrom:
-                secretKeyRef: { name: {{ quote .Values.bootstrapTokenSecret }}, key: token, optional: {{ eq $newCluster "false" }} }
+                secretKeyRef: { name: {{ quote .Values.bootstrapTokenSecret }}, key: token, optional: {{ not (and $mayBeNew .Release.IsInstall) }} }
             {{- include "quorate.clientVariables" . | nindent 12 }}
             {{- range .Values.env }}
             - {{ toJson . }}

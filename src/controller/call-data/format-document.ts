@@ -83,6 +83,12 @@ export interface FormatDocument {
    * defaults to 1, as with `kafka-storage.sh format`, instead of 2.
    */
   readonly hasApacheDefaults?: true;
+  /**
+   * Set if the cluster is created without anybody asking for it, so that it may be the empty
+   * successor of one that has lost its storage. Elections then begin above this epoch, which comes
+   * from the clock, so no record can be mistaken for one that a broker has from the lost cluster.
+   */
+  readonly firstEpoch?: number;
   readonly scramCredentials?: readonly BootstrapCredential[];
   /** Null for a cluster without access tokens. */
   readonly accessToken: FirstAccessToken | null;

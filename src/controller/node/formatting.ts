@@ -69,7 +69,8 @@ export function formatController(
   if (reason !== null) return refused(reason);
   // Always store an election row, so that a missing row later means damage. A restore has already
   // written one in `prepare`.
-  if (elections.load() === null) elections.save(NO_ELECTION);
+  if (elections.load() === null)
+    elections.save({ ...NO_ELECTION, leaderEpoch: document.firstEpoch ?? 0 });
   formats.save(document);
   return { kind: "formatted", already: false };
 }

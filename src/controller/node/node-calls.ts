@@ -66,6 +66,7 @@ const FORMAT_DOCUMENT = v.object({
       secretHash: v.pipe(shortText, v.regex(/^[0-9a-f]{64}$/)),
     }),
   ),
+  firstEpoch: v.exactOptional(int32),
   restore: v.optional(
     v.object({
       restoreId: shortText,

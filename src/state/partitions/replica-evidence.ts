@@ -4,7 +4,7 @@
  * controller refuses.
  */
 
-import { OFFSETS_PER_EPOCH } from "../../protocol/log-gap.ts";
+import { isOrigin, OFFSETS_PER_EPOCH } from "../../protocol/log-gap.ts";
 import type { MetadataView, PartitionState } from "../model/metadata-view.ts";
 import { eligibleReplicas, leftIsrEpoch } from "../model/survivors.ts";
 
@@ -32,7 +32,7 @@ export interface ReplicaEvidence {
  */
 export function restoredReplicas(view: MetadataView, partition: PartitionState): number[] {
   const gap = view.logGaps().at(-1);
-  if (gap === undefined || partition.replicas.length === 1) return [];
+  if (gap === undefined || isOrigin(gap) || partition.replicas.length === 1) return [];
   const epoch = gap.endOffset / OFFSETS_PER_EPOCH;
   if (partition.leaderEpoch < epoch) return [];
   const left = partition.replicas.filter((id) => leftIsrEpoch(partition, id) > epoch);

@@ -9,6 +9,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { containerHealth } from "../../../host/controller/container/health.ts";
 import { freePorts } from "../../../host/ports.ts";
+import { epochByClock } from "../../../src/controller/migration/restore/takeover.ts";
 import { COLLECTION, shellIn } from "../../docs/guide-shell.ts";
 import { procedureOf } from "../../docs/procedures/procedure.ts";
 import { recoverySteps } from "../../docs/recovery-steps.ts";
@@ -178,8 +179,11 @@ test.each([
 
 test("the only voter starts a cluster, unless new clusters are forbidden", async () => {
   const [only] = (await newContainers("dynamic", 1)) as [Container];
+  const startEpoch = epochByClock(Date.now());
   only.run();
   await expectReady([only]);
+  const { leader_epoch } = (await new QuorateClient({ url: only.baseUrl }).quorum.get()).value;
+  expect(leader_epoch).toBeGreaterThan(startEpoch);
   await only.loseDirectory();
   only.run("--new-cluster", "false");
   expect(await only.exited).toBe(78);

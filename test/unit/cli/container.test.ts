@@ -3,6 +3,7 @@
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import { directoryOptionsOf } from "../../../cli/server/container-command.ts";
 import { containerHealth } from "../../../host/controller/container/health.ts";
 import {
   type DirectoryOptions,
@@ -129,8 +130,39 @@ test.each<[string, string, number, string, DirectoryOptions]>([
     const result = await prepared(quorum, { clusterId: "cluster", ...options });
     expect([result.start, result.document.controllers.length]).toEqual([start, voters]);
     expect(result.events).toEqual(["directory-formatted"]);
+    // Any other controller would force its epoch on a running quorum.
+    expect(result.document.firstEpoch !== undefined).toBe(start === "asks");
   },
 );
+
+test("STORAGE_FORMAT_ARGS has the options of kafka-storage.sh", async () => {
+  const documentOf = async (text: string) =>
+    (await prepared(DYNAMIC, directoryOptionsOf({}, text))).document;
+  expect((await documentOf(` --initial-controllers  ${INITIAL} `)).controllers).toHaveLength(3);
+  expect((await documentOf("--no-initial-controllers")).controllers).toEqual([]);
+  expect(
+    await documentOf("-s -g -r=3.9 -S SCRAM-SHA-256=[name=alice,password=secret]"),
+  ).toMatchObject({
+    controllers: [{ id: 2 }],
+    metadataVersion: 21,
+    scramCredentials: [{ name: "alice" }],
+  });
+});
+
+test.each<[string, DirectoryOptions, string]>([
+  ["--voters 1", {}, "unknown option '--voters'"],
+  ["--standalone", { initialControllers: INITIAL }, "QUORATE_INITIAL_CONTROLLERS also chooses"],
+  ["-r 4.1", { releaseVersion: "3.9" }, "QUORATE_RELEASE_VERSION also names"],
+])("STORAGE_FORMAT_ARGS=%s is refused with %j", (text, given, reason) => {
+  expect(() => directoryOptionsOf(given, text)).toThrow(`Invalid STORAGE_FORMAT_ARGS: ${reason}`);
+});
+
+test("the permission to create a cluster ends at its deadline", () => {
+  expect(directoryOptionsOf({ newCluster: "false", newClusterUntil: 2 ** 40 })).toEqual({
+    newCluster: "true",
+  });
+  expect(directoryOptionsOf({ newClusterUntil: 1 })).toEqual({ newCluster: "false" });
+});
 
 test("directory ids are derived from the cluster id and the node id, unless they are given", async () => {
   const initialControllers = "1@[::1]:9093, 2@b:9093,3@c:9093:JEXY6aqzQY-32P5TStzaFg";

@@ -104,6 +104,27 @@ test.each([[5n], [-1n]])(
   },
 );
 
+test("a broker of an earlier cluster with the same ID gets nothing, however long the log grows", () => {
+  const cluster = new SnapshotCluster(NO_RETENTION, 2000, 5000);
+  const { epoch } = cluster.status(cluster.active);
+  expect(epoch).toBeGreaterThan(5000);
+  const expectWithheld = (endOffset: number) => {
+    cluster.run(10_001);
+    expect(cluster.fetch(endOffset, { lastFetchedEpoch: 1 })).toMatchObject(EMPTY);
+    expect(cluster.storage().brokersAhead).toEqual([{ brokerId: 101, endOffset, epoch }]);
+  };
+  expectWithheld(3);
+  cluster.createTopics(5);
+  const { endOffset } = cluster.snapshot();
+  for (const offset of [3, endOffset + 1]) expectWithheld(offset);
+  expect(cluster.parts(cluster.active).log.startOffset).toBe(endOffset);
+  // A broker of this cluster that is as far behind gets the snapshot.
+  expect(cluster.fetch(3, { lastFetchedEpoch: epoch })?.snapshotId.endOffset).toBe(
+    BigInt(endOffset),
+  );
+  expect(cluster.storage().brokersAhead).toEqual([]);
+});
+
 test("a broker truncates records that it knows to be uncommitted", () => {
   const cluster = new SnapshotCluster();
   const highWatermark = BigInt(cluster.endOffset);

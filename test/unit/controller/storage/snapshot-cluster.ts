@@ -23,12 +23,17 @@ export class SnapshotCluster extends Cluster {
   readonly stream: Stream;
   #topics = 0;
 
-  constructor(properties: Readonly<Record<string, string>> = {}, workBudget = 2000) {
+  constructor(
+    properties: Readonly<Record<string, string>> = {},
+    workBudget = 2000,
+    firstEpoch?: number,
+  ) {
     super({
       seed: 7,
       workBudget,
       properties: { "broker.session.timeout.ms": "600000", ...properties },
     });
+    if (firstEpoch !== undefined) Object.assign(this.document, { firstEpoch });
     this.format();
     this.active = this.leader();
     this.follower = (this.active % 3) + 1;
