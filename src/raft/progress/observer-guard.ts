@@ -120,7 +120,7 @@ export class ObserverGuard {
   checkFetch(fetch: PendingFetch, log: RaftLog, nowMs: number): boolean {
     const { fetchOffset, lastFetchedEpoch, highWatermark } = fetch;
     if (this.#options.allowsTruncation || fetchOffset === 0) return false;
-    const gaps = fetchOffset < log.startOffset ? this.#options.logGaps() : [];
+    const gaps = fetchOffset <= log.startOffset ? this.#options.logGaps() : [];
     if (gaps === null) return true;
     // If the broker's log dates from before a restore or an import, it has to be compared with the
     // end of the source. Otherwise `sourceEnd` is null, and it is compared with this log.

@@ -116,7 +116,7 @@ test("a broker of an earlier cluster with the same ID gets nothing, however long
   expectWithheld(3);
   cluster.createTopics(5);
   const { endOffset } = cluster.snapshot();
-  for (const offset of [3, endOffset + 1]) expectWithheld(offset);
+  for (const offset of [3, endOffset, endOffset + 1]) expectWithheld(offset);
   expect(cluster.parts(cluster.active).log.startOffset).toBe(endOffset);
   // A broker of this cluster that is as far behind gets the snapshot.
   expect(cluster.fetch(3, { lastFetchedEpoch: epoch })?.snapshotId.endOffset).toBe(
