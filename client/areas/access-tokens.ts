@@ -10,7 +10,7 @@ export class AccessTokensArea extends AccessTokensEndpoints {
    * gone, the call still succeeds.
    *
    * @throws {QuorateError} 404 if the token does not exist, or 40002 if it is the administrator's
-   * last token that does not expire.
+   * last token that does not expire, or such a token revokes itself.
    */
   revoke(tokenId: string, options: CallOptions = {}): Promise<ApiResponse<null>> {
     return this.calls.revoke(tokenId, options);
