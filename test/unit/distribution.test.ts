@@ -26,7 +26,6 @@ test("the example for Cloudflare has the Wrangler, the flags, the bindings and t
   });
 });
 
-// Wrangler pins its own workerd and Miniflare, and each copy of workerd takes 150 MB.
 test("package.json allows or denies every install script of its dependencies", () => {
   const { packages } = JSON.parse(textOf("package-lock.json"));
   const withScripts = Object.keys(packages)
@@ -35,6 +34,7 @@ test("package.json allows or denies every install script of its dependencies", (
   expect(Object.keys(JSON.parse(textOf("package.json")).allowScripts)).toEqual(withScripts);
 });
 
+// Wrangler pins its own workerd and Miniflare, and each copy of workerd takes 150 MB.
 test("the project installs one workerd", () => {
   const paths = Object.keys(JSON.parse(textOf("package-lock.json")).packages);
   expect(paths.filter((path) => path.endsWith("/workerd"))).toEqual(["node_modules/workerd"]);

@@ -11,17 +11,18 @@ import {
   DecodedBatchCache,
 } from "../../../../src/controller/requests/reads/queries/decoded-batch-cache.ts";
 import { CommittedLog } from "../../../../src/controller/requests/reads/queries/read-log.ts";
-import { encodeRecord } from "../../../../src/protocol/metadata-record.ts";
+import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import type { StoredLog } from "../../../../src/raft/storage/raft-log.ts";
 import { record } from "../../../sim/invariant/histories.ts";
 import { MemoryLog } from "../../../support/memory-log.ts";
-import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
+import { MemoryVersionedStore, pruneAll } from "../../../support/memory-versioned-store.ts";
 
 const MAX_RECORDS = 1000;
 
 let prng: Prng;
 let reads: number;
+let store: MemoryVersionedStore;
 let log: ApplyingLog;
 
 /** A log that counts its reads. */
@@ -39,15 +40,18 @@ function countingLog(): StoredLog {
 beforeEach(() => {
   prng = Prng.fromNumber(7);
   reads = 0;
-  log = new ApplyingLog(countingLog(), new MemoryVersionedStore());
+  store = new MemoryVersionedStore();
+  log = new ApplyingLog(countingLog(), store);
 });
 
 /** Appends a batch that creates topics of these names. */
 function append(names: readonly string[], epoch = 1): void {
-  const records = names.map((name) => {
-    const value = encodeRecord(record("topic", { name, topicId: randomUuid(prng) }));
-    return { key: null, value };
-  });
+  const topics = names.map((name) => record("topic", { name, topicId: randomUuid(prng) }));
+  appendRecords(topics, epoch);
+}
+
+function appendRecords(changes: readonly NewRecord[], epoch = 1): void {
+  const records = changes.map((change) => ({ key: null, value: encodeRecord(change) }));
   const header = { baseOffset: log.endOffset, leaderEpoch: epoch, timestampMs: 0, control: false };
   const batch = readBatch(encodeBatch({ ...header, records }));
   if (batch !== null) log.append(batch);
@@ -227,19 +231,9 @@ test.each([
   ["forwards", { fromOffset: 0 }, [0, 1, 2], 3],
   ["backwards", { fromOffset: 30, backwards: true }, [29, 28, 27], 27],
 ])("a page of records with long texts ends early, %s", (_, range, offsets, nextOffset) => {
-  const value = encodeRecord(
-    record("config", {
-      resourceType: 2,
-      resourceName: "a",
-      name: "retention.ms",
-      value: "1".padEnd(32_000, "\x01"),
-    }),
-  );
-  const header = { baseOffset: 0, leaderEpoch: 1, timestampMs: 0, control: false };
-  const batch = readBatch(
-    encodeBatch({ ...header, records: Array(30).fill({ key: null, value }) }),
-  );
-  if (batch !== null) log.append(batch);
+  const value = "1".padEnd(32_000, "\x01");
+  const config = { resourceType: 2, resourceName: "a", name: "retention.ms", value };
+  appendRecords(Array(30).fill(record("config", config)));
   const reply = new CommittedLog(log).read(
     { form: "records", maxRecords: MAX_RECORDS, ...range },
     { highWatermark: 30, epoch: 1 },
@@ -260,4 +254,49 @@ test("each copy of a shared reply costs work by its size", () => {
   const { spent } = budget;
   expect(committed.read(range, at)).toBe(first);
   expect(budget.spent - spent).toBe(100 * WorkCost.STEP);
+});
+
+describe("a filter hides no record because the state of its time is pruned", () => {
+  const policy = (pattern: string) =>
+    record("topicPolicy", { name: "p", patternType: "LITERAL", pattern, action: "warn" });
+  const config = (resourceType: number, resourceName: string, name: string) =>
+    record("config", { resourceType, resourceName, name, value: "1" });
+  const token = { tokenId: "AbCdEfGhIjK_", principal: "Broker:1" };
+  const ORDERS = { topic: "orders", brokerId: null };
+
+  test.each([
+    ["a policy that no longer selects the topic", ORDERS, [policy("orders"), policy("other")]],
+    [
+      "the deletion of a policy whose name is used again",
+      ORDERS,
+      [policy("orders"), record("removeTopicPolicy", { name: "p" }), policy("other")],
+    ],
+    [
+      "a default that the topic has overridden since",
+      ORDERS,
+      [
+        record("topic", { name: "orders", topicId: randomUuid(Prng.fromNumber(1)) }),
+        config(4, "", "log.retention.ms"),
+        config(2, "orders", "retention.ms"),
+      ],
+    ],
+    [
+      "the revocation of a broker's token",
+      { topic: null, brokerId: 1 },
+      [record("accessToken", token), record("removeAccessToken", token)],
+    ],
+  ])("%s", (_, filter, changes) => {
+    for (const change of changes) appendRecords([change]);
+    const range = { form: "records", fromOffset: 0, maxRecords: 2 } as const;
+    const offsets = () =>
+      new CommittedLog(log)
+        .read(
+          { ...range, filter: { ...filter, types: null } },
+          { highWatermark: log.endOffset, epoch: 1 },
+        )
+        .records.map(({ offset }) => offset);
+    expect(offsets()).toEqual([0, 1]);
+    pruneAll(store, log.endOffset - 1);
+    expect(offsets()).toEqual([0, 1]);
+  });
 });

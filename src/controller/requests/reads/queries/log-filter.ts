@@ -17,7 +17,7 @@ import {
 import { readingPolicies, type Selection, selects } from "../../../../state/policies/policy-set.ts";
 import type { LogRecordJson } from "../../../call-data/log-record.ts";
 
-/** The state before and after the batch that contains a record. */
+/** The state before and after the batch that contains a record, or else the oldest state. */
 export interface StateAroundBatch {
   before(): MetadataView;
   after(): MetadataView;
@@ -28,19 +28,17 @@ type Data = { readonly [name: string]: Json };
 /** Undoes the records before it, so no filter may hide it. */
 const ABORT = "ABORT_TRANSACTION_RECORD";
 
-/** If the state no longer tells which ACL or policy was removed, the record matches. */
+/** If only a pruned state could tell whether the record affects the topic, it matches. */
 export function concernsTopic(
   record: LogRecordJson,
   topic: string,
   state: StateAroundBatch,
 ): boolean {
   const data = dataOf(record);
-  const policyBefore = () =>
-    complete(readingPolicies(state.before())).policies.find(({ name }) => name === data.name);
   switch (record.type) {
     case "CONFIG_RECORD":
       return data.resourceType === ConfigResource.BROKER
-        ? inherits(topic, String(data.name), state)
+        ? mayInherit(topic, record, state)
         : data.resourceType === ConfigResource.TOPIC && data.resourceName === topic;
     case "ACCESS_CONTROL_ENTRY_RECORD":
       return appliesTo(data as AclPattern, topic);
@@ -48,13 +46,9 @@ export function concernsTopic(
       return record.removedAcl === undefined || appliesTo(record.removedAcl, topic);
     case "TOPIC_POLICY_RECORD":
       // The record may also replace a policy with another pattern.
-      return (
-        selects(data as Selection, topic) || selects(policyBefore() ?? (data as Selection), topic)
-      );
-    case "REMOVE_TOPIC_POLICY_RECORD": {
-      const removed = policyBefore();
-      return removed === undefined || selects(removed, topic);
-    }
+      return selects(data as Selection, topic) || (wasSelected(topic, record, state) ?? false);
+    case "REMOVE_TOPIC_POLICY_RECORD":
+      return wasSelected(topic, record, state) ?? true;
     case "CLEAR_ELR_RECORD":
       // An empty name stands for all topics.
       return data.topicName === topic || data.topicName === "";
@@ -68,12 +62,26 @@ function appliesTo(acl: AclPattern, topic: string): boolean {
   return matchesPattern(acl, { ...resource, patternType: PatternType.MATCH });
 }
 
-/** Whether the topic exists, and takes a default from this config of the brokers. */
-function inherits(topic: string, brokerConfig: string, state: StateAroundBatch): boolean {
+function isPruned(record: LogRecordJson, state: StateAroundBatch): boolean {
+  return state.before().offset >= record.offset;
+}
+
+/** Whether the record's policy may have selected the topic before. Null if it did not exist. */
+function wasSelected(topic: string, record: LogRecordJson, state: StateAroundBatch) {
+  if (isPruned(record, state)) return true;
+  const { policies } = complete(readingPolicies(state.before()));
+  const policy = policies.find(({ name }) => name === dataOf(record).name);
+  return policy === undefined ? null : selects(policy, topic);
+}
+
+/** Whether the topic may have taken a default from the brokers' config that the record changes. */
+function mayInherit(topic: string, record: LogRecordJson, state: StateAroundBatch): boolean {
   const config = TOPIC_CONFIGS.find(({ synonyms }) =>
-    synonyms.some(({ name }) => name === brokerConfig),
+    synonyms.some(({ name }) => name === dataOf(record).name),
   );
-  if (config === undefined || state.after().topicByName(topic) === null) return false;
+  if (config === undefined) return false;
+  if (isPruned(record, state)) return true;
+  if (state.after().topicByName(topic) === null) return false;
   return !state.after().configs(ConfigResource.TOPIC, topic).has(config.name);
 }
 
@@ -92,6 +100,7 @@ export function concernsBroker(
     return data.resourceType === ConfigResource.BROKER && isNamed;
   }
   if (record.type === ABORT || record.affectedPrincipal === `Broker:${brokerId}`) return true;
+  if (record.type === "REMOVE_ACCESS_TOKEN_RECORD") return isPruned(record, state);
   if (record.type === "OPERATION_RECORD") return includes(data.brokerIds, brokerId);
   if (!PARTITION_RECORDS.includes(record.type)) {
     // FenceBrokerRecord and UnfenceBrokerRecord have the field `id`.
