@@ -59,9 +59,11 @@ test.each(HOSTS)(
 
 test.each(HOSTS)("%s is free again once its host has released it", async (_, lockAsHost) => {
   const folder = testFolder();
-  (await lockAsHost(folder)).release();
   const pidFiles = [folder, processFolder(folder)].map((one) => join(one, "pid"));
-  expect([isLocked(folder), pidFiles.filter(existsSync)]).toEqual([false, []]);
+  for (const release of ["release", Symbol.dispose] as const) {
+    (await lockAsHost(folder))[release]();
+    expect([isLocked(folder), pidFiles.filter(existsSync)]).toEqual([false, []]);
+  }
 });
 
 test("a start kills the workerd of a crashed host, but not that of a similar folder", async () => {

@@ -54,3 +54,11 @@ test("the audit log names all resources of a change that is committed after its 
   ]);
   expect(stream.call("createTopics", creation("t")).topics[0]?.errorCode).toBe(ErrorCode.NONE);
 });
+
+test("a leader that is cut off does not tell a Kafka client that a topic exists", () => {
+  const { cluster, leader, stream } = clusterWithBroker();
+  const create = () => stream.call("createTopics", creation("t")).topics[0]?.errorCode;
+  expect([create(), create()]).toEqual([ErrorCode.NONE, ErrorCode.TOPIC_ALREADY_EXISTS]);
+  cluster.route = (from, to) => (from === leader || to === leader ? "lose" : "pass");
+  expect(create()).toBe(ErrorCode.NOT_CONTROLLER);
+});
