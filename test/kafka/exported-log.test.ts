@@ -98,7 +98,9 @@ function withoutId([version, { id: _, ...rest }]: ReturnType<typeof of>[number])
 test("DumpLogSegments finds every batch valid and prints every record in the log", async () => {
   const ours = await readMetadataLog(quorate);
   const data = ours.filter(({ control }) => !control);
-  expect(printed.map(({ type }) => type)).toEqual(data.map(({ type }) => type));
+  expect(printed.map(({ type }) => type)).toEqual(
+    data.map(({ type }) => (type === "KEPT_PROPERTIES_RECORD" ? "NO_OP_RECORD" : type)),
+  );
   expect(printed.map(({ version }) => version)).toEqual(data.map(({ version }) => version));
   const batches = dump.match(/^baseOffset: .*$/gm) ?? [];
   expect(batches.length).toBeGreaterThan(25);
@@ -133,8 +135,8 @@ test("DumpLogSegments prints the bootstrap records: feature levels and controlle
     0,
     { name: "share.version", featureLevel: 0 },
   ]);
-  // One is empty. Four contain the cause of their batch, which the tool skips.
-  expect(of("NO_OP_RECORD")).toEqual(Array(5).fill([0, {}]));
+  // One is empty. The tool skips the kept properties in another, and a batch's cause in four.
+  expect(of("NO_OP_RECORD")).toEqual(Array(6).fill([0, {}]));
   // The controllers register in any order.
   const registered = of("REGISTER_CONTROLLER_RECORD")
     .toSorted(([, a], [, b]) => Number(a.controllerId) - Number(b.controllerId))

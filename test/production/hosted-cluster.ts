@@ -117,7 +117,7 @@ export async function hostedCluster(context: Context, options?: Options) {
     async createTopics(count: number, partitions_count: number): Promise<void> {
       for (let index = 0; index < count; index++) {
         const topic = { topic_name: `topic-${index}`, partitions_count, replication_factor: 3 };
-        await client.topics.create(topic);
+        await client.topics.create(topic, { timeoutMs: 120_000 });
       }
     },
   };

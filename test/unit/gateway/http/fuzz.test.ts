@@ -1,6 +1,7 @@
 /** Random requests: no controller stops, and no response is a 5xx. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { LiveGateway } from "../live-gateway.ts";
 
 const JSON_TYPE = { "Content-Type": "application/json" };
@@ -91,7 +92,8 @@ test("random requests never get a 5xx response, and every error has its body", a
       const response = await fuzzed.raw(target, init);
       expect(response.status, `${method} ${target} ${body}`).toBeLessThan(500);
       if (response.status < 400) return;
-      const error = (await response.json()) as Record<string, unknown>;
+      const { error: name, ...error } = (await response.json()) as Record<string, unknown>;
+      expect([undefined, ...Object.keys(ErrorCode)]).toContain(name);
       expect(Object.keys(error)).toEqual(["error_code", "message"]);
       expect(Number.isInteger(error.error_code)).toBe(true);
       expect(typeof error.message).toBe("string");

@@ -4,7 +4,6 @@
  * it. A filter reveals nothing, because whoever may use it may also read the whole log.
  */
 
-import { complete } from "../../../../base/steps.ts";
 import { PatternType, ResourceType } from "../../../../protocol/acl-vocabulary.ts";
 import type { Json } from "../../../../protocol/json-form.ts";
 import { matchesPattern } from "../../../../state/acls/acl-filter.ts";
@@ -14,7 +13,7 @@ import {
   ConfigResource,
   type MetadataView,
 } from "../../../../state/model/metadata-view.ts";
-import { readingPolicies, type Selection, selects } from "../../../../state/policies/policy-set.ts";
+import { type Selection, selects } from "../../../../state/policies/policy-set.ts";
 import type { LogRecordJson } from "../../../call-data/log-record.ts";
 
 /** The state before and after the batch that contains a record, or else the oldest state. */
@@ -69,9 +68,8 @@ function isPruned(record: LogRecordJson, state: StateAroundBatch): boolean {
 /** Whether the record's policy may have selected the topic before. Null if it did not exist. */
 function wasSelected(topic: string, record: LogRecordJson, state: StateAroundBatch) {
   if (isPruned(record, state)) return true;
-  const { policies } = complete(readingPolicies(state.before()));
-  const policy = policies.find(({ name }) => name === dataOf(record).name);
-  return policy === undefined ? null : selects(policy, topic);
+  const policy = state.before().policy(String(dataOf(record).name));
+  return policy === null ? null : selects(policy, topic);
 }
 
 /** Whether the topic may have taken a default from the brokers' config that the record changes. */
