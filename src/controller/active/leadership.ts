@@ -31,6 +31,8 @@ const ABORT = {
 };
 
 export class Leadership {
+  /** The `PropertyKeeper`, if there is one. */
+  keeper: { isAsking(nowMs: number): boolean; write(nowMs: number): void } | null = null;
   readonly #parts: LeadershipParts;
   readonly #create: (nowMs: number) => ActiveController;
   #controller: ActiveController | null = null;
@@ -82,9 +84,11 @@ export class Leadership {
       ended?.close();
     }
     if (replica.isLeader && log.hasOpenTransaction) replica.append([ABORT], nowMs);
-    if (this.#controller === null && replica.isLeader && log.isApplied) {
+    const isDue = this.#controller === null && replica.isLeader && log.isApplied;
+    if (isDue && !this.keeper?.isAsking(nowMs)) {
       this.#controller = this.#create(nowMs);
       this.#controller.activate(nowMs);
+      this.keeper?.write(nowMs);
     }
     while (this.#waiting[0] && (replica.leaderId >= 0 || nowMs >= this.#waiting[0].deadlineMs))
       this.#waiting.shift()?.run();

@@ -40,7 +40,12 @@ interface KeeperParts {
   readonly events: EventLog;
 }
 
-const NAMED = { name: "named", request: v.object({}), response: v.object({ text: v.string() }) };
+/** Asks what a voter names. It also passes on our imports, which that voter may have missed. */
+const NAMED = {
+  name: "named",
+  request: v.object({ imported: v.optional(v.record(v.string(), v.string())) }),
+  response: v.object({ text: v.string() }),
+};
 const RETRY_MS = 1000;
 const UNLIMITED = { retentionBytes: Infinity, retentionMs: Infinity, historyRecords: Infinity };
 
@@ -50,14 +55,18 @@ export class PropertyKeeper {
   /** Why the named values cannot be kept; null if they can. */
   problem: string | null = null;
   readonly #parts: KeeperParts;
-  readonly #host: KeptByHost;
+  #host: KeptByHost;
   readonly #given: PropertyValues;
   readonly #named: PropertyValues;
   /** Until we know the cluster's retention, we must not delete by the default one. */
   readonly #cautious: ControllerConfig;
   #position = "";
   #proposal: KeptProperties | null = null;
-  #askMs = 0;
+  /** Whether we have imported a value that the log lacks. */
+  #hasImports = false;
+  /** Our last question to the voters. `epoch` is the one that we led then, or -1. */
+  #round = { epoch: Number.NaN, endMs: 0, pending: 0 };
+  #agreedEpoch = Number.NaN;
 
   constructor(parts: KeeperParts, host: KeptByHost) {
     const { config } = parts.settings;
@@ -67,8 +76,16 @@ export class PropertyKeeper {
     this.#named = valuesToKeep(this.#given);
     this.#cautious = { ...config, snapshots: { ...config.snapshots, ...UNLIMITED } };
     parts.settings.config = this.#cautious;
-    const response = () => ({ text: JSON.stringify(this.#named) });
-    parts.peerMessages.serve(NAMED, () => null, response);
+    parts.leadership.keeper = this;
+    parts.peerMessages.serve(
+      NAMED,
+      () => null,
+      ({ imported }) => {
+        this.#host = { ...host, imported: valuesToKeep({ ...imported, ...this.#host.imported }) };
+        this.#position = "";
+        return { text: JSON.stringify(this.#named) };
+      },
+    );
   }
 
   /** Reads the record again if it may have changed. */
@@ -78,7 +95,7 @@ export class PropertyKeeper {
     // A voter's log reaches at least to the record that made it one.
     const hasLog = !replica.isRefetching && (replica.isVoter || metadata.isCaughtUp(nowMs));
     if (log.isRebuilding || !(hasLog || replica.isLeader)) {
-      this.stored = null;
+      this.stored = this.#proposal = null;
       settings.config = this.#cautious;
       return;
     }
@@ -96,7 +113,34 @@ export class PropertyKeeper {
   }
 
   nextDeadlineMs(): number {
-    return this.#proposal !== null && this.#parts.leadership.isActive ? this.#askMs : Infinity;
+    if (this.#proposal === null || (this.#ledEpoch < 0 && !this.#hasImports)) return Infinity;
+    return this.#round.epoch === this.#ledEpoch ? this.#round.endMs : 0;
+  }
+
+  /**
+   * Whether a new leader must wait for the voters before it becomes active. Otherwise the request
+   * that wakes a parked cluster would be served with the values from before the last deployment.
+   */
+  isAsking(nowMs: number): boolean {
+    this.beginBatch(nowMs);
+    if (this.#proposal === null) return false;
+    if (this.#round.epoch !== this.#ledEpoch) this.#askVoters(nowMs);
+    const { pending, endMs } = this.#round;
+    return this.#agreedEpoch !== this.#ledEpoch && pending > 0 && nowMs < endMs;
+  }
+
+  /** Appends the values that our host names, if a majority has agreed with them. */
+  write(nowMs: number): undefined {
+    const { leadership, metadata } = this.#parts;
+    const { active } = leadership;
+    if (active === null || this.#proposal === null || this.#agreedEpoch !== this.#ledEpoch) return;
+    active.pipeline.append({ records: [keptRecord(this.#proposal)], atomic: true });
+    metadata.log.applyAll();
+    this.beginBatch(nowMs);
+  }
+
+  get #ledEpoch(): number {
+    return this.#parts.replica.isLeader ? this.#parts.replica.epoch : -1;
   }
 
   #adopt(stored: KeptProperties): void {
@@ -106,14 +150,19 @@ export class PropertyKeeper {
     const taken = Object.entries(stored.values).filter(
       ([name]) => !(turnsOn && AUTHORIZER_GROUP.includes(name)),
     );
-    const values = { ...next.values, ...Object.fromEntries(taken) };
+    const problem = this.#problemOf(next);
+    // Rejected super users must not apply, even if the log has none.
+    const superUsers = problem !== null &&
+      !turnsOn && { [SUPER_USERS]: this.#host.imported?.[SUPER_USERS] ?? null };
+    const values = { ...next.values, ...superUsers, ...Object.fromEntries(taken) };
     this.#parts.settings.config = this.#configWith(values);
+    if (problem !== null && problem !== this.problem)
+      this.#parts.events.add("configuration-warning", { reason: problem });
     this.stored = stored;
-    this.problem = this.#problemOf(next);
-    const isNew = textOf(next) !== textOf(stored);
-    this.#proposal = isNew && this.problem === null ? next : null;
-    if (this.problem !== null)
-      this.#parts.events.add("configuration-warning", { reason: this.problem });
+    this.problem = problem;
+    this.#proposal = textOf(next) !== textOf(stored) && problem === null ? next : null;
+    const imports = Object.keys(this.#host.imported ?? {});
+    this.#hasImports = imports.some((name) => !(name in stored.values));
   }
 
   #configWith(values: KeptProperties["values"]): ControllerConfig {
@@ -137,23 +186,21 @@ export class PropertyKeeper {
   }
 
   #askVoters(nowMs: number): void {
-    const { settings, replica, leadership, scheduler, peerMessages, metadata } = this.#parts;
-    const { active } = leadership;
-    const write = (startedMs: number): undefined => {
-      if (this.#proposal === null || !active?.pipeline.isOpen) return;
-      active.pipeline.append({ records: [keptRecord(this.#proposal)], atomic: true });
-      metadata.log.applyAll();
-      this.beginBatch(startedMs);
-    };
-    this.#askMs = nowMs + RETRY_MS;
-    let missing = majorityOf(replica.voters().length);
+    const { settings, replica, leadership, scheduler, peerMessages } = this.#parts;
+    const text = JSON.stringify(this.#named);
+    const voters = replica.voters();
+    const round = { epoch: this.#ledEpoch, endMs: nowMs + RETRY_MS, pending: voters.length };
+    this.#round = round;
+    let missing = majorityOf(voters.length);
     const count = (response: { readonly text: string } | null): void => {
-      if (response?.text === JSON.stringify(this.#named) && --missing === 0)
-        scheduler.schedule({ lane: "client", run: write });
+      round.pending -= 1;
+      if (response?.text !== text || --missing !== 0 || round.epoch !== this.#ledEpoch) return;
+      this.#agreedEpoch = round.epoch;
+      if (leadership.isActive) scheduler.schedule({ lane: "client", run: (ms) => this.write(ms) });
     };
-    for (const { id } of replica.voters()) {
-      if (id === settings.controllerId) count({ text: JSON.stringify(this.#named) });
-      else peerMessages.request(id, NAMED, {}, count);
+    for (const { id } of voters) {
+      if (id === settings.controllerId) count({ text });
+      else peerMessages.request(id, NAMED, { imported: this.#host.imported }, count);
     }
   }
 }

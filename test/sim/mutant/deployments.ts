@@ -9,7 +9,7 @@ export const DEPLOYMENT_MUTANTS: readonly Mutant[] = [
     name: "leader-names-alone",
     description: "a leader that has missed a deployment writes its older values",
     detectedBy: "protections-are-kept",
-    patches: [{ file: KEEPER, find: "majorityOf(replica.voters().length)", replace: "1" }],
+    patches: [{ file: KEEPER, find: "majorityOf(voters.length)", replace: "1" }],
   },
   {
     name: "named-values-override-log",

@@ -1,6 +1,6 @@
 /** The log keeps a cluster's protections, whatever the hosts of its controllers name or omit. */
 
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import {
@@ -16,6 +16,7 @@ import { decodeRecord, encodeRecord } from "../../../../src/protocol/metadata-re
 import { readBatches, readRecords } from "../../../../src/protocol/record-batch.ts";
 import { bytes, schema } from "../../../../src/protocol/schema/schema.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
+import { fetchFrom } from "../kafka/requests.ts";
 
 const DELETE = "delete.topic.enable";
 const ALLOW_EVERYONE = "allow.everyone.if.no.acl.found";
@@ -79,6 +80,43 @@ test("a leader that still names older values neither uses nor writes them, but a
   expectInForce(older);
 });
 
+test.each([
+  ["all voters respond", [1, 2, 3]],
+  ["one voter is down", [1, 2]],
+])("the first request after a deployment meets its values when %s", (_, ids) => {
+  const { cluster } = deployed({ [DELETE]: "true" });
+  cluster.kill(3);
+  for (const id of ids) cluster.start(id, { [DELETE]: "false" });
+  const active = () => ids.map((id) => cluster.parts(id)).find((one) => one.leadership.isActive);
+  cluster.runUntil(() => active() !== undefined, "a controller is active");
+  expect(active()?.settings.config.deleteTopicEnable).toBe(false);
+});
+
+test("a leader waits only a second for voters that do not say what they name", () => {
+  const { cluster } = deployed({ [DELETE]: "false" });
+  cluster.route = (_from, _to, sent) => (Buffer.from(sent).includes('"named"') ? "lose" : "pass");
+  for (const id of cluster.ids) cluster.start(id, { [DELETE]: "true" });
+  const leader = () =>
+    cluster.ids.map((id) => cluster.parts(id)).find((one) => one.replica.isLeader);
+  cluster.runUntil(() => leader() !== undefined, "a controller leads");
+  const electedMs = cluster.nowMs;
+  cluster.runUntil(() => leader()?.leadership.isActive === true, "it is active");
+  expect(cluster.nowMs - electedMs).toBe(1000);
+  expect(leader()?.settings.config.deleteTopicEnable).toBe(false);
+});
+
+test("a leader sends no records until it knows whether the log keeps an authorizer", () => {
+  const { cluster, deploy } = deployed({});
+  deploy(PROTECTED);
+  deploy({});
+  const id = cluster.leader();
+  const { log, replica } = cluster.parts(id);
+  // A real rebuild outlasts an election only with a large state.
+  vi.spyOn(log, "isRebuilding", "get").mockReturnValue(true);
+  const response = cluster.connect(id).call("fetch", fetchFrom(cluster, 0, replica.epoch, 0));
+  expect(response).toMatchObject({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, responses: [] });
+});
+
 test("a value that was rolled back does not return when it is left out", () => {
   const { cluster, deploy, expectInForce } = deployed({ [DELETE]: "false" });
   deploy({ [DELETE]: "true" });
@@ -118,6 +156,26 @@ test("an imported value reaches the log, and never overrides it", () => {
   deploy({}, cluster.ids, host);
   expectInForce({ ...CLOSED, [DELETE]: "true" });
 });
+
+test("a value that only a follower has imported reaches the log", () => {
+  const { cluster, deploy, expectInForce } = deployed({});
+  const leader = cluster.leader();
+  deploy({}, [(leader % 3) + 1], { imported: PROTECTED });
+  expect(cluster.leader()).toBe(leader);
+  expectInForce(PROTECTED);
+});
+
+test.each(["User:other", "other"])(
+  "super.users=%s does not apply to an imported authorizer without super users",
+  (value) => {
+    const { deploy, expectInForce } = deployed(
+      {},
+      { imported: { [AUTHORIZER]: STANDARD_AUTHORIZER } },
+    );
+    deploy({ [SUPER_USERS]: value });
+    expectInForce(CLOSED);
+  },
+);
 
 test("a removal applies once, so a value that is named after it stays", () => {
   const { cluster, deploy, expectInForce } = deployed(PROTECTED);
