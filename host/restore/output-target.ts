@@ -5,6 +5,7 @@ import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { createPrivateFolder } from "../storage/secrets/private-files.ts";
 import type { Source } from "./source.ts";
+import { omissionRisks } from "./source-properties.ts";
 import { freeIds, type Target, type TargetOptions } from "./target.ts";
 
 export interface OutputOptions extends Pick<TargetOptions, "controllers"> {
@@ -38,7 +39,9 @@ export function outputTarget(
     throw new Error(
       "The source does not record its voters. List the new controllers with --controllers.",
     );
+  const place = "the properties file of each new controller";
   return {
+    risks: source.hasLoggedProperties ? omissionRisks(source.properties, {}, place) : [],
     description: `directories of ${server} controllers in ${output}`,
     propertiesAdvice: "Set them in the properties file of each new controller.",
     controllers,

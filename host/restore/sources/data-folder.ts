@@ -116,7 +116,7 @@ function copyOf(sql: Sql, path: string, id: number | null): MetadataCopy | null 
     election,
     excludesFormerVoters: document.restore?.excludesFormerVoters === true,
     bootstrapServers: bootstrapEndpointsOf(document),
-    isAuthenticationRequired: AUTHENTICATION_REQUIRED in (kept ?? {}),
+    isAuthenticationRequired: kept && AUTHENTICATION_REQUIRED in kept,
     hasAuthorizer: kept && hasAuthorizer(kept),
     properties: valuesToKeep(kept ?? {}),
   };

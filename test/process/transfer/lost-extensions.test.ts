@@ -14,7 +14,15 @@ import { encodeBatch, readBatches, readRecords } from "../../../src/protocol/rec
 import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";
 import { testFolder } from "../../support/command.ts";
 import { recordedBytes } from "../../unit/state/recorded-log.ts";
-import { CHECKPOINT, CLUSTER_ID, END, kafkaDirectory, planOf, SEGMENT } from "./kafka-files.ts";
+import {
+  CHECKPOINT,
+  CLUSTER_ID,
+  END,
+  execute,
+  kafkaDirectory,
+  planOf,
+  SEGMENT,
+} from "./kafka-files.ts";
 
 const POLICY: NewRecord = {
   type: "topicPolicy",
@@ -126,3 +134,13 @@ test("a recovery from brokers asks before it serves an administrator's cluster w
     "Risk unprotected: The source may have required access tokens",
   );
 });
+
+test.each(["quorate", "kafka"] as const)(
+  "directories for %s controllers do not keep the log's properties, which is a risk",
+  async (server) => {
+    const record = keptRecord({ values: { "delete.topic.enable": "false" }, removalMs: 0 });
+    const source = kafkaDirectory(11, { tail: [[record]] });
+    const options = { output: join(testFolder(), "new"), server, execute: false };
+    await expect(execute(source, options)).rejects.toThrow(/--accept unprotected$/);
+  },
+);
