@@ -10,6 +10,7 @@ import {
   HTTP_LISTENER_PROPERTY,
   nodeConfig,
 } from "../../src/controller/config/properties/node-config.ts";
+import { newClusterEpoch } from "../../src/controller/migration/restore/takeover.ts";
 import { majorityOf } from "../../src/raft/progress/high-watermark.ts";
 import { propertiesText } from "../../src/state/java/java-properties.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
@@ -91,6 +92,7 @@ async function formatControllers(options: HostOptions): Promise<OpenedCluster> {
   const { data, controllers, bootstrap, release, clusterId = newUuid() } = options;
   const admin = bootstrap && (await firstAccessToken(bootstrap.text, clusterId));
   const voters = controllers.map((voter) => `${voter.id}@${addressText(voter)}:${newUuid()}`);
+  const origin = options.clusterId !== undefined && { firstEpoch: newClusterEpoch(Date.now()) };
   const staging = join(data, "formatting");
   rmSync(staging, { recursive: true, force: true });
   for (const endpoint of controllers) {
@@ -101,7 +103,7 @@ async function formatControllers(options: HostOptions): Promise<OpenedCluster> {
     });
     writeMetadataDirectory(
       launchedDirectory(staging, endpoint.id),
-      { ...document, accessToken: admin?.first ?? null },
+      { ...document, ...origin, accessToken: admin?.first ?? null },
       { mayStartEmpty: true },
     );
   }

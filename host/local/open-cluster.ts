@@ -4,6 +4,7 @@
 import { verdictOf } from "../../client/http/verdict.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { tokenText } from "../../src/controller/call-data/access-token-text.ts";
+import { newClusterEpoch } from "../../src/controller/migration/restore/takeover.ts";
 import type { LocalToken } from "../../workers/bindings/host.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import { gatewayClient } from "../network/outbound/gateway-client.ts";
@@ -56,7 +57,8 @@ export async function openCluster(
     return { clusterId, isNew: false, accessToken };
   }
   if (ifMissing !== undefined) throw new Error(ifMissing);
-  const { value } = await cluster.create({ cluster_id: wantedId, controllers, release });
+  const origin = wantedId !== undefined && { first_epoch: newClusterEpoch(Date.now()) };
+  const { value } = await cluster.create({ cluster_id: wantedId, controllers, release, ...origin });
   return {
     clusterId: value.cluster_id,
     isNew: true,

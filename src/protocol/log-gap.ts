@@ -3,8 +3,9 @@
  * therefore skips far ahead, and leaves a "gap" in the log (docs/internals/storage.md#renumbering).
  * The "source" is the log that it restored from.
  *
- * A container that has lost its volume starts a new cluster under the old ID. Its log begins with
- * a gap of epochs instead of offsets, which tells it from the earlier cluster (`originRecord`).
+ * A container or `quorate start --cluster-id` that has lost its storage starts a new cluster under
+ * the old ID. Its log begins with a gap of epochs instead of offsets, which tells it from the
+ * earlier cluster (`originRecord`).
  */
 
 import type { MetadataRecord } from "./metadata-record.ts";

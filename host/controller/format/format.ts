@@ -4,10 +4,7 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
-import {
-  epochByClock,
-  MAX_SOURCE_EPOCH,
-} from "../../../src/controller/migration/restore/takeover.ts";
+import { newClusterEpoch } from "../../../src/controller/migration/restore/takeover.ts";
 import {
   hasElr,
   initialMinIsr,
@@ -48,9 +45,6 @@ export interface FormatOptions extends DocumentOptions {
   readonly overrides?: readonly string[];
 }
 
-/** Even a clock that is decades ahead must leave epochs for later recoveries. */
-const MAX_FIRST_EPOCH = MAX_SOURCE_EPOCH / 2;
-
 /** Throws before any change if the options, the properties or a directory are invalid. */
 export async function format(options: FormatOptions, print: (line: string) => void): Promise<void> {
   const file = readControllerFile(options.config, options.overrides);
@@ -76,8 +70,7 @@ export async function format(options: FormatOptions, print: (line: string) => vo
     print(`Formatting ${kindOf(file, document)} ${metadataDirectory} with ${level}.`);
     const mayBeNew = !options.recover && first === undefined;
     const mayStartEmpty = mayBeNew && (options.undecided ? "undecided" : true);
-    const firstEpoch = Math.min(epochByClock(Date.now()), MAX_FIRST_EPOCH);
-    const origin = mayStartEmpty === "undecided" && firstEpoch > 0 && { firstEpoch };
+    const origin = mayStartEmpty === "undecided" && { firstEpoch: newClusterEpoch(Date.now()) };
     await whileUnformatted(metadataDirectory, () =>
       writeMetadataDirectory(
         metadataDirectory,

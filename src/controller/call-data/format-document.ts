@@ -84,7 +84,7 @@ export interface FormatDocument {
    */
   readonly hasApacheDefaults?: true;
   /**
-   * Set if the cluster is created without anybody asking for it, so that it may be the empty
+   * Set if the command that has created the cluster also runs it, so that it may be the empty
    * successor of one that has lost its storage. Elections then begin above this epoch, which comes
    * from the clock, so no record can be mistaken for one that a broker has from the lost cluster.
    */

@@ -5,12 +5,14 @@ import { once } from "node:events";
 import { appendFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { type StartOptions, start } from "../../../host/local/start.ts";
 import { keptInFolder } from "../../../host/storage/data/start-properties.ts";
+import { epochByClock } from "../../../src/controller/migration/restore/takeover.ts";
 import { waitUntil } from "../../harness/kafka/deadline.ts";
 import { quorate, runUntil, startArguments, testFolder } from "../../support/command.ts";
 import { PROTECTIONS, protectionsOf } from "../../support/kept-cluster.ts";
-import { execute } from "../transfer/kafka-files.ts";
+import { execute, planOf } from "../transfer/kafka-files.ts";
 
 async function newFolder() {
   const { args, ...place } = await startArguments();
@@ -57,11 +59,40 @@ test("a start that names the authorizer without allow.everyone.if.no.acl.found c
   expect(await run({ properties: PROTECTIONS })).toEqual([PROTECTIONS]);
 });
 
-test("the log keeps the protections if the folder has lost its copy of them", async () => {
-  const { options, run } = await newFolder();
-  await run({ properties: PROTECTIONS });
+test.each([
+  ["one process", false],
+  ["--processes", true],
+])(
+  "with %s, a lost folder and a lost copy of the protections open nothing",
+  async (_, processes) => {
+    const { options, run, args } = await newFolder();
+    const layout = { processes, program: String(args[0]), clusterId: "lost" };
+    const startEpoch = epochByClock(Date.now());
+    await run({ ...layout, properties: PROTECTIONS });
+    rmSync(join(options.data, "protection"));
+    const quorum = await start({ ...options, ...layout }, () => undefined);
+    onTestFinished(quorum.close);
+    const access = { url: quorum.baseUrl, token: quorum.accessToken ?? undefined };
+    expect((await fetch(`${access.url}/kafka/v3/clusters`)).status).toBe(401);
+    expect(await protectionsOf(access.url, access.token)).toEqual([PROTECTIONS]);
+    // The brokers of an earlier cluster with this ID are recognized by their lower epochs.
+    const { leader_epoch } = (await new QuorateClient(access).quorum.get()).value;
+    expect(leader_epoch).toBeGreaterThan(startEpoch);
+  },
+);
+
+test("a folder that has lost its copy of the protections still requires tokens", async () => {
+  const { options } = await newFolder();
+  const properties = { "quorate.http.authentication.required": "true" };
+  await (await start({ ...options, properties }, () => undefined)).close();
   rmSync(join(options.data, "protection"));
-  expect(await run()).toEqual([PROTECTIONS]);
+  const { lines } = await planOf([options.data], {});
+  expect(lines.join("\n")).toContain(
+    "Risk unprotected: The source may have required access tokens",
+  );
+  const { baseUrl, close } = await start(options, () => undefined);
+  onTestFinished(close);
+  expect((await fetch(`${baseUrl}/kafka/v3/clusters`)).status).toBe(401);
 });
 
 test("a value that the controllers reject is not kept", async () => {

@@ -35,6 +35,14 @@ export function epochByClock(timeMs: number): number {
 }
 
 /**
+ * See `FormatDocument.firstEpoch`. It follows the clock until 2083, because even a clock that is a
+ * century ahead must leave epochs for later recoveries.
+ */
+export function newClusterEpoch(nowMs: number): number {
+  return Math.min(epochByClock(nowMs), 0.9 * MAX_SOURCE_EPOCH);
+}
+
+/**
  * Chooses the first epoch for voters that continue a log without renumbering it. We also use the
  * clock, because the source shows no trace of an earlier attempt. A fixed margin would reuse that
  * attempt's epochs for different records.
