@@ -103,12 +103,16 @@ test("the retention never deletes the last backup from before the cluster went b
   const { key } = (await bucket.list()).objects[0]!;
   await bucket.put(key, "the lost changes", { customMetadata: { logEnd: `${2 ** 46}-1` } });
   for (const hour of [2, 3, 4]) {
+    // A backup can also be ahead by its epoch alone.
+    const customMetadata = { logEnd: `1-${2 ** 31}` };
+    if (hour === 3) await bucket.put(key.replace("T01", "T02"), "", { customMetadata });
     await clientOf(token).accessTokens.create({ principal: "User:alice" });
     await trigger(hour);
   }
   const keys = (await bucket.list()).objects.map((object) => object.key);
   expect(keys.map((one) => one.split("/20270101T")[1])).toEqual([
     "010000Z.kept.backup",
+    "020000Z.kept.backup",
     "030000Z.backup",
     "040000Z.backup",
   ]);

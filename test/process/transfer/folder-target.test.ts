@@ -9,7 +9,10 @@ import { type StartOptions, start } from "../../../host/local/start.ts";
 import { readKafkaDirectory } from "../../../host/restore/sources/kafka-directory.ts";
 import { controllerIdsOf } from "../../../host/storage/data/controller-ids.ts";
 import { lockDataFolder } from "../../../host/storage/data/data-lock.ts";
+import { keepInFolder, keptInFolder } from "../../../host/storage/data/start-properties.ts";
 import { findDatabase } from "../../../host/storage/databases/controller-databases.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
+import { AUTHORIZER, keptRecord } from "../../../src/controller/config/kept-properties.ts";
 import { votersIn } from "../../../src/raft/membership/voter-set.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
@@ -108,6 +111,14 @@ test("a replacement names the records that it loses, and starts above the epoch 
   const { lines } = await execute([kafkaDirectory(1), kafkaDirectory(2)], { data, replace: true });
   expect(lines.join()).toContain(`Its records from offset ${END.endOffset} on will be lost`);
   expect(lines.at(-1)).toMatch(/^Wrote all controllers with epoch 1000002000\./);
+});
+
+test("a replaced folder that ran without an authorizer does not turn off the source's", async () => {
+  const data = testFolder();
+  keepInFolder(data, { [AUTHORIZER]: "" });
+  const values = { [AUTHORIZER]: STANDARD_AUTHORIZER, "super.users": "User:admin" };
+  await execute(kafkaDirectory(1, { tail: [[keptRecord({ values, removalMs: 0 })]] }), { data });
+  expect(keptInFolder(data)).toEqual(values);
 });
 
 const BROKER_2 = [[{ type: "registerBroker", version: 3, data: { brokerId: 2 } } as const]];

@@ -59,7 +59,7 @@ function ofQuorate(): Buffer {
   ]);
 }
 
-function backupAt(endOffset: number, epoch = 1): string {
+function backupAt(endOffset: number, epoch = 1, properties: string[] = []): string {
   const snapshot = ofQuorate();
   const header = encodeBackupHeader({
     cluster_id: CLUSTER_ID,
@@ -68,6 +68,7 @@ function backupAt(endOffset: number, epoch = 1): string {
     size_bytes: snapshot.length,
     timestamp_ms: 1,
     is_authentication_required: true,
+    properties,
   });
   const path = join(testFolder(), "backup");
   writeFileSync(path, Buffer.concat([header, snapshot]));
@@ -121,9 +122,10 @@ test("without a backup, the tokens and policies that may be lost stop the recove
   expect(error).toMatch(/--accept unprotected$/);
 });
 
-test("the log of a broker has the kept properties", async () => {
+test("the log of a broker has the kept properties, and an older backup does not undo them", async () => {
   const record = keptRecord({ values: { "delete.topic.enable": "false" }, removalMs: 0 });
-  const { lines } = await planOf([kafkaDirectory(11, { tail: [[record]] })]);
+  const backup = backupAt(457, 1, ["delete.topic.enable=true"]);
+  const { lines } = await planOf([kafkaDirectory(11, { tail: [[record]] }), backup]);
   expect(lines).toContain("Properties: delete.topic.enable=false");
 });
 

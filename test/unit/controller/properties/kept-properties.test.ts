@@ -117,6 +117,21 @@ test("a leader sends no records until it knows whether the log keeps an authoriz
   expect(response).toMatchObject({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, responses: [] });
 });
 
+test("a controller forgets values whose record was never committed", () => {
+  const { cluster, deploy, expectInForce } = deployed(PROTECTED);
+  for (const id of cluster.ids) cluster.start(id, { [DELETE]: "true" });
+  const writer = () => cluster.ids.find((id) => cluster.parts(id).leadership.isActive);
+  cluster.runUntil(() => writer() !== undefined, "a leader has written the values");
+  const former = writer();
+  cluster.route = (from, to) => (from === former || to === former ? "fail" : "pass");
+  const others = cluster.ids.filter((id) => id !== former);
+  for (const id of others) cluster.start(id, {});
+  cluster.run(10_000);
+  cluster.route = null;
+  deploy({}, []);
+  expectInForce(PROTECTED);
+});
+
 test("a value that was rolled back does not return when it is left out", () => {
   const { cluster, deploy, expectInForce } = deployed({ [DELETE]: "false" });
   deploy({ [DELETE]: "true" });

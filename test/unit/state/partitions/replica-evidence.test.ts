@@ -61,6 +61,8 @@ test.each<[string, readonly Change[], object, number[]]>([
 
 test("no replica counts as restored in a cluster that was never restored", () => {
   expect(after(OUTAGE, {}, []).ids).toEqual([]);
+  // This gap ends at offset 0, like that of a new cluster whose first epoch is from the clock.
+  expect(after(OUTAGE, { leaderEpoch: 0, partitionEpoch: 0 }, [0]).ids).toEqual([]);
 });
 
 test("the reason for an offline partition mentions the restore only while it matters", () => {

@@ -68,3 +68,11 @@ test("a controller imports the authorizer of the first release, also after a del
     "authorizer.class.name": STANDARD_AUTHORIZER,
   });
 });
+
+test("a delivery does not erase a value that an earlier release has noted only here", async () => {
+  const { ctx, values } = new ObjectState(`${RECORD.key}/controller-1`);
+  const kept = { "delete.topic.enable": { value: "false", namedMs: 7 } };
+  values.set(RECORD_KEY, { ...RECORD, kept });
+  await storeRecord(ctx, { ...RECORD, version: 6 }, false);
+  expect(objectEnv(ctx, {})?.[SCOPE]?.record?.kept).toEqual(kept);
+});
