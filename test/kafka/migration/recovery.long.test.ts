@@ -88,6 +88,7 @@ test.each(["3.9.2", "4.0.2", NEWEST_VERSION])(
       exported,
       "--controllers",
       `1@${cluster.addresses[0]}`,
+      "--accept=unprotected",
       "--execute",
     );
     const [controller] = await cluster.startApache(exported, [version]);

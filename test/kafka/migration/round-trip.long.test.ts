@@ -114,7 +114,8 @@ test("brokers of 3.9.2, 4.0.2 and the newest release move from Apache 4.3.1 cont
 test("the brokers move back to Apache 4.3.1 controllers with all topics, configs, ACLs, quotas and SCRAM users", async () => {
   const exported = cluster.path("export");
   await moveUnderLoad("apache", async () => {
-    await runQuorate("migrate", "export", data, "--output", exported, "--execute");
+    const args = ["migrate", "export", data, "--output", exported, "--execute"];
+    await runQuorate(...args, "--accept=unprotected");
     await cluster.startApache(exported, ["4.3.1", "4.3.1", "4.3.1"]);
   });
   await expect.poll(() => session.listTopics()).toEqual(["at-apache", "at-quorate", "orders"]);
