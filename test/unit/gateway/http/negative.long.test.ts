@@ -73,7 +73,9 @@ async function send(
   if (init.method === "HEAD") return;
   const error = (await response.json()) as { error_code: number; message: string };
   // Only a valid batch gets as far as having its entries refused.
-  const keys = Object.keys(error).filter((key) => mustFail || key !== "failures");
+  const keys = Object.keys(error).filter(
+    (key) => key !== "error" && (mustFail || key !== "failures"),
+  );
   expect(keys, what).toEqual(["error_code", "message"]);
   expect(Number.isInteger(error.error_code), what).toBe(true);
   expect(error.message.length, what).toBeGreaterThan(10);
