@@ -77,12 +77,14 @@ export class WorkBudget {
 
   /**
    * Whether a step that takes up to half the budget may start now. The first one of an event always
-   * may, so that a flood of requests cannot starve such steps. Further ones have to fit.
+   * may, so that a flood of requests cannot starve such steps. A further one has to fit. If it
+   * does not, the budget counts as spent, so that the work that depends on it waits too.
    */
   admitHalf(): boolean {
-    if (this.#hasTakenHalf && this.#spent > this.units / 2) return false;
+    const isAdmitted = !this.#hasTakenHalf || this.#spent <= this.units / 2;
     this.#hasTakenHalf = true;
-    return true;
+    if (!isAdmitted) this.#limit = Math.min(this.#limit, this.#spent);
+    return isAdmitted;
   }
 
   /** Leaves at least half of the budget for the rest of the event, whatever it has spent so far. */

@@ -355,7 +355,7 @@ test("the commands for clusters and for single machines print JSON", async () =>
   expect(await json("cluster delete a --yes")).toMatchObject([{ state: "deleted" }]);
   for (const line of ["undelete a", "update a --no-expiry", "describe a", "list"])
     expect(await json(`cluster ${line}`)).toMatchObject([{ name: "a", state: "active" }]);
-  expect(await json("smoke-test")).toMatchObject([{ steps: { length: 13 } }]);
+  expect(await json("smoke-test")).toMatchObject([{ steps: { length: 14 } }]);
   expect(await log("bridge --url http://127.0.0.1:1", "}\n")).toMatchObject([{ event: "message" }]);
 
   const port = await freeTriple();

@@ -79,6 +79,7 @@ test("an event writes one part of a full buffer however much it has spent, and m
   const full = Object.assign(store, { isFull: true, isWriteDue: true, writeDue });
   const log = new ApplyingLog(inner, full, { budget });
   append(log, "a", TOPIC_A);
+  expect([log.isApplied, budget.isSpent]).toEqual([false, true]);
   log.onDeadline(0);
   budget.reserveHalf();
   log.apply();
