@@ -10,6 +10,11 @@ import type { World } from "./world.ts";
 
 /** Maximum time until there is a leader. */
 const LEADER_WITHIN_MS = 10_000;
+/**
+ * With damage, both phases of the start wait can run out: one for a voter that is recovering, and
+ * one for the longest log if its voter then finds damage too.
+ */
+const SECOND_START_WAIT_MS = 5000;
 /** Maximum time after that until all brokers are back and all controllers have the whole log. */
 const SETTLED_WITHIN_MS = 40_000;
 /**
@@ -28,7 +33,8 @@ const EFFECTS: readonly string[] = ["created", "deleted", "grown"];
 /** Ends all faults, and runs until there is a leader and writes succeed. */
 export function runUntilWrites(world: World): void {
   heal(world);
-  const extraMs = 2 * world.plan.speeds.tailMs;
+  const { speeds, usesSql } = world.plan;
+  const extraMs = 2 * speeds.tailMs + (usesSql === true ? SECOND_START_WAIT_MS : 0);
   runUntil(
     world,
     LEADER_WITHIN_MS + extraMs,
