@@ -4,6 +4,7 @@ import { ErrorCode } from "../../../base/error-code.ts";
 import { Refusal } from "../../../base/refusal.ts";
 import { AclOperation, CLUSTER_NAME, ResourceType } from "../../../protocol/acl-vocabulary.ts";
 import { APIS, type ApiName } from "../../../protocol/apis.ts";
+import { notControllerMessage } from "../../quorum/not-controller.ts";
 import { isBrokerPrincipal } from "./broker-principal.ts";
 import type { Caller } from "./caller.ts";
 
@@ -29,6 +30,9 @@ export function authorizationRefusal(
   const operation = isBrokerLookup ? "DESCRIBE" : permission;
   if (operation === "none") return null;
   if (!caller.isAuthorizerReady) {
+    // The cluster may have no authorizer, so clients must get an error that they retry.
+    if (caller.isAuthorizerUnknown === true && api !== "fetch" && api !== "fetchSnapshot")
+      return new Refusal(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1));
     // A broker retries after this error, whereas CLUSTER_AUTHORIZATION_FAILED would shut it down.
     return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, "The ACLs are not known yet.");
   }

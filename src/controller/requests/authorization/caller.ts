@@ -54,6 +54,8 @@ interface Permissions {
    * wildcard principal. It is always true for a super user, and when ACLs do not apply.
    */
   readonly isAuthorizerReady: boolean;
+  /** True if this controller leads, but has yet to read whether the log keeps an authorizer. */
+  readonly isAuthorizerUnknown?: boolean;
   /** Checks the permission for an action. A denial is logged unless `quiet`. */
   authorize(action: AuthorizedAction, options?: { readonly quiet?: boolean }): boolean;
 }

@@ -117,6 +117,14 @@ test("a leader sends no records until it knows whether the log keeps an authoriz
   expect(response).toMatchObject({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, responses: [] });
 });
 
+test("until then, it refuses a heartbeat as any controller that is not active does", () => {
+  const { cluster } = deployed({});
+  const id = cluster.leader();
+  vi.spyOn(cluster.parts(id).log, "isRebuilding", "get").mockReturnValue(true);
+  const response = cluster.connect(id).call("brokerHeartbeat", { brokerId: 101, brokerEpoch: 1n });
+  expect(response.errorCode).toBe(ErrorCode.NOT_CONTROLLER);
+});
+
 test("a controller forgets values whose record was never committed", () => {
   const { cluster, deploy, expectInForce } = deployed(PROTECTED);
   for (const id of cluster.ids) cluster.start(id, { [DELETE]: "true" });
