@@ -5,6 +5,7 @@ import type { PartitionAt } from "../../../src/state/model/metadata-view.ts";
 import { type Broker, PORTS } from "../clients/broker.ts";
 import { canLead, hasDirectory } from "../clients/broker-views.ts";
 import { SERIAL_CONFIG } from "../invariant/clients/topics-as-requested.ts";
+import { UNKNOWN_DIRS } from "../messages/broker-disks.ts";
 import type { World } from "../world/world.ts";
 import {
   EARLY_MS,
@@ -139,7 +140,13 @@ export function losePowerBeforeLink(world: World, survivor: Broker): void {
   const others = world.brokers.filter((broker) => broker !== survivor);
   const epoch = epochOfLeader(world);
   for (const { disks } of others) disks.flush();
-  produceOnce(world, ({ partition }) => partition.isr.includes(survivor.id));
+  // The survivor cannot be elected while its replica is assigned to a directory that it has lost.
+  const mayLead = ({ partition: { isr, replicas, directories } }: PartitionAt) =>
+    isr.includes(survivor.id) &&
+    [...UNKNOWN_DIRS, ...survivor.disks.directories].includes(
+      directories[replicas.indexOf(survivor.id)]!,
+    );
+  produceOnce(world, mayLead);
   for (const broker of others) {
     for (const port of Object.values(PORTS)) broker.intercepted.set(port, "failed");
     broker.losePower();

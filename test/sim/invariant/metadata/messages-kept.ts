@@ -119,7 +119,13 @@ export class MessagesKept implements Invariant {
     for (const [key, partition] of this.#log.partitions) {
       this.#log.partitions.set(key, { ...partition, leaderEpoch: start.epoch });
       if (!discardsMetadata) continue;
-      const [first = [], ...others] = partition.replicas.map((id) => this.#messagesOf(id, key));
+      // A disk that was taken out can return, and only the discarded metadata shows that it is old.
+      const [first = [], ...others] = partition.replicas.flatMap((id) => [
+        this.#messagesOf(id, key),
+        ...this.#disksOf(id)
+          .copiesOf(key)
+          .map(({ messages }) => messages),
+      ]);
       const shared = first.filter((message) => others.every((log) => log.includes(message)));
       this.#allow(key, "accepted", start.epoch - 1, shared);
     }
@@ -225,7 +231,11 @@ export class MessagesKept implements Invariant {
     const heir = after.leader >= 0 ? after.leader : (after.isr[0] ?? after.leader);
     // Without a new epoch, the leader has changed its disk within the current one.
     const isNewEpoch = after.leaderEpoch > before.leaderEpoch;
-    this.#allow(key, reason, after.leaderEpoch - Number(isNewEpoch), this.#messagesOf(heir, key));
+    // A broker that has lost power still shows its unflushed messages until it registers.
+    const log = this.#storage.disks.get(heir)?.logs.get(key);
+    const keptCount = this.#tolerance.isPowerless(heir) ? log?.flushedOffset : undefined;
+    const kept = this.#messagesOf(heir, key).slice(0, keptCount);
+    this.#allow(key, reason, after.leaderEpoch - Number(isNewEpoch), kept);
   }
 
   #allow(
