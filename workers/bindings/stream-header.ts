@@ -35,14 +35,3 @@ export async function decodeHeader<T>(read: (size: number) => Promise<Uint8Array
   if (length <= 0 || length > MAX_JSON_BYTES) throw new Error(`Invalid header length ${length}`);
   return JSON.parse(new TextDecoder().decode(await read(length)));
 }
-
-/**
- * Reads a header from a socket of the Worker. Rejects if the stream ends before the header does.
- */
-export function readStreamHeader<T>(reader: ReadableStreamBYOBReader): Promise<T> {
-  return decodeHeader(async (size) => {
-    const { value } = await reader.readAtLeast(size, new Uint8Array(size));
-    if (value?.length !== size) throw new Error("The connection has ended within its header");
-    return value;
-  });
-}

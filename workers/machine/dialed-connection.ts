@@ -10,7 +10,8 @@ import {
   withLengthPrefix,
 } from "../../src/protocol/frame-splitter.ts";
 import type { Dialer } from "../bindings/host.ts";
-import { encodeHeader, readStreamHeader } from "../bindings/stream-header.ts";
+import { readStreamHeader } from "../bindings/read-stream-header.ts";
+import { encodeHeader } from "../bindings/stream-header.ts";
 import { firstBuffer, nextBuffer } from "../controller/connections/read-buffer.ts";
 import { asError, type Resolvers } from "../controller/peers/peer-transport.ts";
 import { type ApiVersionRange, type DialRequest, type DialResult, PeerFailure } from "./dial.ts";

@@ -11,12 +11,13 @@ import { concatBytes } from "../../../src/base/concat-bytes.ts";
 import type { ConnectionSource } from "../../../src/controller/requests/kafka/kafka-connection.ts";
 import type { ListenerReport } from "../../../src/state/brokers/listener-history.ts";
 import { errorText } from "../../bindings/log.ts";
+import { readStreamHeader } from "../../bindings/read-stream-header.ts";
 import {
   CREDENTIALS_HEADER,
   HOST_HEADER,
   readCredentials,
 } from "../../bindings/socket-upgrades.ts";
-import { type ConnectionHeader, readStreamHeader } from "../../bindings/stream-header.ts";
+import type { ConnectionHeader } from "../../bindings/stream-header.ts";
 import type { Connection } from "./connections.ts";
 import { type HibernatableSockets, type SocketListener, WAKE } from "./hibernation.ts";
 import { firstBuffer, nextBuffer } from "./read-buffer.ts";
