@@ -32,7 +32,7 @@ export function requireReplaceable(path: string, backup: MetadataCopy): void {
     reason = error instanceof DamagedFileError ? null : (error as Error).message;
   }
   if (reason !== null)
-    throw new Error(`${reason}\nNothing was saved. Move the file away, or choose another name.`);
+    throw new Error(`${reason} Nothing was saved. Move the file away, or choose another name.`);
 }
 
 function conflictOf(old: MetadataCopy, backup: MetadataCopy, history: History): string | null {

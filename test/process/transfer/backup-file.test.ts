@@ -127,7 +127,7 @@ test("a backup replaces an earlier one of its history, and no other file", async
     [bytes.subarray(0, -1), bytes, null],
     [bytes, restoredAt(end), null],
     [bytes, registeredAt(end), null],
-    [Buffer.from("kr_token\n"), bytes, "is not a Quorate backup"],
+    [Buffer.from("kr_token\n"), bytes, "format version 1. Nothing was saved."],
     [edited(file, { cluster_id: "lost" }), bytes, "is a backup of cluster lost"],
     [edited(file, { end_offset: end + 1 }), bytes, "is newer than the cluster"],
     [edited(file, { epoch: epoch + 1 }), bytes, "is newer than the cluster"],
