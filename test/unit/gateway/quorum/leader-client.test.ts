@@ -9,7 +9,7 @@ import {
   type ApiRequest,
   maxWaitMsOf,
 } from "../../../../src/controller/node/call-table.ts";
-import type { Timers } from "../../../../workers/bindings/timers.ts";
+import { type Timers, wait } from "../../../../workers/bindings/timers.ts";
 import { gatewayIdempotency } from "../../../../workers/gateway/quorum/idempotency.ts";
 import { LeaderClient } from "../../../../workers/gateway/quorum/leader-client.ts";
 import { PROBES_PER_SECOND } from "../../../../workers/gateway/quorum/search-backoff.ts";
@@ -469,6 +469,41 @@ test("after a long outage, a call finds the new leader within 1.2 s", async () =
     expect(timers.nowMs() - electedMs).toBeLessThanOrEqual(1200);
   }
 });
+
+test.each([1000, 1500, 2000])(
+  "after a long outage, heartbeats every %i ms reach the successor of a hanging leader within 1.2 s",
+  async (intervalMs) => {
+    const names =
+      (leaderId: number, epoch: number): Behaviour =>
+      (request) =>
+        request.kind === "status" ? statusOf(leaderId, epoch) : follows(leaderId)(request);
+    const delaysMs = [];
+    for (let outageMs = 10_000; outageMs < 14_000; outageMs += 130) {
+      const electedMs = timers.nowMs() + outageMs;
+      let reachedMs = Number.POSITIVE_INFINITY;
+      const successor: Behaviour = (request) => {
+        if (request.kind === "status") return statusOf(3, 4);
+        reachedMs = Math.min(reachedMs, timers.nowMs());
+        return WRITTEN;
+      };
+      const voter =
+        (later: Behaviour): Behaviour =>
+        (request) =>
+          (timers.nowMs() < electedMs ? names(1, 3) : later)(request);
+      memory.leaderId = 1;
+      const leader = leaderOf({ 1: silent, 2: voter(names(3, 4)), 3: voter(successor) });
+      // The platform does not always cancel a request that its broker has given up.
+      const sent = [];
+      while (reachedMs === Number.POSITIVE_INFINITY) {
+        sent.push(leader.call(heartbeat(1000)));
+        await wait(timers, intervalMs);
+      }
+      await Promise.all(sent);
+      delaysMs.push(reachedMs - electedMs);
+    }
+    expect(Math.max(...delaysMs)).toBeLessThanOrEqual(1200);
+  },
+);
 
 test("a call sends one probe to a controller that hangs, and so keeps its connections free", async () => {
   memory.leaderId = 1;
