@@ -21,7 +21,7 @@ function statusesOfAllIsolates(url: string, token?: string) {
 }
 
 test.concurrent("every isolate finds a new cluster at once, although each has just looked for it", async (context) => {
-  const { url, createCluster } = await platformOf(context);
+  const { url, createCluster } = await platformOf(context, { controllerCount: 1 });
   context.expect(await statusesOfAllIsolates(`${url}/readyz`)).toEqual([503, 503, 503]);
   const token = await createCluster();
   const statuses = await statusesOfAllIsolates(`${url}/v1/metadata/id`, token);
@@ -77,7 +77,7 @@ test.concurrent("a flood of invented cluster names does not hide a cluster from 
 
 test.concurrent("every isolate finds a cluster at once that has taken the name of a purged one", async (context) => {
   const { expect } = context;
-  const { url, owner, createCluster } = await platformOf(context);
+  const { url, owner, createCluster } = await platformOf(context, { controllerCount: 1 });
   const clusters = `${url}/kafka/v3/clusters`;
   let token = await createCluster();
   /** Sends a request to each isolate, which knows only the previous cluster. */
