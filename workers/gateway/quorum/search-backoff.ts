@@ -35,7 +35,7 @@ const SKIP_MS = 2000;
  */
 export const PROBES_PER_SECOND = 4;
 /** A probe calls several controllers, so it is followed by a longer pause. */
-const PAUSES_PER_PROBE = 2;
+const PAUSES_PER_PROBE = 2.5;
 
 export class SearchBackoff {
   readonly #timers: Timers;

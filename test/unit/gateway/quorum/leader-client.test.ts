@@ -471,7 +471,7 @@ test("after a long outage, a call finds the new leader within 1.2 s", async () =
 });
 
 test.each([1000, 1500, 2000])(
-  "after a long outage, heartbeats every %i ms reach the successor of a hanging leader within 1.2 s",
+  "after a long outage, heartbeats every %i ms reach the successor of a hanging leader within 1.3 s",
   async (intervalMs) => {
     const names =
       (leaderId: number, epoch: number): Behaviour =>
@@ -501,7 +501,7 @@ test.each([1000, 1500, 2000])(
       await Promise.all(sent);
       delaysMs.push(reachedMs - electedMs);
     }
-    expect(Math.max(...delaysMs)).toBeLessThanOrEqual(1200);
+    expect(Math.max(...delaysMs)).toBeLessThanOrEqual(1300);
   },
 );
 
