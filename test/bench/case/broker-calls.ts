@@ -107,7 +107,8 @@ const LEAD_IN = 0.2;
 /** A JVM goes on compiling after its turn, which would slow down the next system. */
 const REST_MS = 2000;
 
-let lastSerial = 1000;
+/** Serials are also broker IDs, so they begin above those of the controllers. */
+let lastSerial = 10_000;
 
 export const brokerCalls: Case = {
   id: "broker-calls",
