@@ -118,10 +118,12 @@ export class Scheduler {
     const { budget, log, leadership } = this.#parts;
     // An interrupted change must not continue after leadership was lost. It is aborted at the end
     // of the event.
-    if (this.#isWorking || leadership.isEnding) return;
+    if (this.#isWorking || leadership.isEnding || this.#tasks.isPaused) return;
     this.#isWorking = true;
     do {
+      const { spent } = budget;
       log.apply();
+      this.#tasks.chargeIfExpensive(budget.spent - spent);
       while (this.#unadmitted.length > 0 && !this.isAdmissionBehind) {
         this.#unadmitted.shift()?.(this.nowMs);
       }

@@ -84,7 +84,7 @@ export class TaskQueue {
   #isReceiptNext = true;
   /** How much more work the `broker` lane has done than `client` since clients began to wait. */
   #brokerLeadUnits = 0;
-  /** The work of expensive requests since the last deadline. */
+  /** The expensive work since the last deadline. */
   #expensiveUnits = 0;
   /** When the `client` lane last moved, or stopped being empty. */
   #clientTurnMs = 0;
@@ -101,9 +101,10 @@ export class TaskQueue {
   }
 
   /**
-   * True once expensive requests have used a whole budget since the last deadline. Tasks then wait
-   * for the next deadline. If each new request got a fresh budget, a burst would pile up in the
-   * platform's queue instead of ours, and that queue is neither fair nor able to refuse anything.
+   * True once expensive work has used a whole budget since the last deadline. Tasks then wait for
+   * the next deadline. If each new request got a fresh budget, for itself or for a long task that
+   * is under way, a burst would pile up in the platform's queue instead of ours. That queue is
+   * neither fair nor able to refuse anything, and the followers' fetches wait in it too.
    */
   get isPaused(): boolean {
     return this.#expensiveUnits >= DEFAULT_UNITS;
@@ -123,6 +124,10 @@ export class TaskQueue {
    */
   charge(units: number): void {
     this.#expensiveUnits += units;
+  }
+
+  chargeIfExpensive(units: number): void {
+    if (units >= EXPENSIVE_UNITS) this.charge(units);
   }
 
   onDeadline(): void {
@@ -162,14 +167,14 @@ export class TaskQueue {
     if (this.#waiting.client.size < waitingClients) this.#clientTurnMs = nowMs;
     if (receipt === null) this.#interrupted[kind] = null;
     if (turn === null) return false;
-    const { lane, owner } = turn.item.task;
+    const { lane } = turn.item.task;
     const { spent } = this.#budget;
     this.#run(turn, kind, nowMs);
     const units = this.#budget.spent - spent + WorkCost.STEP;
     turn.share.spent += units;
     if (lane === "broker") this.#brokerLeadUnits += units;
     if (lane === "client") this.#brokerLeadUnits = Math.max(this.#brokerLeadUnits - units, 0);
-    if (units >= EXPENSIVE_UNITS && owner !== undefined) this.#expensiveUnits += units;
+    this.chargeIfExpensive(units);
     return true;
   }
 
