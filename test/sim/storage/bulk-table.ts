@@ -43,7 +43,8 @@ export class BulkTable extends MemoryVersionedStore {
     }
     const replaced: Row[] = [];
     const added = rows.map((row) => {
-      if (row.grows !== true) return row;
+      // The buffer reuses its versions, so store a copy, as a database does.
+      if (row.grows !== true) return { ...row };
       const stored = super.get(row.key, row.offset) ?? broken(`${row.key} grows, but is missing`);
       if (lastOffsetOf(stored) >= before) broken(`${row.key} grows twice`);
       replaced.push(stored);

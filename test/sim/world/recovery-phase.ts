@@ -152,7 +152,9 @@ function checkIdle(world: World): void {
   // loop, that work ends. The last periodic snapshot can still begin in the second run.
   const hasSmallSteps =
     plan.work !== undefined && (plan.snapshots !== undefined || plan.usesSql === true);
-  for (let runs = 1; runs < 3 && perSecond > most && hasSmallSteps; runs++)
+  // Each expiry of stored responses leads to another periodic snapshot.
+  const maxRuns = 3 + Math.ceil((plan.idempotencyKeys?.retentionMs ?? 0) / IDLE_MS);
+  for (let runs = 1; runs < maxRuns && perSecond > most && hasSmallSteps; runs++)
     perSecond = runIdle(world);
   if (perSecond > most)
     world.stop("idle-is-stable", `an idle world has ${perSecond} events a second`);
