@@ -27,36 +27,47 @@ interface Gateway {
   readonly token?: string;
 }
 
+/**
+ * Asked for each connection, because the leader can change while another system has its turn. A
+ * follower's gateway would forward every call, and the figures would silently include that hop.
+ */
+type FindGateway = () => Gateway | Promise<Gateway>;
+
 export const withSelfHosted: WithControllers = async (use) => {
   const quorate = await Quorate.start({ release: APACHE_RELEASE, properties: LONG_SESSIONS });
   try {
-    const { baseUrl } = quorate.controller(await quorate.activeId());
-    const clusterUrl = new URL(`/kafka/v3/clusters/${quorate.clusterId}`, baseUrl);
-    await withGateway({ clusterUrl }, use);
+    await withGateway(() => activeGateway(quorate), use);
   } finally {
     await quorate.close();
   }
 };
 
+export async function activeGateway(quorate: Quorate): Promise<Gateway> {
+  const { baseUrl } = await quorate.active();
+  return { clusterUrl: new URL(`/kafka/v3/clusters/${quorate.clusterId}`, baseUrl) };
+}
+
 /** `npm start` runs the Worker as it is deployed, without the counters that tests add. */
 export const withWorker: WithControllers = (use) =>
   withNpmStart({ checkout: join(import.meta.dirname, "../../..") }, (started) =>
-    withGateway(started, use),
+    withGateway(() => started, use),
   );
 
-async function withGateway(gateway: Gateway, use: Parameters<WithControllers>[0]): Promise<void> {
-  using controllers = httpControllers(gateway);
+async function withGateway(find: FindGateway, use: Parameters<WithControllers>[0]): Promise<void> {
+  using controllers = httpControllers(find);
   await use(controllers);
 }
 
-export function httpControllers(gateway: Gateway): Controllers & Disposable {
+export function httpControllers(find: FindGateway): Controllers & Disposable {
   const closing = new DisposableStack();
-  const joining = closing.adopt(new HttpCaller(gateway), (caller) => caller.close());
   return {
-    connect: () => new HttpCaller(gateway).open(),
-    join: (brokerId) => joining.join(brokerId),
-    follow(brokerId, arrivals) {
-      const caller = new HttpCaller(gateway);
+    connect: async () => new HttpCaller(await find()).open(),
+    async join(brokerId) {
+      const caller = new HttpCaller(await find());
+      await caller.join(brokerId).finally(() => caller.close());
+    },
+    async follow(brokerId, arrivals) {
+      const caller = new HttpCaller(await find());
       const closed = new AbortController();
       arrivals.onClose(() => {
         closed.abort();

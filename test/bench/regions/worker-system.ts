@@ -21,7 +21,7 @@ export const startWorker: StartSystem = async (cleanup) => {
   const clusterUrl = new URL(`/kafka/v3/clusters/${clusterId}`, platform.url);
   return {
     side: ON_PLATFORM,
-    controllers: cleanup.use(httpControllers({ clusterUrl, token })),
+    controllers: cleanup.use(httpControllers(() => ({ clusterUrl, token }))),
     hasPreference: true,
     async settledLeader() {
       let leaderId = 0;
