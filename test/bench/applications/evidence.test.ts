@@ -36,8 +36,25 @@ test("a failed client leaves the logs of the brokers and controllers, and the or
   });
 });
 
-test("a run without a failure leaves no logs", () => {
+/** The files after one report of clients with these errors and lost messages. */
+async function filesAfter(failures: string[], lost: number): Promise<Record<string, string>> {
+  const longestMs = { producer: 1, consumer: 2, "offset commit": 3, transaction: 4 };
+  const felt = { longestMs, failures, rebalances: 1 };
   const evidence = new Evidence();
   evidence.note("crash begins");
-  expect(filesOf(evidence)).toEqual({});
+  const clients = evidence.watch({ takeWaits: async () => felt, countLost: async () => lost });
+  expect([await clients.takeWaits(), await clients.countLost()]).toEqual([felt, lost]);
+  return filesOf(evidence);
+}
+
+test.each([
+  [["Timeout", "Fenced"], 0, "FAILED Timeout\nFAILED Fenced"],
+  [[], 1, "FAILED 1 acknowledged messages are lost"],
+])("the errors %j and %i lost messages keep the logs", async (failures, lost, lines) => {
+  const files = await filesAfter(failures, lost);
+  expect(files["run-machines-timeline.log"]).toBe(`crash begins\n${lines}\n`);
+});
+
+test("a run without a failure leaves no logs", async () => {
+  expect(await filesAfter([], 0)).toEqual({});
 });

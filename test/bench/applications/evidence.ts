@@ -1,6 +1,7 @@
 /** Keeps what is needed to explain a failure in `applications`, whose folders are deleted. */
 
 import type { Recorder } from "../recorder.ts";
+import type { Clients } from "./ordinary-cluster.ts";
 
 interface Logged {
   readonly brokers: readonly { readonly nodeId: number; logText(): string }[];
@@ -19,6 +20,22 @@ export class Evidence {
   fail(text: string): void {
     this.note(`FAILED ${text}`);
     this.#hasFailure = true;
+  }
+
+  /** The same clients, whose errors and lost messages count as failures. */
+  watch(clients: Clients): Clients {
+    return {
+      takeWaits: async () => {
+        const felt = await clients.takeWaits();
+        for (const failure of felt.failures) this.fail(failure);
+        return felt;
+      },
+      countLost: async () => {
+        const lost = await clients.countLost();
+        if (lost > 0) this.fail(`${lost} acknowledged messages are lost`);
+        return lost;
+      },
+    };
   }
 
   /** Does nothing unless something has failed. Each log's name begins with `prefix`. */

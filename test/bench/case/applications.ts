@@ -91,14 +91,11 @@ async function measure(
     samples.add({ case: "applications", metric, side, round, value, unit });
   };
   await cluster.start();
-  const clients = await populate(cluster, plan.smoke ? 1 : IDLE_TOPICS);
+  const clients = evidence.watch(await populate(cluster, plan.smoke ? 1 : IDLE_TOPICS));
   recorder.progress(`${side} has started`);
   const takeWaits = async (): Promise<Felt> => {
     const felt = await clients.takeWaits();
-    for (const failure of felt.failures) {
-      recorder.progress(`${side}: ${failure}`);
-      evidence.fail(failure);
-    }
+    for (const failure of felt.failures) recorder.progress(`${side}: ${failure}`);
     add(FAILURES, felt.failures.length);
     add(REBALANCES, felt.rebalances);
     return felt;
@@ -119,9 +116,7 @@ async function measure(
       recorder.progress(`${side}, ${fault}: ${waits} ms (${wrongFencings})`);
     }
   }
-  const lost = await clients.countLost();
-  if (lost > 0) evidence.fail(`${lost} acknowledged messages are lost`);
-  add(LOST_MESSAGES, lost);
+  add(LOST_MESSAGES, await clients.countLost());
 }
 
 /** Recovers from the previous fault, whose waits must not count for the next one. */
