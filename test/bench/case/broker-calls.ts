@@ -39,6 +39,8 @@ import type { Case, Measuring, RowSpec } from "./case.ts";
 
 interface System {
   readonly side: SideName;
+  /** Its name in messages, if another system has the same side. */
+  readonly name?: string;
   /** Its name in the option `--against`. */
   readonly peer?: string;
   readonly start: WithControllers;
@@ -51,7 +53,12 @@ const inBoth = (metric: string) => [metric, inKafkaProtocol(metric)];
 
 const SYSTEMS: readonly System[] = [
   { side: "quorate", start: withSelfHosted, rowsOf: overHttp },
-  { side: "quorate", start: withKafkaListener, rowsOf: (metric) => [inKafkaProtocol(metric)] },
+  {
+    side: "quorate",
+    name: inKafkaProtocol("quorate"),
+    start: withKafkaListener,
+    rowsOf: (metric) => [inKafkaProtocol(metric)],
+  },
   { side: UNDER_MINIFLARE, start: withWorker, rowsOf: overHttp },
   { side: "apache", peer: "apache", start: withApache("apache"), rowsOf: inBoth },
   {
@@ -128,9 +135,9 @@ export const brokerCalls: Case = {
     await using cleanup = new AsyncDisposableStack();
     const contenders: Contender[] = [];
     for (const system of SYSTEMS) {
-      const { side, peer, start } = system;
+      const { side, name = side, peer, start } = system;
       if (peer !== undefined && !against.includes(peer)) continue;
-      await recorder.attempt(`broker-calls, ${side}`, async () => {
+      await recorder.attempt(`broker-calls, ${name}`, async () => {
         contenders.push(contenderOf(await keepRunning(start, cleanup), system, stages, measuring));
       });
     }
@@ -153,11 +160,11 @@ async function keepRunning(start: WithControllers, cleanup: AsyncDisposableStack
   });
 }
 
-function contenderOf(
+export function contenderOf(
   controllers: Controllers,
-  { side, rowsOf }: System,
+  { side, name = side, rowsOf }: Omit<System, "start">,
   stages: readonly Stage[],
-  { samples, recorder, plan }: Measuring,
+  { samples, recorder, plan }: Pick<Measuring, "samples" | "recorder" | "plan">,
 ): Contender {
   const fleet = new Fleet(controllers);
   // Brokers wait only during their system's turn, because their fetches cost the client CPU time.
@@ -171,10 +178,10 @@ function contenderOf(
     if (!plan.smoke) await sleep(REST_MS);
   };
   return {
-    name: side,
+    name,
     warmUp(stage) {
       const { size, warmUp } = stages[stage]!;
-      recorder.progress(`${side} warms up with ${size.brokers} brokers`);
+      recorder.progress(`${name} warms up with ${size.brokers} brokers`);
       const client = () => mediansOf(controllers, fleet, warmUp / WARM_UP_CLIENTS, 0);
       return inTurn(size, () => Promise.all(Array.from({ length: WARM_UP_CLIENTS }, client)));
     },
@@ -183,9 +190,9 @@ function contenderOf(
       return inTurn(size, async () => {
         await mediansOf(controllers, fleet, count * LEAD_IN, PAUSE_MS);
         const medians = await mediansOf(controllers, fleet, count, PAUSE_MS);
-        for (const [name, call] of metrics) {
+        for (const [label, call] of metrics) {
           const value = medians[call];
-          for (const metric of rowsOf(name)) {
+          for (const metric of rowsOf(label)) {
             recorder.progress(`${side}, round ${round + 1}, ${metric}: ${short(value)}`);
             samples.add({ case: "broker-calls", metric, side, round, value, unit: "ms" });
           }
