@@ -21,18 +21,32 @@ export interface RegionsPlan {
   readonly count: number;
   /** The clients of the warm-up after a restart, and the calls of each kind that each makes. */
   readonly warmUp: { readonly clients: number; readonly count: number };
+  /** A JVM goes on compiling after the warm-up, which would slow down whoever is measured first. */
+  readonly restMs: number;
+  /** Lets the followers catch up, and the broker send its next fetch. */
+  readonly pauseMs: number;
+  /** The time between two checks for the handover. */
+  readonly pollMs: number;
 }
 
-export const FULL: RegionsPlan = { rounds: 3, count: 5, warmUp: { clients: 32, count: 8 } };
-export const SMOKE: RegionsPlan = { rounds: 1, count: 1, warmUp: { clients: 2, count: 1 } };
+export const FULL: RegionsPlan = {
+  rounds: 3,
+  count: 5,
+  warmUp: { clients: 32, count: 8 },
+  restMs: 2000,
+  pauseMs: 120,
+  pollMs: 500,
+};
+export const SMOKE: RegionsPlan = {
+  ...FULL,
+  rounds: 1,
+  count: 1,
+  warmUp: { clients: 2, count: 1 },
+};
 
 const MEMBERS = [0, 1, 2];
-/** A JVM goes on compiling after the warm-up, which would slow down whoever is measured first. */
-const REST_MS = 2000;
 /** After this time, we measure with whichever member leads. */
 const HANDOVER_MS = 30_000;
-/** Lets the followers catch up, and the broker send its next fetch. */
-const PAUSE_MS = 120;
 const STEP_TIMEOUT_MS = 180_000;
 
 interface Contender {
@@ -53,7 +67,7 @@ export async function compare(systems: readonly System[], plan: RegionsPlan, rec
   const contenders = systems.map(
     (system): Contender => ({ system, fleet: new Fleet(system.controllers), observations: [] }),
   );
-  await Promise.all(contenders.map((one) => attempt(one, "start", () => join(one))));
+  await Promise.all(contenders.map((one) => attempt(one, "start", () => join(one, plan))));
   for (let round = 0; round < plan.rounds; round++) {
     for (const member of MEMBERS) {
       const step = `restart of member ${member + 1}`;
@@ -73,8 +87,8 @@ export async function compare(systems: readonly System[], plan: RegionsPlan, rec
     for (const sample of samplesOf(system.side, observations)) recorder.samples.add(sample);
 }
 
-async function join({ system, fleet }: Contender): Promise<void> {
-  await finalLeader(system);
+async function join({ system, fleet }: Contender, plan: RegionsPlan): Promise<void> {
+  await finalLeader(system, plan);
   await fleet.growTo({ brokers: 3, waiting: 0, partitions: 0 });
 }
 
@@ -86,11 +100,11 @@ async function restart(one: Contender, member: number, plan: RegionsPlan, record
     one.fleet.stopWaiting();
     return warmUp(one, plan);
   });
-  await sleep(REST_MS);
+  await sleep(plan.restMs);
 }
 
 async function warmUp({ system, fleet }: Contender, plan: RegionsPlan): Promise<void> {
-  await finalLeader(system);
+  await finalLeader(system, plan);
   await fleet.growTo({ brokers: 3, waiting: 1, partitions: 0 });
   // Only new records show that the restarted member is back. It should not miss the warm-up.
   await mediansOf(system.controllers, fleet, 1, 0);
@@ -101,19 +115,22 @@ async function warmUp({ system, fleet }: Contender, plan: RegionsPlan): Promise<
 }
 
 /** Waits until the system has the leader that it will keep. */
-async function finalLeader(system: System): Promise<void> {
+async function finalLeader(system: System, { pollMs }: RegionsPlan): Promise<void> {
   let leader = await system.settledLeader();
   const endMs = performance.now() + HANDOVER_MS;
   while (system.hasPreference && leader !== 0 && performance.now() < endMs) {
-    await sleep(500);
+    await sleep(pollMs);
     leader = await system.settledLeader();
   }
 }
 
-async function measure(contender: Contender, { count }: RegionsPlan): Promise<Observation> {
+async function measure(
+  contender: Contender,
+  { count, pauseMs }: RegionsPlan,
+): Promise<Observation> {
   const { system, fleet, observations } = contender;
   const leader = await system.settledLeader();
-  const observation = { leader, ...(await mediansOf(system.controllers, fleet, count, PAUSE_MS)) };
+  const observation = { leader, ...(await mediansOf(system.controllers, fleet, count, pauseMs)) };
   fleet.stopWaiting();
   observations.push(observation);
   return observation;
