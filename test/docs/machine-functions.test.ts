@@ -6,6 +6,9 @@ import manifest from "../../package.json" with { type: "json" };
 import { ROOT, testFolder } from "../support/command.ts";
 import { type GuideShell, shellIn } from "./guide-shell.ts";
 
+const CREATE_CA =
+  "openssl req -x509 -newkey ed25519 -noenc -subj /CN=ca -keyout ca.key -out ca.crt";
+
 /** Prints each remote command instead of running it. */
 async function newShell(): Promise<GuideShell> {
   const shell = await shellIn(testFolder());
@@ -42,9 +45,26 @@ test.each([
   ["2001:db8::1", "IP Address:2001:DB8:0:0:0:0:0:1"],
 ])("a certificate for %s names it as %s", async (host, expected) => {
   const shell = await newShell();
-  await shell.run(`openssl req -x509 -newkey ed25519 -noenc -subj /CN=ca -keyout ca.key -out ca.crt
-    issue broker ${host}`);
+  await shell.run(`${CREATE_CA}; issue broker ${host}`);
   expect(new X509Certificate(await shell.run("cat broker.pem")).subjectAltName).toBe(expected);
+});
+
+test("whoever holds an issued certificate cannot issue others", async () => {
+  const shell = await newShell();
+  await shell.run(`${CREATE_CA}; issue broker c3000.invalid`);
+  expect(await shell.run("openssl x509 -in broker.pem -noout -ext basicConstraints")).toMatch(
+    /^X509v3 Basic Constraints: *\n +CA:FALSE$/,
+  );
+});
+
+test("a controller that moves to another machine takes its properties and certificate", async () => {
+  const shell = await newShell();
+  expect((await shell.run("configure 3003 3002")).split("\n")).toEqual([
+    "-qr controller-3002.properties root@c3003.invalid:/etc/quorate/controller.properties",
+    "-qr controller-3002.pem root@c3003.invalid:/etc/quorate/keystore.pem",
+    "-qr ca.crt root@c3003.invalid:/etc/quorate/ca.crt",
+    "root@c3003.invalid chown -R quorate /etc/quorate",
+  ]);
 });
 
 test("render keeps a controller's properties if the template is missing", async () => {
@@ -59,6 +79,20 @@ test("fresh leaves the controller alone if the cluster ID is unknown", async () 
   expect(await shell.run("unset CLUSTER_ID; ! fresh 3001")).toBe(
     "Set CLUSTER_ID to the ID from cluster.env or from `quorate status`.",
   );
+});
+
+test("a second fresh keeps the directory that the first one has set aside", async () => {
+  const shell = await newShell();
+  await shell.run(`ssh() { eval "$(sed 's#/var/lib/quorate#machine#g' <<<"$2")"; }
+    systemctl() { :; }
+    runuser() { mkdir machine/metadata && echo "formatted $((++formats))" >machine/metadata/log; }
+    mkdir -p machine/metadata; echo original >machine/metadata/log
+    CLUSTER_ID=id; fresh 3001 && fresh 3001`);
+  expect((await shell.run("grep -r . machine | LC_ALL=C sort")).split("\n")).toEqual([
+    "machine/former.~1~/log:original",
+    "machine/former/log:formatted 1",
+    "machine/metadata/log:formatted 2",
+  ]);
 });
 
 test("healthy fails if the controllers never agree", async () => {
