@@ -19,6 +19,7 @@ test("after the guide and the commands of doctor, groups and transactions surviv
   for (const example of examplesOf("docs/getting-started/first-cluster.md", ports))
     if (["Join a broker", "Send a message"].includes(example.section))
       await shell.checkLines(example);
+  await shell.run("kafka-topics.sh $KAFKA --create --topic after");
   const transact = (port: number) =>
     shell.run(
       `kafka-producer-perf-test.sh --bootstrap-server 127.0.0.1:${port} --topic before --transactional-id t --num-records 1 --record-size 1 --throughput -1`,
@@ -32,7 +33,10 @@ test("after the guide and the commands of doctor, groups and transactions surviv
   expect(release).toContain("4.0, but all brokers support 4.3; for share groups and the Streams");
   for (const command of commandsIn(release)) await shell.run(`${command} --yes`);
 
-  const [start, own, internal, result] = examplesOf("docs/operating/add-brokers.md", ports);
+  const [start, own, internal, spread, result, restart] = examplesOf(
+    "docs/operating/add-brokers.md",
+    ports,
+  );
   for (const example of [start!, own!]) await shell.checkLines(example);
   const commands = commandsIn(await doctor());
   expect(commands).toEqual([
@@ -40,7 +44,7 @@ test("after the guide and the commands of doctor, groups and transactions surviv
     "quorate config set min.insync.replicas=2 --broker-defaults",
   ]);
   for (const command of commands) await shell.run(command);
-  await shell.checkLines(result!);
+  for (const example of [spread!, result!, restart!]) await shell.checkLines(example);
 
   await shell.run("kill $BROKER; wait $BROKER || true");
   expect(await transact(second)).toContain("1 records sent");
