@@ -73,11 +73,8 @@ test("the pages name missing, failed and emptied replicas, also after a restore"
     "--execute",
   );
   expect(status, output).toBe(0);
-  const kafkaPort = Number(new URL(quorum.url).port) + 3;
-  const restored = await startQuorum(
-    [`--data=${data}`, `--kafka-port=${kafkaPort}`],
-    LONG_SESSIONS,
-  );
+  const port = Number(new URL(quorum.url).port);
+  const restored = await startQuorum([`--data=${data}`], LONG_SESSIONS, port);
   onTestFinished(restored.close);
   const { candidates, disk_problems } = (await restored.client.partitions.get("orders", 0)).value;
   expect(disk_problems).toEqual([{ broker_id: 11, problem: "emptied" }]);

@@ -43,9 +43,10 @@ export async function firstOfFreePorts(count: number): Promise<number> {
 export async function startQuorum(
   options: readonly string[],
   properties: Readonly<Record<string, string | number>> = {},
+  firstPort?: number,
 ) {
   const folder = makeTestFolder("console");
-  const port = await firstOfFreePorts(6);
+  const port = firstPort ?? (await firstOfFreePorts(6));
   const args = [
     MAIN,
     "start",
