@@ -18,8 +18,8 @@ import { serve } from "./wrangler-project.ts";
 
 const TIMEOUT_MS = 900_000;
 
-function clientOf(deployment: Awaited<ReturnType<typeof serve>>) {
-  const env = deployment.createCluster();
+function clientOf(deployment: Awaited<ReturnType<typeof serve>>, ...options: string[]) {
+  const env = deployment.createCluster(...options);
   return { env, client: new QuorateClient({ url: deployment.url, token: env.QUORATE_TOKEN }) };
 }
 
@@ -110,7 +110,7 @@ test(
   "requests for unknown voters create no object, and a restarted gateway finds the added voters",
   async () => {
     const deployment = await serve(project([1, 2, 3]));
-    const { client, env } = clientOf(deployment);
+    const { client, env } = clientOf(deployment, "--regions", "weur,eeur,enam");
     const { changes, placed, voters, lines } = voterCommands(client);
     for (const id of [1, 2, 3]) await changes.replace(id, id + 3);
     // One more object has the list of the added controllers.

@@ -61,6 +61,11 @@ export const EXPLAINED: readonly Explanation[] = [
     isOptional: true,
   },
   {
+    row: "the number of replicas of added partitions",
+    step: /^\[stuck reassignments\] 12> kafka-topics --alter/,
+    rewrite: [/(previous partitions, which have )3( replica)/, "$12$2"],
+  },
+  {
     row: REFUSAL,
     step: /alice@12>/,
     apache: /Request Request\(processor=.* needs ALTER permission\./,
