@@ -266,6 +266,7 @@ test("transactions over several batches and floods of NoOpRecords hide no change
       "flush.ms of topic orders was set to 3000 (3 s)",
       "retention.bytes of topic orders was set to 4000 (about 3.9 KiB)",
       "retention.ms of topic orders was set to 5000 (5 s)",
+      "a metadata transaction was aborted, so its records have no effect",
     ]
   `);
 });

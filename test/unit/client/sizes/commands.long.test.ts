@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { setJson } from "../../../../cli/command/output.ts";
 import { freePorts } from "../../../../host/ports.ts";
+import { HOLD_WARNING } from "../../../../src/state/planning/plan-warnings.ts";
 import { testFolder } from "../../../support/command.ts";
 import { RestartCluster } from "../restart-cluster.ts";
 
@@ -75,6 +76,8 @@ test("a rebalance by size shows the disks, runs, and leaves nothing for a second
   const { cluster, sizes, catchUp, writeSizes, operation } = await start({ t: [20, 10, 10, 20] });
   expect((await cluster.command(`rebalance --by size ${sizes} --execute`)).slice(1, -2)).toEqual([
     "Partitions to change  2",
+    "",
+    HOLD_WARNING,
     "",
     "BROKER  DATA              DISK BEFORE  PEAK  AFTER",
     "11      60 GiB -> 20 GiB  60%          60%   20%",
