@@ -62,7 +62,10 @@ test("the search leads to the entry of a property", async () => {
 
 test("the navigation leads to a page, and a link in it to a source file", async () => {
   const page = await open("");
-  await page.getByRole("banner").getByRole("link", { name: "Operating" }).click();
+  await page
+    .getByRole("banner")
+    .getByRole("link", { name: "Read before you run a cluster" })
+    .click();
   await page.locator(".VPSidebar").getByRole("link", { name: "Metrics and alerts" }).click();
   await page.getByRole("link", { name: "ops/alerts.yml" }).click();
   await page.getByText("alert: NoActiveController").waitFor();
