@@ -110,7 +110,7 @@ test(
     await second.start();
     await page
       .poll("partition list")
-      .toBe("No partition has the state under-replicated, or none that you may describe.");
+      .toBe("No partition has the state under-min-isr, or none that you may describe.");
     const { acknowledged } = await session.produce("orders", { prefix: "m", count: 10 });
     expect(acknowledged).toEqual([[0, 9]]);
 
