@@ -37,7 +37,7 @@ const PARTS: readonly [suite: Suite, name: string, queue: Part["queue"], pattern
     "all",
     "sessions",
     "idle",
-    /^(production\/(many-sessions|stock-brokers)|system\/fleet\/runtimes)\./,
+    /^(production\/(many-sessions|preferred-leader|stock-brokers)|system\/fleet\/runtimes)\./,
   ],
   // The layer `kafka` has three parts, because it takes much longer than the others.
   ["all", "comparisons", "shared", /^kafka\/(configurations|differential|elections)\b/],

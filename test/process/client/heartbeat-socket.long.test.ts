@@ -19,6 +19,9 @@ const properties = {
   // Only the end of a socket could then cause a fencing.
   "broker.session.timeout.ms": "3600000",
   "max.connections": "3",
+  // After the failover in the first test, the leadership would return during a later one, and close
+  // its sockets.
+  "quorate.preferred.leaders": "",
 };
 const deployment = await deploy({ controllerCount: 3, properties });
 afterAll(deployment.close);
