@@ -197,6 +197,9 @@ class Brokers {
 
   async #recover(): Promise<void> {
     await this.#untilWritten();
+    // The cache may still show the ISRs from before the crash.
+    const { offset } = await this.#client.brokers.get(CRASHED_ID);
+    await this.#cache.waitFor(offset ?? 0);
     await until("all replicas are in sync", () =>
       this.#cache.partitions("orders").every(({ isr }) => isr.length === IDS.length),
     );
