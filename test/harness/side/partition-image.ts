@@ -16,6 +16,11 @@ import { type KafkaSide, leaderOf } from "./kafka-side.ts";
 const FETCH_VERSION = 17;
 const MAX_BYTES = 16 * 1024 * 1024;
 const RETRY_MS = 20;
+/**
+ * An overloaded Apache controller can answer a fetch with UNKNOWN_SERVER_ERROR, which a broker
+ * simply repeats. From Quorate, that error would be a defect.
+ */
+const APACHE_RETRIES = { count: 30, pauseMs: 1000 };
 const FENCE = 1;
 const UNFENCE = -1;
 /** After these errors, another fetch finds the current leader or its newest snapshot. */
@@ -99,6 +104,7 @@ export class PartitionImage {
 
   /** Reads all committed records. */
   async catchUp(): Promise<void> {
+    let retries = this.#side.name.startsWith("apache") ? APACHE_RETRIES.count : 0;
     for (;;) {
       const { member, epoch } = await leaderOf(this.#side);
       const client = await KafkaClient.open(member.port);
@@ -106,7 +112,10 @@ export class PartitionImage {
         while (await this.#fetch(client, epoch));
         return;
       } catch (error) {
-        if (!(error instanceof OutdatedRequest)) throw error;
+        if (error instanceof OutdatedRequest) continue;
+        if ((error as Error).cause !== ErrorCode.UNKNOWN_SERVER_ERROR || retries-- === 0)
+          throw error;
+        await sleep(APACHE_RETRIES.pauseMs);
       } finally {
         client.close();
       }
@@ -217,7 +226,7 @@ function requirePartition<Partition extends { readonly errorCode: number }>(
   const errorCode = partition?.errorCode ?? topLevelErrorCode;
   if (OUTDATED.has(errorCode)) throw new OutdatedRequest();
   if (partition === undefined || errorCode !== 0) {
-    throw new Error(`Cannot read the metadata log: ${errorName(errorCode)}`);
+    throw new Error(`Cannot read the metadata log: ${errorName(errorCode)}`, { cause: errorCode });
   }
   return partition;
 }
