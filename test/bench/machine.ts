@@ -1,5 +1,6 @@
 /** Describes the machine of a run. */
 
+import { readFileSync } from "node:fs";
 import { cpus, release, totalmem } from "node:os";
 
 export interface Machine {
@@ -13,10 +14,19 @@ export interface Machine {
 export function thisMachine(): Machine {
   const all = cpus();
   return {
-    cpu: all[0]?.model ?? "unknown",
+    cpu: withGeneration(
+      all[0]?.model ?? "unknown",
+      process.platform === "linux" ? readFileSync("/proc/cpuinfo", "utf8") : "",
+    ),
     cores: all.length,
     memoryGib: Math.round(totalmem() / 2 ** 30),
     kernel: release(),
     node: process.version,
   };
+}
+
+/** Virtual machines can give one name to processors whose speeds differ several times over. */
+export function withGeneration(name: string, cpuInfo: string): string {
+  const [, family, model] = /^cpu family\s*: (\d+)\nmodel\s*: (\d+)$/m.exec(cpuInfo) ?? [];
+  return family === undefined ? name : `${name}, family ${family}, model ${model}`;
 }
