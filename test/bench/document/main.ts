@@ -3,10 +3,13 @@
  * it also writes them below their markers on the performance page, and updates the README.
  */
 
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
+import { withMeasuredResults } from "../../../tools/reference/measured-results.ts";
 import type { Run } from "../json.ts";
-import { resultsOf } from "./page.ts";
-import { publish } from "./publish.ts";
+import { resultsOf, withResults } from "./page.ts";
+
+const PAGE = new URL("../../../docs/reference/performance.md", import.meta.url);
+const README = new URL("../../../README.md", import.meta.url);
 
 try {
   const paths = process.argv.slice(2);
@@ -18,7 +21,10 @@ try {
     for (const what of missing) console.error(`Not measured in ${path}: ${what}`);
   if (results.objections.length > 0)
     throw new Error(`\nNothing was written:\n  ${results.objections.join("\n  ")}`);
-  publish(results);
+  const page = withResults(readFileSync(PAGE, "utf8"), results);
+  const readme = withMeasuredResults(readFileSync(README, "utf8"), page);
+  writeFileSync(PAGE, page);
+  writeFileSync(README, readme);
 } catch (error) {
   console.error((error as Error).message);
   process.exitCode = 1;

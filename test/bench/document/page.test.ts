@@ -12,7 +12,7 @@ import { FAULT_NAMES, faultMetric, WAIT_NAMES } from "../applications/results.ts
 import { FETCH, REGISTRATION } from "../broker-calls/results.ts";
 import { networkMetric } from "../network/results.ts";
 import type { PageTable } from "../page-table.ts";
-import { REGIONS_SECTION, REGIONS_TABLE } from "../regions/results.ts";
+import { REGIONS_TABLE } from "../regions/results.ts";
 import { markerOf, ORIGIN, type RunFile, resultsOf, withResults } from "./page.ts";
 import { PAGE_TABLES } from "./tables.ts";
 
@@ -55,9 +55,8 @@ function runOf(spec: PageTable, values = [900, 500, 600]): RunFile {
   };
 }
 
-const RUNS = PAGE_TABLES.map((spec) => runOf(spec));
+const RUNS = PAGE_TABLES.map((spec) => (spec === REGIONS_TABLE ? runOf(spec, [600]) : runOf(spec)));
 const tableOf = (id: string) => PAGE_TABLES.find((spec) => spec.case === id)!;
-const REGIONS = runOf(REGIONS_TABLE, [600]);
 const ADMIN = runOf(tableOf("admin-client"));
 
 function changed(id: string, change: Partial<RunFile>): RunFile[] {
@@ -86,12 +85,9 @@ test("the performance page has a marker for every table", () => {
   expect(NAMES.filter((name) => !PAGE.includes(`\n\n${markerOf(name)}\n\n`))).toEqual([]);
 });
 
-/** The rows of the README's table, after these runs and one across regions. */
-function readmeRows(runs: readonly RunFile[], regions: RunFile): string[][] {
-  const page = withResults(
-    withResults(PAGE, resultsOf(runs)),
-    resultsOf([regions], REGIONS_SECTION),
-  );
+/** The rows of the README's table after these runs. */
+function readmeRows(runs: readonly RunFile[]): string[][] {
+  const page = withResults(PAGE, resultsOf(runs));
   const paragraphs = withMeasuredResults(README, page).split("\n\n");
   const rows = paragraphs.find((text) => text.startsWith("| Measurement |"))!.split("\n");
   return rows.slice(2).map((row) => row.slice(2, -2).split(" | "));
@@ -108,7 +104,7 @@ test("the README gets six rows with the figures of the right systems", () => {
   ];
   const bySide = (run: RunFile) =>
     withValues(run, (one) => one.value + 10 * sides.indexOf(one.side));
-  const rows = readmeRows(RUNS.map(bySide), bySide(REGIONS));
+  const rows = readmeRows(RUNS.map(bySide));
   expect(rows.map((row) => row.slice(1))).toEqual([
     ["650 ms", "600 ms", "640 ms"],
     ["650 ms", "600 ms", "640 ms"],
@@ -129,7 +125,7 @@ test("each figure of the README comes from the row that its label describes", ()
     [networkMetric("384 clients", 1)]: 16,
   };
   const byMetric = (run: RunFile) => withValues(run, (one) => figures[one.metric] ?? 0);
-  const rows = readmeRows(RUNS.map(byMetric), byMetric(REGIONS));
+  const rows = readmeRows(RUNS.map(byMetric));
   expect(rows.map(([label, , selfHosted]) => `${label}: ${selfHosted}`)).toEqual([
     "Time to register a broker, with controllers in three simulated regions: 11 ms",
     "Time until a broker has fetched a new topic, in the same regions: 12 ms",
@@ -142,7 +138,7 @@ test("each figure of the README comes from the row that its label describes", ()
 
 test("the README refuses a figure from a single round", () => {
   const runs = changed("broker-calls", runOf(tableOf("broker-calls"), [65]));
-  expect(() => readmeRows(runs, REGIONS)).toThrow(
+  expect(() => readmeRows(runs)).toThrow(
     'The README quotes only medians of several rounds, but "A broker registers" has no range.',
   );
 });
@@ -165,7 +161,7 @@ test("a cell has the median and the range of its own system and round trip", () 
 test("one sentence names the days, the build and the machine", () => {
   const { paragraphs } = resultsOf(changed("network", { startedAt: "2030-01-02T00:10:00Z" }));
   expect([...paragraphs.values()].filter((text) => /1234abcd|a CPU/.test(text))).toEqual([
-    "Unless a table names its own build, it was measured from 2030-01-01 to 2030-01-02 with build 1234abcd, on 2 cores (a CPU) with 8 GiB of memory, Linux 7.0 and Node v22.",
+    "The tables were measured from 2030-01-01 to 2030-01-02 with build 1234abcd, on 2 cores (a CPU) with 8 GiB of memory, Linux 7.0 and Node v22.",
   ]);
 });
 
@@ -195,15 +191,13 @@ test("figures from different builds are refused", () => {
   );
 });
 
-test.each([
-  { cpu: "another CPU" },
-  { cores: 4 },
-  { memoryGib: 9 },
-  { kernel: "8" },
-  { node: "v26" },
-])("figures from a machine with %j are refused", (change) => {
-  const runs = changed("network", { machine: { ...MACHINE, ...change } });
-  expect(() => resultsOf(runs)).toThrow("Cannot compare figures from different machines");
+test("a table from another machine is named with that machine", () => {
+  const { paragraphs } = resultsOf(changed("network", { machine: { ...MACHINE, cores: 4 } }));
+  expect(paragraphs.get(ORIGIN)?.split("\n")).toEqual([
+    "The tables were measured on 2030-01-01 with build 1234abcd. They come from these machines, so compare figures only within a table:",
+    "- 2 cores (a CPU) with 8 GiB of memory, Linux 7.0 and Node v22: *Latency of a broker's calls*, *With controllers in three regions*, *Longest producer wait*, *Topics created per second*, *Two million partitions* and *Longest writer wait*",
+    "- 4 cores (a CPU) with 8 GiB of memory, Linux 7.0 and Node v22: *With a round trip between the controllers*",
+  ]);
 });
 
 test("figures for another release of Apache are refused", () => {
@@ -235,6 +229,7 @@ test("the command writes nothing if it has an objection", () => {
   expect(stderr.trim().split("\n  ")).toEqual([
     "Nothing was written:",
     "No file has results of broker-calls.",
+    "No file has results of regions.",
     "No file has results of applications.",
     "No file has results of network.",
     "No file has results of most-partitions.",

@@ -3,26 +3,11 @@
 import { withParagraphAfter } from "../../../tools/reference/markdown.ts";
 import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
 import type { Run } from "../json.ts";
-import { gapsOf, type PageTable, pageTableText } from "../page-table.ts";
+import { gapsOf, pageTableText } from "../page-table.ts";
 import { PAGE_TABLES } from "./tables.ts";
 
-/** The name of the paragraph that states the build and the machine. */
+/** The name of the paragraph that states the build and the machines. */
 export const ORIGIN = "build and machine";
-
-/** Tables that come from one build, and the paragraph that says which. */
-export interface Section {
-  readonly tables: readonly PageTable[];
-  /** The name of that paragraph. */
-  readonly origin: string;
-  /** Its words before "measured". */
-  readonly subject: string;
-}
-
-const MAIN_SECTION: Section = {
-  tables: PAGE_TABLES,
-  origin: ORIGIN,
-  subject: "Unless a table names its own build, it was",
-};
 
 export type RunFile = Pick<
   Run,
@@ -40,25 +25,26 @@ export interface Results {
  * Each table comes from the newest run that has its case, so that all its columns are from the same
  * run. A missing table is an objection, because the page would keep the figures of an older build.
  *
- * Throws if the runs differ in their build or machine, or if one has measured another release of
- * Apache than the columns name.
+ * Throws if the runs differ in their build, or if one has measured another release of Apache
+ * than the columns name.
  */
-export function resultsOf(runs: readonly RunFile[], section: Section = MAIN_SECTION): Results {
+export function resultsOf(runs: readonly RunFile[]): Results {
   requireComparable(runs);
   const newestFirst = runs.toSorted((a, b) => b.startedAt.localeCompare(a.startedAt));
-  const used = new Set<RunFile>();
+  const sources: Source[] = [];
   const tables: [string, string][] = [];
   const objections: string[] = [];
-  for (const spec of section.tables) {
+  for (const spec of PAGE_TABLES) {
     const run = newestFirst.find(({ samples }) => samples.some((one) => one.case === spec.case));
     if (run === undefined) {
       objections.push(`No file has results of ${spec.case}.`);
       continue;
     }
-    used.add(run);
+    sources.push({ heading: spec.heading, run });
     tables.push([spec.case, pageTableText(spec, run.samples)]);
     objections.push(...gapsOf(spec, run.samples).map((gap) => `${run.path}: ${gap}`));
   }
+  const used = new Set(sources.map(({ run }) => run));
   const [first] = used;
   if (first === undefined) throw new Error("No file has results for the performance page.");
   for (const { path, isFullSize } of used)
@@ -67,8 +53,28 @@ export function resultsOf(runs: readonly RunFile[], section: Section = MAIN_SECT
     objections.push(
       `The build ${first.build} is not a commit. Commit your changes, and measure again.`,
     );
-  const origin = `${section.subject} measured ${daysOf([...used])} with build ${first.build}, on ${machineOf(first)}.`;
-  return { paragraphs: new Map([[section.origin, origin], ...tables]), objections };
+  return { paragraphs: new Map([[ORIGIN, originOf(sources, first.build)], ...tables]), objections };
+}
+
+/** The run that fills the table with this heading. */
+interface Source {
+  readonly heading: string;
+  readonly run: RunFile;
+}
+
+/** Systems are compared only within a table, so each table can come from another machine. */
+function originOf(sources: readonly Source[], build: string): string {
+  const start = `The tables were measured ${daysOf(sources.map(({ run }) => run))} with build ${build}`;
+  const machines = [...Map.groupBy(sources, ({ run }) => machineOf(run))];
+  if (machines.length === 1) return `${start}, on ${machines[0]![0]}.`;
+  const items = machines.map(([machine, tables]) => {
+    const headings = new Intl.ListFormat("en-GB").format(tables.map((one) => `*${one.heading}*`));
+    return `- ${machine}: ${headings}`;
+  });
+  return [
+    `${start}. They come from these machines, so compare figures only within a table:`,
+    ...items,
+  ].join("\n");
 }
 
 /** The comment that precedes a generated paragraph of the page. */
@@ -84,13 +90,10 @@ export function withResults(page: string, { paragraphs }: Results): string {
 }
 
 function requireComparable(runs: readonly RunFile[]): void {
-  const requireSame = (what: string, describe: (run: RunFile) => string): void => {
-    if (new Set(runs.map(describe)).size <= 1) return;
-    const lines = runs.map((run) => `\n  ${run.path}: ${describe(run)}`);
-    throw new Error(`Cannot compare figures from different ${what}:${lines.join("")}`);
-  };
-  requireSame("builds", ({ build }) => build);
-  requireSame("machines", machineOf);
+  if (new Set(runs.map(({ build }) => build)).size > 1) {
+    const lines = runs.map(({ path, build }) => `\n  ${path}: ${build}`);
+    throw new Error(`Cannot compare figures from different builds:${lines.join("")}`);
+  }
   const other = runs.find(({ apacheVersion }) => apacheVersion !== NEWEST_VERSION);
   if (other !== undefined)
     throw new Error(`${other.path} was not measured against Apache Kafka ${NEWEST_VERSION}.`);

@@ -4,18 +4,15 @@
  * method.
  */
 
-import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { cleanUpOnExit } from "../../harness/exit-cleanup.ts";
-import { resultsOf } from "../document/page.ts";
-import { publish } from "../document/publish.ts";
-import { checkWritable, defaultJsonPath, type Run, writeRun } from "../json.ts";
+import { checkWritable, defaultJsonPath, writeRun } from "../json.ts";
 import { pageTableText } from "../page-table.ts";
 import { Recorder } from "../recorder.ts";
 import { compare, FULL, SMOKE } from "./comparison.ts";
 import { startEtcd } from "./etcd-system.ts";
 import { startApache, startSelfHosted } from "./kafka-systems.ts";
-import { REGIONS_SECTION, REGIONS_TABLE, ratioLines } from "./results.ts";
+import { REGIONS_TABLE, ratioLines } from "./results.ts";
 import type { System } from "./system.ts";
 import { startWorker } from "./worker-system.ts";
 
@@ -25,7 +22,6 @@ const { values: options } = parseArgs({
   options: {
     smoke: { type: "boolean", default: false },
     ours: { type: "boolean", default: false },
-    document: { type: "boolean", default: false },
     json: { type: "string", default: defaultJsonPath() },
   },
 });
@@ -38,11 +34,10 @@ await measure();
 const { all: samples } = recorder.samples;
 console.log([pageTableText(REGIONS_TABLE, samples), "", ...ratioLines(samples)].join("\n"));
 writeRun(options.json, recorder, { isFullSize: !options.smoke });
-const problems = [...recorder.missing, ...(options.document ? writePage(options.json) : [])];
-for (const problem of problems) console.error(problem);
+for (const problem of recorder.missing) console.error(problem);
 process.once("exit", removeFolder);
 // A step that has timed out may still wait.
-process.exit(problems.length === 0 ? 0 : 1);
+process.exit(recorder.missing.length === 0 ? 0 : 1);
 
 async function measure(): Promise<void> {
   await using cleanup = new AsyncDisposableStack();
@@ -55,13 +50,4 @@ async function measure(): Promise<void> {
     if (system !== undefined) systems.push(system);
   }
   await compare(systems, plan, recorder);
-}
-
-/** Returns the reasons if the run cannot be published. */
-function writePage(path: string): readonly string[] {
-  const run = JSON.parse(readFileSync(path, "utf8")) as Run;
-  const results = resultsOf([{ ...run, path }], REGIONS_SECTION);
-  if (results.objections.length > 0) return ["The page was not written.", ...results.objections];
-  publish(results);
-  return [];
 }

@@ -1,15 +1,9 @@
 /** The figures that the benchmark `regions` reports and publishes. */
 
-import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { NEWEST_VERSION } from "../../harness/kafka/releases.ts";
-import { resultsOf, withResults } from "../document/page.ts";
-import { REGIONS_SECTION, REGIONS_TABLE, ratioLines, samplesOf } from "./results.ts";
+import { gapsOf, pageTableText } from "../page-table.ts";
+import { REGIONS_TABLE, ratioLines, samplesOf } from "./results.ts";
 
-const PAGE = readFileSync(
-  new URL("../../../docs/reference/performance.md", import.meta.url),
-  "utf8",
-);
 const withLeader = (leader: number) => ({
   leader,
   registrationMs: [40, 60, 200][leader]!,
@@ -18,26 +12,10 @@ const withLeader = (leader: number) => ({
 const SAMPLES = REGIONS_TABLE.columns.flatMap(({ side }, column) =>
   samplesOf(side, (column < 2 ? [0, 0, 0] : [1, 2, 0]).map(withLeader)),
 );
-const RUN = {
-  path: "regions.json",
-  startedAt: "2030-01-01T10:00:00Z",
-  build: "1234abcd",
-  machine: { cpu: "a CPU", cores: 2, memoryGib: 8, kernel: "7.0", node: "v26" },
-  apacheVersion: NEWEST_VERSION,
-  isFullSize: true,
-  samples: SAMPLES,
-};
 
-test("a run publishes the mean, worst and best case of all restarts, and changes no other table", () => {
-  const results = resultsOf([RUN], REGIONS_SECTION);
-  expect(results.objections).toEqual([]);
-  const before = PAGE.split("\n");
-  expect(
-    withResults(PAGE, results)
-      .split("\n")
-      .filter((line) => !before.includes(line)),
-  ).toEqual([
-    "This table was measured on 2030-01-01 with build 1234abcd, on 2 cores (a CPU) with 8 GiB of memory, Linux 7.0 and Node v26.",
+test("the table has the mean, worst and best case of all restarts", () => {
+  expect(gapsOf(REGIONS_TABLE, SAMPLES)).toEqual([]);
+  expect(pageTableText(REGIONS_TABLE, SAMPLES).split("\n").slice(2)).toEqual([
     "| A broker registers, mean | 40 ms | 40 ms | 100 ms | 100 ms |",
     "| A broker registers, worst case | 40 ms | 40 ms | 200 ms | 200 ms |",
     "| A broker registers, best case | 40 ms | 40 ms | 40 ms | 40 ms |",
@@ -51,8 +29,8 @@ test("a run publishes the mean, worst and best case of all restarts, and changes
 
 test("a run without one of the systems is not published", () => {
   const samples = SAMPLES.filter(({ side }) => side !== "etcd");
-  expect(resultsOf([{ ...RUN, samples }], REGIONS_SECTION).objections).toEqual([
-    'regions.json: regions has 0 of 1 rounds for "A broker registers, mean" in the column "etcd".',
+  expect(gapsOf(REGIONS_TABLE, samples)).toEqual([
+    'regions has 0 of 1 rounds for "A broker registers, mean" in the column "etcd".',
   ]);
 });
 

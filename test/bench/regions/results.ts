@@ -8,7 +8,6 @@ import {
   WITHOUT_LINGER,
 } from "../../harness/sample.ts";
 import { FETCH, REGISTRATION } from "../broker-calls/results.ts";
-import type { Section } from "../document/page.ts";
 import { MILLISECONDS, type PageTable, SELF_HOSTED } from "../page-table.ts";
 
 /** What one system has shown after the restart of one member. */
@@ -53,13 +52,6 @@ export const REGIONS_TABLE: PageTable = {
     ),
     ...[NEAREST_LEADS, RESTARTS].map((label) => ({ label, unit: { symbol: "", text: String } })),
   ].map((row) => ({ ...row, isSingle: true })),
-};
-
-/** The run is short, so its table is published by itself, and names its own build. */
-export const REGIONS_SECTION: Section = {
-  tables: [REGIONS_TABLE],
-  origin: "build and machine of regions",
-  subject: "This table was",
 };
 
 /** One sample for each row of the table. */
